@@ -196,6 +196,7 @@ pub mod ids;
 mod image;
 #[cfg(feature = "cli")]
 mod live;
+mod migrate;
 pub mod network;
 mod ordering;
 pub mod protocol;

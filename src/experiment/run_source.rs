@@ -62,11 +62,6 @@ pub(crate) trait RunSource<Run, Output, E> {
     fn prepare(&mut self, _purpose: &str, _runs: &[Run]) -> Result<(), E> {
         Ok(())
     }
-
-    /// Returns whether `run` can be fetched. A folder of an earlier model has only its stored runs.
-    fn offers(&self, _run: &Run) -> bool {
-        true
-    }
 }
 
 impl<Run, Output, E, F> RunSource<Run, Output, E> for F

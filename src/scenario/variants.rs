@@ -24,12 +24,6 @@ impl<'a> ScenarioFile<'a> {
         Self { name, text, logs: SharedLogs::default() }
     }
 
-    /// Returns the file as it was read up to model revision 6, to find the runs of that time.
-    pub(crate) const fn read_as_released(mut self) -> Self {
-        self.logs.keeps_first_client = true;
-        self
-    }
-
     pub(super) fn source(&self, overrides: &Overrides) -> ScenarioSource {
         ScenarioSource {
             name: self.name.to_owned(),
@@ -52,11 +46,6 @@ impl LoadedScenario {
 
     pub(crate) fn file(&self) -> ScenarioFile<'_> {
         ScenarioFile { name: &self.source.name, text: self.text(), logs: self.logs.clone() }
-    }
-
-    /// See [`ScenarioFile::read_as_released`].
-    pub(crate) fn read_as_released(&self) -> Result<Self, ScenarioError> {
-        self.file().read_as_released().load(self.overrides().to_vec())
     }
 
     /// Loads the scenario again with the further `--set` options in `set`.

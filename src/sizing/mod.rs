@@ -7,7 +7,6 @@ pub(crate) mod design;
 pub(crate) mod failover;
 pub(crate) mod failures;
 pub(crate) mod plan;
-pub(crate) mod released;
 pub(crate) mod report;
 pub(crate) mod results;
 pub mod what_if;

@@ -321,8 +321,10 @@ impl StudyManifest {
         let journal_metrics = existing.default_journal_metrics();
         let difference = if existing.revision == Some(REVISION) {
             self.difference_in_content(existing)
+        } else if existing.has_scenarios(folder, scenarios) {
+            self.incompatibility(existing)
         } else {
-            self.difference_from_released(existing, folder, scenarios)
+            Some(DIFFERENT_SCENARIO)
         };
         if let Some(difference) = difference {
             return Ok(Err(difference));
@@ -371,24 +373,22 @@ impl StudyManifest {
         })
     }
 
-    /// Names the difference from the `existing` study of another revision in `folder`. Such a study is
-    /// recognised by the text of its scenarios.
-    fn difference_from_released(
-        &self,
-        existing: &Self,
-        folder: &Path,
-        scenarios: &[&LoadedScenario],
-    ) -> Option<&'static str> {
-        for ((name, hash), scenario) in existing.files().zip(scenarios) {
-            let original = existing.original(name).map(|original| original.text.clone());
+    /// Returns whether the study in `folder` is one of `scenarios`, judged by their texts and logs. Unlike the
+    /// hash of the content, these do not depend on the model revision.
+    pub(crate) fn has_scenarios(&self, folder: &Path, scenarios: &[&LoadedScenario]) -> bool {
+        self.files().zip(scenarios).all(|((name, hash), scenario)| {
+            let original = self.original(name).map(|original| original.text.clone());
             let text = original.or_else(|| fs::read_to_string(folder.join(name)).ok());
-            let is_same =
-                |scenario: &LoadedScenario| is_same_scenario(text.as_deref(), hash, scenario);
-            if !is_same(scenario) && !scenario.read_as_released().as_ref().is_ok_and(is_same) {
-                return Some(DIFFERENT_SCENARIO);
-            }
-        }
-        self.incompatibility(existing)
+            is_same_scenario(text.as_deref(), hash, scenario)
+        })
+    }
+
+    /// Returns the model revision of the study's runs in `folder`, unless it is the current one.
+    pub(crate) fn other_revision(&self, folder: &Path) -> Option<u32> {
+        let earlier_files = self.failover.iter().flat_map(|entry| &entry.earlier_files);
+        let folders = earlier_files.map(|name| folder.join(name)).chain([folder.to_owned()]);
+        let headers = folders.flat_map(|folder| read_headers(&folder, &[]).unwrap_or_default());
+        headers.map(|header| header.revision).find(|revision| *revision != REVISION)
     }
 
     /// Returns the value of `--rules` in the command that started the study.
@@ -508,6 +508,11 @@ impl StudyManifest {
             saved.map(|node| node.fingerprint.clone())
                 == NodeEntry::current(policy).map(|node| node.fingerprint)
         })
+    }
+
+    /// Returns whether all programs that the study was made with are given again.
+    pub(crate) fn has_same_nodes(&self) -> bool {
+        self.has_current_nodes(&self.nodes.iter().map(|node| &*node.name).collect::<Vec<_>>())
     }
 
     /// Returns the value of a `--node` that the study was made with, and that is now missing.

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
 
+use super::study::merge_hint;
 use super::{RunStore, lock};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::record::revision::REVISION;
@@ -35,6 +36,14 @@ impl Storage {
         let has_runs = !read_headers(folder, &[]).ok()?.is_empty();
         let manifest = StudyManifest::read(folder).ok()??;
         (has_runs && manifest.revision != Some(REVISION)).then_some(manifest)
+    }
+
+    /// Returns the model revision of the study that would be used, with its folder, unless that revision is
+    /// the current one.
+    pub(crate) fn other_revision(&self) -> Option<(u32, &Path)> {
+        let folder = self.folder.as_deref().filter(|_| !self.force)?;
+        let manifest = StudyManifest::read(folder).ok()??;
+        Some((manifest.other_revision(folder)?, folder))
     }
 
     /// Opens the log of runs in the folder, if there is one.
@@ -193,8 +202,9 @@ impl StudyDir {
                 Ok(merged) => (manifest, may_be_rejected) = (merged, !force && !headers.is_empty()),
                 Err(_) if force => is_replaced = true,
                 Err(difference) => {
+                    let hint = if has_other_revision { merge_hint(folder) } else { String::new() };
                     let message = format_args!(
-                        "{} holds a study with {difference}; choose another folder, or replace it with --force",
+                        "{} holds a study with {difference}; choose another folder, or replace it with --force{hint}",
                         folder.display()
                     );
                     return Err(invalid(message));

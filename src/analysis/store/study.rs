@@ -13,9 +13,11 @@ use crate::experiment::run_source::{Measured, ShouldContinue};
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyPlan};
+use crate::report::format;
 use crate::scenario::limits::REPLICATIONS;
 use crate::study_store::builds::Build;
 use crate::study_store::journal::{EXACT_COLUMN, Journal};
+use crate::study_store::manifest::MANIFEST_FILE;
 use crate::study_store::revisions::{self, Rerun, StoredRun};
 use crate::study_store::run_log::RunLog;
 use crate::study_store::shard::Shard;
@@ -324,10 +326,20 @@ pub(crate) fn revision_note(revision: u32, folder: &Path) -> String {
 /// Says that a request is answered from new runs, because its `folder` has those of another model
 /// `revision`.
 pub(crate) fn restart_note(revision: u32, folder: &Path) -> String {
+    let hint = if folder.join(MANIFEST_FILE).exists() { merge_hint(folder) } else { String::new() };
     format!(
         "the runs of model revision {revision} in {} do not answer this request, so it starts again \
-         and writes nothing there; to save the new results, choose another folder or add --force",
+         and writes nothing there; to save the new results, choose another folder or add --force{hint}",
         folder.display()
+    )
+}
+
+/// Returns the end of a message, which says how to see the study in `folder`.
+pub(super) fn merge_hint(folder: &Path) -> String {
+    format!(
+        "; `{} {}` shows what it holds",
+        format::command("merge"),
+        format::path_argument(folder)
     )
 }
 

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::compare::OutputFormat;
-use super::failover::Failover;
+use super::failover::{self, Failover};
 use crate::analysis::compare::results::StudyResults;
 use crate::analysis::compare::targets;
 use crate::analysis::store::RunStore;
@@ -22,10 +22,11 @@ use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::console::Console;
 use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::output::{self, ReportRequest};
+use crate::cli::study::stored_runs;
 use crate::experiment::design::WorkUnit;
 use crate::record::ranking::RankedStudy;
 use crate::record::revision::REVISION;
-use crate::report::{comparison, format};
+use crate::report::{comparison, format, page};
 use crate::study_store::journal::Journal;
 use crate::study_store::manifest::StudyManifest;
 use crate::study_store::ownership::{self, Outputs};
@@ -78,11 +79,22 @@ impl Merge {
             }));
         };
         if let Some(entry) = &manifest.failover {
+            if self.report
+                && !folder.join(page::FILE).exists()
+                && manifest.other_revision(folder).is_some()
+            {
+                scenario_notes::print_new(&[
+                    "no page can be made from the runs of another model revision",
+                ]);
+            }
             let saved = AnswerFile::of_study(folder, manifest.request.as_ref());
             if self.format != OutputFormat::Csv
-                && let Some(answer) = saved.of_other_revision(self.report.then_some(folder))
+                && let Some(answer) = saved.of_other_revision(None)
             {
                 return answers::print(answer, self.format == OutputFormat::Json);
+            }
+            if let Some(revision) = manifest.other_revision(folder) {
+                return failover::saved::show_folder(folder, &manifest, revision, self.format);
             }
             if let Some(node) = manifest.missing_node() {
                 let node = format::shell_quote(&node);
@@ -139,6 +151,9 @@ impl Merge {
         let units = units_between(&vec![0; plan.variations.len()], &replications);
         let missing = runs.missing(&units);
         if !missing.is_empty() && manifest.is_search() {
+            if runs.journal.revision() != REVISION {
+                return stored_runs::print(folder, &manifest, self.format);
+            }
             return Err(Failure::new(
                 Exit::Undecided,
                 format_args!("{} {HOLDS_SEARCH}", folder.display()),

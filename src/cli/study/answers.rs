@@ -58,27 +58,23 @@ impl<'f> AnswerFile<'f> {
         if self.has_files && !answer.has_same_data(folder) {
             return None;
         }
-        scenario_notes::print_new(&[
-            "this is the saved answer, and no file is written",
-            &revision_note(answer.revision, folder),
-        ]);
+        note_saved_answer(answer.revision, folder);
         Some(answer)
     }
 
-    /// Saves the text and the JSON that `render` returns, if their runs are from the current model.
+    /// Saves the text and the JSON that `render` returns. Their runs must be from the current model.
     pub(in crate::cli) fn save(
         &self,
-        revision: u32,
         render: &dyn Fn() -> [String; 2],
         status: &Result<(), Failure>,
     ) -> Result<(), Failure> {
-        let Some((folder, request)) = self.place.as_ref().filter(|_| revision == REVISION) else {
+        let Some((folder, request)) = &self.place else {
             return Ok(());
         };
         let [text, json] = render();
         let Failure { exit, message } = status.clone().err().unwrap_or(Failure::silent(Exit::Fine));
         let answer = SavedAnswer {
-            revision,
+            revision: REVISION,
             text: strip_str(&text).to_string(),
             json,
             exit_code: exit.code(),
@@ -93,6 +89,14 @@ impl<'f> AnswerFile<'f> {
         }
         Ok(())
     }
+}
+
+/// Says that the output is an answer that a model `revision` has saved in `folder`.
+pub(in crate::cli) fn note_saved_answer(revision: u32, folder: &Path) {
+    scenario_notes::print_new(&[
+        "this is the saved answer, and its folder is unchanged",
+        &revision_note(revision, folder),
+    ]);
 }
 
 /// Ends a command as the one did that saved `answer`.

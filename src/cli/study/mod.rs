@@ -7,6 +7,7 @@ mod figure_format;
 pub(super) mod figure_options;
 pub(super) mod output;
 pub(super) mod shard;
+pub(super) mod stored_runs;
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};

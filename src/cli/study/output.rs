@@ -14,6 +14,7 @@ use crate::cli::interrupts;
 use crate::cli::output::scenario_notes;
 use crate::experiment::design::Design;
 use crate::record::ranking::RankedStudy;
+use crate::record::revision::REVISION;
 use crate::report::figure::study::shown_members;
 use crate::report::file_names::{DIFFERENCES_FILE, RUNS_FILE};
 use crate::report::page;
@@ -73,7 +74,9 @@ pub(in crate::cli) fn write_results(
     }
     publish(&folder, files, &[])?;
     let render = || [results.to_text(ranked) + &render_warnings(warnings), results.to_json(ranked)];
-    AnswerFile::of_study(&folder, manifest.request.as_ref()).save(*revision, &render, status)?;
+    if *revision == REVISION {
+        AnswerFile::of_study(&folder, manifest.request.as_ref()).save(&render, status)?;
+    }
     if lacks_differences {
         let note = format!(
             "has a {DIFFERENCES_FILE} that faxsim did not write, or that was edited; it is unchanged"

@@ -33,8 +33,6 @@ type LogKey = (Vec<PathBuf>, String);
 #[derive(Clone, Default)]
 pub(in crate::scenario) struct SharedLogs {
     logs: Arc<Mutex<CompactMap<LogKey, TrafficLog>>>,
-    /// Whether a number keeps its first client on every server, as up to model revision 6.
-    pub(in crate::scenario) keeps_first_client: bool,
 }
 
 impl fmt::Debug for SharedLogs {

@@ -109,10 +109,8 @@ impl<'a, I: EntityId> EndpointMapper<'a, I> {
             .filter(|_| !endpoint.is_empty())
             .map_or(&[][..], Vec::as_slice);
         let round_robin = || (0..count).map(|offset| (self.next_index + offset) % count);
-        let keeps_first = self.reader.logs.shared.keeps_first_client;
-        let (stand_in, is_new_assignment) = if let Some(&stand_in) = already_assigned
-            .iter()
-            .find(|stand_in| is_free(stand_in) && (keeps_first || is_preferred(stand_in)))
+        let (stand_in, is_new_assignment) = if let Some(&stand_in) =
+            already_assigned.iter().find(|stand_in| is_free(stand_in) && is_preferred(stand_in))
         {
             (stand_in, false)
         } else {

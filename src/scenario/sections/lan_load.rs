@@ -173,13 +173,3 @@ fn error_at_threshold(
     let message = format!("{message}; `{key}` has its default, so set it too");
     reader.error_at_keys(table, &[counterpart], &message)
 }
-
-impl LanSpec {
-    /// Returns whether the thresholds are those that a fast LAN gets by default.
-    pub(crate) fn has_thresholds_of_fast_lan(&self) -> bool {
-        let bit_rate = |share: f64| BitRate::new((share * self.rate.get() as f64).round() as u64);
-        self.rate > REFERENCE_RATE
-            && bit_rate(self.congested_below) == REFERENCE_CONGESTED_BELOW
-            && bit_rate(self.clear_above) == REFERENCE_CLEAR_ABOVE
-    }
-}

@@ -20,12 +20,6 @@ impl LoadedScenario {
         }
     }
 
-    /// Returns whether a member of the server group `group` has a table of its own.
-    pub(crate) fn has_member_tables(&self, group: &str) -> bool {
-        let mut servers = named_tables(self.root(), EntityKind::Server);
-        servers.any(|(name, _)| self.server_group(name).is_some_and(|(it, _)| it == group))
-    }
-
     /// Returns the names of the file's client tables that leave `server` to its default.
     pub(crate) fn clients_with_default_server(&self) -> Vec<&str> {
         let is_default = |location: &SourceLocation| *location == SourceLocation::Default;

@@ -6,7 +6,6 @@
 //! Standard 1037C). Here, start times 15 minutes apart are tried. All hours that tie for the most
 //! expected traffic count as busy hours.
 
-use super::profile::LoadProfile;
 use crate::scenario::Scenario;
 use crate::scenario::calendar::Moment;
 use crate::scenario::sections::traffic::{Arrivals, RateStage, Route, Traffic};
@@ -62,13 +61,6 @@ pub(crate) fn disjoint_hours(hours: &[(usize, usize)]) -> Vec<(usize, usize)> {
     }
     disjoint.reverse();
     disjoint
-}
-
-/// Returns the periods with the most expected arrivals. Adjacent or overlapping busy hours are
-/// merged into one period.
-pub(crate) fn busy_periods(scenario: &Scenario) -> Vec<(Time, Time)> {
-    let profile = LoadProfile::of_arrivals(scenario);
-    profile.periods(&profile.hours_with_most_faxes())
 }
 
 impl Traffic {

@@ -2,13 +2,13 @@
 //! search only chooses which candidate comes next.
 
 use super::resource::SizedResource;
-use super::situation_builder::SituationBuilder;
 use super::trial::{PlanRuns, Situation, Trial};
 use super::{assess, contention};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Axis, LoadedScenario, unquote};
+use crate::sizing::cases::Requirements;
 use crate::sizing::cases::evaluation::{Judge, RunLimit};
 use crate::sizing::cases::{CaseError, changed_design};
 use crate::sizing::results::capacity::{
@@ -69,7 +69,7 @@ pub(crate) struct Candidates<'c> {
     pub(crate) loaded: &'c LoadedScenario,
     /// The keys to choose, each with its values from the least to the most capable.
     pub(crate) axes: &'c [Axis],
-    pub(crate) requirements: &'c dyn SituationBuilder,
+    pub(crate) requirements: Requirements<'c>,
     /// The lines or channels being sized, in a search along one key.
     pub(crate) resource: Option<&'c SizedResource>,
     /// See [`Situation::search_judge`].
@@ -97,7 +97,7 @@ impl Candidates<'_> {
     }
 
     pub(crate) fn load(&self, point: &[usize]) -> Result<LoadedScenario, CandidateError> {
-        let loaded = self.requirements.design(self.loaded, &self.options(point));
+        let loaded = changed_design(self.loaded, &self.options(point));
         loaded.map_err(|error| self.error_at(point, error))
     }
 
@@ -118,7 +118,7 @@ impl Candidates<'_> {
         point: &[usize],
     ) -> Result<Vec<Situation>, CaseError> {
         let mut situations = Vec::new();
-        for (kind, targets) in self.requirements.kinds(loaded)? {
+        for (kind, targets) in self.requirements.situations(loaded)? {
             let overrides = kind.overrides().unwrap_or_default();
             let mut paths = overrides.iter().filter_map(|it| Some(it.split_once('=')?.0.trim()));
             if let Some(path) = paths.find(|path| self.axes.iter().any(|it| it.path == *path)) {
@@ -126,7 +126,7 @@ impl Candidates<'_> {
             }
             let changed = kind.overrides().map(|it| changed_design(loaded, it)).transpose()?;
             let own = changed.as_ref().unwrap_or(loaded);
-            let mut situation = self.requirements.build(kind, own, &targets, None)?;
+            let mut situation = Situation::with_distinct_cases(kind, own, &targets, None)?;
             situation.resource = self.resource.cloned();
             if self.resource.is_some() && situations.is_empty() {
                 situation.observe_busy_calls();
@@ -145,8 +145,8 @@ impl Candidates<'_> {
         factor: f64,
     ) -> Result<Situation, CandidateError> {
         let loaded = self.load(point)?;
-        let situation = self.requirements.kinds(&loaded).and_then(|kinds| {
-            self.requirements.build(
+        let situation = self.requirements.situations(&loaded).and_then(|kinds| {
+            Situation::with_distinct_cases(
                 SituationKind::BusyDay(factor),
                 &loaded,
                 &kinds[0].1,

@@ -28,17 +28,15 @@ mod request;
 pub(crate) mod resource;
 mod screening;
 pub mod search;
-mod situation_builder;
 mod staffing;
 mod trial;
 
 use std::cell::Cell;
 
-pub(crate) use self::blind_spots::{BlindSpotProbes, missing_targets};
+pub(crate) use self::blind_spots::missing_targets;
 
 pub(crate) use self::observer::RunObservation;
 pub(crate) use self::request::CapacityRequest;
-pub(crate) use self::situation_builder::SituationBuilder;
 pub(crate) use self::trial::{PlanRuns, RunSpec, Situation};
 use crate::experiment::run_source::{Measured, RunSource};
 use crate::ids::parts::Part;
@@ -92,10 +90,6 @@ impl<E> RunSource<RunSpec<'_>, RunObservation, E> for WithProgress<'_, E> {
         let Some(count) = self.needed.get() else { return self.source.fetch(purpose, runs) };
         self.source.fetch(&format!("{purpose}; {count} {} are needed so far", self.noun), runs)
     }
-
-    fn offers(&self, run: &RunSpec<'_>) -> bool {
-        self.source.offers(run)
-    }
 }
 
 /// The runs of a search on a changed site. Its progress messages are replaced, because an
@@ -109,10 +103,6 @@ pub(crate) struct RemedyRuns<'r, E> {
 impl<E> RunSource<RunSpec<'_>, RunObservation, E> for RemedyRuns<'_, E> {
     fn fetch(&mut self, _: &str, runs: &[RunSpec<'_>]) -> Result<Vec<Measured<RunObservation>>, E> {
         self.source.fetch(&format!("{}; trying a remedy", self.result), runs)
-    }
-
-    fn offers(&self, run: &RunSpec<'_>) -> bool {
-        self.source.offers(run)
     }
 }
 

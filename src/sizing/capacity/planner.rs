@@ -282,11 +282,6 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         erlang.map(|it| it.required).or(from_baseline).unwrap_or(self.current_capacity)
     }
 
-    fn is_offered(&mut self, index: usize, capacity: u32) -> bool {
-        let (trial, source) = self.trial(index, capacity);
-        trial.is_offered(source)
-    }
-
     /// Finds the smallest sufficient capacity for the situation at `index`. `result` has the
     /// verdict at the current capacity. The search goes below that capacity if the targets are met,
     /// above it if they are missed, and to both sides otherwise.
@@ -316,15 +311,10 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         let mut search = Search::among(tried.len());
         search.record(position_of(&tried, current), verdict);
         let start = position_of(&tried, self.first_guess(situation, result));
-        let mut evaluate = |mut position: usize, pass: Pass, search: &Search| {
+        let mut evaluate = |position: usize, pass: Pass, search: &Search| {
             let mut progress = describe_progress(search, pass, &tried, request.resource.noun());
             if request.situations.len() > 1 {
                 progress.insert_str(0, "in one of several situations, ");
-            }
-            if pass == Pass::Locate && !self.is_offered(index, tried[position]) {
-                // A saved search may have started elsewhere. The nearest of its runs points the same way.
-                let saved = (0..tried.len()).filter(|&saved| self.is_offered(index, tried[saved]));
-                position = saved.min_by_key(|saved| saved.abs_diff(position)).unwrap_or(position);
             }
             if tried[position] == current {
                 return Ok(verdict);
@@ -440,8 +430,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             Some(next) if needs_failover => remedy::resource_for(next, situation),
             _ => Some(sized.clone()),
         };
-        let is_unsolved = result.needed.is_out_of_reach()
-            || result.needed.min_sufficient.is_none() && situation.criteria.allows_follow_up_runs;
+        let is_unsolved = result.needed.is_out_of_reach() || result.needed.min_sufficient.is_none();
         if let Some(other) = other.filter(|other| is_unsolved && other.noun() != resource.noun()) {
             self.size_together(situation, (resource, max_capacity), &other, &mut remedy)?;
         }
@@ -464,7 +453,6 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             let next = result.remedy.map(|it| it.bottleneck).filter(|it| *it != remedy.bottleneck);
             remedy.next_bottleneck = next.or_else(|| remedy.next_bottleneck.take());
             if let Some(Bottleneck::SlowTakeover(_, keys)) = &remedy.next_bottleneck
-                && situation.criteria.allows_follow_up_runs
                 && !keys.contains(&"switchover-time")
             {
                 let faster = situation

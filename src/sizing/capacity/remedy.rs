@@ -4,7 +4,7 @@
 
 use super::observer::{Affected, RunObservation};
 use super::resource::SizedResource;
-use super::trial::{PlanRuns, RunSpec, Situation, Trial};
+use super::trial::{PlanRuns, Situation, Trial};
 use crate::experiment::causes::{CAPACITIES, MIN_RELIEF, needed_together};
 use crate::ids::parts::Part;
 use crate::record::causes::Cause;
@@ -28,27 +28,25 @@ pub(super) fn find_bottleneck<E>(
     target: usize,
     source: PlanRuns<'_, E>,
 ) -> Result<Option<Bottleneck>, E> {
-    let (situation, criteria) = (trial.situation, &trial.situation.criteria);
+    let situation = trial.situation;
     let is_other = |bottleneck: &Bottleneck| {
         let resource = situation.resource.as_ref();
         !resource.is_some_and(|sized| is_sized_resource(bottleneck, sized, situation.scenario()))
     };
     let first = likely_bottleneck(trial, target).filter(is_other);
-    let (Some((case, check)), true) =
-        (trial.evaluator.worst_for_target(target), criteria.allows_follow_up_runs)
-    else {
+    let Some((case, check)) = trial.evaluator.worst_for_target(target) else {
         return Ok(first);
     };
     let scenario = trial.scenario(case);
-    let mut tests =
-        TargetTests { trial, target, case, check, remaining: None, is_complete: true, source };
+    let mut tests = TargetTests { trial, target, case, check, remaining: None, source };
     let needed = match first.as_ref().map(|first| (first, relief_for(first, situation))) {
         // An outage delays faxes, but they may be late only because the site cannot catch up.
         Some((Bottleneck::Outage(_) | Bottleneck::HeldUp(_), _)) => {
             let both = [ReliefKind::Lines, ReliefKind::Channels]
                 .map(|kind| of_working_parts(kind, situation));
             let both: Vec<_> = both.into_iter().flatten().collect();
-            let needed = needed_together(&both, 1.0, &mut |reliefs| tests.relief(reliefs))?;
+            let needed =
+                needed_together(&both, 1.0, &mut |reliefs| tests.relief(reliefs).map(Some))?;
             if needed.is_empty() {
                 return Ok(first);
             }
@@ -56,18 +54,18 @@ pub(super) fn find_bottleneck<E>(
         }
         Some((_, Some(suspect))) => {
             let mut all = vec![suspect.clone()];
-            if tests.relief(&all)?.is_none_or(|removed| removed >= MIN_RELIEF) {
+            if tests.relief(&all)? >= MIN_RELIEF {
                 return Ok(first);
             }
             let others = CAPACITIES.into_iter().filter(|&kind| kind != suspect.kind);
             all.extend(others.filter_map(|kind| of_working_parts(kind, situation)));
-            let needed = needed_together(&all, MIN_RELIEF, &mut |reliefs| tests.relief(reliefs))?;
+            let needed =
+                needed_together(&all, MIN_RELIEF, &mut |reliefs| tests.relief(reliefs).map(Some))?;
             if needed.contains(&suspect) {
                 return Ok(first);
             }
             if needed.is_empty() {
-                let other = tests.remaining.filter(|other| relief_for(other, situation).is_none());
-                return Ok(other.or(first.filter(|_| !tests.is_complete)));
+                return Ok(tests.remaining.filter(|other| relief_for(other, situation).is_none()));
             }
             needed
         }
@@ -84,14 +82,12 @@ struct TargetTests<'t, 'r, E> {
     check: usize,
     /// The bottleneck that the latest runs suggest.
     remaining: Option<Bottleneck>,
-    /// Whether the source had all runs. A folder of an earlier model has only its own.
-    is_complete: bool,
     source: PlanRuns<'r, E>,
 }
 
 impl<E> TargetTests<'_, '_, E> {
     /// Returns the fraction of the distance from the limit that `reliefs` remove, up to 1.
-    fn relief(&mut self, reliefs: &[Relief]) -> Result<Option<f64>, E> {
+    fn relief(&mut self, reliefs: &[Relief]) -> Result<f64, E> {
         let (mut scenario, runs) =
             (self.trial.scenario(self.case).clone(), self.trial.evaluator.runs(self.case));
         let count =
@@ -101,23 +97,16 @@ impl<E> TargetTests<'_, '_, E> {
         }
         let relieved = self.trial.situation.with_only(self.case, scenario);
         let mut test = Trial::new(&relieved, self.trial.evaluator.judge(), &|_| {});
-        let mut offered = |purpose: &str, runs: &[RunSpec<'_>]| {
-            self.is_complete &= runs.iter().all(|run| self.source.offers(run));
-            self.source.fetch(purpose, runs)
-        };
-        match test.extend_all(count as u32, &mut offered, "causes") {
-            Err(_) if !self.is_complete => return Ok(None),
-            result => result?,
-        }
+        test.extend_all(count as u32, self.source, "causes")?;
         self.remaining = likely_bottleneck(&test, self.target);
         let [before, after] =
             [&runs[..count], test.evaluator.runs(0)].map(|runs| self.shortfall(runs));
-        Ok(Some(if before > 0.0 {
+        Ok(if before > 0.0 {
             (1.0 - after / before).min(1.0)
         } else {
             // These few runs meet the target, so they can only show that a change is of some use.
             MIN_RELIEF * f64::from(after < before)
-        }))
+        })
     }
 
     fn shortfall(&self, runs: &[RunObservation]) -> f64 {

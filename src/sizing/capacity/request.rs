@@ -2,14 +2,13 @@
 //! as the baseline, growth or an outage), and the limits of the search.
 
 use super::resource::SizedResource;
-use super::situation_builder::SituationBuilder;
 use super::trial::{Situation, Trial};
 use crate::scenario::traffic_load::profile::LoadProfile;
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::capacity::formula;
 use crate::sizing::cases::criteria::Targets;
 use crate::sizing::cases::evaluation::RunLimit;
-use crate::sizing::cases::{CaseError, Requirements, changed_design, has_rate};
+use crate::sizing::cases::{CaseError, changed_design, has_rate};
 use crate::sizing::results::capacity::{CapacityPlan, Prices, SituationKind, SituationResult};
 
 /// A capacity planning problem.
@@ -43,22 +42,12 @@ impl CapacityRequest {
         situations: Vec<(SituationKind, Targets)>,
         limit: RunLimit,
     ) -> Result<Self, CaseError> {
-        Self::with_builder(&Requirements::default(), loaded, resource, situations, limit)
-    }
-
-    pub(crate) fn with_builder(
-        builder: &dyn SituationBuilder,
-        loaded: &LoadedScenario,
-        resource: SizedResource,
-        situations: Vec<(SituationKind, Targets)>,
-        limit: RunLimit,
-    ) -> Result<Self, CaseError> {
         let baseline = &loaded.scenario;
         let build_situation = |(kind, targets): (SituationKind, Targets)| {
             let changed = kind.overrides().map(|it| changed_design(loaded, it)).transpose()?;
             let own = changed.as_ref().unwrap_or(loaded);
             let resource = resource.for_changed_scenario(baseline, &own.scenario)?;
-            builder.build(kind, own, &targets, Some(resource))
+            Situation::with_distinct_cases(kind, own, &targets, Some(resource))
         };
         let mut situations =
             situations.into_iter().map(build_situation).collect::<Result<Vec<_>, _>>()?;

@@ -46,9 +46,7 @@ impl Situation {
         source: PlanRuns<'_, E>,
         purpose: &str,
     ) -> Result<bool, E> {
-        Ok(self.kind.is_further_time()
-            && self.criteria.allows_follow_up_runs
-            && self.screen(replications, source, purpose)?.is_empty())
+        Ok(self.kind.is_further_time() && self.screen(replications, source, purpose)?.is_empty())
     }
 
     /// Returns the targets that at most so many `runs` show to be missed, or leave near their limits.

@@ -171,7 +171,7 @@ impl Situation {
         let unjudged_peaks =
             outage.is_none().then(|| criteria.observe_peak_hours(&scenario, targets)).flatten();
         let mut blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage);
-        if outage.is_none() && targets.released_checks.is_none() {
+        if outage.is_none() {
             blind_spots.observe_voice(&mut criteria, &scenario);
         }
         let untriggered_probe = scenario
@@ -199,6 +199,18 @@ impl Situation {
             search_judge: None,
             known_answer: None,
         })
+    }
+
+    /// Like [`Self::new`], but identical cases are merged. `loaded` has the overrides of the situation.
+    pub(super) fn with_distinct_cases(
+        kind: SituationKind,
+        loaded: &LoadedScenario,
+        targets: &Targets,
+        resource: Option<SizedResource>,
+    ) -> Result<Self, CaseError> {
+        let mut situation = Self::new(kind, loaded.scenario.clone(), targets, resource)?;
+        situation.merge_identical_cases(loaded);
+        Ok(situation)
     }
 
     /// Keeps one of each set of cases that are identical in `loaded`, the scenario of this situation.
@@ -400,13 +412,6 @@ impl<'s> Trial<'s> {
         (&mut self.evaluator, TrialRuns { situation: self.situation, cases: &self.cases, source })
     }
 
-    /// Returns whether `source` offers any run of this trial.
-    pub(super) fn is_offered<E>(&self, source: PlanRuns<'_, E>) -> bool {
-        let (case, scenario) = &self.cases[0];
-        let mut extents = [Extent::Full, Extent::Excerpt].into_iter();
-        extents.any(|extent| source.offers(&self.situation.run(*case, scenario, extent, 1)))
-    }
-
     /// Runs every case until it has `count` runs.
     pub(super) fn extend_all<E>(
         &mut self,
@@ -443,9 +448,7 @@ impl<'s> Trial<'s> {
         source: PlanRuns<'_, E>,
         purpose: &str,
     ) -> Result<TargetVerdict, E> {
-        let (case, scenario) = &self.cases[0];
-        let may_miss_elsewhere = self.evaluator.has_unscreened_window()
-            && source.offers(&self.situation.run(*case, scenario, Extent::Full, 1));
+        let may_miss_elsewhere = self.evaluator.has_unscreened_window();
         let (evaluator, mut runs) = self.connect(source);
         match (evaluator.screen((&mut runs, purpose))?, pass) {
             (Some(TargetVerdict::Undecided), Pass::Confirm) if may_miss_elsewhere => {

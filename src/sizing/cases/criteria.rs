@@ -33,8 +33,6 @@ pub(crate) struct Targets {
     pub(crate) compared_windows: Option<Vec<Window>>,
     /// If an outage is tried at several times, the highest of their [loads](Criteria::loads).
     pub(crate) highest_loads: Vec<f64>,
-    /// Adds the checks of a period as an earlier release did.
-    pub(crate) released_checks: Option<fn(&mut Criteria, &Scenario, &Self, Period)>,
 }
 
 /// The place where targets were given, which decides where they hold apart from added outages.
@@ -56,7 +54,6 @@ impl Targets {
             without_outage: Vec::new(),
             compared_windows: None,
             highest_loads: Vec::new(),
-            released_checks: None,
         }
     }
 
@@ -173,10 +170,6 @@ pub(crate) struct Criteria {
     days_per_run: Option<f64>,
     /// Whether large batches make some runs far worse than most.
     pub(super) has_random_surges: bool,
-    /// Whether runs can be made beyond those that decide a verdict, such as those that test a cause.
-    pub(crate) allows_follow_up_runs: bool,
-    /// Names the denominator of a pooled metric.
-    pub(crate) weight_of: fn(&str) -> Option<String>,
     /// The windows of checks that belong to an outage.
     pub(crate) outage_windows: Vec<Window>,
     /// For each target, the most faxes an hour that it has in any of those windows.
@@ -196,8 +189,6 @@ impl Criteria {
             probes: Vec::new(),
             days_per_run: scenario.has_day_variation().then_some(days.max(1.0)),
             has_random_surges: scenario.has_random_surges(),
-            allows_follow_up_runs: true,
-            weight_of: metrics::weight_of,
             outage_windows: Vec::new(),
             loads: vec![0.0; targets.claims.len()],
             loads_with_lead_in: vec![0.0; targets.claims.len()],
@@ -209,9 +200,6 @@ impl Criteria {
 
     /// Adds the checks of all targets in `period`.
     pub(crate) fn add_period(&mut self, scenario: &Scenario, targets: &Targets, period: Period) {
-        if let Some(add_released_checks) = targets.released_checks {
-            return add_released_checks(self, scenario, targets, period);
-        }
         let scenario = &*scenario.with_timed_batches();
         let has_whole_run = !matches!(period, Period::Outage(_));
         let mut outages = Vec::from_iter(period.outage());
@@ -309,7 +297,7 @@ impl Criteria {
     ) -> Option<Self> {
         let is_whole_run =
             targets.origin == TargetOrigin::Command && targets.compared_windows.is_none();
-        if !is_whole_run || targets.released_checks.is_some() {
+        if !is_whole_run {
             return None;
         }
         let (mut peaks, windows) = (self.with_checks(Vec::new()), TargetWindows::new(scenario));
@@ -432,7 +420,7 @@ impl Criteria {
     }
 
     fn ensure_weight_probe(&mut self, metric: &str, window: Option<Window>) -> Option<usize> {
-        Some(self.ensure_probe(&(self.weight_of)(metric)?, window))
+        Some(self.ensure_probe(&metrics::weight_of(metric)?, window))
     }
 
     /// Adds the probes for estimating a `metric` that is no target.

@@ -24,7 +24,7 @@ mod work_peaks;
 
 pub(crate) use self::batches::RelaxedBatches;
 use self::criteria::Period;
-pub(crate) use self::error::{CaseError, RunExtent};
+pub(crate) use self::error::CaseError;
 pub(crate) use self::moved_numbers::moved_numbers;
 pub(crate) use self::requirements::{Requirements, add_voice_targets};
 pub(crate) use self::work_peaks::WorkPeaks;

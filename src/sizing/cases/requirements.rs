@@ -6,13 +6,10 @@ use crate::experiment::default_targets::{
     VOICE_BLOCKING, default_targets, file_targets, voice_metrics,
 };
 use crate::scenario::calendar::Moment;
-use crate::scenario::{Comparison, LoadedScenario, MetricClaim, Scenario};
+use crate::scenario::{Comparison, LoadedScenario, MetricClaim};
 use crate::sizing::cases::criteria::{Criteria, Period, TargetOrigin, Targets};
 use crate::sizing::results::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::units::{Span, Time};
-
-/// Returns the starts of an outage with a duration.
-type OutageStarts = fn(&Scenario, Option<Span>) -> Vec<Time>;
 
 /// The user's requirements as text. Names of parts and metrics are resolved for each candidate
 /// design, because designs may differ in their servers.
@@ -28,8 +25,6 @@ pub(crate) struct Requirements<'r> {
     pub(crate) server_downtime: Option<Span>,
     /// The measured [peaks of work](super::WorkPeaks).
     pub(crate) work_peaks: &'r [Time],
-    /// The times of an earlier release. All of them are judged.
-    pub(crate) released_starts: Option<OutageStarts>,
 }
 
 impl Requirements<'_> {
@@ -75,10 +70,9 @@ impl Requirements<'_> {
         loaded: &LoadedScenario,
     ) -> Result<Vec<OutageSpec>, CaseError> {
         let scenario = &loaded.scenario;
-        let starts = match (at, self.released_starts) {
-            (Some(at), _) => vec![times::given_start(scenario, at, duration)?],
-            (None, Some(released_starts)) => released_starts(scenario, duration),
-            (None, None) => self.outage_starts(loaded, duration),
+        let starts = match at {
+            Some(at) => vec![times::given_start(scenario, at, duration)?],
+            None => self.outage_starts(loaded, duration),
         };
         let mut outages = Vec::new();
         for at in starts {
@@ -102,17 +96,8 @@ impl Requirements<'_> {
         &self,
         loaded: &LoadedScenario,
     ) -> Result<Vec<(SituationKind, Targets)>, CaseError> {
-        self.situations_with(loaded, &|targets| add_voice_targets(targets, loaded))
-    }
-
-    /// Like [`Self::situations`], but applies `change` to all targets instead of adding those for voice.
-    pub(crate) fn situations_with(
-        &self,
-        loaded: &LoadedScenario,
-        change: &dyn Fn(&mut Targets),
-    ) -> Result<Vec<(SituationKind, Targets)>, CaseError> {
         let mut targets = self.targets(loaded)?;
-        change(&mut targets);
+        add_voice_targets(&mut targets, loaded);
         let mut listed = vec![(SituationKind::Baseline, targets.clone())];
         let mut at_further_times = Vec::new();
         let mut add = |kinds: Vec<SituationKind>, targets: &Targets| {
@@ -124,16 +109,11 @@ impl Requirements<'_> {
                     kind.outage().map_or(Period::WholeRun, |outage| Period::Outage(outage.window));
                 !Criteria::new(&loaded.scenario, &targets, period).checks.is_empty()
             };
-            let first = kinds
-                .iter()
-                .position(|kind| self.released_starts.is_some() || is_covered(kind))
-                .unwrap_or(0);
+            let first = kinds.iter().position(is_covered).unwrap_or(0);
             let mut situations = kinds.into_iter().skip(first);
             listed.extend(situations.next().map(|kind| (kind, targets.clone())));
             for mut kind in situations.filter(is_covered) {
-                if self.released_starts.is_none() {
-                    kind.mark_as_further_time();
-                }
+                kind.mark_as_further_time();
                 at_further_times.push((kind, targets.clone()));
             }
         };
@@ -141,7 +121,9 @@ impl Requirements<'_> {
             let (kinds, mut own_targets) = self.parse_situation(text, loaded).map_err(|cause| {
                 CaseError::InSituation { text: text.clone(), cause: Box::new(cause) }
             })?;
-            own_targets.iter_mut().for_each(change);
+            if let Some(targets) = &mut own_targets {
+                add_voice_targets(targets, loaded);
+            }
             add(kinds, own_targets.as_ref().unwrap_or(&targets));
         }
         if self.survives_server {

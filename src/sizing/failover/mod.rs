@@ -8,10 +8,9 @@ pub(crate) use self::request::CaseOptions;
 pub use self::request::FailoverRequest;
 pub(crate) use self::study::FailureStudy;
 use crate::analysis::Analysis;
-use crate::analysis::error::{AnalysisError, invalid};
+use crate::analysis::error::AnalysisError;
 use crate::analysis::store::with_resume_hint;
 use crate::record::file_changes::FileChanges;
-use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::with_patent_name;
 use crate::scenario::Scenario;
@@ -122,25 +121,16 @@ impl Analysis {
             .iter_mut()
             .map(|study| study.findings(request))
             .collect::<Result<Vec<_>, _>>()?;
-        if by_file.iter().any(|findings| findings.revision != by_file[0].revision) {
-            return Err(invalid(
-                "the folder has runs of another model revision; simulate again with --force",
-            ));
-        }
         let (last, mut decision) = (studies.len() - 1, None);
         if let ([study], [findings]) = (&studies[..], &mut by_file[..]) {
             let scenario =
                 Scenario { rules: findings.main().policy, ..self.site().scenario.clone() };
             findings.year = year::analyse(&scenario, &mut &self.store)?;
-            if findings.revision == REVISION {
-                decision::drop_remedies_that_harm_voice(self.site(), findings, &self.store)?;
-            }
-            if findings.revision == REVISION && findings.policies.len() == 1 {
+            decision::drop_remedies_that_harm_voice(self.site(), findings, &self.store)?;
+            if findings.policies.len() == 1 {
                 findings.batch_advice = request.batch_advice(self.site(), findings, &self.store)?;
             }
-            if let Some(file) =
-                request.proposed_file.as_ref().filter(|_| findings.revision == REVISION)
-            {
+            if let Some(file) = &request.proposed_file {
                 self.store.monitor.set_searching(true);
                 let result = request.decide(study, (self.site(), findings), file, &self.store);
                 self.store.monitor.set_searching(false);

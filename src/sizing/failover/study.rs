@@ -2,26 +2,25 @@
 //! of its own. That of the last is in the output folder, and the others are in folders within it.
 //! The runs of remedies are in the store's log, so that the study does not depend on prices or sizes.
 
+use std::path::Path;
 use std::slice;
 
 use super::request::{CaseOptions, FailoverRequest};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
-use crate::analysis::store::folder::{Storage, StudyDir};
+use crate::analysis::store::folder::StudyDir;
 use crate::analysis::store::saved_runs::RunSubject;
 use crate::analysis::store::study::{Simulator, StudyRuns, check_replications};
 use crate::analysis::{Analysis, check_least_replications};
 use crate::experiment::design::WorkUnit;
 use crate::experiment::run_source::{Measured, RunSource, ShouldContinue};
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
-use crate::record::revision::REVISION;
 use crate::record::study::ReplicationValues;
 use crate::scenario::alignment::TrafficAlignment;
 use crate::sizing::failures::{
     FailoverDesign, FailureQuery, KeyedCase, RunValues, analyse, failure_classes, failure_runs,
     pilot_runs, settle_classes,
 };
-use crate::sizing::released;
 use crate::sizing::results::failover::FailoverFindings;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::Outputs;
@@ -56,7 +55,7 @@ impl Analysis {
                 folder.push(name);
                 storage.outputs = Outputs::Runs;
             }
-            planned.push((file, self.list_cases(request, file, &storage)?, storage));
+            planned.push((file, self.list_cases(request, file)?, storage));
         }
         let (command, count, mut studies) =
             (request.command_line(&self.files), request.first_replications(), Vec::new());
@@ -78,10 +77,32 @@ impl Analysis {
             let dir = StudyDir::new(&storage, manifest, &[&file.loaded], &self.store)?;
             let runs =
                 StudyRuns::open(&self.store, (dir, storage.shard), plan, &metrics, Some(&design))?;
-            runs.note_revision();
             studies.insert(0, FailureStudy { query, design, runs });
         }
         Ok(studies)
+    }
+
+    /// Returns whether `request` on these files made the `study` in `folder`. This recognises a study that
+    /// has no key of its request.
+    pub(crate) fn repeats_failover(
+        &self,
+        request: &FailoverRequest,
+        study: &StudyManifest,
+        folder: &Path,
+    ) -> bool {
+        let Some(entry) = &study.failover else { return false };
+        let has_same_options = entry.replications == request.replications
+            && serde_json::to_value(&request.options).is_ok_and(|options| options == entry.options);
+        let mut folders: Vec<_> =
+            entry.earlier_files.iter().map(|name| folder.join(name)).collect();
+        folders.push(folder.to_owned());
+        if !has_same_options || folders.len() != self.files.len() {
+            return false;
+        }
+        folders.iter().zip(&self.files).all(|(folder, file)| {
+            let Ok(Some(study)) = StudyManifest::read(folder) else { return false };
+            study.has_same_nodes() && study.has_scenarios(folder, &[&file.loaded])
+        })
     }
 
     /// With pairs, which may take hours, also says how many runs they need.
@@ -89,10 +110,9 @@ impl Analysis {
         &self,
         request: &FailoverRequest,
         file: &'a ComparedFile,
-        storage: &Storage,
     ) -> Result<(FailureQuery<'a>, FailoverDesign<'a>), AnalysisError> {
         let (monitor, count) = (&self.store.monitor, request.first_replications());
-        let options = options_for(&request.options, file, &self.files, storage)?;
+        let options = options_for(&request.options, file, &self.files)?;
         let loaded = file.loaded.file().load(options.set.clone())?;
         let mut query = options.query(file.loaded.file(), &loaded)?;
         query.compares_times |= self.files.len() > 1;
@@ -106,18 +126,14 @@ impl Analysis {
             );
             monitor.message("warning: ", &warning);
         }
-        let mut design = if let Some(study) = storage.outdated_study() {
-            released::failover_design(&query, study.revision)?
-        } else {
-            // All files are tried at the same times.
-            for other in self.files.iter().filter(|_| query.at.is_none()) {
-                let set = options_for(&request.options, other, &self.files, storage)?.set;
-                query
-                    .work_peaks
-                    .extend(self.store.work_peaks(&other.loaded.file().load(set)?.scenario)?);
-            }
-            FailoverDesign::new(&query, &loaded.scenario)?
-        };
+        // All files are tried at the same times.
+        for other in self.files.iter().filter(|_| query.at.is_none()) {
+            let set = options_for(&request.options, other, &self.files)?.set;
+            query
+                .work_peaks
+                .extend(self.store.work_peaks(&other.loaded.file().load(set)?.scenario)?);
+        }
+        let mut design = FailoverDesign::new(&query, &loaded.scenario)?;
         if query.tries_pairs {
             monitor.note(&format!(
                 "the failures and their pairs need {} runs",
@@ -137,7 +153,6 @@ fn options_for(
     given: &CaseOptions,
     file: &ComparedFile,
     files: &[ComparedFile],
-    storage: &Storage,
 ) -> Result<CaseOptions, AnalysisError> {
     if files.len() == 1 {
         return Ok(given.clone());
@@ -155,13 +170,8 @@ fn options_for(
             file.name
         )));
     }
-    let mut alignment =
-        TrafficAlignment::new(&file.loaded, &files[files.len() - 1].loaded).overrides();
-    if let Some(study) = storage.outdated_study() {
-        // The runs of another revision keep the alignment with which they were made.
-        alignment.retain(|option| study.has_override(option));
-    }
-    options.set.extend(alignment);
+    let last = &files[files.len() - 1];
+    options.set.extend(TrafficAlignment::new(&file.loaded, &last.loaded).overrides());
     Ok(options)
 }
 
@@ -201,8 +211,7 @@ impl FailureStudy<'_> {
             let runs = failure_runs(&self.design, request.replications, &mut source)?;
             source.check_complete(&runs)?;
         }
-        let findings = analyse(&self.design, request.replications, &mut source)?;
-        Ok(FailoverFindings { revision: self.runs.journal.revision(), ..findings })
+        analyse(&self.design, request.replications, &mut source)
     }
 }
 
@@ -287,11 +296,5 @@ impl RunSource<(usize, u32), RunValues, AnalysisError> for CaseRuns<'_, '_> {
             });
         }
         Ok(results)
-    }
-
-    fn offers(&self, run: &(usize, u32)) -> bool {
-        let journal = &self.runs.journal;
-        journal.revision() == REVISION
-            || self.unit_of(run).is_some_and(|unit| journal.contains(unit))
     }
 }

@@ -64,30 +64,8 @@ pub(crate) struct FailureQuery<'a> {
     pub(crate) compares_times: bool,
 }
 
-/// The times, failures, remedies and measurements from which the cases are made.
-pub(crate) struct CaseChoice<'c> {
-    pub(crate) outages: Vec<Window>,
-    /// The further hours that a run must cover.
-    pub(crate) peaks: Vec<Window>,
-    /// Whether a failure is tried if the user names none.
-    pub(crate) is_tried: &'c dyn Fn(&Failure, &Scenario) -> bool,
-    pub(crate) remedies: RemedyChoice<'c>,
-    pub(crate) measurements: &'c MeasurementChoice<'c>,
-}
-
-#[derive(Clone, Copy)]
-pub(crate) struct RemedyChoice<'c> {
-    pub(crate) list: &'c dyn Fn(&LoadedScenario, &Failure) -> Vec<Remedy>,
-    /// Adds the options that an earlier release printed, but did not store with its cases.
-    pub(crate) complete: &'c dyn Fn(Remedy, &LoadedScenario, &Failure) -> Remedy,
-}
-
-/// Returns the measurement for each outage time.
-type MeasurementChoice<'c> = dyn Fn(&Scenario, &[Window], &[Failure]) -> Vec<Measurement> + 'c;
-
 /// The cases of an analysis.
 #[derive(Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct FailoverDesign<'a> {
     source: ScenarioFile<'a>,
     /// One for each outage time, starting with the busy hour.
@@ -95,20 +73,16 @@ pub(crate) struct FailoverDesign<'a> {
     pub(super) failures: Vec<Failure>,
     /// Whether the user chose the parts.
     pub(super) has_chosen_parts: bool,
-    /// Whether only the worst failure of each kind gets remedies.
-    pub(crate) remedies_each_kind_once: bool,
     /// Those of the scenario as written, before its run is shortened and its faults are removed.
     pub(crate) caveats: Vec<String>,
     pub(crate) policies: Vec<PolicyCases>,
     /// For each failure, the remedies under the first policy.
     remedies: Vec<Vec<RemedyCases>>,
     cases: Vec<Case>,
-    /// The number of cases without a remedy, which come first.
+    /// The number of cases without a remedy. They come first, and are the variations of the study.
     pub(super) failure_case_count: usize,
     /// Whether pilots choose the times at which each failure is judged.
     pub(super) has_pilots: bool,
-    /// The folders of earlier releases have none.
-    pub(super) has_auxiliary_runs: bool,
     baselines: BaselineCache,
 }
 
@@ -197,18 +171,7 @@ impl CaseList<'_> {
 impl<'a> FailoverDesign<'a> {
     /// Plans the analysis of `scenario`, which is the request's source with its `--set` options.
     pub(crate) fn new(request: &FailureQuery<'a>, scenario: &Scenario) -> Result<Self, CaseError> {
-        let hints = TimeHints { targets: &request.targets.claims, work_peaks: &request.work_peaks };
-        let outages = times::repaired_outages(scenario, (request.at, request.duration), hints)?;
-        let peaks = times::repaired_outages(scenario, (None, None), TimeHints::default())?;
-        let list = RemedyList::default();
-        let remedies = RemedyChoice {
-            list: &|site, failure| {
-                if request.tries_remedies { list.of(site, failure) } else { Vec::new() }
-            },
-            complete: &|remedy, _, _| remedy,
-        };
-        let mut design = Self::at_times(request, scenario, outages, &peaks, remedies)?;
-        design.has_auxiliary_runs = true;
+        let mut design = Self::number_cases(request, scenario)?;
         // A target on one part or source tells lookalikes apart.
         let names_part = |target: &MetricClaim| {
             MetricSpec::find(&target.measure).and_then(MetricSpec::placeholder).is_some()
@@ -234,36 +197,12 @@ impl<'a> FailoverDesign<'a> {
         Ok(design)
     }
 
-    /// Plans an analysis of these `outages`. The site without a failure is judged at its `peaks`.
-    pub(crate) fn at_times(
-        request: &FailureQuery<'a>,
-        scenario: &Scenario,
-        outages: Vec<Window>,
-        peaks: &[Window],
-        remedies: RemedyChoice<'_>,
-    ) -> Result<Self, CaseError> {
-        let choice = CaseChoice {
-            outages,
-            peaks: peaks
-                .iter()
-                .filter_map(|peak| peak.intersection(scenario.measured_window()))
-                .collect(),
-            is_tried: &|failure, scenario| !failure.is_of_redundant_part(scenario),
-            remedies,
-            measurements: &|scenario, outages, failures| {
-                request.measurements(scenario, outages, failures)
-            },
-        };
-        Self::of_choice(request, scenario, &choice)
-    }
-
-    /// Numbers the cases of `choice`.
-    pub(crate) fn of_choice(
-        request: &FailureQuery<'a>,
-        scenario: &Scenario,
-        choice: &CaseChoice<'_>,
-    ) -> Result<Self, CaseError> {
-        let outages = &choice.outages;
+    /// Lists the cases, without finding the lookalikes among their failures.
+    fn number_cases(request: &FailureQuery<'a>, scenario: &Scenario) -> Result<Self, CaseError> {
+        let hints = TimeHints { targets: &request.targets.claims, work_peaks: &request.work_peaks };
+        let outages = times::repaired_outages(scenario, (request.at, request.duration), hints)?;
+        // The site without a failure is judged at these times.
+        let peaks = times::repaired_outages(scenario, (None, None), TimeHints::default())?;
         let faults = |names: &[String]| fault_options(scenario, outages[0], names);
         let load = |options: &[&[String]]| request.source.load(options.concat());
         let mut common = request.set.clone();
@@ -274,7 +213,9 @@ impl<'a> FailoverDesign<'a> {
             let is_valid = |option: &String| {
                 load(&[&request.set, std::slice::from_ref(option), &faults(&[])]).is_ok()
             };
-            let windows = [&outages[..], &choice.peaks].concat();
+            let measured = scenario.measured_window();
+            let mut windows = outages.clone();
+            windows.extend(peaks.iter().filter_map(|peak| peak.intersection(measured)));
             common.extend(times::length_option(scenario, &windows).filter(is_valid));
         }
         let mut policy_options: Vec<_> = (request.policies.iter())
@@ -285,7 +226,7 @@ impl<'a> FailoverDesign<'a> {
         }
         let baselines = policy_options.iter().map(|policy| load(&[&common, policy, &faults(&[])]));
         let baselines: Vec<_> = baselines.collect::<Result<_, _>>()?;
-        let failures = list_failures(request, choice, &baselines, &|name| {
+        let failures = list_failures(request, &baselines, &|name| {
             load(&[&common, &faults(&[name.to_owned()])])
         })?;
         let run = baselines[0].scenario.measured_window();
@@ -312,28 +253,31 @@ impl<'a> FailoverDesign<'a> {
             }
             let [baseline, failed] =
                 [&[][..], &failure.names].map(|names| list.cases_of([&common, &remedy.set], names));
-            let remedy = (choice.remedies.complete)(remedy, &baselines[0], failure);
             RemedyCases { remedy, baseline, failed }
         };
-        let remedies = failures.iter().map(|failure| {
-            let proposed = (choice.remedies.list)(&baselines[0], failure).into_iter();
-            proposed.map(|remedy| remedy_cases(failure, remedy)).collect()
-        });
-        let remedies = remedies.collect();
+        let remedy_list = RemedyList::default();
+        let mut remedies = Vec::new();
+        for failure in &failures {
+            let proposed = if request.tries_remedies {
+                remedy_list.of(&baselines[0], failure)
+            } else {
+                Vec::new()
+            };
+            remedies
+                .push(proposed.into_iter().map(|remedy| remedy_cases(failure, remedy)).collect());
+        }
 
         Ok(Self {
             source: request.source.clone(),
-            measurements: (choice.measurements)(&baselines[0].scenario, &outages, &failures),
+            measurements: request.measurements(&baselines[0].scenario, &outages, &failures),
             failures,
             has_chosen_parts: !request.parts.is_empty(),
             caveats: scenario.caveats(),
-            remedies_each_kind_once: true,
             policies,
             remedies,
             cases: list.cases,
             failure_case_count,
             has_pilots: outages.len() > 1 && !request.compares_times,
-            has_auxiliary_runs: false,
             baselines: BaselineCache::default(),
         })
     }
@@ -539,33 +483,23 @@ impl<'a> FailoverDesign<'a> {
 
     /// Returns the number of the runs that settle the targets of `case`, after its first ones.
     pub(super) fn further_runs_of(&self, case: usize) -> usize {
-        if self.has_auxiliary_runs && self.cases[case].baseline != case {
-            self.auxiliary_of(case)
-        } else {
-            case
-        }
+        if self.cases[case].baseline == case { case } else { self.auxiliary_of(case) }
     }
 
     pub(crate) const fn case_count(&self) -> usize {
         self.cases.len()
     }
 
-    /// Returns the number of cases that are variations of the study. Only those of earlier releases
-    /// include the remedies.
-    const fn study_case_count(&self) -> usize {
-        if self.has_auxiliary_runs { self.failure_case_count } else { self.cases.len() }
-    }
-
     /// Returns the variation of [`Self::study_plan`] that has the runs with this `number`, if any has.
     pub(crate) fn variation_of(&self, number: usize) -> Option<usize> {
         let (case, is_auxiliary) = self.case_of(number);
-        let count = self.study_case_count();
+        let count = self.failure_case_count;
         (case < count).then_some(if is_auxiliary { case + count } else { case })
     }
 
     /// The inverse of [`Self::variation_of`].
     pub(crate) const fn number_of(&self, variation: usize) -> usize {
-        match variation.checked_sub(self.study_case_count()) {
+        match variation.checked_sub(self.failure_case_count) {
             Some(case) => self.auxiliary_of(case),
             None => variation,
         }
@@ -573,7 +507,7 @@ impl<'a> FailoverDesign<'a> {
 
     /// Returns the scenario of a variation of [`Self::study_plan`].
     pub(crate) fn scenario_of_variation(&self, variation: usize) -> Cow<'_, Scenario> {
-        self.scenario(variation % self.study_case_count()).expect("only valid cases are run")
+        self.scenario(variation % self.failure_case_count).expect("only valid cases are run")
     }
 
     pub(crate) fn policy_names(&self) -> Vec<&'static str> {
@@ -606,9 +540,9 @@ impl<'a> FailoverDesign<'a> {
             let prefix = if time == 0 { String::new() } else { format!("outage{}:", time + 1) };
             measurement.names().into_iter().map(move |name| format!("{prefix}{name}"))
         });
-        let cases = &self.cases[..self.study_case_count()];
+        let cases = &self.cases[..self.failure_case_count];
         let mut variations: Vec<_> = (1..).zip(cases).map(variation).collect();
-        for index in (0..cases.len()).filter(|_| self.has_auxiliary_runs) {
+        for index in 0..cases.len() {
             let Variation { name, set } = variations[index].clone();
             variations.push(Variation { name: format!("auxiliary runs of {name}"), set });
         }
@@ -672,7 +606,6 @@ fn fault_options(scenario: &Scenario, window: Window, names: &[String]) -> Vec<S
 /// loads the scenario in which the named part fails.
 fn list_failures(
     request: &FailureQuery<'_>,
-    choice: &CaseChoice<'_>,
     baselines: &[LoadedScenario],
     with_fault: &dyn Fn(&str) -> Result<LoadedScenario, ScenarioError>,
 ) -> Result<Vec<Failure>, CaseError> {
@@ -701,7 +634,7 @@ fn list_failures(
     }
     if request.parts.is_empty() {
         singles = selection::of_every_part(scenario);
-        singles.retain(|failure| applies(failure) && (choice.is_tried)(failure, scenario));
+        singles.retain(|failure| applies(failure) && !failure.is_of_redundant_part(scenario));
         if singles.is_empty() {
             return Err(CaseError::AllRedundant);
         }

@@ -40,8 +40,6 @@ pub(crate) struct Measurement {
     availability_probe: usize,
     pub(super) backlog_probe: usize,
     recovery_probe: usize,
-    /// The [`FURTHER_COUNTS`], unless the runs lack them.
-    pub(crate) further_counts: &'static [&'static str],
 }
 
 impl HasContent for Measurement {
@@ -51,7 +49,7 @@ impl HasContent for Measurement {
             &self.probes(),
             &self.criteria.probes,
             &self.criteria.checked_probes(),
-            &self.further_counts,
+            &FURTHER_COUNTS.as_slice(),
         ];
         values.write_to(out);
     }
@@ -69,14 +67,6 @@ impl Measurement {
         if let Some(hour) = parts.find_map(|&part| scenario.repair_hour(part, outage)) {
             criteria.add_repair_hour(scenario, hour);
         }
-        Self::with_criteria(scenario, criteria, outage)
-    }
-
-    pub(crate) fn with_criteria(
-        scenario: &Scenario,
-        mut criteria: Criteria,
-        outage: Window,
-    ) -> Self {
         let availability_probe = criteria.ensure_probe("availability.weighted", Some(outage));
         let aftermath = Window { from: outage.from, until: scenario.measured_window().until };
         let mut probe = |metric| criteria.ensure_probe(metric, Some(aftermath));
@@ -91,7 +81,6 @@ impl Measurement {
             availability_probe,
             backlog_probe,
             recovery_probe,
-            further_counts: &FURTHER_COUNTS,
         }
     }
 
@@ -124,28 +113,24 @@ impl Measurement {
         &self.normal_criteria().probes
     }
 
-    fn count_names(&self) -> impl Iterator<Item = &'static str> {
-        HarmEstimates::NAMES.into_iter().chain(self.further_counts.iter().copied())
+    fn count_names() -> impl Iterator<Item = &'static str> {
+        HarmEstimates::NAMES.into_iter().chain(FURTHER_COUNTS)
     }
 
     pub(super) fn value_count(&self) -> usize {
-        self.probes().len() + self.count_names().count() + BACKLOG_INTERVALS
+        self.probes().len() + Self::count_names().count() + BACKLOG_INTERVALS
     }
 
     /// Completes the `values` of the first probes of a run.
     pub(super) fn row(&self, mut values: RunValues, tally: HarmTally) -> RunValues {
         values.resize(self.probes().len(), None);
-        values
-            .extend(self.count_names().zip(tally.counts).map(|(_, count)| Some(f64::from(count))));
+        values.extend(tally.counts.map(|count| Some(f64::from(count))));
         values.extend(tally.backlog.finish().into_iter().map(Some));
         values
     }
 
-    /// Returns the mean of the count at `index` of [`FURTHER_COUNTS`], or 0 if `runs` lack it.
+    /// Returns the mean of the count at `index` of [`FURTHER_COUNTS`].
     fn further_count(&self, index: usize, runs: &[RunValues]) -> f64 {
-        if index >= self.further_counts.len() {
-            return 0.0;
-        }
         let column = self.probes().len() + HarmEstimates::NAMES.len() + index;
         runs.iter().filter_map(|run| run[column]).sum::<f64>() / runs.len() as f64
     }
@@ -180,7 +165,7 @@ impl Measurement {
     /// Returns the name of each value.
     pub(super) fn names(&self) -> Vec<String> {
         let probes = self.probes().iter().map(WindowedMetric::name);
-        let counts = self.count_names().map(|name| format!("faxes:{name}"));
+        let counts = Self::count_names().map(|name| format!("faxes:{name}"));
         let backlog = (1..=BACKLOG_INTERVALS).map(|number| format!("backlog:{number}"));
         probes.chain(counts).chain(backlog).collect()
     }
@@ -213,7 +198,7 @@ impl Measurement {
         };
 
         let uncleared_runs = column(self.recovery_probe).filter(|it| is_unrecovered(*it)).count();
-        let first_interval = first_count + self.count_names().count();
+        let first_interval = first_count + Self::count_names().count();
         let mut totals = Vec::new();
         for run in runs {
             totals
@@ -236,7 +221,6 @@ impl Measurement {
             backlog: (first_interval..first_interval + BACKLOG_INTERVALS).map(average).collect(),
             targets: Vec::new(),
             missed_only_at: None,
-            ranks_by_clear_counts: false,
             by_time: Vec::new(),
         };
         self.check_stop(&mut impact, runs, baseline.unwrap_or(runs));

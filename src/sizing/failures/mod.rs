@@ -19,15 +19,14 @@ pub(crate) mod year;
 
 use std::ops::Range;
 
-pub(crate) use self::design::{CaseChoice, FailoverDesign, FailureQuery, RemedyChoice};
 use self::design::{Cases, PolicyCases, RemedyCases};
+pub(crate) use self::design::{FailoverDesign, FailureQuery};
 pub(crate) use self::keyed_case::KeyedCase;
-pub(crate) use self::measurement::{Measurement, RunValues};
+pub(crate) use self::measurement::RunValues;
 use crate::experiment::run_source::{CaseRun, Measured, RunSource};
 use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::events::Direction;
-use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 use crate::simulation::ServiceModel;
@@ -43,8 +42,6 @@ use crate::sizing::results::failover::{
 pub(crate) const DEFAULT_REPLICATIONS: u32 = 20;
 /// The number of failures for which remedies are simulated.
 const REMEDIED_FAILURES: usize = 3;
-
-const UNSAVED_REMEDIES: &str = "Remedies without saved runs are left out.";
 
 /// Executes and keeps runs, each given as a case and a replication number. The analysis reads them
 /// case by case, so that its memory does not grow with their number.
@@ -156,7 +153,6 @@ pub(crate) fn analyse<E>(
     analysis.execute("failures", &runs)?;
     let scenario = design.baseline();
     let mut findings = FailoverFindings {
-        revision: REVISION,
         outages: design.measurements.iter().map(|it| it.outage).collect(),
         measured: scenario.measured_window(),
         start: scenario.start.since_monday(),
@@ -185,8 +181,7 @@ pub(crate) fn analyse<E>(
         let parts = harmful.map(|((index, _), _)| &design.failures[*index].parts[..]);
         findings.caveats.extend(scenario.dead_trunk_note(parts));
     }
-    let lacks_remedies = analysis.add_remedies(&mut findings.policies[0].failures)?;
-    findings.caveats.extend(lacks_remedies.then(|| UNSAVED_REMEDIES.to_owned()));
+    analysis.add_remedies(&mut findings.policies[0].failures)?;
     for policy in &mut findings.policies {
         policy.failures.stable_sort_by(|a, b| b.impact.compare_failures(&a.impact));
     }
@@ -324,7 +319,6 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         }
         let down: Vec<_> = scenario.active_faults().map(|fault| fault.part).collect();
         impact.moved_numbers = moved_numbers(&scenario, &down);
-        impact.ranks_by_clear_counts = self.design.has_auxiliary_runs;
         Ok(impact)
     }
 
@@ -362,10 +356,6 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
             impacts.iter().filter(|_| cases.len() > 1).map(|(_, impact)| impact.clone()).collect();
         let (case, worst) = impacts.into_iter().reduce(worse_of).expect("there is an outage time");
         Ok((case, Impact { by_time, ..worst }))
-    }
-
-    fn has_runs(&self, case: usize) -> bool {
-        (1..=self.replications).all(|replication| self.source.offers(&(case, replication)))
     }
 
     fn findings_by_policy(&mut self) -> Result<Vec<PolicyFindings>, E> {
@@ -442,13 +432,8 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
     ) -> Result<Vec<TargetResult>, E> {
         let (criteria, first_column) =
             (self.design.criteria(case), self.design.columns(case).start);
-        let (mut count, mut limit) = (self.replications, self.limit);
-        if !criteria.allows_follow_up_runs && !limit.is_fixed {
-            count += (count + 1..u32::MAX)
-                .take_while(|&run| self.source.offers(&(case, run)))
-                .count() as u32;
-            limit = RunLimit::fixed(count);
-        }
+        let count = self.replications;
+        let judge = Judge::new(self.limit, criteria.checks.len());
         let mut source = |_: &str, runs: &[CaseRun]| {
             let probes = first_column..first_column + criteria.probes.len();
             let is_further = runs[0].replication > count;
@@ -458,7 +443,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
                 probes,
             )
         };
-        let mut evaluator = Evaluator::new(criteria, 1, Judge::new(limit, criteria.checks.len()));
+        let mut evaluator = Evaluator::new(criteria, 1, judge);
         evaluator.skip_inapplicable_checks(0, scenario);
         evaluator.settle_each_target();
         evaluator.extend(count, (&mut source, ""))?;
@@ -501,33 +486,27 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
                 let names: Vec<_> = proposed.map(|it| &it.remedy.description).collect();
                 let is_new = !kinds.contains(&(failure.kind, names.clone()));
                 kinds.push((failure.kind, names));
-                is_new || !design.remedies_each_kind_once
+                is_new
             };
             chosen.extend(group.into_iter().filter(is_new_kind).take(REMEDIED_FAILURES));
         }
         chosen
     }
 
-    /// Simulates the remedies for the worst of the first policy's `failures`. Returns whether any
-    /// are left out, because the source lacks their runs.
-    fn add_remedies(&mut self, failures: &mut [FailureFinding]) -> Result<bool, E> {
+    /// Simulates the remedies for the worst of the first policy's `failures`.
+    fn add_remedies(&mut self, failures: &mut [FailureFinding]) -> Result<(), E> {
         let (design, worst) = (self.design, self.failures_to_remedy(failures));
         let remedies_for = |index: usize| {
             let proposed = design.remedies_of(index).iter();
             proposed.filter(|it| it.cases().all(|case| design.scenario(case).is_some()))
         };
         let all_remedies = worst.iter().flat_map(|&index| remedies_for(index));
-        let (saved, unsaved): (Vec<_>, Vec<_>) =
-            all_remedies.partition(|remedy| remedy.cases().all(|case| self.has_runs(case)));
-        let cases: Vec<_> = saved.iter().map(|remedy| [&remedy.failed, &remedy.baseline]).collect();
+        let cases: Vec<_> = all_remedies.map(|remedy| [&remedy.failed, &remedy.baseline]).collect();
         let runs = self.first_runs(&cases)?;
         self.execute("remedies", &runs)?;
         for index in worst {
             let mut remedies = Vec::new();
             for RemedyCases { remedy, baseline, failed } in remedies_for(index) {
-                if unsaved.iter().any(|remedy| remedy.failed == *failed) {
-                    continue;
-                }
                 let (case, impact) = self.worst_impact(failed, Some(baseline))?;
                 let unfailed =
                     baseline[failed.iter().position(|&other| other == case).unwrap_or(0)];
@@ -552,6 +531,6 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
             });
             failures[index].remedies = Some(remedies);
         }
-        Ok(!unsaved.is_empty())
+        Ok(())
     }
 }

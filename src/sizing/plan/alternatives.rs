@@ -60,7 +60,7 @@ impl PlanSearch<'_> {
         let site = &self.site.with_overrides(&set)?;
         let request =
             &PlanRequest { also: Vec::new(), survives_server: false, ..self.request.clone() };
-        let requirements = &request.requirements(&[]);
+        let requirements = request.requirements(&[]);
         let Some(ordinary) = PlanSearch { request, requirements, ..*self }.brief_plan(site)? else {
             return Ok(None);
         };

@@ -3,7 +3,6 @@
 use serde_json::Value as Json;
 
 use super::search::KeySearch;
-use crate::record::revision::REVISION;
 use crate::report::format::with_patent_name;
 use crate::report::screen::Summary;
 use crate::report::{format, json};
@@ -31,15 +30,13 @@ pub struct Plan {
     pub(crate) advice: PlanAdvice,
     /// Set if the analysis was cancelled when only further advice was left. The text says how far it got.
     pub(crate) cancellation: Option<String>,
-    /// The model revision of the runs.
-    pub(crate) revision: u32,
     /// Whether the folder is from another revision, and so takes no further files.
     pub(crate) has_outdated_folder: bool,
 }
 
 impl Plan {
     pub(super) const fn new(answer: Answer, advice: PlanAdvice) -> Self {
-        Self { answer, advice, cancellation: None, revision: REVISION, has_outdated_folder: false }
+        Self { answer, advice, cancellation: None, has_outdated_folder: false }
     }
 
     /// Returns the smallest or cheapest design that is known to meet the targets in all requested
@@ -63,7 +60,7 @@ impl Plan {
     }
 
     pub(crate) fn render_json(&self) -> String {
-        let mut document = self.answer.to_json(self.revision);
+        let mut document = self.answer.to_json();
         plan::add_advice(&mut document, &self.advice);
         json::pretty_print(&document)
     }
@@ -129,15 +126,14 @@ impl Answer {
         }
     }
 
-    fn to_json(&self, revision: u32) -> Json {
+    fn to_json(&self) -> Json {
         match self {
-            Self::Capacity(plan) => plan::plan_json(revision, plan),
-            Self::Designs(plan) => plan::designs_json(revision, plan),
+            Self::Capacity(plan) => plan::plan_json(plan),
+            Self::Designs(plan) => plan::designs_json(plan),
             Self::KeySearch(search) => {
                 let KeySearch { sizing, as_written, busy_day, warnings, page, .. } = &**search;
-                let own =
-                    plan::search_json(revision, sizing, as_written, busy_day.as_ref(), warnings);
-                plan::with_page(own, page.as_ref().map(|page| page.to_json(revision)))
+                let own = plan::search_json(sizing, as_written, busy_day.as_ref(), warnings);
+                plan::with_page(own, page.as_ref().map(Self::to_json))
             }
         }
     }

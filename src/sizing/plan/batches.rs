@@ -16,7 +16,7 @@ impl PlanSearch<'_> {
             return Ok(None);
         };
         let request = &PlanRequest { targets, ..self.request.clone() };
-        let requirements = &request.requirements(self.work_peaks);
+        let requirements = request.requirements(self.work_peaks);
         let relaxed = PlanSearch { request, requirements, ..*self }.brief_plan(&site)?;
         let design = relaxed.and_then(|relaxed| self.smaller_design(plan, &relaxed));
         Ok(design.map(|design| BatchAdvice { design: Some(design), ..advice }))

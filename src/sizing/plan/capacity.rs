@@ -50,18 +50,12 @@ impl PlanSearch<'_> {
                 loaded.scenario.servers[0].name
             )));
         }
-        let mut situations = self.requirements.kinds(loaded)?;
+        let mut situations = self.requirements.situations(loaded)?;
         if let Some(factor) = loaded.scenario.busy_day_factor() {
             situations.insert(1, (SituationKind::BusyDay(factor), situations[0].1.clone()));
         }
         let candidates = axis.map(candidate_counts).transpose()?.unwrap_or_default();
-        let request = CapacityRequest::with_builder(
-            self.requirements,
-            loaded,
-            resource.clone(),
-            situations,
-            self.limit,
-        )?;
+        let request = CapacityRequest::new(loaded, resource.clone(), situations, self.limit)?;
         Ok(CapacityRequest {
             candidates,
             prices,

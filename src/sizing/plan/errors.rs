@@ -4,13 +4,6 @@ use crate::analysis::error::{AnalysisError, invalid};
 use crate::sizing::capacity::candidates::CandidateError;
 use crate::sizing::capacity::designs::MissingPrice;
 use crate::sizing::cases::CaseError;
-use crate::sizing::released::Unanswered;
-
-impl From<Unanswered> for AnalysisError {
-    fn from(_: Unanswered) -> Self {
-        Self::incomplete("a saved run is missing")
-    }
-}
 
 impl From<CaseError> for AnalysisError {
     fn from(error: CaseError) -> Self {

@@ -34,7 +34,7 @@ pub use self::answer::Plan;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::store::folder::Storage;
-use crate::analysis::store::study::{check_replications, restart_note, revision_note};
+use crate::analysis::store::study::{check_replications, restart_note};
 use crate::analysis::{Analysis, check_least_replications};
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
@@ -42,16 +42,14 @@ use crate::report::origin::{Command, option_args};
 use crate::scenario::{Axis, LoadedScenario, unquote};
 use crate::sizing::capacity::candidates::Candidates;
 use crate::sizing::capacity::resource::SizedResource;
-use crate::sizing::capacity::{PlanRuns, RemedyRuns, SituationBuilder};
+use crate::sizing::capacity::{PlanRuns, RemedyRuns};
 use crate::sizing::cases::Requirements;
 use crate::sizing::cases::evaluation::{FaxBudget, RunLimit};
-use crate::sizing::released::{self, ReleasedRequirements, SavedRuns};
 use crate::sizing::report::capacity::{format_capacity, parts as part_wording};
 use crate::sizing::report::failover::set_options;
 use crate::sizing::results::capacity::Prices;
 use crate::sizing::results::designs::EquipmentPrices;
 use crate::sizing::results::plan_advice::PlanAdvice;
-use crate::study_store::journal::read_headers;
 use crate::units::{Span, Time};
 use crate::words::join_with_and;
 
@@ -118,7 +116,6 @@ impl PlanRequest {
             survives_server: self.survives_server,
             server_downtime: self.server_downtime,
             work_peaks,
-            released_starts: None,
         }
     }
 
@@ -191,18 +188,15 @@ impl Analysis {
             site: loaded,
             request,
             axes: &axes,
-            requirements: &requirements,
+            requirements,
             limit,
-            is_saved: false,
         };
         let has_prices = request.equipment_prices.is_some() || request.loss_prices.is_some();
         let is_along_key = axes.len() == 1 && request.also.is_empty() && !has_prices;
         let mut plan = if is_along_key { search.in_study() } else { search.in_log() }?;
-        if plan.revision == REVISION {
-            match search.complete(&mut plan) {
-                Err(AnalysisError::Cancelled(progress)) => plan.cancellation = Some(progress),
-                result => result?,
-            }
+        match search.complete(&mut plan) {
+            Err(AnalysisError::Cancelled(progress)) => plan.cancellation = Some(progress),
+            result => result?,
         }
         plan.answer.add_changes(loaded);
         self.store.note_saved_runs();
@@ -235,17 +229,15 @@ impl Analysis {
     }
 }
 
-/// A request with the rules by which it is answered.
+/// A request with the site and the limits for which it is answered.
 #[derive(Clone, Copy)]
 struct PlanSearch<'a> {
     analysis: &'a Analysis,
     site: &'a LoadedScenario,
     request: &'a PlanRequest,
     axes: &'a [Axis],
-    requirements: &'a dyn SituationBuilder,
+    requirements: Requirements<'a>,
     limit: RunLimit,
-    /// Whether the runs are those of an earlier model, to which none can be added.
-    is_saved: bool,
     /// Whether only the minimum is wanted.
     is_brief: bool,
     work_peaks: &'a [Time],
@@ -271,25 +263,12 @@ impl<'a> PlanSearch<'a> {
             self.limit.usual = self.limit.most.min(KEY_SEARCH_RUNS);
         }
         let storage = &self.analysis.storage;
-        let (Some(study), Some(folder)) = (storage.outdated_study(), &storage.folder) else {
-            return self.along_key(storage);
-        };
-        if let Some(revision) = study.revision
-            && !released::reads(study.revision)
-            && study.is_search()
-        {
-            return self.start_again(revision, folder, &|| self.along_key(&Storage::default()));
+        match storage.other_revision() {
+            Some((revision, folder)) => {
+                self.start_again(revision, folder, &|| self.along_key(&Storage::default()))
+            }
+            None => self.along_key(storage),
         }
-        let released = ReleasedRequirements::new(self.request.requirements(&[]), study.revision);
-        let limit = released.limit(self.limit, KEY_SEARCH_RUNS);
-        let site = &self.site.read_as_released()?;
-        let saved = PlanSearch { site, requirements: &released, limit, is_saved: true, ..self }
-            .along_key(storage);
-        let revision =
-            read_headers(folder, &[])?.first().map_or(REVISION, |header| header.revision);
-        self.saved_or_new(saved, (&released, revision, folder), &|| {
-            self.along_key(&Storage::default())
-        })
     }
 
     /// Makes any other search, and keeps the runs in a log.
@@ -299,46 +278,11 @@ impl<'a> PlanSearch<'a> {
             if let Some(revision) =
                 log.revision.filter(|revision| *revision != REVISION && !storage.force)
             {
-                if !released::reads(Some(revision)) {
-                    return self.start_again(revision, folder, &|| self.search(&mut &*store));
-                }
-                let released =
-                    ReleasedRequirements::new(self.request.requirements(&[]), Some(revision));
-                let limit = released.limit(self.limit, self.limit.usual);
-                let mut runs = SavedRuns::new(log, revision, self.site.file().name);
-                let site = &self.site.read_as_released()?;
-                let saved =
-                    PlanSearch { site, requirements: &released, limit, is_saved: true, ..self }
-                        .search(&mut runs);
-                return self.saved_or_new(saved, (&released, revision, folder), &|| {
-                    self.search(&mut &*store)
-                });
+                return self.start_again(revision, folder, &|| self.search(&mut &*store));
             }
             store.use_log(log);
         }
         self.search(&mut &*store)
-    }
-
-    /// Returns the answer from the `saved` runs of another model revision. If they are too few,
-    /// starts again, and leaves their folder as it is.
-    fn saved_or_new(
-        &self,
-        saved: Result<Plan, AnalysisError>,
-        (released, revision, folder): (&ReleasedRequirements<'_>, u32, &Path),
-        search_again: &dyn Fn() -> Result<Plan, AnalysisError>,
-    ) -> Result<Plan, AnalysisError> {
-        if let Err(AnalysisError::Incomplete(_)) = saved {
-            return self.start_again(revision, folder, search_again);
-        }
-        let mut answer = saved?.answer;
-        self.analysis.store.monitor.note(&revision_note(revision, folder));
-        answer.warnings_mut().extend(released.caveats());
-        if let Answer::KeySearch(search) = &mut answer
-            && let Some(page) = &mut search.page
-        {
-            page.warnings_mut().extend(released.caveats());
-        }
-        Ok(Plan { revision, has_outdated_folder: true, ..Plan::new(answer, PlanAdvice::default()) })
     }
 
     /// Answers from new runs, and leaves the `folder` of another model `revision` as it is.

@@ -23,7 +23,7 @@ impl PlanSearch<'_> {
         situations: &[Situation],
     ) -> Result<PlanAdvice, AnalysisError> {
         let mut advice = PlanAdvice::default();
-        if self.is_saved || self.is_brief || situations.iter().all(|own| own.check_count() == 0) {
+        if self.is_brief || situations.iter().all(|own| own.check_count() == 0) {
             return Ok(advice);
         }
         let present = self.judge_present(situations)?;

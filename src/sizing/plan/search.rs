@@ -67,7 +67,7 @@ impl PlanSearch<'_> {
         };
         let found = bisection::search(candidates, self.limit, &mut source)
             .map_err(|error| with_free_settings(error, &advice))?;
-        let (scenario, situations) = (&loaded.scenario, self.requirements.kinds(loaded)?);
+        let (scenario, situations) = (&loaded.scenario, self.requirements.situations(loaded)?);
         let claims = &situations[0].1.claims;
         let mut sizing = summarise(&found, axis, claims);
         if sizing.tried.iter().all(|trial| trial.mean.is_none() && trial.met != TargetVerdict::No) {
@@ -85,9 +85,6 @@ impl PlanSearch<'_> {
         let mut warnings = Scenario::warnings_of(&[&candidates.load(&[index])?.scenario]);
         warnings.extend(found.warning.clone().into_iter().chain(candidates.order_warning()));
         warnings.extend(outage_notes(&candidates.situations(&[index])?));
-        // No earlier model saved the runs from here on, so they follow the current rules.
-        let current = self.request.requirements(self.work_peaks);
-        let candidates = Candidates { requirements: &current, ..candidates };
         let busy_day = bisection::search_busy_day(candidates, found.count, self.limit, &mut store)?;
         let setting = format!("{} = {}", axis.path, unquote(&axis.values[index]));
         let mut findings = Vec::new();
@@ -145,12 +142,7 @@ impl PlanSearch<'_> {
         let metrics = recorded_metrics(&study.design, &dir);
         let runs = StudyRuns::open(store, (dir, None), plan, metrics, None)?;
         runs.attach_log(run_log::FILE)?;
-        Ok(JournalRuns {
-            study,
-            runs,
-            store: (!self.is_saved).then_some(store),
-            takeover_sums: [0.0; 2],
-        })
+        Ok(JournalRuns { study, runs, takeover_sums: [0.0; 2] })
     }
 
     /// Returns what formulas and rules of thumb give.
@@ -195,12 +187,8 @@ impl PlanSearch<'_> {
             let request = DesignRequest { candidates, prices: None, limit: self.limit };
             return Ok(Answer::Designs(Box::new(request.plan_of_bisection(found, &mut store)?)));
         };
-        let (mut request, values, open) = (
-            PlanSearch { requirements: candidates.requirements, ..*self }
-                .capacity_request(resource)?,
-            &self.axes[0].values,
-            found.search.undecided(),
-        );
+        let (mut request, values, open) =
+            (self.capacity_request(resource)?, &self.axes[0].values, found.search.undecided());
         let number = |value: Option<&String>| {
             unquote(value.unwrap_or(&values[values.len() - 1])).parse().unwrap_or(1)
         };

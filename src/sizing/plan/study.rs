@@ -20,7 +20,6 @@ use crate::sizing::capacity::candidates::{CandidateError, Candidates};
 use crate::sizing::capacity::{RunObservation, RunSpec, Situation};
 use crate::sizing::cases::CaseError;
 use crate::sizing::cases::criteria::Criteria;
-use crate::sizing::released::Unanswered;
 use crate::sizing::results::capacity::SituationKind;
 
 /// The metrics for the number of faxes offered, and the number taken over by another server.
@@ -67,7 +66,7 @@ impl SearchStudy {
             Design::of_files(&[("", candidates.loaded.file())], by_value, &policies, 0, &metrics)?;
         let mut design = design.with_cases(cases);
         design.measure_in_windows(&probes);
-        let (_, targets) = &candidates.requirements.kinds(candidates.loaded)?[0];
+        let (_, targets) = &candidates.requirements.situations(candidates.loaded)?[0];
         let busy_signals = BusySignalMetrics::new(
             targets.claims.iter().map(|claim| &*claim.measure),
             &candidates.loaded.scenario,
@@ -137,8 +136,6 @@ fn add_measurements(
 pub(super) struct JournalRuns<'a> {
     pub(super) study: SearchStudy,
     pub(super) runs: StudyRuns<'a>,
-    /// Without a store, only saved runs are supplied.
-    pub(super) store: Option<&'a RunStore>,
     /// The sums of [`TAKEOVER_METRICS`] at the largest value.
     pub(super) takeover_sums: [f64; 2],
 }
@@ -192,18 +189,13 @@ impl RunSource<RunSpec<'_>, RunObservation, AnalysisError> for JournalRuns<'_> {
     ) -> Result<Vec<Measured<RunObservation>>, AnalysisError> {
         let study = &self.study;
         let units: Vec<_> = runs.iter().map(|run| study.unit_of(run)).collect();
-        match self.store {
-            Some(store) => {
-                let new_units = self.runs.missing(&units);
-                let batch = Batch { study, store, runs, units: &units, new_units };
-                self.runs.complete(&units, ["replications", status], &batch)?;
-                // The log's copies of these runs need no second check, and do not count again.
-                for run in runs {
-                    store.first_use(&run.case_key(), run);
-                }
-            }
-            None if self.runs.missing(&units).is_empty() => self.runs.count_as_used(&units),
-            None => return Err(Unanswered.into()),
+        let store = self.runs.store;
+        let new_units = self.runs.missing(&units);
+        let batch = Batch { study, store, runs, units: &units, new_units };
+        self.runs.complete(&units, ["replications", status], &batch)?;
+        // The log's copies of these runs need no second check, and do not count again.
+        for run in runs {
+            store.first_use(&run.case_key(), run);
         }
         let mut observations = Vec::new();
         for (run, unit) in runs.iter().zip(units) {

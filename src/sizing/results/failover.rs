@@ -17,8 +17,6 @@ pub(crate) const DOMAIN_KIND: &str = "failure domain";
 /// The findings for all policies.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct FailoverFindings {
-    /// The model revision of the runs.
-    pub(crate) revision: u32,
     /// The times at which each part is down, in separate runs. The first is the busiest, or the
     /// time that the user chose.
     pub(crate) outages: Vec<Window>,
@@ -289,9 +287,6 @@ pub(crate) struct Impact {
     pub(crate) targets: Vec<TargetResult>,
     /// The start of an outage at which a target is missed, if none is missed in `outage`.
     pub(crate) missed_only_at: Option<Time>,
-    /// Whether missed targets rank, and a fraction of a fax that chance explains only breaks ties. The
-    /// folders of earlier releases keep their order.
-    pub(crate) ranks_by_clear_counts: bool,
     /// If this is the worst of several outage times, the impact at each that was judged.
     pub(crate) by_time: Vec<Self>,
 }
@@ -367,22 +362,19 @@ impl Impact {
     /// Orders failures from the mildest to the worst. One that misses a target is worse than one that does
     /// not.
     pub(crate) fn compare_failures(&self, other: &Self) -> std::cmp::Ordering {
-        let is_missed = |impact: &Self| {
-            impact.ranks_by_clear_counts && impact.verdict() == Some(TargetVerdict::No)
-        };
+        let is_missed = |impact: &Self| impact.verdict() == Some(TargetVerdict::No);
         is_missed(self).cmp(&is_missed(other)).then_with(|| self.compare(other))
     }
 
-    /// Orders impacts by their harm, from the mildest to the worst.
+    /// Orders impacts by their harm, from the mildest to the worst. A fraction of a fax that chance explains
+    /// only breaks ties.
     pub(crate) fn compare(&self, other: &Self) -> std::cmp::Ordering {
         let key = |impact: &Self| {
-            let Self { faxes, service_stop, peak_backlog, ranks_by_clear_counts, .. } = impact;
-            let is_missed = *ranks_by_clear_counts
-                && impact.missed_only_at.is_none()
-                && impact.verdict() == Some(TargetVerdict::No);
+            let Self { faxes, service_stop, peak_backlog, .. } = impact;
+            let is_missed =
+                impact.missed_only_at.is_none() && impact.verdict() == Some(TargetVerdict::No);
             let counts = [faxes.missed, faxes.unfinished, faxes.late, faxes.duplicated];
-            let clear = counts
-                .map(|count| if *ranks_by_clear_counts { clear_value(count) } else { count.value });
+            let clear = counts.map(clear_value);
             (clear, is_missed, counts.map(|count| count.value), *service_stop, peak_backlog.value)
         };
         key(self).partial_cmp(&key(other)).expect("means of counts are numbers")

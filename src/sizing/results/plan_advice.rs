@@ -9,7 +9,7 @@ use crate::units::{Span, Time};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PlanAdvice {
-    /// `None` if the site cannot be judged as it is, or if the runs are those of an earlier model.
+    /// `None` if the site cannot be judged as it is.
     pub(crate) present: Option<PresentSite>,
     pub(crate) settings: Option<SettingAdvice>,
     pub(crate) without_faults: Option<SizeWithoutFaults>,

@@ -201,136 +201,145 @@ fn studies_are_extended_unless_their_revision_differs() {
     }
 }
 
+/// The folders of `failover` that have results, but no saved answer.
+const FAILOVER_FOLDERS: [(&str, &str); 7] = [
+    ("69334d15", "failover"),
+    ("980094f6", "failover"),
+    ("980094f6", "decision"),
+    ("852759ee", "failover"),
+    ("852759ee", "decision"),
+    ("852759ee", "two-designs"),
+    ("852759ee/shared-number", "failover"),
+];
+
 #[test]
-fn failover_folder_is_merged_to_the_same_results() {
-    for (release, folder) in [
-        ("69334d15", "failover"),
-        ("980094f6", "failover"),
-        ("980094f6", "decision"),
-        ("852759ee", "failover"),
-        ("852759ee", "decision"),
-        ("852759ee", "two-designs"),
-    ] {
+fn failover_folder_shows_its_saved_results() {
+    for (release, folder) in FAILOVER_FOLDERS {
         let files = ReleaseFiles::new(release);
-        let tables = ["failures.csv", "backlog.csv"].map(|table| format!("{folder}/{table}"));
-        let read_tables = || tables.each_ref().map(|table| files.read(table));
-        let originals = read_tables();
-        for table in &tables {
-            fs::remove_file(files.path(table)).expect("the file exists");
-        }
+        let before = contents_of(&files.path(folder));
+        let results = files.json(&format!("{folder}/failover.json"));
         // Exit code 1 says that a failure misses a target.
-        files.faxsim(&format!("merge {folder}"), 1);
-        assert_eq!(read_tables(), originals, "{release}/{folder}");
-    }
-}
-
-#[test]
-fn saved_searches_of_every_kind_are_resumed_without_further_runs() {
-    let files = ReleaseFiles::new("980094f6");
-    let plan = "plan busy.toml --replications 10 --target outgoing.delivery_time.mean<=2min";
-    let failover = "failover busy.toml --for 1\u{a0}h --replications 2";
-    let searches = [
-        (plan, "--choose fax.lines=1..3 --out plan", "plan/journal-0-of-1.csv", 0),
-        (plan, "--also 20\u{a0}%\u{a0}more --out capacity", "capacity/plan-runs.jsonl", 0),
-        (
-            plan,
-            "--choose fax.lines=1..3 --choose sip.channels=1..4 --out designs",
-            "designs/plan-runs.jsonl",
-            0,
-        ),
-        (failover, "--report decision", "decision/journal-0-of-1.csv", 1),
-    ];
-    for (command, options, runs, exit_code) in searches {
-        let original = files.read(runs);
-        let printed = files.faxsim(&format!("{command} {options}"), exit_code);
-        assert!(printed.contains("do not test the default target"), "{printed}");
-        assert!(files.read(runs) == original, "{runs} has changed");
-    }
-}
-
-#[test]
-fn searches_of_852759ee_keep_their_runs_and_their_proposal() {
-    let files = ReleaseFiles::new("852759ee");
-    let plan = "plan --replications 10 --target outgoing.delivery_time.mean<=2min";
-    let growth = "--also 20\u{a0}%\u{a0}more";
-    let designs = "--choose fax.lines=1..3 --choose sip.channels=1..4";
-    let failover = "failover busy.toml --for 1\u{a0}h --replications 2 --report decision";
-    let searches: [(String, &[&str], i32); 5] = [
-        (
-            format!("{plan} busy.toml --choose fax.lines=1..3 --out plan"),
-            &["plan/journal-0-of-1.csv"],
-            0,
-        ),
-        (format!("{plan} busy.toml {growth} --out capacity"), &["capacity/plan-runs.jsonl"], 0),
-        (
-            format!("{plan} no-policy.toml {growth} --out no-policy"),
-            &["no-policy/plan-runs.jsonl"],
-            0,
-        ),
-        (format!("{plan} busy.toml {designs} --out designs"), &["designs/plan-runs.jsonl"], 0),
-        (
-            failover.to_owned(),
-            &[
-                "decision/journal-0-of-1.csv",
-                "decision/design-runs.jsonl",
-                "decision/proposed.toml",
-            ],
-            1,
-        ),
-    ];
-    for (command_line, names, exit_code) in searches {
-        let originals: Vec<_> = names.iter().map(|name| files.read(name)).collect();
-        files.faxsim(&command_line, exit_code);
-        for (name, original) in names.iter().zip(originals) {
-            assert!(files.read(name) == original, "{name} has changed");
+        for (format, name) in [("json", "failover.json"), ("csv", "failures.csv")] {
+            let printed = files.faxsim(&format!("merge {folder} --format {format}"), 1);
+            assert!(printed.starts_with(&files.read(&format!("{folder}/{name}"))), "{printed}");
         }
-    }
-    files.faxsim("run decision/proposed.toml", 0);
-}
-
-#[test]
-fn saved_runs_are_found_whatever_the_wording_and_place_of_a_note() {
-    for (release, revision) in [("980094f6", 5), ("852759ee", 6)] {
-        let files = ReleaseFiles::new(release);
-        for path in ["no-policy.toml", "./no-policy.toml"] {
-            let printed = files.faxsim(&format!("plan {path} --replications 10 --target outgoing.delivery_time.mean<=2min --also 20\u{a0}%\u{a0}more --out no-policy"), 0);
-            assert!(
-                printed
-                    .contains(&format!("results are from the runs of model revision {revision}")),
-                "{printed}"
-            );
+        let printed = files.faxsim(&format!("merge {folder} --report"), 1);
+        assert!(printed.contains(&format!("model revision {}", results["revision"])), "{printed}");
+        for failure in results["failures"].as_array().unwrap() {
+            let start = format!("{} ", failure["part"].as_str().unwrap());
+            let row = printed.lines().find(|line| line.starts_with(&start)).expect(&printed);
+            let late: f64 = row.split_whitespace().nth(2).unwrap().parse().unwrap();
+            assert!((late - failure["late"].as_f64().unwrap()).abs() < 0.51, "{row}");
+            for remedy in failure["remedies"].as_array().into_iter().flatten() {
+                assert!(printed.contains(remedy["remedy"].as_str().unwrap()), "{printed}");
+            }
         }
+        assert!(contents_of(&files.path(folder)) == before, "{release}/{folder} has changed");
     }
 }
 
 #[test]
-fn released_search_answers_from_its_runs_or_starts_again_and_its_folder_stays() {
-    let files = ReleaseFiles::new("852759ee");
-    let contents = |folder: &str| {
-        let paths = fs::read_dir(files.path(folder)).unwrap().map(|entry| entry.unwrap().path());
-        paths.map(|path| fs::read(path).unwrap()).collect::<std::collections::BTreeSet<_>>()
-    };
-    for (options, folder, runs) in [
-        ("--choose fax.lines=1..3", "plan", "plan/journal-0-of-1.csv"),
-        (
-            "--choose fax.lines=1..3 --choose sip.channels=1..4",
-            "designs",
-            "designs/plan-runs.jsonl",
-        ),
+fn failover_answers_only_its_own_request_from_saved_results() {
+    let options = "--for 1\u{a0}h --replications 2";
+    let one_file = format!("failover busy.toml {options}");
+    let two_files = format!("failover busy.toml larger.toml {options} --part fax1,sip");
+    for (release, command, folder) in [
+        ("69334d15", format!("{one_file} --out"), "failover"),
+        ("980094f6", format!("{one_file} --report"), "decision"),
+        ("852759ee", format!("{one_file} --report"), "decision"),
+        ("852759ee", format!("{two_files} --out"), "two-designs"),
     ] {
-        let command = format!(
-            "plan busy.toml --replications 10 --target outgoing.delivery_time.mean<=2min {options} --out {folder} --json"
-        );
-        assert!(files.faxsim(&command, 0).contains("\"revision\": 6"));
-        let first_runs: String = files.read(runs).split_inclusive('\n').take(3).collect();
-        fs::write(files.path(runs), first_runs).unwrap();
-        let (before, printed) = (contents(folder), files.faxsim(&command, 0));
-        assert!(
-            printed.contains("starts again")
-                && printed.contains(&format!("\"revision\": {REVISION}")),
-            "{printed}"
-        );
-        assert!(contents(folder) == before, "{folder} has changed");
+        let files = ReleaseFiles::new(release);
+        let before = contents_of(&files.path(folder));
+        let command = format!("{command} {folder} --json");
+        let printed = files.faxsim(&command, 1);
+        assert!(printed.starts_with(&files.read(&format!("{folder}/failover.json"))), "{printed}");
+        assert_eq!(printed.matches("runs of model revision").count(), 1, "{printed}");
+        assert!(files.faxsim(&format!("{command} --set load=0.9"), 1).contains("starts again"));
+        fs::write(files.path("busy.toml"), files.read("busy.toml").replace("40 /h", "41 /h"))
+            .unwrap();
+        assert!(files.faxsim(&command, 1).contains("starts again"));
+        assert!(contents_of(&files.path(folder)) == before, "{release}/{folder} has changed");
+    }
+}
+
+/// Asserts that `merge` lists every value in the journal of `folder`.
+#[track_caller]
+fn assert_journal_is_listed(files: &ReleaseFiles, folder: &str, exit_code: i32) {
+    let before = contents_of(&files.path(folder));
+    let journal = files.read(&format!("{folder}/journal-0-of-1.csv"));
+    let mut runs: Vec<Vec<_>> =
+        journal.lines().skip(1).map(|line| line.split(',').collect()).collect();
+    runs.sort_by_key(|cells| [cells[0], cells[1]].map(|cell| cell.parse::<u32>().unwrap()));
+    let expected = runs.iter().flat_map(|cells| &cells[2..]).filter(|cell| !cell.is_empty());
+    let expected: Vec<_> = expected.copied().collect();
+
+    let printed = files.faxsim(&format!("merge {folder} --format csv"), exit_code);
+    let rows = printed.lines().filter(|line| line.contains(".toml,"));
+    let listed: Vec<_> = rows.filter_map(|row| row.rsplit(',').next()).collect();
+    // The files that the study is compared with come first.
+    assert!(!expected.is_empty() && listed.ends_with(&expected), "{}/{folder}", files.release);
+    let printed = files.faxsim(&format!("merge {folder}"), exit_code);
+    assert!(printed.contains("mean of") && printed.contains("model revision"), "{printed}");
+    assert!(contents_of(&files.path(folder)) == before, "{folder} has changed");
+}
+
+fn remove_last_line(files: &ReleaseFiles, name: &str) {
+    let text = files.read(name);
+    let (other_lines, _) = text.trim_end().rsplit_once('\n').unwrap();
+    fs::write(files.path(name), format!("{other_lines}\n")).unwrap();
+}
+
+#[test]
+fn unfinished_failover_folder_lists_its_runs() {
+    for (release, folder) in FAILOVER_FOLDERS {
+        let files = ReleaseFiles::new(release);
+        fs::remove_file(files.path(folder).join("failover.json")).unwrap();
+        remove_last_line(&files, &format!("{folder}/journal-0-of-1.csv"));
+        assert_journal_is_listed(&files, folder, 5);
+    }
+}
+
+#[test]
+fn search_along_one_key_shows_its_journal() {
+    for files in ["69334d15", "980094f6", "852759ee"].map(ReleaseFiles::new) {
+        let journal = files.read("plan/journal-0-of-1.csv");
+        let printed = files.faxsim("merge plan", 0);
+        assert!(printed.contains("fax.lines=3") && printed.contains("model revision"), "{printed}");
+        let metrics = files.json("plan/study.json")["metrics"].as_array().unwrap().len();
+        let runs = journal.lines().skip(1).count();
+        assert_eq!(files.read("plan/runs.csv").lines().skip(1).count(), runs * metrics);
+        assert_eq!(files.read("plan/journal-0-of-1.csv"), journal);
+        // A search leaves out the runs that it does not need.
+        remove_last_line(&files, "plan/journal-0-of-1.csv");
+        assert_journal_is_listed(&files, "plan", 0);
+    }
+}
+
+#[test]
+fn searches_without_saved_answers_start_again_and_leave_their_folders() {
+    let plan = "--replications 10 --target outgoing.delivery_time.mean<=2min --json";
+    let growth = "--also 20\u{a0}%\u{a0}more";
+    let searches = [
+        ("busy.toml --choose fax.lines=1..3".to_owned(), "plan"),
+        (format!("busy.toml {growth}"), "capacity"),
+        (format!("no-policy.toml {growth}"), "no-policy"),
+        ("busy.toml --choose fax.lines=1..3 --choose sip.channels=1..4".to_owned(), "designs"),
+    ];
+    for (release, revision, count) in [("69334d15", 4, 1), ("980094f6", 5, 4), ("852759ee", 6, 4)] {
+        let files = ReleaseFiles::new(release);
+        for (options, folder) in &searches[..count] {
+            let before = contents_of(&files.path(folder));
+            let printed = files.faxsim(&format!("plan {options} {plan} --out {folder}"), 0);
+            for expected in [
+                format!("the runs of model revision {revision} in {folder} do not answer"),
+                format!("\"revision\": {REVISION}"),
+            ] {
+                assert!(printed.contains(&expected), "{printed}");
+            }
+            assert_eq!(printed.contains("merge plan` shows"), *folder == "plan", "{printed}");
+            assert!(contents_of(&files.path(folder)) == before, "{release}/{folder} has changed");
+        }
     }
 }
 
@@ -441,7 +450,8 @@ fn released_searches_start_again_for_another_request_or_if_unfinished() {
             fs::remove_file(folder.join("answers.json")).unwrap();
             starts_again(&command);
         }
-        assert!(files.faxsim("merge failover", 1).contains("starts again"));
+        let printed = files.faxsim("merge failover --format json", 1);
+        assert!(printed.starts_with(&files.read("failover/failover.json")), "{printed}");
     }
 }
 
@@ -471,6 +481,7 @@ fn saved_proposal_and_its_page_stay() {
         files.faxsim(command, 1);
     }
     assert!(saved() == before);
+    files.faxsim("run decision/proposed.toml", 0);
 }
 
 #[test]
@@ -506,32 +517,6 @@ fn saved_mapping_keeps_its_meaning() {
             files.faxsim(&format!("run {name}"), 0);
         }
     }
-}
-
-#[test]
-fn missing_remedy_runs_of_an_earlier_revision_get_a_note() {
-    let (files, name) = (ReleaseFiles::new("980094f6"), "failover/journal-0-of-1.csv");
-    let journal = files.read(name);
-    let shortened = journal.trim_end().rsplit_once('\n').unwrap().0.to_owned() + "\n";
-    fs::write(files.path(name), &shortened).unwrap();
-    assert!(files.faxsim("merge failover", 1).contains("Remedies without saved runs"));
-    assert_eq!(files.read(name), shortened);
-}
-
-/// The stored runs have an older model revision, so a command that made another run would fail.
-#[test]
-fn searches_and_failure_analyses_answer_from_their_folders() {
-    let files = ReleaseFiles::new("69334d15");
-    let journals = ["plan", "failover"].map(|folder| format!("{folder}/journal-0-of-1.csv"));
-    let read_journals = || journals.each_ref().map(|journal| files.read(journal));
-    let originals = read_journals();
-    let plan = "plan busy.toml --choose fax.lines=1..3 --replications 10 \
-                --target outgoing.delivery_time.mean<=2min --out plan";
-    let failover = "failover busy.toml --for 1\u{a0}h --replications 2 --out failover";
-    for printed in [files.faxsim(plan, 0), files.faxsim(failover, 1)] {
-        assert_eq!(printed.matches("runs of model revision 4").count(), 1, "{printed}");
-    }
-    assert_eq!(read_journals(), originals);
 }
 
 /// An action log is a counterexample saved by `faxsim check` or `faxsim fuzz`. Exit code 1 means
@@ -669,18 +654,15 @@ fn assert_python_node_matches_its_files(release: &'static str, checks: u32) {
     assert!(replayed.contains("none skipped"), "{replayed}");
 }
 
+/// Model revision 6 gave the calls of these logs to other clients, so today's commands define other studies.
 #[test]
 fn folders_of_servers_that_share_a_number_open_with_their_own_runs() {
     let files = ReleaseFiles::new("852759ee/shared-number");
-    for (command, exit_code) in [
-        (
-            "compare site.toml --policy conventional,patent --metric north.lines_busy.mean --replications 2 --out study",
-            0,
-        ),
-        ("failover site.toml --part lan --replications 2 --out failover", 1),
-        ("plan site.toml --replications 2 --out plan", 5),
-    ] {
-        let printed = files.faxsim(command, exit_code);
-        assert!(printed.contains("revision 6") && !printed.contains("starts again"), "{printed}");
-    }
+    let compare = "compare site.toml --policy conventional,patent --metric north.lines_busy.mean";
+    let refusal = files.faxsim(&format!("{compare} --replications 2 --out study"), 2);
+    assert!(refusal.contains("merge study` shows what it holds"), "{refusal}");
+    let original = files.read("study/runs.csv");
+    fs::remove_file(files.path("study/runs.csv")).unwrap();
+    assert!(files.faxsim("merge study", 0).contains("revision 6"));
+    assert_eq!(files.read("study/runs.csv"), original);
 }

@@ -91,6 +91,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("report", &["units", "ids", "protocol", "statistics", "record", "scenario"]),
+    ("migrate", &["record", "report"]),
     (
         "study_store",
         &[
@@ -240,24 +241,6 @@ const LAYERS: &[(&str, &[&str])] = &[
         "sizing::report",
         &["units", "ids", "statistics", "record", "scenario", "report", "sizing::results"],
     ),
-    // `released` only reads saved runs, so it may not use `simulation`.
-    (
-        "sizing::released",
-        &[
-            "units",
-            "ids",
-            "record",
-            "scenario",
-            "experiment",
-            "report",
-            "study_store",
-            "sizing::results",
-            "sizing::cases",
-            "sizing::capacity",
-            "sizing::failures",
-            "sizing::design",
-        ],
-    ),
     (
         "sizing::what_if",
         &[
@@ -292,7 +275,6 @@ const LAYERS: &[(&str, &[&str])] = &[
             "sizing::capacity",
             "sizing::design",
             "sizing::report",
-            "sizing::released",
         ],
     ),
     (
@@ -312,7 +294,6 @@ const LAYERS: &[(&str, &[&str])] = &[
             "sizing::failures",
             "sizing::design",
             "sizing::report",
-            "sizing::released",
             "sizing::plan",
         ],
     ),
@@ -339,9 +320,9 @@ const LAYERS: &[(&str, &[&str])] = &[
             "user_files",
             "analysis",
             "fitting",
+            "migrate",
             "sizing::results",
             "sizing::report",
-            "sizing::released",
             "sizing::what_if",
             "sizing::plan",
             "sizing::failover",

@@ -2,6 +2,7 @@
 
 mod output;
 mod proposed_files;
+pub(super) mod saved;
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
@@ -22,12 +23,11 @@ use crate::cli::study::output::publish;
 use crate::cli::study::{StudyArguments, shard};
 use crate::cli::{help_footer, interrupts};
 use crate::experiment::design::path_of;
-use crate::record::revision::REVISION;
+use crate::migrate::failover::FailoverResults;
 use crate::record::sizing::TargetVerdict;
 use crate::report::origin::Command;
 use crate::report::page;
 use crate::sizing::failover::{CaseOptions, FailureStudy};
-use crate::sizing::released::{self, SavedProposal};
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::Outputs;
 use crate::study_store::proposed_file::name_in_report;
@@ -185,20 +185,10 @@ impl Failover {
         let mut request = self.request(is_merge);
         let command = request.command_line(&analysis.files);
         let folder = analysis.storage.folder.as_deref();
-        let has_proposal =
-            |file: &PathBuf| file.exists() && folder.and_then(SavedProposal::read).is_some();
-        if !is_merge
-            && self.propose.as_ref().is_none_or(has_proposal)
-            && let Some(answer) =
-                AnswerFile::of(&analysis, &command).of_other_revision(self.report.as_deref())
-        {
-            return answers::print(answer, self.json);
+        if !is_merge && let Some(status) = self.show_saved(&analysis, &request, &command) {
+            return status;
         }
-        if let (Some(folder), Some(study)) = (folder, analysis.storage.outdated_study())
-            && let Some(revision) = study.revision
-            && !released::reads(study.revision)
-            && study.failover.is_some()
-        {
+        if let Some((revision, folder)) = analysis.storage.other_revision() {
             return self.start_again(revision, folder, format);
         }
         let mut studies = analysis.failure_studies(&request)?;
@@ -207,24 +197,54 @@ impl Failover {
             analysis.note_saved_runs();
             return shard::print_done(shard, &format!("{count} runs"), folder);
         }
-        let is_current = studies[0].runs.journal.revision() == REVISION;
-        let saved = folder.filter(|_| !is_current).and_then(SavedProposal::read);
-        if !is_current && saved.is_none() && self.propose.is_some() {
-            return Err(usage(
-                "the folder has runs of another model revision; for a proposal, simulate again with --force",
-            ));
-        }
-        let files = self.proposed_files(&analysis.files[0].name, is_current)?;
+        let files = self.proposed_files(&analysis.files[0].name)?;
         request.proposed_file = files.first().map(|file| file.path.display().to_string());
         let result = analysis.judge_failures(&request, studies)?;
-        for file in &files {
-            if let Some(proposal) = result.decision.as_ref().map(|decision| &decision.proposal) {
+        if let Some(proposal) = result.decision.as_ref().map(|decision| &decision.proposal) {
+            for file in &files {
                 file.write(analysis.site(), &proposal.set, proposal.outcome.is_some())?;
-            } else if let Some(saved) = &saved {
-                file.write(analysis.site(), &saved.overrides(), saved.is_confirmed())?;
             }
         }
-        self.present(&analysis, &command, (result, saved.as_ref()), &files, format)
+        self.present(&analysis, &command, result, &files, format)
+    }
+
+    /// Shows the answer that another model revision has saved for this request, and returns its status.
+    /// Returns `None` if there is none, or if it lacks a requested page or proposal.
+    fn show_saved(
+        &self,
+        analysis: &Analysis,
+        request: &FailoverRequest,
+        command: &Command,
+    ) -> Option<Result<(), Failure>> {
+        let folder = analysis.storage.folder.as_deref()?;
+        let results = FailoverResults::read(folder);
+        let proposal = results.as_ref().and_then(FailoverResults::proposal);
+        if self.propose.is_some() && proposal.is_none() {
+            return None;
+        }
+        let restore_proposal =
+            || match (&self.propose, &proposal) {
+                (Some(path), Some(saved)) if !path.exists() => ProposedFile::new(path.clone())?
+                    .write(analysis.site(), &saved.set, saved.is_confirmed),
+                _ => Ok(()),
+            };
+        if let Some(answer) =
+            AnswerFile::of(analysis, command).of_other_revision(self.report.as_deref())
+        {
+            return Some(restore_proposal().and_then(|()| answers::print(answer, self.json)));
+        }
+        let study = analysis.storage.outdated_study()?;
+        let lacks_page = self.report.is_some() && !folder.join(page::FILE).exists();
+        if study.request.is_some()
+            || lacks_page
+            || self.shard.is_some()
+            || !analysis.repeats_failover(request, &study, folder)
+        {
+            return None;
+        }
+        let results = results.as_ref()?;
+        let format = if self.json { OutputFormat::Json } else { OutputFormat::Table };
+        Some(restore_proposal().and_then(|()| saved::print(results, folder, format)))
     }
 
     /// Answers from new runs, and leaves the `folder` of another model `revision` as it is.
@@ -266,13 +286,10 @@ impl Failover {
         }
     }
 
-    /// Returns the files that get the proposal. `name` is that of the scenario. The report of
-    /// another model revision keeps its own.
-    fn proposed_files(&self, name: &str, is_current: bool) -> Result<Vec<ProposedFile>, Failure> {
-        let report = self
-            .report
-            .iter()
-            .filter(|folder| is_current && self.files.len() == 1 && !is_read_only(folder));
+    /// Returns the files that get the proposal. `name` is that of the scenario.
+    fn proposed_files(&self, name: &str) -> Result<Vec<ProposedFile>, Failure> {
+        let report =
+            self.report.iter().filter(|folder| self.files.len() == 1 && !is_read_only(folder));
         let paths = self
             .propose
             .iter()
@@ -286,12 +303,11 @@ impl Failover {
         &self,
         analysis: &Analysis,
         command: &Command,
-        (mut result, saved): (analysis::Failover, Option<&SavedProposal>),
+        mut result: analysis::Failover,
         proposals: &[ProposedFile],
         format: OutputFormat,
     ) -> Result<(), Failure> {
-        let shown = saved.filter(|_| self.propose.is_some() || self.report.is_some());
-        let text = output::render(&result, shown, format, self.all, self.report.as_deref());
+        let text = output::render(&result, format, self.all, self.report.as_deref());
         let finished = analysis.check_finished(&result);
         let status = check_targets(&result);
         // The files of a folder refer to the copies beside them.
@@ -309,8 +325,8 @@ impl Failover {
         if let Some(folder) = folder {
             let _deferral = interrupts::defer_exit();
             let mut files = ResultFiles::open(folder)?;
-            output::stage_data(&mut files, &result, saved)?;
-            if self.report.is_some() && (saved.is_none() || !folder.join(page::FILE).exists()) {
+            output::stage_data(&mut files, &result)?;
+            if self.report.is_some() {
                 output::stage_page(
                     &mut files,
                     analysis,
@@ -325,7 +341,7 @@ impl Failover {
         screen::print(&text)?;
         finished?;
         let render = || [output::text(&result, result.findings()), result.render_json()];
-        AnswerFile::of(analysis, command).save(result.findings().revision, &render, &status)?;
+        AnswerFile::of(analysis, command).save(&render, &status)?;
         if let Some(folder) = self.report.as_ref().filter(|_| self.open) {
             screen::open(&folder.join(page::FILE))?;
         }

@@ -13,7 +13,6 @@ use crate::report::diagram::Diagram;
 use crate::report::file_names::{BACKLOG_FILE, FAILOVER_JSON_FILE, FAILURES_FILE};
 use crate::report::origin::Command;
 use crate::report::page;
-use crate::sizing::released::SavedProposal;
 use crate::sizing::report::failover::{csv, render_text, render_warnings, summary};
 use crate::sizing::report::page::failover;
 use crate::sizing::report::page::failover::ComparisonView;
@@ -21,24 +20,21 @@ use crate::sizing::results::failover::FailoverFindings;
 use crate::sizing::results::failover_comparison::FailoverComparison;
 use crate::study_store::result_files::ResultFiles;
 
-/// Formats `result` for standard output, with any proposal that an earlier model has `saved`. `report` is
-/// the folder of the page.
+/// Formats `result` for standard output. `report` is the folder of the page.
 pub(super) fn render(
     result: &Failover,
-    saved: Option<&SavedProposal>,
     format: OutputFormat,
     shows_all: bool,
     report: Option<&Path>,
 ) -> String {
-    match (format, saved) {
-        (OutputFormat::Json, None) => result.render_json(),
-        (OutputFormat::Json, Some(saved)) => saved.add_to_json(&result.render_json()),
-        (OutputFormat::Csv, _) => {
+    match format {
+        OutputFormat::Json => result.render_json(),
+        OutputFormat::Csv => {
             let mut bytes = Vec::new();
             csv::failures(result.findings(), &mut bytes).expect("writing to memory succeeds");
             String::from_utf8_lossy(&bytes).into_owned()
         }
-        (OutputFormat::Table, _) => {
+        OutputFormat::Table => {
             let mut findings = result.findings().clone();
             scenario_notes::remove_printed(&mut findings.caveats);
             if !shows_all && !findings.has_chosen_parts {
@@ -50,17 +46,16 @@ pub(super) fn render(
             if let [policy] = &mut findings.policies[..] {
                 policy.merge_copies();
             }
-            let saved = saved.map(SavedProposal::to_text).unwrap_or_default();
             if screen::is_brief(shows_all) {
                 let comparison = match result.by_file.len() {
                     1 => FailoverComparison::of(slice::from_ref(&findings), &[]),
                     _ => result.comparison(),
                 };
                 let summary = summary(&findings, comparison.as_ref(), result.decision.as_ref());
-                return screen::render_summary(summary, report) + &saved;
+                return screen::render_summary(summary, report);
             }
             let location = report.map(|folder| format!("\n{}", report_location(folder)));
-            text(result, &findings) + &saved + &location.unwrap_or_default()
+            text(result, &findings) + &location.unwrap_or_default()
         }
     }
 }
@@ -73,17 +68,10 @@ pub(super) fn text(result: &Failover, findings: &FailoverFindings) -> String {
     }
 }
 
-pub(super) fn stage_data(
-    files: &mut ResultFiles<'_>,
-    result: &Failover,
-    saved: Option<&SavedProposal>,
-) -> Result<(), Failure> {
+pub(super) fn stage_data(files: &mut ResultFiles<'_>, result: &Failover) -> Result<(), Failure> {
     files.stage(FAILURES_FILE, &mut |out| csv::failures(result.findings(), out))?;
     files.stage(BACKLOG_FILE, &mut |out| csv::backlog(result.findings(), out))?;
-    files.stage_bytes(
-        FAILOVER_JSON_FILE,
-        render(result, saved, OutputFormat::Json, false, None).as_bytes(),
-    )?;
+    files.stage_bytes(FAILOVER_JSON_FILE, result.render_json().as_bytes())?;
     Ok(())
 }
 

@@ -133,7 +133,7 @@ impl Plan {
         }
         let status = status::of(&plan);
         if !plan.has_outdated_folder {
-            saved.save(plan.revision, &|| [plan.to_text(), plan.render_json()], &status)?;
+            saved.save(&|| [plan.to_text(), plan.render_json()], &status)?;
         }
         if let Some(report) = report {
             self.write_report(report, analysis.site(), &plan)?;

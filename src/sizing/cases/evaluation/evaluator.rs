@@ -91,8 +91,8 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
     }
 
     /// Lets sampling go on after a miss, for a report that shows the verdict of every target.
-    pub(crate) fn settle_each_target(&mut self) {
-        self.settles_each_target = self.criteria.allows_follow_up_runs;
+    pub(crate) const fn settle_each_target(&mut self) {
+        self.settles_each_target = true;
     }
 
     /// Makes no further runs for the targets that `results` of the same design have as missed.

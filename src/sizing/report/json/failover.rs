@@ -4,6 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::plan::{target_json, verdict_name, window_json};
 use crate::record::metrics::Better;
+use crate::record::revision::REVISION;
 use crate::report::json::{interval_json, pretty_print, round_portably, study, with_warnings};
 use crate::sizing::report::failover::{changes, proposal, replay_command, verbatim_options};
 use crate::sizing::results::decision::Decision;
@@ -24,7 +25,7 @@ pub(crate) fn render(
     file: &str,
 ) -> String {
     let mut document = json!({
-        "revision": findings.revision,
+        "revision": REVISION,
         "verdict": findings.verdict().map(verdict_name),
         "outage_s": window_json(findings.outages[0]),
         "outages_s": findings.outages.iter().copied().map(window_json).collect::<Json>(),

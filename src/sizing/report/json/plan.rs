@@ -4,6 +4,7 @@ use serde_json::{Value as Json, json};
 
 use crate::record::findings::Component;
 use crate::record::metrics;
+use crate::record::revision::REVISION;
 use crate::record::sizing::{Sizing, SizingTrial, TargetVerdict};
 use crate::record::window::Window;
 use crate::report::json::{estimator_name, interval_json, round_portably, with_warnings};
@@ -20,7 +21,7 @@ use crate::sizing::results::plan_advice::PlanAdvice;
 
 /// Renders the capacity assessment of a scenario's lines or channels in each situation. A situation
 /// is the scenario as written (the baseline) or a variant of it, such as one with an outage.
-pub(crate) fn plan_json(revision: u32, plan: &CapacityPlan) -> Json {
+pub(crate) fn plan_json(plan: &CapacityPlan) -> Json {
     let channels_by_trunk = |capacity: u32| {
         plan.trunks.iter().map(|it| (it.name.clone(), it.channels(capacity))).collect::<Json>()
     };
@@ -63,7 +64,7 @@ pub(crate) fn plan_json(revision: u32, plan: &CapacityPlan) -> Json {
         plan.situations.iter().partition(|it| matches!(it.kind, SituationKind::BusyDay(_)));
     let busy_day = busy_day.first().map(|it| situation_with_capacity_json(it));
     let mut findings = json!({
-        "revision": revision,
+        "revision": REVISION,
         "resource": plan.resource,
         "capacity": plan.current,
         "servers": plan.servers,
@@ -91,7 +92,6 @@ fn finish(mut findings: Json, busy_day: Option<Json>, warnings: &[String]) -> Js
 /// Renders the search for a sufficient value of the parameter given with `--choose`. Each of
 /// `situations` was assessed with the scenario's current value of that parameter.
 pub(crate) fn search_json(
-    revision: u32,
     sizing: &Sizing,
     situations: &[(SituationKind, Assessment, Option<Bottleneck>)],
     busy_day: Option<&BusyDaySizing>,
@@ -122,7 +122,7 @@ pub(crate) fn search_json(
         })
     });
     let findings = json!({
-        "revision": revision,
+        "revision": REVISION,
         "situations": situations.collect::<Json>(),
         "search": {
             "path": sizing.path,
@@ -148,7 +148,7 @@ pub(crate) fn with_page(search: Json, page: Option<Json>) -> Json {
 }
 
 /// Renders the search among the designs of several `--choose` options.
-pub(crate) fn designs_json(revision: u32, plan: &DesignPlan) -> Json {
+pub(crate) fn designs_json(plan: &DesignPlan) -> Json {
     let paths: Vec<_> = plan.ranges.iter().map(|range| range.path.clone()).collect();
     let list_json = |designs: &[Design]| {
         designs.iter().map(|design| design_json(&paths, design)).collect::<Json>()
@@ -157,7 +157,7 @@ pub(crate) fn designs_json(revision: u32, plan: &DesignPlan) -> Json {
         situation_json(kind, assessment, bottleneck.as_ref())
     });
     let findings = json!({
-        "revision": revision,
+        "revision": REVISION,
         "situations": situations.collect::<Json>(),
         "designs": {
             "enough": list_json(&plan.sufficient),

@@ -1,0 +1,3 @@
+//! Opens the data that earlier releases stored.
+
+pub(crate) mod failover;
