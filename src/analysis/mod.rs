@@ -20,6 +20,7 @@ use self::files::ComparedFile;
 use self::monitor::Callback;
 use self::store::RunStore;
 use self::store::folder::Storage;
+use crate::migrate;
 use crate::record::{Results, synonyms};
 use crate::report::origin::{Command, file_name};
 use crate::scenario::content_hash::hash_of;
@@ -28,6 +29,7 @@ use crate::scenario::{self, Arrivals, LoadedScenario, Overrides, Scenario, Scena
 use crate::simulation::{self, RunStopped};
 pub use crate::sizing::failover::{Failover, FailoverRequest};
 pub use crate::sizing::plan::{Plan, PlanRequest};
+use crate::study_store::answers;
 use crate::systems;
 
 /// Runs `scenario` once, with its own seed. Fails if the run exceeds a [limit](scenario::limits::all).
@@ -96,15 +98,30 @@ impl Analysis {
         &self.files[0].loaded
     }
 
-    /// Identifies `command` on these files, in this and every later model revision.
+    /// Identifies `command` on these files, in this and every later model revision. A request keeps the key
+    /// under which the folder has its answer.
     pub(crate) fn request_key(&self, command: &Command) -> String {
+        let key = self.key_of(&command.words);
+        let earlier_words = migrate::commands::earlier_spelling(&command.words);
+        let (Some(folder), Some(words)) = (&self.storage.folder, earlier_words) else { return key };
+        let earlier_key = self.key_of(&words);
+        let saved = answers::read(folder);
+        if !saved.contains_key(&key) && saved.contains_key(&earlier_key) {
+            earlier_key
+        } else {
+            key
+        }
+    }
+
+    /// Hashes the `words` of a command, its programs, and the texts and logs of the files.
+    pub(crate) fn key_of(&self, words: &[String]) -> String {
         let files = self
             .files
             .iter()
             .map(|file| (normalised(file.loaded.text()), file.loaded.scenario.log_hash()));
         let programs = systems::entries().filter_map(|entry| entry.default_rules().program());
         let programs: Vec<_> = programs.map(|program| &program.fingerprint).collect();
-        hash_of(&[&command.words, &programs, &files.collect::<Vec<_>>()])
+        hash_of(&[&words, &programs, &files.collect::<Vec<_>>()])
     }
 }
 

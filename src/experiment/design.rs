@@ -10,7 +10,6 @@ use super::saved_version::{SavedVersion, pair_with_saved};
 use super::source::Source;
 use super::theory;
 use super::warm_up::{WarmUp, warm_up};
-use crate::ids::parts::Part;
 use crate::ordering::{CompactMap, CompactSet};
 use crate::record::Results;
 use crate::record::alternatives::Alternative;
@@ -22,8 +21,8 @@ use crate::record::synonyms::WordKind;
 use crate::record::window::WindowedMetric;
 use crate::scenario::content_hash::{SimulatedSite, SiteWithoutProtocol, hash_of};
 use crate::scenario::{Axis, Combine, Constraint, Scenario, ScenarioFile, hint, unquote};
-use crate::units::{Span, Time};
-use crate::{experiment, simulation};
+use crate::simulation;
+use crate::units::Span;
 
 /// A study that is ready to run: all of its scenarios have been parsed and validated.
 #[derive(Clone, Debug)]
@@ -37,24 +36,10 @@ pub struct Design {
     pub(crate) requested_count: usize,
     /// Indexed by variation, then by policy.
     scenarios: Vec<Vec<Scenario>>,
-    /// After [`Self::with_cases`], one entry for each variation: the index of the original variation
-    /// from which it was derived, and its outage. Empty before that call.
-    cases: Vec<(usize, Option<experiment::outage::Outage>)>,
     /// After [`Self::measure_peak_hours`], those of each variation.
     peak_hours: Vec<PeakHours>,
     /// After [`Self::against`], the runs of the first policy in each variation.
     saved: Vec<SavedVersion>,
-}
-
-/// A variation in which one server fails.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Outage {
-    /// The index of the base variation: the original variation, without an outage, from which this
-    /// one was derived.
-    pub of: usize,
-    /// The name of the failing server.
-    pub server: String,
 }
 
 /// The unit of work: one replication of one variation under all policies, with common random
@@ -135,7 +120,6 @@ impl Design {
             metric_names,
             requested_count,
             scenarios,
-            cases: Vec::new(),
             peak_hours: Vec::new(),
             saved: Vec::new(),
         })
@@ -219,49 +203,6 @@ impl Design {
         }
     }
 
-    /// Replaces each variation with one variation for each of its servers, in which that server
-    /// fails at time `at`. The outage lasts for `duration`, or until the end of the run if that is
-    /// `None`. Also returns the base variation and failing server of each new variation.
-    #[must_use]
-    pub fn with_outages(self, at: Time, duration: Option<Span>) -> (Self, Vec<Outage>) {
-        let (mut cases, mut outages) = (Vec::new(), Vec::new());
-        for (base, by_policy) in self.scenarios.iter().enumerate() {
-            for (index, server) in by_policy[0].servers.iter().enumerate() {
-                let parts = vec![Part::Server(index.into())];
-                cases.push((
-                    base,
-                    Some(experiment::outage::Outage::new(&by_policy[0], parts, at, duration)),
-                ));
-                outages.push(Outage { of: base, server: server.name.clone() });
-            }
-        }
-        (self.with_cases(cases), outages)
-    }
-
-    /// Replaces the variations with `cases`, each of which is the index of a variation and an outage
-    /// to add to it.
-    pub(crate) fn with_cases(
-        mut self,
-        cases: Vec<(usize, Option<experiment::outage::Outage>)>,
-    ) -> Self {
-        let variation = |(base, outage): &(usize, Option<experiment::outage::Outage>)| {
-            let mut variation = self.plan.variations[*base].clone();
-            if let Some(experiment::outage::Outage { names, at, duration, .. }) = outage {
-                let (names, after) = (names.join(" and "), at.since(Time::ZERO));
-                let duration = duration.map(|it| format!(" for {it}")).unwrap_or_default();
-                variation.name =
-                    format!("{}, {names} stops after {after}{duration}", variation.name);
-            }
-            variation
-        };
-        self.plan.variations = cases.iter().map(variation).collect();
-        if cases.iter().any(|(_, outage)| outage.is_some()) {
-            // The analytic formulas do not model outages.
-            self.plan.metrics.iter_mut().for_each(|metric| metric.exact = None);
-        }
-        Self { cases, ..self }
-    }
-
     /// Estimates the warm-up period of a variation from pilot runs. Returns `None` if
     /// `should_continue` cancels them.
     pub fn warm_up(
@@ -272,13 +213,12 @@ impl Design {
         warm_up(self.scenarios_of(variation), should_continue)
     }
 
-    /// Returns a variation's scenarios, one for each policy, without its outage.
-    fn scenarios_of(&self, variation: usize) -> &[Scenario] {
-        let base = self.cases.get(variation).map_or(variation, |(base, _)| *base);
-        &self.scenarios[base]
+    /// Returns a variation's scenarios, one for each policy.
+    pub(crate) fn scenarios_of(&self, variation: usize) -> &[Scenario] {
+        &self.scenarios[variation]
     }
 
-    /// Returns the scenario of a variation under a policy, without its outage.
+    /// Returns the scenario of a variation under a policy.
     pub(crate) fn scenario(&self, variation: usize, policy: usize) -> &Scenario {
         &self.scenarios_of(variation)[policy]
     }
@@ -288,23 +228,12 @@ impl Design {
         self.scenarios.iter().flatten().collect()
     }
 
-    /// Returns a variation's scenarios as they are run: one for each policy, with its outage.
-    pub(crate) fn simulated_scenarios(&self, variation: usize) -> Vec<Scenario> {
-        let mut scenarios = self.scenarios_of(variation).to_vec();
-        if let Some((_, Some(outage))) = self.cases.get(variation) {
-            for scenario in &mut scenarios {
-                outage.add_to(scenario);
-            }
-        }
-        scenarios
-    }
-
     /// Returns a hash of all that the runs depend on, apart from their seeds.
     pub(crate) fn content_hash(&self) -> String {
         let mut site_hashes = Vec::new();
         for variation in 0..self.plan.variations.len() {
-            for scenario in self.simulated_scenarios(variation) {
-                site_hashes.push(hash_of(&[&SimulatedSite(&scenario)]));
+            for scenario in self.scenarios_of(variation) {
+                site_hashes.push(hash_of(&[&SimulatedSite(scenario)]));
             }
         }
         site_hashes.extend(self.saved.iter().map(|version| hash_of(&[version])));
@@ -343,7 +272,8 @@ impl Design {
         let mut by_policy = Vec::from_iter(
             self.saved.get(variation).map(|saved| saved.rows(unit.replication, metrics)),
         );
-        for mut scenario in self.simulated_scenarios(variation).split_off(by_policy.len()) {
+        for scenario in &self.scenarios_of(variation)[by_policy.len()..] {
+            let mut scenario = scenario.clone();
             scenario.seed = unit.replication.into();
             scenario.measure_also(metrics);
             let mut rows = Vec::new();

@@ -3,7 +3,6 @@
 //! rules of thumb recommend. Does not depend on how runs are executed. `TargetVerdict` also serves `test`.
 
 use crate::statistics::interval::MeanEstimate;
-use crate::units::Span;
 
 /// The result of a sizing search.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,29 +21,8 @@ pub struct Sizing {
     pub undecided: Vec<String>,
     /// The largest value that is known to miss the target.
     pub misses: Option<String>,
-    /// The server outage during which the target must also be met, if any.
-    pub outage: Option<ServerOutage>,
     /// The estimates of formulas and rules of thumb, if lines are being sized.
     pub others: Option<AnalyticEstimates>,
-}
-
-/// An outage that is applied to each server in turn, in separate runs.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct ServerOutage {
-    /// The start, as a weekday and time of day.
-    pub clock: String,
-    /// The start, as an offset from the start of the run.
-    pub after: Span,
-    /// The duration, or `None` if the server stays down until the end of the run.
-    pub lasts: Option<Span>,
-}
-
-impl ServerOutage {
-    /// Creates an outage from its start and duration.
-    pub const fn new(clock: String, after: Span, lasts: Option<Span>) -> Self {
-        Self { clock, after, lasts }
-    }
 }
 
 /// The result of trying one value against one target.
@@ -56,8 +34,6 @@ pub struct SizingTrial {
     pub target: String,
     /// The unit of the target's metric.
     pub unit: &'static str,
-    /// If there is an outage, the server whose failure is worst for the target.
-    pub without: Option<String>,
     /// The metric's mean over the runs in which it has a value.
     pub mean: Option<MeanEstimate>,
     /// Whether the value meets the target.

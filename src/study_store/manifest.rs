@@ -15,6 +15,7 @@ use super::fingerprint::{fingerprint, fingerprint_with_text};
 use super::journal::read_headers;
 use super::originals::{Original, load};
 use crate::experiment::design::Design;
+use crate::migrate;
 use crate::record::alternatives::Focus;
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics;
@@ -391,15 +392,20 @@ impl StudyManifest {
         headers.map(|header| header.revision).find(|revision| *revision != REVISION)
     }
 
-    /// Returns the value of `--rules` in the command that started the study.
-    pub(crate) fn rules_option(&self) -> Option<&str> {
+    /// Returns the value of `--policy` in the command that started the study.
+    pub(crate) fn policy_option(&self) -> Option<&str> {
         let words = self.command.iter().flat_map(|command| command.split(' '));
-        words.skip_while(|word| *word != "--rules").nth(1)
+        words.skip_while(|word| *word != "--policy").nth(1)
     }
 
     /// Returns whether `faxsim plan` wrote the study. Its search makes only the runs that it needs.
     pub(crate) fn is_search(&self) -> bool {
         self.command.as_ref().is_some_and(|command| command.split(' ').nth(1) == Some("plan"))
+    }
+
+    /// Returns whether the command that started the study has only options that still exist.
+    pub(crate) fn is_repeatable(&self) -> bool {
+        self.command.as_deref().is_none_or(migrate::commands::is_repeatable)
     }
 
     /// The text of the study's copy of its scenario, if it can be read.
@@ -438,7 +444,11 @@ impl StudyManifest {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(StoreError::reading(&path, error)),
         };
-        let manifest = serde_json::from_str(&text).ok().filter(|it: &Self| it.program == PROGRAM);
+        let document = serde_json::from_str(&text).map(migrate::study::upgrade_manifest);
+        let manifest = document
+            .and_then(serde_json::from_value)
+            .ok()
+            .filter(|it: &Self| it.program == PROGRAM);
         manifest.map(Some).ok_or_else(|| {
             let message = format_args!(
                 "{} is not a valid faxsim study file; choose another folder",

@@ -106,7 +106,7 @@ impl CompareRequest {
             std::iter::once("compare".to_owned()).chain(files.iter().map(|file| file.name.clone()));
         let words = words
             .chain(option_args("--set", set))
-            .chain(comma_list_args("--rules", &self.rules))
+            .chain(comma_list_args("--policy", &self.rules))
             .chain(option_args("--baseline", &self.baseline))
             .chain(option_args("--against", self.against.as_ref().map(|folder| folder.display())))
             .chain(option_args("--vary", &self.vary))
@@ -343,7 +343,7 @@ impl Simulator for Design {
     }
 
     fn subject(&self, unit: WorkUnit) -> RunSubject {
-        RunSubject::of(&self.simulated_scenarios(unit.variation as usize))
+        RunSubject::of(self.scenarios_of(unit.variation as usize))
     }
 }
 

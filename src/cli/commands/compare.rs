@@ -218,7 +218,7 @@ impl Compare {
             && self.format == OutputFormat::Table
             && self.fax_records.is_none()
             && let Some(answer) = AnswerFile::of(&analysis, &request.command_line(&analysis.files))
-                .of_other_revision(self.report.as_deref())
+                .final_answer(self.report.as_deref())
         {
             return answers::print(answer, self.json);
         }

@@ -89,7 +89,7 @@ impl Merge {
             }
             let saved = AnswerFile::of_study(folder, manifest.request.as_ref());
             if self.format != OutputFormat::Csv
-                && let Some(answer) = saved.of_other_revision(None)
+                && let Some(answer) = saved.final_answer(None)
             {
                 return answers::print(answer, self.format == OutputFormat::Json);
             }
@@ -151,7 +151,7 @@ impl Merge {
         let units = units_between(&vec![0; plan.variations.len()], &replications);
         let missing = runs.missing(&units);
         if !missing.is_empty() && manifest.is_search() {
-            if runs.journal.revision() != REVISION {
+            if runs.journal.revision() != REVISION || !manifest.is_repeatable() {
                 return stored_runs::print(folder, &manifest, self.format);
             }
             return Err(Failure::new(

@@ -68,7 +68,7 @@ pub(super) fn adopt_from_scenario(text: &str) {
 /// Adopts the spelling used by the command that started the study, or else by its scenario. A
 /// spelling on the current command line takes precedence.
 pub(in crate::cli) fn adopt_from_study(manifest: &StudyManifest, folder: &Path) {
-    if let Some(policies) = manifest.rules_option() {
+    if let Some(policies) = manifest.policy_option() {
         adopt_from_names(policies.split(','));
     } else if let Some(copy) = manifest.scenario_copy(folder) {
         adopt_from_scenario(&copy);

@@ -9,6 +9,7 @@ use crate::analysis::store::study::revision_note;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::interrupts;
 use crate::cli::output::{scenario_notes, screen};
+use crate::migrate::commands;
 use crate::record::revision::REVISION;
 use crate::report::origin::Command;
 use crate::report::page;
@@ -19,6 +20,8 @@ use crate::study_store::answers::{self, SavedAnswer};
 pub(in crate::cli) struct AnswerFile<'f> {
     /// The folder and the key of the request.
     place: Option<(&'f Path, String)>,
+    /// The key of a request with a removed option, which this one replaces.
+    replaced_request: Option<String>,
     /// Whether the command is to make its runs, whatever is saved.
     needs_runs: bool,
     is_search: bool,
@@ -30,8 +33,10 @@ impl<'f> AnswerFile<'f> {
     pub(in crate::cli) fn of(analysis: &'f Analysis, command: &Command) -> Self {
         let storage = &analysis.storage;
         let place = storage.folder.as_deref().map(|folder| (folder, analysis.request_key(command)));
+        let replaced_words = commands::with_removed_option(&command.words);
         Self {
             place,
+            replaced_request: replaced_words.map(|words| analysis.key_of(&words)),
             needs_runs: storage.force || storage.shard.is_some(),
             is_search: command.words[0] == "plan",
             has_files: true,
@@ -42,23 +47,31 @@ impl<'f> AnswerFile<'f> {
     pub(in crate::cli) fn of_study(folder: &'f Path, request: Option<&String>) -> Self {
         Self {
             place: request.map(|key| (folder, key.clone())),
+            replaced_request: None,
             needs_runs: false,
             is_search: false,
             has_files: false,
         }
     }
 
-    /// Returns the answer, with a note, if another model revision saved it. It cannot make up for the
-    /// missing page of a `report`.
-    pub(in crate::cli) fn of_other_revision(&self, report: Option<&Path>) -> Option<SavedAnswer> {
+    /// Returns the answer, with a note, if another model revision saved it, or if its command cannot be
+    /// repeated. It cannot make up for the missing page of a `report`.
+    pub(in crate::cli) fn final_answer(&self, report: Option<&Path>) -> Option<SavedAnswer> {
         let has_page = report.is_none_or(|report| report.join(page::FILE).exists());
         let (folder, request) = self.place.as_ref().filter(|_| has_page && !self.needs_runs)?;
+        let mut saved = answers::read(folder);
+        let is_own = saved.contains_key(request);
         let answer =
-            answers::read(folder).remove(request).filter(|answer| answer.revision != REVISION)?;
-        if self.has_files && !answer.has_same_data(folder) {
+            saved.remove(if is_own { request } else { self.replaced_request.as_ref()? })?;
+        if is_own && answer.revision == REVISION || self.has_files && !answer.has_same_data(folder)
+        {
             return None;
         }
-        note_saved_answer(answer.revision, folder);
+        if is_own {
+            note_saved_answer(answer.revision, folder);
+        } else {
+            scenario_notes::print_new(&[commands::removed_option_note(answer.revision)]);
+        }
         Some(answer)
     }
 
@@ -83,7 +96,7 @@ impl<'f> AnswerFile<'f> {
         };
         let _deferral = interrupts::defer_exit();
         match answers::save(folder, request, answer, self.is_search) {
-            // Earlier releases left this name to users.
+            // The user has a file of that name.
             Err(StoreError::Unusable(reason)) => scenario_notes::print_new(&[reason]),
             result => result?,
         }

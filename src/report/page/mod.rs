@@ -248,8 +248,7 @@ pub(crate) fn numeric_table(
 /// hash, any further `notes`, and links to `files`.
 pub(crate) fn provenance(command: &Command, files: &[&str], notes: &Markup) -> Markup {
     html! {
-        // Stored commands have the option's older name.
-        pre { (command.line().replace(" --rules ", " --policy ")) " --report DIR" }
+        pre { (command.line()) " --report DIR" }
         p.pale {
             "faxsim " (command.version) ", model revision " (REVISION) "."
             @if let Some(blake3) = &command.blake3 {

@@ -85,15 +85,13 @@ pub(crate) enum Period {
     WholeRun,
     /// An outage and the busy hour within it.
     Outage(Window),
-    /// The whole run, plus an outage and the busy hour within it.
-    RunAndOutage(Window),
 }
 
 impl Period {
     pub(crate) const fn outage(self) -> Option<Window> {
         match self {
             Self::WholeRun => None,
-            Self::Outage(window) | Self::RunAndOutage(window) => Some(window),
+            Self::Outage(window) => Some(window),
         }
     }
 }
@@ -214,11 +212,9 @@ impl Criteria {
                         self.add_outage_check(scenario, (targets, target), outage, window);
                     }
                 }
-            } else if period.outage().is_some() {
-                continue;
             }
             if has_whole_run {
-                for probe in windows.of_run(claim, targets, period) {
+                for probe in windows.of_run(claim, targets) {
                     self.add_check(target, &probe.metric, probe.window);
                 }
             }

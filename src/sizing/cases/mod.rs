@@ -52,11 +52,7 @@ impl Case {
 
 /// Returns the part of a run in which the targets of a situation of this `kind` must hold.
 pub(crate) fn period_of(kind: &SituationKind) -> Period {
-    match kind.outage() {
-        None => Period::WholeRun,
-        Some(outage) if outage.includes_whole_run => Period::RunAndOutage(outage.window),
-        Some(outage) => Period::Outage(outage.window),
-    }
+    kind.outage().map_or(Period::WholeRun, |outage| Period::Outage(outage.window))
 }
 
 /// Returns the design that the `--set` options in `set` make of `loaded`.

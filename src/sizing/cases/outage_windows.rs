@@ -7,7 +7,7 @@ use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
 use crate::scenario::traffic_load::scope::FaxScope;
 use crate::scenario::{MetricClaim, Scenario};
-use crate::sizing::cases::criteria::{Period, TargetOrigin, Targets};
+use crate::sizing::cases::criteria::{TargetOrigin, Targets};
 use crate::units::Span;
 
 /// Unless a target has a time limit, a fax counts as unfinished for this long.
@@ -63,12 +63,7 @@ impl TargetWindows<'_> {
     }
 
     /// Returns the metrics and windows in which `claim`, one of `targets`, holds apart from any outage.
-    pub(crate) fn of_run(
-        &self,
-        claim: &MetricClaim,
-        targets: &Targets,
-        period: Period,
-    ) -> Vec<WindowedMetric> {
+    pub(crate) fn of_run(&self, claim: &MetricClaim, targets: &Targets) -> Vec<WindowedMetric> {
         let (scenario, run, metric) =
             (self.scenario, self.scenario.measured_window(), canonical_name(&claim.measure));
         let (all_hours_metric, scope) =
@@ -76,7 +71,7 @@ impl TargetWindows<'_> {
         let is_of_command = targets.origin == TargetOrigin::Command;
         let has_own_window = targets.are_default()
             && metrics::span(&metric).is_some()
-            && (scope.source.is_some() || needs_own_window(scenario, &metric, period));
+            && (scope.source.is_some() || needs_own_window(scenario, &metric));
         let (whole_run, mut probes) = (has_own_window.then_some(run), Vec::new());
         let is_idle_source =
             metrics::span(&metric).is_some() && scope.source.is_some() && !scope.has_faxes(run);
@@ -144,12 +139,12 @@ fn with_unfinished_faxes(
 
 /// Returns whether a default target on the arrival of incoming faxes takes the whole run as a window.
 /// Unlike a run's metric, that of a window counts a fax as arrived even if a failure destroys it later.
-pub(crate) fn needs_own_window(scenario: &Scenario, metric: &str, period: Period) -> bool {
+fn needs_own_window(scenario: &Scenario, metric: &str) -> bool {
     let direction = metrics::direction(metric);
     let (Some(limit), Some(Direction::Incoming)) = (metrics::span(metric), direction) else {
         return false;
     };
     let run = scenario.measured_window();
     let early = Window { until: run.from + run.length().saturating_sub(limit * 2), ..run };
-    period.outage().is_some() || scenario.has_faults() || !scenario.has_traffic(early, direction)
+    scenario.has_faults() || !scenario.has_traffic(early, direction)
 }

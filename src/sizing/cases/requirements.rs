@@ -19,10 +19,6 @@ pub(crate) struct Requirements<'r> {
     pub(crate) targets: &'r [String],
     /// The situations besides the baseline.
     pub(crate) situations: &'r [String],
-    /// Whether the targets must hold in runs in which any one server fails.
-    pub(crate) survives_server: bool,
-    /// How long that server is down. `None` is until the end of the run.
-    pub(crate) server_downtime: Option<Span>,
     /// The measured [peaks of work](super::WorkPeaks).
     pub(crate) work_peaks: &'r [Time],
 }
@@ -46,8 +42,7 @@ impl Requirements<'_> {
     /// Returns whether a part fails at a time that is not given.
     pub(crate) fn has_open_time(&self) -> bool {
         let has_word = |text: &str, word: &str| text.split([' ', ':']).any(|other| other == word);
-        self.survives_server
-            || self.situations.iter().any(|text| has_word(text, "down") && !has_word(text, "at"))
+        self.situations.iter().any(|text| has_word(text, "down") && !has_word(text, "at"))
     }
 
     /// Returns the times at which an outage of `duration` may be worst. Invalid targets are reported elsewhere.
@@ -82,7 +77,6 @@ impl Requirements<'_> {
                 at,
                 duration,
                 window,
-                includes_whole_run: false,
                 is_further_time: false,
             });
         }
@@ -125,12 +119,6 @@ impl Requirements<'_> {
                 add_voice_targets(targets, loaded);
             }
             add(kinds, own_targets.as_ref().unwrap_or(&targets));
-        }
-        if self.survives_server {
-            let outages =
-                self.schedule(&OutageSubject::EachServer, None, self.server_downtime, loaded)?;
-            let kind = |it| SituationKind::Outage(OutageSpec { includes_whole_run: true, ..it });
-            add(outages.into_iter().map(kind).collect(), &targets);
         }
         listed.extend(at_further_times);
         Ok(listed)

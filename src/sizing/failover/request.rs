@@ -11,7 +11,6 @@ use crate::report::origin::{Command, option_args};
 use crate::scenario::{LoadedScenario, ScenarioFile};
 use crate::sizing::cases::Requirements;
 use crate::sizing::failures::{DEFAULT_REPLICATIONS, FailureQuery};
-use crate::sizing::plan::parse_span;
 use crate::study_store::fingerprint::fingerprint;
 use crate::units::Span;
 
@@ -107,7 +106,7 @@ impl FailoverRequest {
             .chain(option_args("--for", duration))
             .chain(option_args("--part", parts))
             .chain(pairs.then(|| "--pairs".to_owned()))
-            .chain(option_args("--rules", (!rules.is_empty()).then(|| rules.join(","))))
+            .chain(option_args("--policy", (!rules.is_empty()).then(|| rules.join(","))))
             .chain(option_args("--target", targets))
             .chain(option_args("--set", set))
             .chain(option_args("--replications", self.replications))
@@ -149,10 +148,10 @@ impl CaseOptions {
             };
             Err(invalid(format_args!("--at {text}: {message}")))
         };
-        let parse_duration = |text: &String| match parse_span(text) {
+        let parse_duration = |text: &String| match text.parse::<Span>() {
             Ok(duration) if duration >= Span::from_secs(1) => Ok(duration),
             Ok(_) => Err(invalid(format_args!("--for {text}: an outage must last at least 1 s"))),
-            Err(message) => Err(invalid(format_args!("--for {text}: {message}"))),
+            Err(error) => Err(invalid(format_args!("--for {text}: {}", error.explain::<Span>()))),
         };
         Ok(FailureQuery {
             source,

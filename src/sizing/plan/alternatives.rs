@@ -58,8 +58,7 @@ impl PlanSearch<'_> {
         }
         let set = Outage::of_nothing(scenario.measured_window()).replacing_options(scenario);
         let site = &self.site.with_overrides(&set)?;
-        let request =
-            &PlanRequest { also: Vec::new(), survives_server: false, ..self.request.clone() };
+        let request = &PlanRequest { also: Vec::new(), ..self.request.clone() };
         let requirements = request.requirements(&[]);
         let Some(ordinary) = PlanSearch { request, requirements, ..*self }.brief_plan(site)? else {
             return Ok(None);

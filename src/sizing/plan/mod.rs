@@ -50,7 +50,7 @@ use crate::sizing::report::failover::set_options;
 use crate::sizing::results::capacity::Prices;
 use crate::sizing::results::designs::EquipmentPrices;
 use crate::sizing::results::plan_advice::PlanAdvice;
-use crate::units::{Span, Time};
+use crate::units::Time;
 use crate::words::join_with_and;
 
 /// The runs after which a search along one key gives up on a value that is near its limit.
@@ -63,8 +63,6 @@ pub struct PlanRequest {
     pub(crate) targets: Vec<String>,
     pub(crate) choose: Vec<String>,
     pub(crate) also: Vec<String>,
-    pub(crate) survives_server: bool,
-    pub(crate) server_downtime: Option<Span>,
     pub(crate) replications: Option<u32>,
     /// Each replaces that in the table `[design]`.
     pub(crate) equipment_prices: Option<EquipmentPrices>,
@@ -110,29 +108,17 @@ impl PlanRequest {
     }
 
     fn requirements<'r>(&'r self, work_peaks: &'r [Time]) -> Requirements<'r> {
-        Requirements {
-            targets: &self.targets,
-            situations: &self.also,
-            survives_server: self.survives_server,
-            server_downtime: self.server_downtime,
-            work_peaks,
-        }
+        Requirements { targets: &self.targets, situations: &self.also, work_peaks }
     }
 
     /// Returns the command line with only the options that define the results and the report's
     /// contents. Options such as `--out`, `--jobs` and `--json` are omitted.
     pub(crate) fn command_line(&self, file: &ComparedFile) -> Command {
-        let survive_arg = self.survives_server.then(|| {
-            let duration =
-                self.server_downtime.map_or_else(String::new, |duration| format!("={duration}"));
-            format!("--survive-server{duration}")
-        });
         let words = ["plan".to_owned(), file.name.clone()].into_iter();
         let words = words
             .chain(option_args("--target", &self.targets))
             .chain(option_args("--choose", &self.choose))
             .chain(option_args("--also", &self.also))
-            .chain(survive_arg)
             .chain(self.price_options.clone())
             .chain(option_args("--set", file.loaded.overrides()))
             .chain(option_args("--vary", &self.sliders))
@@ -407,10 +393,6 @@ fn with_free_settings(error: AnalysisError, advice: &PlanAdvice) -> AnalysisErro
         )),
         (error, _) => error,
     }
-}
-
-pub(crate) fn parse_span(text: &str) -> Result<Span, AnalysisError> {
-    text.parse::<Span>().map_err(|error| invalid(error.explain::<Span>()))
 }
 
 /// Returns the overrides that choose the first value of every range, and those for the last.

@@ -10,7 +10,7 @@ use crate::analysis::compare::recorded_metrics;
 use crate::analysis::error::AnalysisError;
 use crate::analysis::store::folder::{Storage, StudyDir};
 use crate::analysis::store::study::StudyRuns;
-use crate::record::sizing::{AnalyticEstimates, ServerOutage, Sizing, SizingTrial, TargetVerdict};
+use crate::record::sizing::{AnalyticEstimates, Sizing, SizingTrial, TargetVerdict};
 use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
 use crate::sizing::capacity::bisection::{self, Bisection};
 use crate::sizing::capacity::candidates::{Assessments, Candidates};
@@ -23,11 +23,10 @@ use crate::sizing::cases::evaluation::{Judge, RunLimit};
 use crate::sizing::design::change_for;
 use crate::sizing::report::capacity::summary::ResultColumn;
 use crate::sizing::report::capacity::{RunClock, details, verdict};
-use crate::sizing::results::capacity::{BusyDaySizing, OutageSpec, SituationKind, TargetResult};
+use crate::sizing::results::capacity::{BusyDaySizing, SituationKind, TargetResult};
 use crate::study_store::manifest::StudyManifest;
 use crate::study_store::run_log;
-use crate::units::Time;
-use crate::words::{capitalise, join_with_and};
+use crate::words::capitalise;
 
 /// A smaller fraction of busy signals would be shown as 0.0 %.
 const MIN_BUSY_FRACTION: f64 = 0.0005;
@@ -67,7 +66,7 @@ impl PlanSearch<'_> {
         };
         let found = bisection::search(candidates, self.limit, &mut source)
             .map_err(|error| with_free_settings(error, &advice))?;
-        let (scenario, situations) = (&loaded.scenario, self.requirements.situations(loaded)?);
+        let situations = self.requirements.situations(loaded)?;
         let claims = &situations[0].1.claims;
         let mut sizing = summarise(&found, axis, claims);
         if sizing.tried.iter().all(|trial| trial.mean.is_none() && trial.met != TargetVerdict::No) {
@@ -76,8 +75,6 @@ impl PlanSearch<'_> {
                 claims[0].measure
             )));
         }
-        let outages: Vec<_> = situations.iter().filter_map(|(kind, _)| kind.outage()).collect();
-        sizing.outage = outages.first().map(|outage| server_outage(scenario, outage));
         if let Some(resource) = &resource {
             sizing.others = self.estimates(resource, claims, source.takeover_sums)?;
         }
@@ -89,9 +86,8 @@ impl PlanSearch<'_> {
         let setting = format!("{} = {}", axis.path, unquote(&axis.values[index]));
         let mut findings = Vec::new();
         let busy_calls = format_busy_calls(&source, claims, (&setting, index));
-        let notes = describe_other_peaks(scenario, &outages)
-            + &self.explain(candidates, &found.search, &mut warnings, &mut findings)?
-            + &busy_calls;
+        let notes =
+            self.explain(candidates, &found.search, &mut warnings, &mut findings)? + &busy_calls;
         findings.extend(busy_calls.lines().map(str::to_owned));
         let columns = deciding_columns(&found, axis);
         let mut page = self
@@ -207,8 +203,6 @@ impl PlanSearch<'_> {
 
     /// Adds the failures that the targets do not measure to `warnings`, and returns notes on:
     ///
-    /// - the effect of an outage at the smallest sufficient value, or at the largest value if none
-    ///   suffices;
     /// - the bottleneck, if no value suffices;
     /// - the faxes that fail at the largest insufficient value.
     ///
@@ -259,24 +253,10 @@ impl PlanSearch<'_> {
         };
         for (kind, assessment, _) in &assessments {
             warnings.extend(verdict::design_warnings(clock, kind, assessment));
-            if kind.outage().is_none() {
-                let harm = verdict::describe_uncounted(assessment)
-                    .map(|harm| format!("On average, {harm}."));
-                add_notes(reported_index, harm.as_slice());
-                add_findings(reported_index, harm.as_slice());
-            } else if !kind.is_further_time() {
-                add_findings(reported_index, &details::outage_effects(kind, assessment));
-            }
-            if let Some(outage) = kind.outage().filter(|_| !assessment.is_vacuous()) {
-                // The first assessment is that of the baseline.
-                if assessments.len() > 2 {
-                    add_notes(
-                        reported_index,
-                        &[format!("Outage {}:", clock.format_window(outage.window))],
-                    );
-                }
-                add_notes(reported_index, &details::outage_notes(clock, kind, assessment));
-            }
+            let harm =
+                verdict::describe_uncounted(assessment).map(|harm| format!("On average, {harm}."));
+            add_notes(reported_index, harm.as_slice());
+            add_findings(reported_index, harm.as_slice());
         }
         let bottleneck = assessments
             .iter()
@@ -321,7 +301,7 @@ fn deciding_columns(Bisection { search, tried, .. }: &Bisection, axis: &Axis) ->
     columns
 }
 
-/// Returns the result of a search, without its outage and the estimates of formulas.
+/// Returns the result of a search, without the estimates of formulas.
 fn summarise(
     Bisection { search, tried, .. }: &Bisection,
     axis: &Axis,
@@ -333,12 +313,11 @@ fn summarise(
         for (claim, result) in
             claims.iter().zip(&evaluation.targets).filter(|(_, result)| result.applies)
         {
-            let TargetResult { failed_part, mean, verdict, .. } = result;
+            let TargetResult { mean, verdict, .. } = result;
             trials.push(SizingTrial {
                 value: value(*index),
                 target: claim.to_string(),
                 unit: claim.unit,
-                without: failed_part.as_ref().and_then(|parts| Some(parts.first()?.path())),
                 mean: *mean,
                 met: *verdict,
             });
@@ -355,7 +334,6 @@ fn summarise(
             .map_or_else(Vec::new, |_| search.undecided().map(value).collect()),
         misses: search.last_miss().map(value),
         path: axis.path.clone(),
-        outage: None,
         others: None,
     }
 }
@@ -369,9 +347,8 @@ fn format_busy_calls(
     (setting, index): (&str, usize),
 ) -> String {
     let notes = study.busy_signals.totals(runs).into_iter().filter_map(|(metric_names, totals)| {
-        let is_reported = |variation: usize| study.variations_of(index).any(|own| own == variation);
         // The totals are keyed by `[variation index, policy index]`.
-        let totals = totals.into_iter().filter(|([variation, _], _)| is_reported(*variation));
+        let totals = totals.into_iter().filter(|([variation, _], _)| *variation == index);
         let (_, worst) =
             totals.max_by(|(_, a), (_, b)| a.busy_fraction().total_cmp(&b.busy_fraction()))?;
         let claim = claims.iter().find(|claim| claim.measure == metric_names.blocked_faxes);
@@ -383,20 +360,4 @@ fn format_busy_calls(
         ))
     });
     notes.collect()
-}
-
-fn server_outage(
-    scenario: &Scenario,
-    OutageSpec { at, duration, .. }: &OutageSpec,
-) -> ServerOutage {
-    ServerOutage::new(scenario.start.after(*at).to_string(), at.since(Time::ZERO), *duration)
-}
-
-/// Names the times of all `outages` but the first.
-fn describe_other_peaks(scenario: &Scenario, outages: &[&OutageSpec]) -> String {
-    let times = outages.iter().skip(1).map(|outage| scenario.start.after(outage.at).to_string());
-    match &times.collect::<Vec<_>>()[..] {
-        [] => String::new(),
-        times => format!("Each server also fails at {}, in separate runs.\n", join_with_and(times)),
-    }
 }

@@ -1,7 +1,6 @@
-//! Executes the runs of a search along one key as a study, whose variations are the cases of all
+//! Executes the runs of a search along one key as a study, whose variations are the
 //! values. Its journal has every metric, so that a search for another target can use it too.
 
-use std::ops::Range;
 use std::slice;
 
 use crate::analysis::busy_signals::BusySignalMetrics;
@@ -20,15 +19,14 @@ use crate::sizing::capacity::candidates::{CandidateError, Candidates};
 use crate::sizing::capacity::{RunObservation, RunSpec, Situation};
 use crate::sizing::cases::CaseError;
 use crate::sizing::cases::criteria::Criteria;
-use crate::sizing::results::capacity::SituationKind;
 
 /// The metrics for the number of faxes offered, and the number taken over by another server.
 const TAKEOVER_METRICS: [&str; 2] = ["offered", "takeovers"];
 
 pub(super) struct SearchStudy {
     pub(super) design: Design,
-    /// For each value, its options and the variations of each of its situations.
-    values: Vec<(Vec<String>, Vec<SituationCases>)>,
+    /// The `--set` options of each value.
+    values: Vec<Vec<String>>,
     /// The most checks that a value has.
     pub(super) max_checks: usize,
     /// The probes of all values, by their names.
@@ -36,35 +34,26 @@ pub(super) struct SearchStudy {
     pub(super) busy_signals: BusySignalMetrics,
 }
 
-struct SituationCases {
-    kind: SituationKind,
-    variations: Range<usize>,
-}
-
 impl SearchStudy {
     pub(super) fn new(candidates: Candidates<'_>) -> Result<Self, AnalysisError> {
         let by_value =
             variations(candidates.axes, Combine::Cartesian, &[], candidates.loaded.overrides())
                 .map_err(invalid)?;
-        let (mut values, mut cases, mut max_checks) = (Vec::new(), Vec::new(), 0);
+        let mut values = Vec::new();
+        let mut max_checks = 0;
         let (mut metrics, mut probes) = (Vec::new(), Vec::new());
         for index in 0..by_value.len() {
             let situations = candidates.situations(&[index]).map_err(locate_error)?;
             max_checks = max_checks.max(situations.iter().map(Situation::check_count).sum());
-            let mut own = Vec::new();
             for situation in situations {
                 add_measurements(&situation.criteria, &mut metrics, &mut probes);
-                let first = cases.len();
-                cases.extend(situation.cases.into_iter().map(|case| (index, case.outage)));
-                own.push(SituationCases { kind: situation.kind, variations: first..cases.len() });
             }
-            values.push((candidates.options(&[index]), own));
+            values.push(candidates.options(&[index]));
         }
         let metrics: Vec<_> = metrics.iter().map(String::as_str).collect();
         let policies = [candidates.loaded.scenario.rules];
-        let design =
+        let mut design =
             Design::of_files(&[("", candidates.loaded.file())], by_value, &policies, 0, &metrics)?;
-        let mut design = design.with_cases(cases);
         design.measure_in_windows(&probes);
         let (_, targets) = &candidates.requirements.situations(candidates.loaded)?[0];
         let busy_signals = BusySignalMetrics::new(
@@ -76,16 +65,9 @@ impl SearchStudy {
         Ok(Self { design, values, max_checks, probes, busy_signals })
     }
 
-    /// Returns the variations of the value at `index`.
-    pub(super) fn variations_of(&self, index: usize) -> impl Iterator<Item = usize> {
-        self.values[index].1.iter().flat_map(|situation| situation.variations.clone())
-    }
-
     fn unit_of(&self, run: &RunSpec<'_>) -> WorkUnit {
-        let value = self.values.iter().find(|(options, _)| *options == run.situation.design);
-        let mut situations = value.into_iter().flat_map(|(_, situations)| situations);
-        let situation = situations.find(|it| it.kind == run.situation.kind);
-        let variation = situation.expect("the study has every case").variations.start + run.case;
+        let value = self.values.iter().position(|options| *options == run.situation.design);
+        let variation = value.expect("the study has every value");
         WorkUnit { variation: variation as u32, replication: run.scenario.seed as u32 }
     }
 
@@ -201,7 +183,7 @@ impl RunSource<RunSpec<'_>, RunObservation, AnalysisError> for JournalRuns<'_> {
         for (run, unit) in runs.iter().zip(units) {
             let Measured { value: row, is_exact } = self.runs.row(unit)?;
             let value_of = |metric: &str| row[study.column_of(metric)?];
-            if study.values.last().is_some_and(|(options, _)| *options == run.situation.design) {
+            if study.values.last() == Some(&run.situation.design) {
                 for (sum, metric) in self.takeover_sums.iter_mut().zip(TAKEOVER_METRICS) {
                     *sum += value_of(metric).unwrap_or(0.0);
                 }

@@ -5,13 +5,10 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use crate::record::metrics::with_preferred_names;
-use crate::record::sizing::{
-    AnalyticEstimates, POOLED_SUFFIX, ServerOutage, Sizing, SizingTrial, TargetVerdict,
-};
+use crate::record::sizing::{AnalyticEstimates, POOLED_SUFFIX, Sizing, SizingTrial, TargetVerdict};
 use crate::report::comparison::format_estimate;
 use crate::report::format;
 use crate::report::tables::render_table;
-use crate::sizing::results::failover::failure_title;
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
 use crate::words::{by_count, join_with_and};
 
@@ -27,11 +24,8 @@ pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> S
     let mut text = describe_minimum(sizing, &target, Style::new().bold()) + warnings;
     // `tried` has one entry (a trial) for each value tried and each target.
     let is_single_target = sizing.tried.iter().all(|trial| trial.target == sizing.target);
-    if !is_single_target || sizing.outage.is_some() {
+    if !is_single_target {
         text += &describe_limiting_targets(sizing);
-    }
-    if let Some(outage) = &sizing.outage {
-        text += &describe_outage(outage);
     }
     text += notes;
     text.push('\n');
@@ -112,55 +106,25 @@ fn describe_minimum(sizing: &Sizing, target: &str, bold: Style) -> String {
     }
 }
 
-/// Names the targets that rule out a smaller value. If server outages were simulated, also names
-/// the server whose failure is worst for each target at the smallest sufficient value.
+/// Names the targets that rule out a smaller value.
 fn describe_limiting_targets(
-    Sizing { path, tried, answer: min_sufficient, misses: max_insufficient, .. }: &Sizing,
+    Sizing { path, tried, misses: max_insufficient, .. }: &Sizing,
 ) -> String {
     let mut text = String::new();
-    for SizingTrial { value, target, without: failed_server, met: verdict, .. } in tried {
+    for SizingTrial { value, target, met: verdict, .. } in tried {
         if Some(value) == max_insufficient.as_ref() && *verdict == TargetVerdict::No {
-            let outage_clause = failed_server
-                .as_ref()
-                .map_or_else(String::new, |part| format!(" when {} is down", failure_title(part)));
             let _ = writeln!(
                 text,
-                "Limiting target: {}, missed with {path} = {value}{outage_clause}.",
+                "Limiting target: {}, missed with {path} = {value}.",
                 with_preferred_names(target)
-            );
-        }
-    }
-    for SizingTrial { value, target, without: failed_server, .. } in tried {
-        if let (true, Some(server)) = (Some(value) == min_sufficient.as_ref(), failed_server) {
-            let _ = writeln!(
-                text,
-                "Worst case for {} with {path} = {value}: {} fails.",
-                with_preferred_names(target),
-                failure_title(server)
             );
         }
     }
     text
 }
 
-/// Describes the server outage during which the targets must also be met.
-fn describe_outage(ServerOutage { clock, after, lasts: duration }: &ServerOutage) -> String {
-    let time_into_run = format::span(after.as_secs_f64());
-    let duration = duration.map_or_else(
-        || "until the end of the run".to_owned(),
-        |duration| format!("for {}", format::span(duration.as_secs_f64())),
-    );
-    format!(
-        "Each server in turn fails at {clock} ({time_into_run} into the run) and stays down {duration}.\n\
-         Targets must hold over the whole run and during the outage.\n"
-    )
-}
-
 /// Renders one row for each value tried and each target.
-fn tried_values_table(
-    Sizing { path, tried, outage, .. }: &Sizing,
-    is_single_target: bool,
-) -> String {
+fn tried_values_table(Sizing { path, tried, .. }: &Sizing, is_single_target: bool) -> String {
     let mean_heading = match tried.first().map(display_scale) {
         None | Some((_, "")) => "mean".to_owned(),
         Some((_, unit)) => format!("mean in {unit}"),
@@ -186,7 +150,7 @@ fn tried_values_table(
         };
         let runs = trial.mean.map_or_else(|| "-".to_owned(), |mean| mean.count.to_string());
         let (value, verdict) = (trial.value.clone(), verdict.to_owned());
-        let mut row = if is_single_target {
+        if is_single_target {
             vec![value, mean_text, margin, runs, verdict]
         } else {
             vec![
@@ -198,12 +162,9 @@ fn tried_values_table(
                 runs,
                 verdict,
             ]
-        };
-        // `without` is the server whose failure is the worst case.
-        row.extend(trial.without.as_deref().map(failure_title));
-        row
+        }
     });
-    let (mut headings, numeric_columns) = if is_single_target {
+    let (headings, numeric_columns) = if is_single_target {
         (vec![path.as_str(), &mean_heading, "", "runs", ""], [1, 3])
     // The columns without a heading hold the margin of error, the unit (if there are several
     // targets)
@@ -211,7 +172,6 @@ fn tried_values_table(
     } else {
         (vec![path, "target", "mean", "", "", "runs", ""], [2, 5])
     };
-    headings.extend(outage.as_ref().map(|_| "worst-case failure"));
     render_table(headings, |column| numeric_columns.contains(&column), rows, None)
 }
 

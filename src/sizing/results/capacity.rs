@@ -51,8 +51,7 @@ impl SituationKind {
     /// Returns whether both have an outage, and differ at most in its start.
     pub(crate) fn is_same_outage(&self, other: &Self) -> bool {
         let (Some(own), Some(theirs)) = (self.outage(), other.outage()) else { return false };
-        (&own.part, own.duration, own.includes_whole_run)
-            == (&theirs.part, theirs.duration, theirs.includes_whole_run)
+        (&own.part, own.duration) == (&theirs.part, theirs.duration)
             && (self.load_factor(), self.overrides()) == (other.load_factor(), other.overrides())
     }
 
@@ -93,8 +92,6 @@ pub(crate) struct OutageSpec {
     pub(crate) duration: Option<Span>,
     /// The portion of the outage that lies within the measured part of the run.
     pub(crate) window: Window,
-    /// Whether the targets must hold over the whole run too, and not only during the outage.
-    pub(crate) includes_whole_run: bool,
     /// Whether an earlier situation has the same outage at another time. This one then matters only
     /// if it is worse.
     pub(crate) is_further_time: bool,

@@ -368,7 +368,6 @@ impl Site {
             at,
             duration,
             window,
-            includes_whole_run: false,
             is_further_time: false,
         }))
     }

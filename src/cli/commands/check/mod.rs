@@ -287,7 +287,7 @@ impl Check {
             Delivery::AtMostOnce => "at-most-once",
         });
         let words = std::iter::once("check".to_owned())
-            .chain(option_args("--rules", Some(self.policy_name())))
+            .chain(option_args("--policy", Some(self.policy_name())))
             .chain(option_args("--policies", self.policies.as_deref().map(file_name)))
             .chain(option_args("--set", &self.set))
             .chain(option_args("--servers", self.servers))

@@ -228,8 +228,7 @@ impl Failover {
                     .write(analysis.site(), &saved.set, saved.is_confirmed),
                 _ => Ok(()),
             };
-        if let Some(answer) =
-            AnswerFile::of(analysis, command).of_other_revision(self.report.as_deref())
+        if let Some(answer) = AnswerFile::of(analysis, command).final_answer(self.report.as_deref())
         {
             return Some(restore_proposal().and_then(|()| answers::print(answer, self.json)));
         }

@@ -21,12 +21,11 @@ use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::output::report_location;
 use crate::report::page;
 use crate::scenario::LoadedScenario;
-use crate::sizing::plan::{Answer, parse_span};
+use crate::sizing::plan::Answer;
 use crate::sizing::report::page::capacity::ScenarioSource;
 use crate::sizing::report::page::{capacity, designs};
 use crate::sizing::what_if::PageInput;
 use crate::study_store::fingerprint::fingerprint;
-use crate::units::Span;
 
 const EXAMPLES: &str = "  faxsim plan site.toml --report answer --open
   faxsim plan site.toml --also \"40 % more\" --also \"server down at 10:00\"
@@ -66,19 +65,6 @@ pub(in crate::cli) struct Plan {
     /// Without a time, it is tried at its worst time. Can be repeated
     #[arg(long, value_name = "SITUATION")]
     also: Vec<String>,
-    /// Meet the targets even if one server fails at its worst time (N+1 redundancy)
-    ///
-    /// Each server fails in separate runs, and the worst case counts. The targets must also hold over the outage alone,
-    /// and in its first and its busy hour. By default the server
-    /// stays down until the end of the run, so that the result does not depend on the repair time. With a duration,
-    /// such as --survive-server="4 h", it restarts after that time.
-    #[arg(long, value_name = "TIME", num_args = 0..=1, require_equals = true, value_parser = parse_span)]
-    #[expect(
-        clippy::option_option,
-        reason = "the option is absent, given without a duration, or given with one"
-    )]
-    #[arg(hide = true)]
-    survive_server: Option<Option<Span>>,
     #[command(flatten)]
     prices: PriceOptions,
     /// Override a scenario value in all runs, such as `server1.lines=6`; can be repeated
@@ -123,7 +109,7 @@ impl Plan {
             self.report.as_ref().map(|path| ReportWriter::start(path, &command)).transpose()?;
         let needs_new_page =
             self.report.as_ref().is_some_and(|path| !folder::is_output_of(path, &command));
-        if !needs_new_page && let Some(answer) = saved.of_other_revision(self.report.as_deref()) {
+        if !needs_new_page && let Some(answer) = saved.final_answer(self.report.as_deref()) {
             return answers::print(answer, self.json);
         }
         let mut plan = analysis.plan_until_cancelled(&request)?;
@@ -175,8 +161,6 @@ impl Plan {
             targets: self.targets.clone(),
             choose: self.choose.clone(),
             also: self.also.clone(),
-            survives_server: self.survive_server.is_some(),
-            server_downtime: self.survive_server.flatten(),
             replications: self.replications,
             equipment_prices: self.prices.for_equipment()?,
             loss_prices: self.prices.for_losses(self.choose.len())?,

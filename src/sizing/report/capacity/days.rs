@@ -34,9 +34,8 @@ pub(crate) fn describe_search(sizing: &Sizing, busy_day: &BusyDaySizing) -> Stri
         (None, _, Some(largest)) => format!("{path} = {largest} is not enough"),
         (None, _, None) => format!("no value of {path} was shown to be enough"),
     };
-    let outage = if sizing.outage.is_some() { " without an outage" } else { "" };
     format!(
-        "That is the average over all days. On a busy day{outage}, {result}.\n{}\n",
+        "That is the average over all days. On a busy day, {result}.\n{}\n",
         define_busy_day(*factor)
     )
 }

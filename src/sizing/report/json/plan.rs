@@ -105,7 +105,7 @@ pub(crate) fn search_json(
             "mean": trial.mean.map(|it| round_portably(it.value)),
             "interval": interval_json(trial.mean.and_then(|it| it.interval)),
             "runs": trial.mean.map_or(0, |it| it.count),
-            "failed_part": trial.without,
+            "failed_part": Json::Null,
         })
     };
     let situations = situations.iter().map(|(kind, assessment, bottleneck)| {

@@ -97,7 +97,7 @@ fn target_that_ignores_an_outage_is_met_with_a_warning() {
         (&json!("met"), &json!(0.0))
     );
     let search_options =
-        [&target[..], &["--choose", "fax.lines=11..12", "--survive-server=1 h"]].concat();
+        [&target[..], &["--choose", "fax.lines=11..12", "--also=server down for 1 h"]].concat();
     let evaluated = run_plan(&dir, &["server down for 1 h"], &target).expect_success();
     let searched = run_plan(&dir, &[], &search_options).expect_success();
     for text in [&evaluated, &searched] {
@@ -109,10 +109,10 @@ fn target_that_ignores_an_outage_is_met_with_a_warning() {
 
 #[test]
 fn search_evaluates_targets_during_the_outage() {
-    let search_options = ["--choose", "fax.lines=4..12", "--survive-server=1 h", "--json"];
+    let search_options = ["--choose", "fax.lines=4..12", "--also=server down for 1 h", "--json"];
     let output = run_plan(&fixture_dir("one-server"), &[], &search_options);
     let json = output.json();
-    assert_eq!((output.code, &json["search"]["enough"]), (1, &Value::Null));
+    assert_eq!((output.code, &json["situations"][1]["needed"]["enough"]), (1, &Value::Null));
     assert_eq!([0, 1].map(|index| &json["situations"][index]["verdict"]), ["met", "missed"]);
 }
 

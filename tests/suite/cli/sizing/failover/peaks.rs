@@ -191,10 +191,10 @@ fn plan_skips_a_peak_that_no_target_covers() {
 }
 
 #[test]
-fn search_along_one_key_names_the_other_peaks() {
-    let command = "plan office.toml --choose b.lines=11..12 --survive-server --replications 4";
-    let text = mixed_site().faxsim(command).stdout;
-    assert!(text.contains("Each server also fails at Mon 09:15"), "{text}");
+fn search_along_one_key_tries_the_other_peaks() {
+    let arguments = ["plan", "office.toml", "--choose", "b.lines=11..12", "--replications", "4"];
+    let text = mixed_site().run(arguments.into_iter().chain(["--also", "server down"])).stdout;
+    assert!(text.contains("09:15"), "{text}");
 }
 
 #[test]

@@ -53,7 +53,7 @@ fn generate_site(seed: u64) -> (String, String) {
     site += pick(random, &["", "[[traffic]]\nto = 'remote'\nat = '6 h'\nbatch = 40\n"]);
     let outage = pick(
         random,
-        &["", "--survive-server=1 h", "--survive-server=3 h", "--also=server down for 1 h"],
+        &["", "--also=server down", "--also=server down for 3 h", "--also=server down for 1 h"],
     );
     let targets =
         "--target=outgoing.within(10 min) >= 90 %;--target=calls.incoming.answered >= 90 %";
@@ -207,7 +207,7 @@ fn every_search_tries_every_peak() {
     let dir = fixture_dir("two-peaks");
     let target = "--target=outgoing.within(10 min) >= 90 %;--replications=15;--json";
     let plain =
-        run(&dir, "plan", &format!("{target};--choose=fax.lines=1..20;--survive-server=1 h"));
+        run(&dir, "plan", &format!("{target};--choose=fax.lines=1..20;--also=server down for 1 h"));
     assert_eq!(needed_lines(&plain.json()), [10, 10]);
     let any_key =
         run(&dir, "plan", &format!("{target};--choose=fax.count=2..4;--also=server down for 1 h"));

@@ -267,7 +267,6 @@ documents = "letter"
 stages = [{ at = "06:00", rate = "5 /h" }, { at = "08:00", rate = "60 /h" }, { at = "10:00", rate = "5 /h" }]
 "#;
 
-/// `--survive-server` requires the target to be met while a server is down.
 #[test]
 fn plan_survives_a_server_failure_in_the_busy_hour() {
     let dir = TestDir::new(PAIR);
@@ -281,7 +280,8 @@ fn plan_survives_a_server_failure_in_the_busy_hour() {
         no_failure.contains("\nErlang C in the busy hour, each server of fax alone  "),
         "{no_failure}"
     );
-    let text = run_plan(&dir, "fax.lines=2,6", &target, "--survive-server").expect_success();
+    let arguments = ["plan", "office.toml", "--choose", "fax.lines=2,6", "--target", target[0]];
+    let text = dir.run(arguments.into_iter().chain(["--also", "server down"])).expect_success();
     insta::assert_snapshot!(text);
 }
 
