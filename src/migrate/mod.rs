@@ -1,5 +1,22 @@
-//! Opens the data that earlier releases stored.
+//! The one module that knows the formats of earlier releases. Each reader of stored data calls it before it
+//! interprets anything, and then sees only today's form. Nothing here writes a file.
+//!
+//! | Module | Data |
+//! |---|---|
+//! | `commands` | Stored command lines, and the keys of saved answers |
+//! | `failover` | The results of a failure analysis without a saved answer |
+//! | `golden` | Golden records |
+//! | `journal` | The journals and run logs of a study |
+//! | `live` | The journals of `faxsim live` |
+//! | `story` | The sentences of `.story` files |
+//! | `study` | `study.json` |
+//!
+//! `tests/suite/docs/layers.rs` lists the readers, and `tests/stored` has files of every release.
 
 pub(crate) mod commands;
 pub(crate) mod failover;
+pub(crate) mod golden;
+pub(crate) mod journal;
+pub(crate) mod live;
+pub(crate) mod story;
 pub(crate) mod study;

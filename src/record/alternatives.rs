@@ -25,7 +25,7 @@ pub(crate) struct Focus {
     /// In a study of the default metrics, those of the first file's targets.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) targets: Vec<String>,
-    /// Those targets with their limits. Earlier releases saved none.
+    /// Those targets with their limits. A stored study may lack them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) limits: Vec<StudyTarget>,
 }

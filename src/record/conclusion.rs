@@ -17,7 +17,7 @@ use crate::statistics::significance::PairedVerdict;
 /// recommended only if it is the sole alternative to the baseline.
 pub(crate) const IDEAL_POLICY: &str = "ideal-pool";
 
-/// The first metrics of a study that names none, and the only ones up to model revision 7. Their
+/// The first metrics of a study that names none. Their
 /// positions are part of the charts' file names.
 pub(crate) const DEFAULT_METRICS: [&str; 10] = [
     "refused",
@@ -190,7 +190,7 @@ impl<'a> FindingsTable<'a> {
         self.has_default_metrics() && self.harm_rank(metric) >= Some(DEFAULT_HARMS.len())
     }
 
-    /// Returns whether `metric` is in a study of the default metrics only because earlier releases had it.
+    /// Returns whether `metric` is in a study of the default metrics without being shown in its ranking.
     pub(crate) fn is_superseded(&self, metric: usize) -> bool {
         self.has_default_metrics()
             && self.plan.metrics[metric].better.is_some()

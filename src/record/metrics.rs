@@ -248,10 +248,10 @@ pub(crate) fn is_clear_majority(count: f64, total: f64) -> bool {
     count > total / 2.0 + total.sqrt()
 }
 
-/// Returns whether a limit on `metric` is missed if most faxes never arrive.
+/// Returns whether a limit on `metric` is missed if most faxes never arrive. The wait of a traffic source is
+/// judged without its losses.
 pub(crate) fn needs_deliveries(metric: &str) -> bool {
     let is_time = MetricSpec::find(metric).is_some_and(|spec| spec.metric.unit == "s");
-    // The keys of released searches have no probes of losses for the wait of a traffic source.
     is_time && is_about_jobs(metric) && !template(metric).starts_with("TRAFFIC.wait.")
 }
 
@@ -328,7 +328,7 @@ pub(crate) fn without_weight(name: &str) -> &str {
     name.strip_prefix(WEIGHT_PREFIX).unwrap_or(name)
 }
 
-/// Returns the count that stood in for a fraction's [weight](weight_of) until model revision 5.
+/// Returns the metric that counts the calls or faxes of which `name` is a fraction, or the closest one.
 pub(crate) fn denominator(name: &str) -> Option<String> {
     if !is_fraction(name) {
         return None;

@@ -34,7 +34,7 @@ pub struct Origin {
     run: Option<RunIdentity>,
     /// The names of the other files in the folder.
     pub files: Vec<String>,
-    /// The start of the BLAKE3 hash of each of those files. Empty in folders of earlier releases.
+    /// The start of the BLAKE3 hash of each of those files. A stored folder may lack them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) hashes: BTreeMap<String, String>,
 }

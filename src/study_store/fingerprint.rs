@@ -2,15 +2,13 @@
 //! The hashed bytes must stay the same across releases, or existing folders would no longer be
 //! recognised.
 
-use std::fmt::{self, Write as _};
+use std::fmt;
 
-use crate::ids::{FacsimileId, TerminalId};
-use crate::scenario::{self, Arrivals, Direction, LoadedScenario};
-use crate::units::{Span, Time};
+use crate::scenario::{Arrivals, Direction, LoadedScenario, LogRow};
 
 /// Returns the BLAKE3 hash of the scenario file, of `extra_input` (any further text that affects
 /// the results, usually empty), and of the rows of the call logs that the scenario replays.
-/// The failed and shared calls of those rows are left out, as they were in earlier releases.
+/// The failed and shared calls of those rows are left out.
 pub(crate) fn fingerprint(loaded: &LoadedScenario, extra_input: &str) -> String {
     fingerprint_with_text(loaded.text(), loaded, extra_input)
 }
@@ -26,7 +24,7 @@ pub(super) fn fingerprint_with_text(
     hash.update(extra_input.as_bytes());
     for traffic in &loaded.scenario.traffic {
         if let Arrivals::Log(replay) = &traffic.arrivals {
-            let _ = write!(HashWriter(&mut hash), "{:?}", StableRows(&replay.rows));
+            let _ = write_rows(&mut HashWriter(&mut hash), &replay.rows);
         }
     }
     hash.finalize().to_hex().to_string()
@@ -42,43 +40,48 @@ impl fmt::Write for HashWriter<'_> {
     }
 }
 
-/// Formats call log rows for hashing, independently of later changes to `scenario::LogRow`.
-struct StableRows<'r>(&'r [scenario::LogRow]);
-
-impl fmt::Debug for StableRows<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let rows = self.0.iter().map(|row| {
-            let &scenario::LogRow { at, direction, terminal, facsimile, document, pages, .. } = row;
-            LogRow { at, direction, terminal, facsimile, document, pages }
-        });
-        f.debug_list().entries(rows).finish()?;
-        // Call durations are hashed only if the rows have any, which is when the scenario replays
-        // them.
-        let call_durations: Vec<Span> = self.0.iter().filter_map(|row| row.call_time).collect();
-        if call_durations.is_empty() { Ok(()) } else { write!(f, "{call_durations:?}") }
+/// Writes the text that is hashed for `rows`. It is a stored format, and does not follow the Rust names.
+fn write_rows(out: &mut dyn fmt::Write, rows: &[LogRow]) -> fmt::Result {
+    out.write_str("[")?;
+    for (index, row) in rows.iter().enumerate() {
+        if index > 0 {
+            out.write_str(", ")?;
+        }
+        write_row(out, row)?;
     }
+    out.write_str("]")?;
+    // The rows have durations only if the scenario replays them.
+    let durations = rows.iter().filter_map(|row| row.call_time);
+    let durations: Vec<_> = durations.map(|span| format!("Span({})", span.as_nanos())).collect();
+    if durations.is_empty() { Ok(()) } else { write!(out, "[{}]", durations.join(", ")) }
 }
 
-/// A log row with the fields that it had in the first release of faxsim. Its `Debug` output is
-/// hashed, so the names of the type and its fields must not change.
-#[derive(Debug)]
-#[expect(dead_code, reason = "the fields are read only through Debug")]
-struct LogRow {
-    at: Time,
-    direction: Direction,
-    terminal: TerminalId,
-    facsimile: FacsimileId,
-    document: usize,
-    pages: Option<u32>,
+fn write_row(out: &mut dyn fmt::Write, row: &LogRow) -> fmt::Result {
+    let direction = match row.direction {
+        Direction::Outgoing => "Outgoing",
+        Direction::Incoming => "Incoming",
+    };
+    let pages = row.pages.map_or_else(|| "None".to_owned(), |pages| format!("Some({pages})"));
+    write!(
+        out,
+        "LogRow {{ at: Time({}), direction: {direction}, terminal: TerminalId({}), facsimile: \
+         FacsimileId({}), document: {}, pages: {pages} }}",
+        row.at.as_nanos(),
+        row.terminal.0,
+        row.facsimile.0,
+        row.document
+    )
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ids::{FacsimileId, TerminalId};
+    use crate::units::{Span, Time};
 
     #[test]
-    fn rows_are_hashed_as_in_the_first_release() {
-        let row = scenario::LogRow {
+    fn rows_are_hashed_in_their_stored_form() {
+        let row = LogRow {
             at: Time::ZERO,
             direction: Direction::Outgoing,
             terminal: TerminalId(1),
@@ -87,8 +90,19 @@ mod tests {
             pages: Some(4),
             call_time: None,
         };
+        let timed = LogRow {
+            at: Time::from_nanos(5),
+            direction: Direction::Incoming,
+            pages: None,
+            call_time: Some(Span::from_nanos(6)),
+            ..row
+        };
+        let mut text = String::new();
+        write_rows(&mut text, &[row, timed]).unwrap();
         let expected = "[LogRow { at: Time(0), direction: Outgoing, terminal: TerminalId(1), facsimile: \
-                        FacsimileId(2), document: 3, pages: Some(4) }]";
-        assert_eq!(format!("{:?}", StableRows(&[row])), expected);
+                        FacsimileId(2), document: 3, pages: Some(4) }, LogRow { at: Time(5), direction: \
+                        Incoming, terminal: TerminalId(1), facsimile: FacsimileId(2), document: 3, pages: \
+                        None }][Span(6)]";
+        assert_eq!(text, expected);
     }
 }

@@ -7,8 +7,6 @@
 //! The header line gives the revision of the simulation model, the build of the first runs and the
 //! names of the metrics. A line `build,HASH` precedes the runs that another build has added. All
 //! metrics of a run are stored, so that a study can later report on other metrics without new runs.
-//! In files from model revision 2, the header may list only the metrics. Files from model revision
-//! 1 have no header and hold only the metrics that their study requested.
 
 #[cfg(not(windows))]
 use std::fs::TryLockError;
@@ -21,6 +19,7 @@ use super::StoreError;
 use super::builds::Build;
 use super::shard::Shard;
 use crate::experiment::design::WorkUnit;
+use crate::migrate;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyMetric, StudyPlan};
@@ -45,9 +44,6 @@ const BUILD_PREFIX: &str = "build,";
 /// The label before the metric names in a header line.
 const METRICS_PREFIX: &str = "metrics,";
 
-/// Model revision 5 wrote this after the revision if any metric has a window.
-const WINDOWS_LABEL: &str = "all-counts,";
-
 /// The last value of a row is 1 if chance cannot change its unit. All replications are then copies of one.
 pub(crate) const EXACT_COLUMN: &str = "run:exact";
 
@@ -63,13 +59,11 @@ struct JournalFile {
     last_build: Build,
 }
 
-/// The header of a journal file, or the values inferred for a file without one.
+/// The header of a journal file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct JournalHeader {
     /// The model revision that produced the file's runs.
     pub(crate) revision: u32,
-    /// Whether the file states its revision.
-    pub(crate) is_revision_explicit: bool,
     /// The build of the file's first runs.
     build: Build,
     /// The metrics whose values each line holds for every policy and batch.
@@ -119,9 +113,9 @@ impl Journal {
             reader: None,
             writer: None,
         };
-        for path in journal_paths(source.folder)? {
+        for (path, header) in read_paths_and_headers(source.folder, source.default_metrics)? {
             if !source.ignored.contains(&path) {
-                journal.read_file(&path, plan, source.default_metrics)?;
+                journal.read_file(&path, plan, header)?;
             }
         }
         Ok(journal)
@@ -162,12 +156,7 @@ impl Journal {
         file.seek(SeekFrom::End(0)).map_err(write_error)?;
         let mut journal = Self::read(source, plan)?;
         if complete_length == 0 {
-            let header = JournalHeader {
-                revision: REVISION,
-                is_revision_explicit: true,
-                build,
-                metrics: metrics.to_vec(),
-            };
+            let header = JournalHeader { revision: REVISION, build, metrics: metrics.to_vec() };
             journal.add_file(&path, plan, header)?;
         }
         let (complete_length, complete_lines, last_sync) =
@@ -207,9 +196,8 @@ impl Journal {
         &mut self,
         path: &Path,
         plan: &StudyPlan,
-        default_metrics: &[String],
+        header: JournalHeader,
     ) -> Result<(), StoreError> {
-        let Some(header) = read_header(path, default_metrics)? else { return Ok(()) };
         let file_index = self.add_file(path, plan, header)?;
         let file = File::open(path).map_err(|error| StoreError::reading(path, error))?;
         let mut reader = BufReader::new(file);
@@ -274,12 +262,10 @@ impl Journal {
         self.units.values().map(|position| position.build).collect()
     }
 
-    /// Returns the file of a finished unit, and the build that made it. Returns `None` if that file
-    /// states no revision: [`super::revisions`] judges those files.
-    pub(crate) fn origin(&self, unit: WorkUnit) -> Option<(&Path, Build)> {
+    /// Returns the file of a finished unit, and the build that made it.
+    pub(crate) fn origin(&self, unit: WorkUnit) -> (&Path, Build) {
         let position = self.units[&unit];
-        let file = &self.files[position.file];
-        file.header.is_revision_explicit.then_some((&file.path, position.build))
+        (&self.files[position.file].path, position.build)
     }
 
     /// Reads the outcome of a finished unit.
@@ -344,25 +330,16 @@ impl Journal {
         Some((unit, outcome.into_iter().map(select).collect()))
     }
 
-    /// Returns the index, name and header of each file that contains runs. A unit that appears in
+    /// Returns the name and header of each file that contains runs. A unit that appears in
     /// several files counts only for the first.
-    pub(crate) fn files(&self) -> Vec<(usize, String, &JournalHeader)> {
+    pub(crate) fn files(&self) -> Vec<(String, &JournalHeader)> {
         let files_with_runs: CompactSet<_> =
             self.units.values().map(|position| position.file).collect();
         let describe = |file: usize| {
             let JournalFile { path, header, .. } = &self.files[file];
-            (file, path.file_name().unwrap_or_default().to_string_lossy().into_owned(), header)
+            (path.file_name().unwrap_or_default().to_string_lossy().into_owned(), header)
         };
         files_with_runs.into_iter().map(describe).collect()
-    }
-
-    /// Returns the units in `file`, sorted.
-    pub(crate) fn units_of(&self, file: usize) -> Vec<WorkUnit> {
-        self.units
-            .iter()
-            .filter(|(_, position)| position.file == file)
-            .map(|(unit, _)| *unit)
-            .collect()
     }
 
     /// Reads every stored metric of a finished unit. Returns the metric names and their values.
@@ -398,11 +375,6 @@ impl Journal {
             }
         }
         Ok(selected)
-    }
-
-    /// Treats the runs in `file` as runs of the current revision.
-    pub(crate) fn accept_as_current(&mut self, file: usize) {
-        self.files[file].header.revision = REVISION;
     }
 
     /// Returns the model revision of the runs. Call this only after checking that all files have
@@ -442,7 +414,7 @@ impl Journal {
         let JournalFile { header, last_build, .. } = &mut self.files[file];
         let prefix = if writer.byte_length == 0 {
             header.to_line()
-        } else if header.is_revision_explicit && *last_build != writer.build {
+        } else if *last_build != writer.build {
             format!("{BUILD_PREFIX}{}\n", writer.build)
         } else {
             String::new()
@@ -476,6 +448,14 @@ impl JournalHeader {
         metrics.iter().all(|name| self.metrics.contains(name))
     }
 
+    /// Reads what [`Self::to_line`] has written.
+    fn parse(line: &str) -> Option<Self> {
+        let (revision, rest) = line.trim_end().strip_prefix(REVISION_PREFIX)?.split_once(',')?;
+        let (build, rest) = rest.strip_prefix(BUILD_PREFIX)?.split_once(',')?;
+        let metrics = rest.strip_prefix(METRICS_PREFIX)?.split(',').map(str::to_owned).collect();
+        Some(Self { revision: revision.parse().ok()?, build: Build::parse(build), metrics })
+    }
+
     fn to_line(&self) -> String {
         let Self { revision, build, .. } = self;
         let metrics = self.metrics.join(",");
@@ -493,7 +473,9 @@ fn parse_build_line(line: &str) -> Option<Build> {
 
 /// Returns whether the running program has made all runs in the journal file at `path`.
 pub(super) fn is_of_current_build(path: &Path) -> Result<bool, StoreError> {
-    if read_header(path, &[])?.is_some_and(|header| !header.build.is_current()) {
+    if let Some(line) = read_first_line(path)?
+        && !JournalHeader::parse(&line).is_some_and(|header| header.build.is_current())
+    {
         return Ok(false);
     }
     let file = File::open(path).map_err(|error| StoreError::reading(path, error))?;
@@ -506,43 +488,38 @@ pub(super) fn is_of_current_build(path: &Path) -> Result<bool, StoreError> {
     Ok(true)
 }
 
-/// Reads or infers the header of a journal file; `None` if the file has no complete line yet.
-fn read_header(
-    path: &Path,
-    default_metrics: &[String],
-) -> Result<Option<JournalHeader>, StoreError> {
-    let mut first_line = String::new();
-    let read_result =
-        File::open(path).and_then(|file| BufReader::new(file).read_line(&mut first_line));
+/// Returns `None` if the file has no complete line yet, for example because another shard has only just
+/// created it.
+fn read_first_line(path: &Path) -> Result<Option<String>, StoreError> {
+    let mut line = String::new();
+    let read_result = File::open(path).and_then(|file| BufReader::new(file).read_line(&mut line));
     read_result.map_err(|error| StoreError::reading(path, error))?;
-    if !first_line.ends_with('\n') {
-        // The file has no run yet, for example because another shard has only just created it.
-        return Ok(None);
+    Ok(line.ends_with('\n').then_some(line))
+}
+
+/// Returns the journal files in `folder` that have at least one complete line.
+fn read_paths_and_headers(
+    folder: &Path,
+    default_metrics: &[String],
+) -> Result<Vec<(PathBuf, JournalHeader)>, StoreError> {
+    let mut paths = Vec::new();
+    let mut first_lines = Vec::new();
+    for path in journal_paths(folder)? {
+        if let Some(line) = read_first_line(&path)? {
+            paths.push(path);
+            first_lines.push(line);
+        }
     }
-    let revision_and_rest = first_line.strip_prefix(REVISION_PREFIX).and_then(|rest| {
-        let (revision, rest) = rest.split_once(',')?;
-        Some((revision.parse().ok()?, rest))
-    });
-    let rest = revision_and_rest.map_or(&*first_line, |(_, rest)| rest).trim_end();
-    let rest = rest.strip_prefix(WINDOWS_LABEL).unwrap_or(rest);
-    let build_and_rest = rest.strip_prefix(BUILD_PREFIX).and_then(|rest| rest.split_once(','));
-    let build = build_and_rest.map_or(Build::UNKNOWN, |(build, _)| Build::parse(build));
-    let rest = build_and_rest.map_or(rest, |(_, rest)| rest);
-    let names = rest.strip_prefix(METRICS_PREFIX);
-    let metrics = names.map_or_else(
-        || default_metrics.to_vec(),
-        |names| names.split(',').map(str::to_owned).collect(),
-    );
-    // If the file does not state its revision, infer it: a header with only metric names implies
-    // revision 2, and no header at all implies revision 1.
-    let inferred_revision = if names.is_some() { 2 } else { 1 };
-    let revision = revision_and_rest.map_or(inferred_revision, |(revision, _)| revision);
-    Ok(Some(JournalHeader {
-        revision,
-        is_revision_explicit: revision_and_rest.is_some(),
-        build,
-        metrics,
-    }))
+    let lines = migrate::journal::upgrade_headers(&first_lines, default_metrics);
+    let mut files = Vec::new();
+    for (path, line) in paths.into_iter().zip(lines) {
+        let Some(header) = JournalHeader::parse(&line) else {
+            let message = format_args!("{}:1 is not a valid journal header", path.display());
+            return Err(StoreError::unusable(message));
+        };
+        files.push((path, header));
+    }
+    Ok(files)
 }
 
 /// Returns the headers of the journal files in `folder` that have at least one complete line.
@@ -550,10 +527,8 @@ pub(crate) fn read_headers(
     folder: &Path,
     default_metrics: &[String],
 ) -> Result<Vec<JournalHeader>, StoreError> {
-    let headers = journal_paths(folder)?
-        .into_iter()
-        .filter_map(|path| read_header(&path, default_metrics).transpose());
-    headers.collect()
+    let files = read_paths_and_headers(folder, default_metrics)?;
+    Ok(files.into_iter().map(|(_, header)| header).collect())
 }
 
 /// Returns the path of the file to which `shard` appends.
@@ -606,16 +581,14 @@ fn is_journal(path: &Path) -> bool {
 
 /// Returns whether `line`, which may be cut short anywhere, can be the first of a journal file.
 fn is_first_line(line: &str) -> bool {
-    if let Some(rest) = line.strip_prefix(REVISION_PREFIX) {
-        let rest = rest.trim_start_matches(|ch: char| ch.is_ascii_digit() || ch == ',');
-        let rest = rest.strip_prefix(WINDOWS_LABEL).unwrap_or(rest);
-        let labels = [BUILD_PREFIX, METRICS_PREFIX];
-        return labels.iter().any(|label| rest.starts_with(label) || label.starts_with(rest));
+    if migrate::journal::is_earlier_first_line(line) {
+        return true;
     }
-    let mut values = line.trim_end().split(',').filter(|cell| !cell.is_empty());
-    let is_run = line.starts_with(|ch: char| ch.is_ascii_digit())
-        && values.all(|cell| cell.parse::<f64>().is_ok());
-    is_run || line.starts_with(METRICS_PREFIX) || REVISION_PREFIX.starts_with(line)
+    let Some(rest) = line.strip_prefix(REVISION_PREFIX) else {
+        return REVISION_PREFIX.starts_with(line);
+    };
+    let rest = rest.trim_start_matches(|ch: char| ch.is_ascii_digit() || ch == ',');
+    rest.starts_with(BUILD_PREFIX) || BUILD_PREFIX.starts_with(rest)
 }
 
 /// Formats a journal line: the variation (from 1), the replication, then the values by batch,

@@ -31,7 +31,7 @@ pub(super) fn read(
     replications: &[u32],
     variations: &[usize],
 ) -> Option<Vec<AlternativeLoad>> {
-    let recorded = journal.files().first()?.2.metrics.clone();
+    let recorded = journal.files().first()?.1.metrics.clone();
     let names: Vec<_> =
         recorded.iter().filter_map(|name| name.strip_suffix(CARRIED_SHARE)).collect();
     let mut means =

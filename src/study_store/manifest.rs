@@ -28,6 +28,7 @@ use crate::report::page::study::StudyProvenance;
 use crate::scenario::syntax::equivalence::are_equivalent;
 use crate::scenario::{LoadedScenario, Overrides};
 use crate::systems;
+use crate::user_files::text::decode_lossy;
 use crate::user_files::{hashes, inputs, staging};
 use crate::words::by_count;
 
@@ -55,7 +56,7 @@ pub(crate) struct StudyManifest {
     pub(crate) title: String,
     /// The BLAKE3 hash of the scenario file and of the rows of its call logs.
     blake3: String,
-    /// The hash of all that the runs simulate, which identifies the study. Earlier releases have none.
+    /// The hash of all that the runs simulate, which identifies the study.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     content: Option<String>,
     /// For `--against`: the hash of each variation under each policy, apart from the protocol and its settings.
@@ -101,9 +102,6 @@ pub(crate) struct StudyManifest {
     /// The hash of the text alone, for each scenario file whose fingerprint also covers logs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     text_hashes: Vec<String>,
-    /// The hash of the replayed calls of each file. Only model revision 7 writes it.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    log_hashes: Vec<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     originals: Vec<Original>,
     /// The key of the command's [answer](super::answers).
@@ -203,7 +201,6 @@ impl StudyManifest {
             file_changes: Vec::new(),
             focus: Focus::default(),
             text_hashes: Vec::from_iter(text_hash(loaded)),
-            log_hashes: Vec::new(),
             originals: Vec::new(),
             request: None,
             other_keys: BTreeMap::new(),
@@ -280,9 +277,9 @@ impl StudyManifest {
         self.variations.len()
     }
 
-    /// Returns a key of the file that no release writes. An earlier one wrote `commit`.
+    /// Returns a key of the file that faxsim does not write.
     pub(super) fn unknown_key(&self) -> Option<&String> {
-        self.other_keys.keys().find(|key| *key != "commit")
+        self.other_keys.keys().next()
     }
 
     /// Returns whether `text` may be the study's unedited scenario `name`. It differs from the text
@@ -290,7 +287,7 @@ impl StudyManifest {
     pub(super) fn could_be_scenario(&self, name: &str, text: &str, new_fingerprint: &str) -> bool {
         let Some((_, hash)) = self.files().find(|(known, _)| *known == name) else { return false };
         let has_fingerprint = |text: &str| blake3::hash(text.as_bytes()).to_hex()[..] == *hash;
-        // Earlier releases hashed a scenario only together with its logs, which the folder lacks.
+        // The fingerprint also covers logs, which the folder lacks.
         let is_unverifiable =
             self.text_hashes.is_empty() && replays_logs(text) && hash != new_fingerprint;
         // Git may have converted the line endings.
@@ -340,18 +337,15 @@ impl StudyManifest {
         }
         if !headers.is_empty() {
             self.revision = existing.revision;
+            self.headerless_metrics.clone_from(&existing.headerless_metrics);
             if self.revision != Some(REVISION) {
-                // Earlier releases refuse a manifest with further keys.
-                (self.log_hashes, self.request) =
-                    (existing.log_hashes.clone(), existing.request.clone());
+                // The runs keep the identity and the targets with which they were made.
+                self.request.clone_from(&existing.request);
                 self.content.clone_from(&existing.content);
                 self.sites.clone_from(&existing.sites);
                 self.focus.limits.clone_from(&existing.focus.limits);
                 self.originals.retain(|_| !existing.originals.is_empty());
             }
-        }
-        if self.revision != Some(REVISION) && journal_metrics != self.metric_names() {
-            self.headerless_metrics = Some(journal_metrics);
         }
         Ok(Ok(self))
     }
@@ -586,7 +580,8 @@ fn is_same_scenario(copy: Option<&str>, hash: &str, scenario: &LoadedScenario) -
 
 /// Returns whether the scenario `text` has traffic from a log.
 fn replays_logs(text: &str) -> bool {
-    let root: toml::Table = text.trim_start_matches('\u{feff}').parse().unwrap_or_default();
+    let (text, _) = decode_lossy(text.as_bytes());
+    let root: toml::Table = text.parse().unwrap_or_default();
     let mut traffic = root.get("traffic").and_then(toml::Value::as_array).into_iter().flatten();
     traffic.any(|source| source.get("log").or(source.get("xferfaxlog")).is_some())
 }

@@ -1,8 +1,8 @@
 //! The files in the folder of a study (a comparison of policies over many runs): its manifest, its
 //! finished runs and its results.
 //!
-//! - `manifest` identifies the study by what it simulates. Earlier releases used the `fingerprint`
-//!   (hash) of its scenario's text.
+//! - `manifest` identifies the study by what it simulates. Across model revisions, only the
+//!   `fingerprint` (hash) of its scenario's text and logs can do that.
 //! - `journal` appends finished runs to one file per `shard` (one process's part of the work).
 //! - `revisions` checks that all runs come from one revision of the simulation model, and `builds`
 //!   identifies the program that made each.

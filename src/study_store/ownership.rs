@@ -207,10 +207,6 @@ pub(crate) fn publish_answer(
 /// Returns whether the results that the staged `files` leave in place belong to another answer.
 fn has_outdated_results(folder: &Path, manifest: &StudyManifest, files: &ResultFiles<'_>) -> bool {
     let is_current = manifest.revision == Some(REVISION);
-    if manifest.failover.is_some() && !is_current {
-        // The proposal of another revision, and its page, cannot be made again.
-        return false;
-    }
     let saved_answers = answers::read(folder);
     // Another process may have written the results, and not yet their answer.
     let repeats_request = saved_answers.is_empty()
@@ -232,7 +228,7 @@ fn result_names(folder: &Path, manifest: &StudyManifest, files: &ResultFiles<'_>
         );
         charts.extend([diagram::NAME, PERCENTILES_NAME, FIRST_RUN_NAME].map(str::to_owned));
     }
-    // Earlier releases recorded no hashes. An edited page may link to the user's own charts.
+    // Charts may have no recorded hashes. An edited page may link to the user's own charts.
     if files.is_replaceable(page::FILE) {
         charts.extend(linked_charts(folder));
     }

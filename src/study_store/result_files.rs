@@ -20,7 +20,7 @@ const HASHES_FILE: &str = "result-hashes.json";
 /// The results of a study. Others who open them wait until this is dropped.
 pub(crate) struct ResultFiles<'f> {
     folder: &'f Path,
-    /// The hashes that each result may have. Results of earlier releases are not listed.
+    /// The hashes that each result may have. Not every result is listed.
     hashes: BTreeMap<String, Vec<String>>,
     staged: Vec<(String, TempPath)>,
     _lock: Option<File>,

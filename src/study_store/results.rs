@@ -26,7 +26,7 @@ use crate::report::{comparison, json};
 
 /// Stages the result tables. `journal` holds the values of the finished runs, and `replications` the
 /// number of replications of each variation. Returns whether the table of differences is left out,
-/// because the user has a file of its name, which earlier releases did not use.
+/// because the user has a file of its name.
 pub(crate) fn stage_tables(
     files: &mut ResultFiles<'_>,
     study: &RankedStudy<'_>,
@@ -79,7 +79,7 @@ pub(crate) struct ReportContext<'a> {
 }
 
 /// Returns whether the files `names` of an optional `figure` may be written, and adds a warning if
-/// not. Earlier releases did not use these names, so users may have taken them for their own files.
+/// not. Users may have taken these names for their own files.
 fn has_free_names(
     files: &ResultFiles<'_>,
     names: &[&str],

@@ -15,6 +15,7 @@ use tempfile::SpooledTempFile;
 
 use super::StoreError;
 use super::builds::Build;
+use crate::migrate;
 use crate::record::revision::REVISION;
 use crate::user_files::{Signature, staging};
 
@@ -118,9 +119,8 @@ impl RunLog {
         {
             let line = String::from_utf8_lossy(&bytes);
             if let Some(rest) = line.strip_prefix(HEADER) {
-                // The first revision with such a log did not name itself.
-                self.revision =
-                    Some(rest.trim_matches(|ch: char| !ch.is_ascii_digit()).parse().unwrap_or(5));
+                let stated = rest.trim_matches(|ch: char| !ch.is_ascii_digit()).parse().ok();
+                self.revision = Some(migrate::journal::run_log_revision(stated));
             } else if offset == 0 {
                 return Err(StoreError::unusable(format_args!(
                     "{} was not written by this faxsim; choose another folder",

@@ -3,6 +3,7 @@
 use super::StoreError;
 use super::journal::{EXACT_COLUMN, Journal};
 use crate::experiment::design::WorkUnit;
+use crate::migrate::journal::substitute_weight;
 use crate::record::metrics::{self, DELIVERED_SHARE, UNTRIGGERED_FAULTS};
 use crate::record::ranking::series::{AlternativeRuns, Series};
 use crate::record::study::StudyPlan;
@@ -36,10 +37,10 @@ impl RunColumns {
     pub(super) fn new(plan: &StudyPlan, targets: &[StudyTarget], journal: &Journal) -> Self {
         let files = journal.files();
         let is_stored =
-            |name: &String| files.iter().all(|(.., header)| header.metrics.contains(name));
+            |name: &String| files.iter().all(|(_, header)| header.metrics.contains(name));
         let mut columns = Vec::new();
         for metric in &plan.metrics {
-            let weights = [metrics::weight_of(&metric.name), earlier_weight(&metric.name)];
+            let weights = [metrics::weight_of(&metric.name), substitute_weight(&metric.name)];
             columns.push(Some(metric.name.clone()));
             columns.push(weights.into_iter().flatten().find(is_stored));
             match metrics::coverage_counts(&metric.name) {
@@ -167,10 +168,4 @@ pub(super) struct RunValues {
 fn fraction(count: Option<f64>, total: Option<f64>) -> Option<Observation> {
     let total = total.filter(|total| *total > 0.0)?;
     Some(Observation { value: count? / total, weight: Some(total) })
-}
-
-/// Returns the count that is closest to the weight of `metric`, for a journal without weights.
-fn earlier_weight(metric: &str) -> Option<String> {
-    let is_hourly = |name: &str| metrics::without_busy_hour(name) != name;
-    metrics::denominator(metric).filter(|count| is_hourly(count) == is_hourly(metric))
 }

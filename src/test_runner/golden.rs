@@ -14,13 +14,13 @@ use super::evaluate::CaseResult;
 use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION};
 use super::runs::{self, RunOutput};
 use super::{Host, TestError};
+use crate::migrate::story::adopt_stored_wording;
 use crate::record::revision::REVISION;
 use crate::record::verdict::CheckVerdict;
 use crate::report::format;
-use crate::report::story::in_earlier_wording;
 use crate::trace::{self, ScenarioRun};
 use crate::units::Time;
-use crate::user_files::staging;
+use crate::user_files::{staging, text};
 use crate::verify::golden::{Divergence, MessageNaming, RecordedRun, StoredRecord, Transcript};
 use crate::verify::letters::{self, ExpectedMessage};
 
@@ -45,7 +45,7 @@ pub(super) fn check_golden_file(
 ) -> Result<CaseResult, TestError> {
     let path = suite.path.with_extension(GOLDEN_EXTENSION);
     let expected = read(&path).and_then(|text| StoredRecord::parse(&text));
-    let has_names = matches!(&expected, Ok(StoredRecord::Version2(stored)) if stored.naming == MessageNaming::Names);
+    let has_names = matches!(&expected, Ok(StoredRecord::Transcript(stored)) if stored.naming == MessageNaming::Names);
     let actual =
         output.named_golden.as_ref().filter(|_| bless || has_names).or(output.golden.as_ref());
     let actual = actual.expect("the golden record was requested for this run");
@@ -54,7 +54,7 @@ pub(super) fn check_golden_file(
         return match expected {
             // Another release of faxsim may have encoded the same content differently. Leave such a
             // file as it is.
-            Ok(StoredRecord::Version2(expected))
+            Ok(StoredRecord::Transcript(expected))
                 if expected.has_same_text(&actual.transcript, &name) =>
             {
                 Ok(unchanged())
@@ -82,10 +82,8 @@ pub(super) fn check_golden_file(
     }
     let summary = format!("differs in {}", differing.join(", "));
     let details = match &expected {
-        StoredRecord::Version1(_) => {
-            "first     unknown: a version 1 record holds only digests\n".to_owned()
-        }
-        StoredRecord::Version2(expected) => {
+        StoredRecord::Digests(_) => "first     unknown: the record holds only digests\n".to_owned(),
+        StoredRecord::Transcript(expected) => {
             format_line_diff(host, suite, expected, actual)? + &format_metric_diff(expected, actual)
         }
     };
@@ -183,16 +181,6 @@ pub(super) fn check_story(
         None => CaseResult::passed(format!("{} sentences", actual.len())),
         Some(result) => CaseResult { report: result.report + &format_commands(suite), ..result },
     })
-}
-
-/// Puts `lines` into the wording of earlier versions, if the `stored` story uses it.
-fn adopt_stored_wording(lines: &mut [String], stored: &[String]) {
-    let first_difference = lines.iter().zip(stored).find(|(line, stored)| line != stored);
-    if first_difference.is_some_and(|(line, stored)| in_earlier_wording(line) == *stored) {
-        for line in lines {
-            *line = in_earlier_wording(line);
-        }
-    }
 }
 
 /// Compares a run's messages with the `.letters` file, or writes the file if `bless` is set. A file
@@ -333,7 +321,7 @@ fn format_commands(suite: &TestSuite) -> String {
 
 fn read(path: &Path) -> Result<String, String> {
     let bytes = fs::read(path).map_err(|error| format!("cannot be read: {error}"))?;
-    crate::user_files::text::decode(&bytes).map_err(|error| error.to_string())
+    text::decode(&bytes).map_err(|error| error.to_string())
 }
 
 fn is_golden_line(line: &str) -> bool {
@@ -358,9 +346,7 @@ fn is_letters_line(line: &str) -> bool {
 /// Returns whether the file at `path` only shares its name with a record: it has contents, but no
 /// line of a record. A damaged record, such as one with a merge conflict, still has some.
 fn is_unrelated(path: &Path, is_record_line: fn(&str) -> bool) -> bool {
-    // PowerShell redirects output as UTF-16.
-    let bytes = fs::read(path).unwrap_or_default();
-    let text = String::from_utf8_lossy(&bytes).replace(['\0', char::REPLACEMENT_CHARACTER], "");
+    let (text, _) = text::decode_lossy(&fs::read(path).unwrap_or_default());
     !text.trim().is_empty() && !text.lines().any(is_record_line)
 }
 

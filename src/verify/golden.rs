@@ -1,21 +1,15 @@
-//! Golden records of runs, stored as small TOML files. There are two versions of the format.
-//!
-//! Version 2 holds a `transcript` of the run. Version 1 holds the run's digest (a hash) at four
-//! levels of detail, and checkpoints that locate where another run diverges. Two of those levels,
-//! `timing` and `draws` (random numbers), depend on engine internals.
+//! Golden records of runs, stored as small TOML files. A record holds a `transcript` of the run, with digests
+//! (hashes) of its lines, and checkpoints that locate where another run diverges.
 
 mod file;
 mod transcript;
 
 use std::fmt::Write as _;
 
-use serde::Deserialize;
-
 pub(crate) use file::StoredRecord;
 pub(crate) use transcript::{MessageNaming, RecordedRun, Transcript, TranscriptRecorder};
 
 use crate::engine::{Digest, DigestLevel};
-use crate::record::Record;
 use crate::simulation::{Observer, TraceEvent};
 use crate::units::Time;
 
@@ -77,8 +71,7 @@ impl Observer for Checkpoints {
     }
 }
 
-/// A version 1 golden record: digests and checkpoints. A version 2 transcript also contains one,
-/// for the digests of its lines.
+/// The digests and checkpoints of a transcript's lines.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GoldenRecord {
     /// One digest per level, in the order of `DIGEST_LEVELS`.
@@ -88,20 +81,6 @@ pub struct GoldenRecord {
     interval: u64,
     /// The shortened digest at each checkpoint.
     checkpoints: Vec<u16>,
-}
-
-/// The TOML layout of a version 1 file.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct FileV1 {
-    outcome: String,
-    messages: String,
-    timing: String,
-    draws: String,
-    events: u64,
-    /// The number of events between checkpoints.
-    every: u64,
-    checkpoints: String,
 }
 
 /// The point at which a run diverges from its golden record.
@@ -127,23 +106,6 @@ impl GoldenRecord {
         }
     }
 
-    /// Creates a record from a run's stored results, without checkpoints.
-    fn from_record(record: &Record) -> Self {
-        Self {
-            level_digests: record.digest,
-            events: record.events,
-            interval: 1,
-            checkpoints: Vec::new(),
-        }
-    }
-
-    /// Parses a version 1 golden file.
-    pub fn parse(text: &str) -> Result<Self, String> {
-        let file: FileV1 = toml::from_str(text).map_err(|error| error.message().to_owned())?;
-        let FileV1 { outcome, messages, timing, draws, events, every, checkpoints } = file;
-        Self::from_fields([&outcome, &messages, &timing, &draws], events, every, &checkpoints)
-    }
-
     /// Validates and converts the fields of a golden file.
     fn from_fields(
         hex_digests: [&str; 4],
@@ -165,17 +127,6 @@ impl GoldenRecord {
         let checkpoints =
             checkpoints.split_whitespace().map(parse_checkpoint).collect::<Result<_, _>>()?;
         Ok(Self { level_digests, events, interval, checkpoints })
-    }
-
-    /// Formats this record as the version 1 golden file for the scenario `name`.
-    pub fn to_text(&self, name: &str) -> String {
-        let mut text = header_comment(name);
-        for ((level, _), digest) in DIGEST_LEVELS.iter().zip(self.level_digests) {
-            writeln!(text, "{level} = \"{digest:016x}\"").expect("writing to a String cannot fail");
-        }
-        writeln!(text, "events = {}", self.events).expect("writing to a String cannot fail");
-        self.write_checkpoints(&mut text);
-        text
     }
 
     fn write_checkpoints(&self, text: &mut String) {
@@ -246,17 +197,23 @@ mod tests {
     }
 
     #[test]
-    fn record_round_trips_through_text() {
+    fn checkpoints_round_trip_through_text() {
         for events in [0, 1, 100, 5_000] {
             let (golden, _) = run(events, None);
-            let text = golden.to_text("office.toml");
-            assert_eq!(GoldenRecord::parse(&text), Ok(golden), "{text}");
+            let mut text = String::new();
+            golden.write_checkpoints(&mut text);
+            let table: toml::Table = text.parse().unwrap();
+            let interval = table["every"].as_integer().unwrap() as u64;
+            let checkpoints = table["checkpoints"].as_str().unwrap();
+            let digests = golden.level_digests.map(|digest| format!("{digest:x}"));
+            let digests = digests.each_ref().map(String::as_str);
+            assert_eq!(
+                GoldenRecord::from_fields(digests, events, interval, checkpoints),
+                Ok(golden)
+            );
         }
-        assert!(GoldenRecord::parse("outcome = 3").is_err());
-        let (golden, _) = run(3, None);
-        let with_bad_interval = golden.to_text("a").replace("every = 1", "every = 3");
         assert_eq!(
-            GoldenRecord::parse(&with_bad_interval),
+            GoldenRecord::from_fields(["0"; 4], 3, 3, ""),
             Err("`every` is 3, but must be a power of two".into())
         );
     }

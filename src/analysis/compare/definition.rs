@@ -306,7 +306,7 @@ impl CompareRequest {
 /// file's own, followed by each `--node`.
 fn default_policies(analysis: &Analysis, study: &Study) -> Vec<&'static str> {
     let mut policies = study.rules.as_deref().unwrap_or(&DEFAULT_POLICIES).to_vec();
-    // Several files each run their own policy, and the folder of an earlier release has no further runs.
+    // Several files each run their own policy, and the folder of another model revision has no further runs.
     let outdated = analysis.storage.outdated_study().and_then(|saved| saved.plan());
     if analysis.files.len() > 1 || outdated.is_some_and(|plan| plan.rules == policies) {
         return policies;

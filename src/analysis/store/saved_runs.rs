@@ -11,7 +11,6 @@ use crate::analysis::error::{AnalysisError, invalid};
 use crate::ordering::CompactMap;
 use crate::scenario::Scenario;
 use crate::study_store::builds::Build;
-use crate::study_store::revisions::evenly_spaced;
 use crate::systems;
 use crate::words::by_count;
 
@@ -153,4 +152,13 @@ impl SavedRuns {
 /// code shifts the times in nearly every run that reaches it, so more would add little.
 const fn sample_size(runs: usize) -> usize {
     (usize::BITS - runs.leading_zeros()) as usize
+}
+
+/// Returns up to `count` of `items`. If these are two or more, they include the first and the last.
+fn evenly_spaced<T: Copy>(items: &[T], count: usize) -> Vec<T> {
+    if items.len() <= count {
+        return items.to_vec();
+    }
+    let gaps = count.saturating_sub(1).max(1);
+    (0..count).map(|step| items[(step * (items.len() - 1)).div_ceil(gaps)]).collect()
 }

@@ -18,7 +18,7 @@ use crate::scenario::limits::REPLICATIONS;
 use crate::study_store::builds::Build;
 use crate::study_store::journal::{EXACT_COLUMN, Journal};
 use crate::study_store::manifest::MANIFEST_FILE;
-use crate::study_store::revisions::{self, Rerun, StoredRun};
+use crate::study_store::revisions;
 use crate::study_store::run_log::RunLog;
 use crate::study_store::shard::Shard;
 use crate::user_files::staging::is_read_only;
@@ -74,8 +74,7 @@ pub(crate) struct StudyRuns<'s> {
 }
 
 impl<'s> StudyRuns<'s> {
-    /// Reads the runs in `dir`. A `simulator` must be able to repeat any of them. It checks them at once, and
-    /// may show that journals which state no revision have the current one.
+    /// Reads the runs in `dir`. A `simulator` must be able to repeat any of them. It checks them at once.
     pub(crate) fn open(
         store: &'s RunStore,
         (dir, shard): (StudyDir, Option<Shard>),
@@ -96,27 +95,11 @@ impl<'s> StudyRuns<'s> {
             used: CompactSet::new(),
             verified: CompactSet::new(),
         };
-        runs.check_revisions(false, simulator)?;
+        revisions::check_single_revision(&runs.journal, runs.dir.path())?;
         if let Some(simulator) = simulator {
             runs.verify(&runs.journal.units(), simulator)?;
         }
         Ok(runs)
-    }
-
-    /// Checks that all runs come from one model. If `is_adding`, it must be the current one.
-    fn check_revisions(
-        &mut self,
-        is_adding: bool,
-        simulator: Option<&dyn Simulator>,
-    ) -> Result<(), AnalysisError> {
-        let rerun = |stored: &[StoredRun]| {
-            let simulator = simulator.expect("only then is this called");
-            self.store.map("replications repeated", stored.len(), &|index, should_continue| {
-                simulator.simulate(stored[index].0, &stored[index].1, should_continue)
-            })
-        };
-        let rerun = simulator.map(|_| &rerun as Rerun<'_, AnalysisError>);
-        revisions::ensure_single_revision(&mut self.journal, self.dir.path(), is_adding, rerun)
     }
 
     /// Fails unless the saved ones among `units` may be used. The runs of another model revision are
@@ -132,11 +115,11 @@ impl<'s> StudyRuns<'s> {
         let mut doubtful = Vec::new();
         let mut subjects = CompactMap::new();
         for &unit in units {
-            if self.journal.contains(unit)
-                && let Some((file, build)) = self.journal.origin(unit)
-                && may_be_outdated(build)
-                && self.verified.insert(unit)
-            {
+            if !self.journal.contains(unit) {
+                continue;
+            }
+            let (file, build) = self.journal.origin(unit);
+            if may_be_outdated(build) && self.verified.insert(unit) {
                 subjects.entry(unit.variation).or_insert_with(|| simulator.subject(unit));
                 doubtful.push((unit, build, file.to_owned()));
             }
@@ -234,12 +217,12 @@ impl<'s> StudyRuns<'s> {
         self.verify(units, simulator)?;
         if !self.journal.is_writable() && !self.missing(units).is_empty() {
             // Checked first, so that the folder of another revision gains no empty journal.
-            self.check_revisions(true, Some(simulator))?;
+            revisions::check_extensible(&self.journal, self.dir.path())?;
             // Identifying the build means reading the whole program.
             let build = if self.dir.folder().is_some() { Build::current() } else { Build::UNKNOWN };
             self.journal =
                 Journal::open(self.dir.journals(), &self.plan, &self.metrics, self.shard, build)?;
-            self.check_revisions(true, Some(simulator))?;
+            revisions::check_extensible(&self.journal, self.dir.path())?;
             // Other shards may have added runs meanwhile.
             self.verify(units, simulator)?;
             self.dir.write_pending_manifest()?;

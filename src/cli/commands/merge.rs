@@ -237,7 +237,7 @@ fn missing_runs_failure(missing: &[WorkUnit], total: usize) -> Failure {
     Failure::new(Exit::Undecided, message)
 }
 
-/// Reads the limits of the targets from the scenario in `folder`. Earlier releases saved only their metrics.
+/// Reads the limits of the targets from the scenario in `folder`, if the manifest has only their metrics.
 fn restore_limits(manifest: &mut StudyManifest, folder: &Path) {
     if manifest.focus.limits.is_empty()
         && let Some(site) = manifest.load_copy(folder)

@@ -343,7 +343,7 @@ fn describe_call_result(result: CallResult, job: u32) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::report::story::in_earlier_wording;
+    use crate::migrate::story::in_earlier_wording;
 
     /// Returns a message from server14 about job 7. Its letter is arbitrary.
     fn message(kind: MessageKind<'_>) -> StoryMessage<'_> {

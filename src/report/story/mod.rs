@@ -6,17 +6,14 @@
 //! - `message`: sentences for messages between servers, terminals (client PCs) and facsimiles
 //!   (remote fax machines).
 //! - `news`: sentences for job and network events other than messages.
-//! - `earlier_wording`: the sentences of earlier versions, for stored stories.
 
 mod context;
-mod earlier_wording;
 mod events;
 mod message;
 mod news;
 
 use std::fmt;
 
-pub(crate) use earlier_wording::in_earlier_wording;
 pub(crate) use events::sentence_for_event;
 pub use message::{CancelReason, ContinueReason, HandoverPurpose, MessageKind, Part, StoryMessage};
 pub use news::{

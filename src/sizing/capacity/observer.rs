@@ -52,7 +52,7 @@ impl RunObservation {
 #[derive(Debug, Serialize, Deserialize)]
 struct StoredObservation {
     values: Vec<Option<u64>>,
-    /// Earlier releases stored fewer counters.
+    /// Another build may have stored fewer counters.
     counts: Vec<u64>,
     obstacles: Vec<(Affected, Obstacle, u32)>,
     in_use: Vec<[u64; 2]>,

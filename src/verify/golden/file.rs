@@ -1,4 +1,4 @@
-//! The golden file format: reads all versions. It writes version 2, or for a custom protocol version 3,
+//! The golden file format: version 2, or for a custom protocol version 3,
 //! which differs only in giving its messages their whole names.
 
 use std::fmt::Write as _;
@@ -12,6 +12,7 @@ use serde::Deserialize;
 use super::transcript::{MessageNaming, RecordedRun, Transcript};
 use super::{DIGEST_LEVELS, GoldenRecord, header_comment};
 use crate::engine::{Digest, DigestLevel};
+use crate::migrate::golden::{self, DigestRecord, GoldenFile};
 
 /// The maximum number of lines stored as plain text. Longer transcripts are compressed.
 const MAX_PLAIN_LINES: usize = 400;
@@ -22,25 +23,18 @@ const PACKED_WIDTH: usize = 100;
 /// A golden record read from a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum StoredRecord {
-    Version1(GoldenRecord),
-    /// Also holds version 3.
-    Version2(Transcript),
+    Transcript(Transcript),
+    Digests(DigestRecord),
 }
 
-/// Reads only the `version` key, which version 1 files lack.
-#[derive(Deserialize)]
-struct VersionHeader {
-    version: Option<u32>,
-}
-
-/// The TOML layout of a version 2 file.
+/// The TOML layout of a golden file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct FileV2 {
+struct TranscriptFile {
     #[serde(rename = "version")]
     _version: u32,
     /// The revision of the simulation model that produced the run.
-    revision: Option<u32>,
+    revision: u32,
     /// The hexadecimal digest of the transcript at the `outcome` level.
     outcome: String,
     /// The hexadecimal digest of the transcript at the `messages` level.
@@ -59,37 +53,28 @@ struct FileV2 {
 }
 
 impl StoredRecord {
-    /// Parses a golden file of either version.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
-        let header: VersionHeader =
-            toml::from_str(text).map_err(|error| error.message().to_owned())?;
-        match header.version {
-            None => GoldenRecord::parse(text).map(Self::Version1),
-            Some(2) => Transcript::parse(text, MessageNaming::Letters).map(Self::Version2),
-            Some(3) => Transcript::parse(text, MessageNaming::Names).map(Self::Version2),
-            Some(other) => Err(format!("this faxsim cannot read records of version {other}")),
+        let file = toml::from_str(text).and_then(golden::upgrade);
+        match file.map_err(|error| error.message().to_owned())? {
+            GoldenFile::Transcript(table) => Transcript::parse(table).map(Self::Transcript),
+            GoldenFile::Digests(record) => Ok(Self::Digests(record)),
         }
     }
 
     /// Returns the model revision that produced the run.
     pub(crate) const fn revision(&self) -> u32 {
         match self {
-            Self::Version1(_) => 1,
-            Self::Version2(transcript) => transcript.revision,
+            Self::Digests(record) => record.revision,
+            Self::Transcript(transcript) => transcript.revision,
         }
     }
 
     /// Returns the names of the aspects in which `current` differs from this record: digest levels,
-    /// and `measures` if any metric differs. For version 1, digest levels that depend on engine
-    /// internals are ignored.
+    /// and `measures` if any metric differs.
     pub(crate) fn differing_aspects(&self, current: &RecordedRun) -> Vec<&'static str> {
         match self {
-            Self::Version1(golden) => {
-                let mut aspects = golden.differing(&current.version_1);
-                aspects.retain(|level| ["outcome", "messages"].contains(level));
-                aspects
-            }
-            Self::Version2(transcript) => transcript.differing_aspects(current),
+            Self::Digests(record) => record.differing_levels(current.run_digest),
+            Self::Transcript(transcript) => transcript.differing_aspects(current),
         }
     }
 }
@@ -129,8 +114,15 @@ impl Transcript {
         Self { revision: self.revision, ..current.clone() }.to_text(name) == self.to_text(name)
     }
 
-    fn parse(text: &str, naming: MessageNaming) -> Result<Self, String> {
-        let file: FileV2 = toml::from_str(text).map_err(|error| error.message().to_owned())?;
+    fn parse(table: toml::Table) -> Result<Self, String> {
+        let version = &table["version"];
+        let naming = match version.as_integer() {
+            Some(2) => MessageNaming::Letters,
+            Some(3) => MessageNaming::Names,
+            _ => return Err(format!("this faxsim cannot read records of version {version}")),
+        };
+        let file =
+            TranscriptFile::deserialize(table).map_err(|error| error.message().to_owned())?;
         let stored_lines = match (file.text, file.packed) {
             (Some(plain), None) => plain,
             (None, Some(packed)) => {
@@ -153,8 +145,7 @@ impl Transcript {
         };
         Ok(Self {
             naming,
-            // Files from model revision 2 have no `revision` key.
-            revision: file.revision.unwrap_or(2),
+            revision: file.revision,
             digests: GoldenRecord::from_fields(digests, file.lines, every, &checkpoints)?,
             lines: stored_lines.lines().map(str::to_owned).collect(),
             metrics: file.measures.lines().map(parse_metric).collect::<Result<_, String>>()?,

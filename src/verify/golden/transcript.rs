@@ -5,6 +5,7 @@ use std::fmt;
 
 use super::{Checkpoints, Divergence, GoldenRecord};
 use crate::engine::{Digest, DigestLevel};
+use crate::migrate::golden::is_redefined;
 use crate::ordering::CompactMap;
 use crate::record::Results;
 use crate::record::metrics::MetricValue;
@@ -25,13 +26,6 @@ const MAX_METRICS: usize = 1_000;
 /// Significant digits per metric: enough to show a real change, but too few to show rounding
 /// differences from summation order.
 const SIGNIFICANT_DIGITS: usize = 6;
-
-/// The revision of the simulation model that redefined the `spent` metrics, which break down where
-/// faxes spend their time. From this revision on, they attribute that time to root causes.
-const ROOT_CAUSE_REVISION: u32 = 4;
-
-/// From this revision on, the `takeover_time` of a custom protocol includes its request.
-const CUSTOM_REQUEST_REVISION: u32 = 8;
 
 /// How a record writes a protocol's own messages. The value is the version of its file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,15 +90,8 @@ impl Transcript {
         let other_values: CompactMap<&str, &str> = str_pairs(&other.metrics).collect();
         let in_both = str_pairs(&self.metrics)
             .filter_map(|(name, value)| other_values.get(name).map(|&other| (name, value, other)));
-        // The `spent` metrics are not comparable across `ROOT_CAUSE_REVISION`.
-        let spent_redefined =
-            (self.revision < ROOT_CAUSE_REVISION) != (other.revision < ROOT_CAUSE_REVISION);
-        let compared = in_both.filter(|(name, ..)| !(spent_redefined && name.contains(".spent.")));
-        let takeover_redefined = run.has_custom_protocol
-            && (self.revision < CUSTOM_REQUEST_REVISION)
-                != (other.revision < CUSTOM_REQUEST_REVISION);
-        let compared = compared
-            .filter(|(name, ..)| !(takeover_redefined && name.starts_with("takeover_time.")));
+        let compared = in_both
+            .filter(|(name, ..)| !is_redefined(name, self.revision, run.has_custom_protocol));
         compared.filter(|(_, value, other)| value != other).collect()
     }
 }
@@ -137,13 +124,13 @@ pub(crate) struct TranscriptRecorder<'s> {
     lines: Vec<String>,
 }
 
-/// A finished run, ready to be compared with a golden record of either version.
+/// A finished run, ready to be compared with a golden record.
 pub(crate) struct RecordedRun {
     pub(crate) transcript: Transcript,
     /// The transcript's digests at checkpoints.
     pub(crate) checkpoints: Checkpoints,
-    /// The same run as a version 1 record.
-    pub(super) version_1: GoldenRecord,
+    /// The digest of the run itself, rather than of its transcript.
+    pub(super) run_digest: [u64; 4],
     has_custom_protocol: bool,
 }
 
@@ -168,7 +155,7 @@ impl<'s> TranscriptRecorder<'s> {
         RecordedRun {
             transcript,
             checkpoints,
-            version_1: GoldenRecord::from_record(&results.record),
+            run_digest: results.record.digest,
             has_custom_protocol: scenario.policy().is_custom(),
         }
     }

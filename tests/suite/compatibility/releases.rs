@@ -11,8 +11,10 @@ use tempfile::TempDir;
 use crate::support::{programs, repository, tools};
 
 /// The commit hash of each release, which also names its folder under `tests/stored`.
-const RELEASES: [&str; 8] =
-    ["bd33768", "ce3e518", "46c1795", "69334d15", "980094f6", "852759ee", "478abab4", "e5eba6e1"];
+const RELEASES: [&str; 9] = [
+    "bd33768", "ce3e518", "46c1795", "69334d15", "980094f6", "852759ee", "478abab4", "e5eba6e1",
+    "e2e835d8",
+];
 
 /// A temporary copy of one release's files, so that no command can change the originals.
 struct ReleaseFiles {
@@ -182,16 +184,13 @@ fn study_gives_the_default_metrics_from_its_saved_runs() {
 }
 
 /// A study's revision is the version number of the simulator's behaviour when its runs were made.
-/// If a stored study records none, `compare` checks that it can reproduce the runs, and then adds
-/// more. It refuses to extend a study that records an older revision, or that it cannot reproduce.
+/// `compare` refuses to extend a study that records an older revision, or none.
 #[test]
 fn studies_are_extended_unless_their_revision_differs() {
     let extend_command = "compare site.toml --policy conventional,hardened --metric delivered --replications 3 --out study";
     for files in releases() {
         let revision = files.json("study/study.json")["revision"].as_u64();
-        // The runs of `ce3e518` record no revision, but their LAN sessions sent one message at a time.
-        let has_old_revision =
-            revision.map_or(files.release == "ce3e518", |revision| revision < REVISION.into());
+        let has_old_revision = revision < Some(REVISION.into());
         files.faxsim(extend_command, if has_old_revision { 2 } else { 0 });
         files.faxsim("merge study", 0);
         // There are two policies, with two stored replications each, or three if the study was
@@ -364,11 +363,37 @@ fn commands_with_saved_answers() -> [String; 9] {
     ]
 }
 
-const RELEASES_WITH_SAVED_ANSWERS: [&str; 2] = ["478abab4", "e5eba6e1"];
+const RELEASES_WITH_SAVED_ANSWERS: [&str; 3] = ["478abab4", "e5eba6e1", "e2e835d8"];
+
+/// Returns the releases with saved answers. One of the current revision is relabelled, to stand for itself
+/// as a later revision finds it.
+fn releases_of_other_revisions() -> [ReleaseFiles; 3] {
+    RELEASES_WITH_SAVED_ANSWERS.map(|release| {
+        let files = ReleaseFiles::new(release);
+        for (path, bytes) in contents_of(files.folder.path()) {
+            let name = path.file_name().unwrap().to_string_lossy();
+            if !["answers.json", "study.json", "journal-", "-runs.jsonl"]
+                .iter()
+                .any(|part| name.contains(part))
+            {
+                continue;
+            }
+            let mut text = String::from_utf8(bytes).unwrap();
+            for label in ["\"revision\": ", "\"revision\":", "revision,"] {
+                for end in [',', '}'] {
+                    text = text
+                        .replace(&format!("{label}{REVISION}{end}"), &format!("{label}9999{end}"));
+                }
+            }
+            fs::write(path, text).unwrap();
+        }
+        files
+    })
+}
 
 #[test]
 fn saved_answers_are_printed_by_other_revisions() {
-    for files in RELEASES_WITH_SAVED_ANSWERS.map(ReleaseFiles::new) {
+    for files in releases_of_other_revisions() {
         for command in commands_with_saved_answers() {
             let name = format!("{}/answers.json", command.rsplit(' ').next().unwrap());
             let answers = files.json(&name);
@@ -405,7 +430,7 @@ fn released_folders_give_their_verdicts_without_further_runs() {
 
 #[test]
 fn failover_folders_are_merged_to_their_saved_answers() {
-    for files in RELEASES_WITH_SAVED_ANSWERS.map(ReleaseFiles::new) {
+    for files in releases_of_other_revisions() {
         for folder in ["failover", "decision", "two-designs"] {
             let answers = files.json(&format!("{folder}/answers.json"));
             let answer = answers.as_object().unwrap().values().next().expect(folder);
@@ -431,7 +456,7 @@ fn contents_of(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 
 #[test]
 fn released_searches_start_again_for_another_request_or_if_unfinished() {
-    for files in RELEASES_WITH_SAVED_ANSWERS.map(ReleaseFiles::new) {
+    for files in releases_of_other_revisions() {
         let searches = commands_with_saved_answers().into_iter();
         for command in searches.filter(|command| !command.starts_with("compare")) {
             let folder = files.path(command.rsplit(' ').next().unwrap());
@@ -453,6 +478,91 @@ fn released_searches_start_again_for_another_request_or_if_unfinished() {
         let printed = files.faxsim("merge failover --format json", 1);
         assert!(printed.starts_with(&files.read("failover/failover.json")), "{printed}");
     }
+}
+
+/// Returns the only answer in `folder`.
+fn saved_answer(files: &ReleaseFiles, folder: &str) -> serde_json::Value {
+    let answers = files.json(&format!("{folder}/answers.json"));
+    answers.as_object().unwrap().values().next().expect(folder).clone()
+}
+
+const REPLAY_COMMAND: &str = "compare replay.toml --policy conventional,hardened --replications 2 \
+                              --metric delivered,outgoing.delivery_time.mean --out replay";
+
+#[test]
+fn folders_of_e2e835d8_give_their_answers_and_keep_their_keys() {
+    let files = ReleaseFiles::new("e2e835d8");
+    for command in commands_with_saved_answers().into_iter().chain([REPLAY_COMMAND.to_owned()]) {
+        let folder = command.rsplit(' ').next().unwrap();
+        let name = format!("{folder}/answers.json");
+        let original = files.json(&name);
+        let exit_code = saved_answer(&files, folder)["exit_code"].as_i64().unwrap() as i32;
+        let printed = files.faxsim(&command, exit_code);
+        assert!(printed.contains(" saved runs") || printed.contains("saved answer"), "{printed}");
+        // The current revision saves its answer again.
+        let answers = files.json(&name);
+        assert_eq!(answers.as_object().unwrap().len(), 1, "{command}");
+        for (key, answer) in original.as_object().unwrap() {
+            assert_eq!(answers[key]["json"], answer["json"], "{command}");
+        }
+    }
+}
+
+#[test]
+fn study_of_e2e835d8_is_a_baseline_while_its_revision_is_current() {
+    let files = ReleaseFiles::new("e2e835d8");
+    let is_current = files.json("study/study.json")["revision"] == REVISION;
+    let command = "compare site.toml --policy hardened --metric delivered --against study";
+    let printed = files.faxsim(command, if is_current { 0 } else { 2 });
+    assert_eq!(printed.contains("only 2 replications"), is_current, "{printed}");
+}
+
+#[test]
+fn study_that_replays_a_log_is_recognised_by_its_rows() {
+    let [.., files] = releases_of_other_revisions();
+    let answer = saved_answer(&files, "replay");
+    assert!(files.faxsim(REPLAY_COMMAND, 0).starts_with(answer["text"].as_str().unwrap()));
+    // Without the answer, the fingerprint must match.
+    fs::remove_file(files.path("replay/answers.json")).unwrap();
+    let command = format!("{REPLAY_COMMAND} --format csv");
+    let summary = files.read("replay/summary.csv");
+    assert!(files.faxsim(&command, 0).starts_with(&summary));
+    remove_last_line(&files, "run/xferfaxlog");
+    assert!(files.faxsim(&command, 2).contains("a different scenario"));
+}
+
+#[test]
+fn searches_made_with_survive_server_show_their_answers() {
+    let files = ReleaseFiles::new("e2e835d8");
+    let plan = "plan busy.toml --replications 10 \
+                --target outgoing.delivery_time.mean\u{a0}<=\u{a0}2\u{a0}min --also server\u{a0}down";
+    for (timing, folder) in
+        [("", "survive-server"), ("\u{a0}for\u{a0}1\u{a0}h", "survive-server-timed")]
+    {
+        let before = contents_of(&files.path(folder));
+        let answer = saved_answer(&files, folder);
+        let exit_code = answer["exit_code"].as_i64().unwrap() as i32;
+        for (option, field) in [("", "text"), (" --json", "json")] {
+            let printed =
+                files.faxsim(&format!("{plan}{timing} --out {folder}{option}"), exit_code);
+            let notes = printed.strip_prefix(answer[field].as_str().unwrap()).expect(&printed);
+            assert!(notes.contains("model revision 9 to --survive-server"), "{notes}");
+        }
+        assert!(contents_of(&files.path(folder)) == before, "{folder} has changed");
+    }
+}
+
+#[test]
+fn command_stored_with_rules_is_shown_with_policy() {
+    let files = ReleaseFiles::new("e2e835d8");
+    let manifest = files.read("study/study.json");
+    assert!(manifest.contains("--rules conventional,hardened"));
+    let command =
+        "compare site.toml --policy conventional,hardened --metric delivered --replications 2";
+    files.faxsim(&format!("{command} --report study"), 0);
+    assert!(!files.read("study/index.html").contains("--rules"));
+    files.faxsim(&format!("{command} --out new"), 0);
+    assert!(files.read("new/study.json").contains("--policy conventional,hardened"));
 }
 
 #[test]
@@ -486,7 +596,7 @@ fn saved_proposal_and_its_page_stay() {
 
 #[test]
 fn comparison_of_two_files_is_merged_to_the_same_results() {
-    for files in ["852759ee", "478abab4", "e5eba6e1"].map(ReleaseFiles::new) {
+    for files in ["852759ee", "478abab4", "e5eba6e1", "e2e835d8"].map(ReleaseFiles::new) {
         let tables =
             ["runs.csv", "summary.csv", "differences.csv"].map(|name| format!("two-files/{name}"));
         let read_tables = || tables.each_ref().map(|table| files.read(table));
@@ -505,7 +615,7 @@ fn comparison_of_two_files_is_merged_to_the_same_results() {
 /// extension is the fax.
 #[test]
 fn saved_mapping_keeps_its_meaning() {
-    for files in ["852759ee", "478abab4", "e5eba6e1"].map(ReleaseFiles::new) {
+    for files in ["852759ee", "478abab4", "e5eba6e1", "e2e835d8"].map(ReleaseFiles::new) {
         files.faxsim("new again.toml --from-log calls.csv --mapping mapping.toml", 0);
         for name in ["fitted.toml", "again.toml"] {
             let model = files.read(name);
@@ -536,13 +646,14 @@ fn action_logs_replay_completely_and_end_in_a_violation_unless_corrected() {
 /// A journal is the log of steps that a server writes under `faxsim live`.
 #[test]
 fn live_journals_are_replayed() {
-    let commits: [(_, &[&str]); 7] = [
+    let commits: [(_, &[&str]); 8] = [
         ("46c1795", &["front", "back"]),
         ("69334d15", &["front", "back"]),
         ("980094f6", &["front", "back"]),
         ("852759ee", &["front", "back"]),
         ("478abab4", &["front", "back"]),
         ("e5eba6e1", &["front", "back"]),
+        ("e2e835d8", &["front", "back"]),
         ("a4aa317", &["server14", "server15", "server16"]),
     ];
     for (commit, servers) in commits {
@@ -566,9 +677,11 @@ fn journals_with_two_copies_match_the_simulation() {
 }
 
 #[test]
-fn journals_of_e5eba6e1_with_two_copies_match_to_their_end() {
-    let replayed = ReleaseFiles::new("e5eba6e1").faxsim("replay live-two-copies", 0);
-    assert!(replayed.contains("match the simulation"), "{replayed}");
+fn later_journals_with_two_copies_match_to_their_end() {
+    for files in ["e5eba6e1", "e2e835d8"].map(ReleaseFiles::new) {
+        let replayed = files.faxsim("replay live-two-copies", 0);
+        assert!(replayed.contains("match the simulation"), "{replayed}");
+    }
 }
 
 /// The servers of this run keep two copies by a protocol that has since been replaced.
@@ -621,6 +734,11 @@ fn python_node_of_478abab4_matches_its_golden_record_and_counterexample() {
 #[test]
 fn python_node_of_e5eba6e1_matches_its_golden_record_and_counterexample() {
     assert_python_node_matches_its_files("e5eba6e1", 3);
+}
+
+#[test]
+fn python_node_of_e2e835d8_matches_its_golden_record_and_counterexample() {
+    assert_python_node_matches_its_files("e2e835d8", 3);
 }
 
 /// The rules of the built-in policies for full disks, slow rendering and expiry must not reach

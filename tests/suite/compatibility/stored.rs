@@ -44,7 +44,7 @@ fn scenario_matches_its_golden_record() {
 }
 
 #[test]
-fn study_resumes_from_its_folder() {
+fn study_opens_from_its_folder() {
     let folder = copy_stored_files();
     let mut args =
         "compare clinic.toml --policy conventional,hardened --replications 3 --out study"
@@ -63,14 +63,6 @@ fn study_resumes_from_its_folder() {
     faxsim(&args, &folder).success();
     assert_unchanged();
     faxsim(&["merge", "study"], &folder).success();
-    assert_unchanged();
-    // Remove the last run from the journal. The command must repeat that run.
-    let journal = folder.path().join("study/journal-0-of-1.csv");
-    let original = fs::read_to_string(&journal).expect("the journal is readable");
-    let (all_but_last, _) =
-        original.trim_end().rsplit_once('\n').expect("the journal has several runs");
-    fs::write(&journal, format!("{all_but_last}\n")).expect("the file can be written");
-    faxsim(&args, &folder).success();
     assert_unchanged();
 }
 
@@ -122,9 +114,7 @@ fn study_of_another_revision_is_readable_but_not_extended() {
         summary["revision"].as_u64().expect("the revision is a number")
     };
     let folder = copy_stored_files();
-    // The stored journal records no revision. Change one of its results from 81 to 82. The current
-    // program cannot reproduce that result, so it attributes the runs to revision 1.
-    edit_study_file(&folder, "journal-0-of-1.csv", |journal| journal.replace("1,1,81,", "1,1,82,"));
+    // The stored journal has no header, which means revision 1.
     faxsim(&study_args("3"), &folder).success();
     assert_eq!(revision_of(&folder), 1);
     faxsim(&["merge", "study", "--report"], &folder).success();
@@ -159,6 +149,8 @@ fn shards_of_different_revisions_are_not_merged() {
     let revision_header = format!("revision,{REVISION},");
     // Convert one shard's journal to the old format, which has no header and only the requested
     // metrics. Merging verifies such a journal by repeating some of its runs.
+    let first_journal = folder.path().join("study/journal-0-of-2.csv");
+    let original = fs::read_to_string(&first_journal).expect("the journal is readable");
     edit_study_file(&folder, "journal-0-of-2.csv", |journal| {
         let (header, runs) = journal.split_once('\n').expect("the journal has a header");
         // The header starts with five cells that are not metric names. A row has two cells that
@@ -177,6 +169,13 @@ fn shards_of_different_revisions_are_not_merged() {
         runs.lines().map(convert_row).collect()
     });
     faxsim(&["merge", "study"], &folder).success();
+    edit_study_file(&folder, "journal-0-of-2.csv", |journal| journal.replace("1,1,", "1,1,9"));
+    let refused = stderr_of(&faxsim(&["merge", "study"], &folder).code(2));
+    assert!(
+        refused.contains("journal-0-of-2.csv has runs that now give other results"),
+        "{refused}"
+    );
+    fs::write(first_journal, original).expect("the file can be written");
     edit_study_file(&folder, "journal-1-of-2.csv", |journal| {
         journal.replace(&revision_header, "revision,9999,")
     });

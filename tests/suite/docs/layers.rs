@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use regex_lite::Regex;
+
 use crate::support::repository;
 
 /// The modules that every other one may use.
@@ -27,6 +29,30 @@ const WITHOUT_IO: [&str; 7] = [
     "sizing::design",
     "sizing::what_if",
 ];
+
+/// Each part of `migrate` with the files that may call it, which are the readers of its data.
+const MIGRATE_CALLERS: [(&str, &[&str]); 7] = [
+    ("commands", &["analysis/mod.rs", "cli/study/answers.rs", "study_store/manifest.rs"]),
+    ("failover", &["cli/commands/failover/mod.rs", "cli/commands/failover/saved.rs"]),
+    ("golden", &["verify/golden/file.rs", "verify/golden/transcript.rs"]),
+    ("journal", &["study_store/journal.rs", "study_store/run_log.rs", "study_store/run_values.rs"]),
+    ("live", &["cli/commands/replay/journals.rs"]),
+    // The unit tests of `report` check the earlier wording of each sentence.
+    ("story", &["test_runner/golden.rs", "report/story/message.rs", "report/story/news/tests.rs"]),
+    ("study", &["study_store/manifest.rs"]),
+];
+
+/// Matches code that tells model revisions apart by their numbers.
+const NUMBERED_REVISION: &str = concat!(
+    r"(?i)revision\b(\(\))?\s*([<>]=?|[=!]=|: u32 =|\.unwrap_or\()\s*(Some\()?\d",
+    r"|\d\)?\s*([<>]=?|[=!]=)\s*[\w.]*revision\b",
+);
+
+/// Matches the names of older formats, also in comments.
+const OLDER_FORMAT: &str = concat!(
+    r"(?i)\brevisions? \d|version ?1 (record|file|golden)|\bVersion1\b",
+    r"|--rules\b|--survive-server|\ball-counts|\blog_hashes\b",
+);
 
 /// Each module with the lower modules that it may use, from the lowest layer up.
 const LAYERS: &[(&str, &[&str])] = &[
@@ -91,7 +117,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("report", &["units", "ids", "protocol", "statistics", "record", "scenario"]),
-    ("migrate", &["record", "report"]),
+    ("migrate", &["units", "protocol", "record", "report"]),
     (
         "study_store",
         &[
@@ -320,7 +346,6 @@ const LAYERS: &[(&str, &[&str])] = &[
             "user_files",
             "analysis",
             "fitting",
-            "migrate",
             "sizing::results",
             "sizing::report",
             "sizing::what_if",
@@ -529,7 +554,9 @@ fn modules_use_only_allowed_dependencies() {
             let is_module = LAYERS.iter().any(|(module, _)| *module == dependency)
                 || ["sizing", "what_if"].contains(&dependency.as_str());
             let statement = source.text.lines().nth(line - 1).unwrap_or_default();
-            let is_allowed = UTILITIES.contains(&dependency.as_str())
+            // `MIGRATE_CALLERS` restricts the uses of `migrate`.
+            let is_allowed = dependency == "migrate"
+                || UTILITIES.contains(&dependency.as_str())
                 || allowed.contains(&dependency.as_str())
                 || (source.module.as_str(), dependency.as_str()) == CYCLE
                 || is_feature(&dependency) && statement.starts_with("pub use ");
@@ -552,6 +579,56 @@ fn only_the_command_line_uses_the_features() {
             assert!(is_within_feature || *module == "cli", "{module} may use {dependency}");
         }
     }
+}
+
+#[test]
+fn only_the_readers_of_stored_data_call_migrate() {
+    let mut callers = BTreeSet::new();
+    for source in read_sources().iter().filter(|source| source.module != "migrate") {
+        let path = source.path.replace('\\', "/");
+        for (_, part) in find_paths(&source.text, "migrate::") {
+            callers.insert((part.to_owned(), path.clone()));
+        }
+    }
+    let mut listed = BTreeSet::new();
+    for (part, files) in MIGRATE_CALLERS {
+        listed.extend(files.iter().map(|file| (part.to_owned(), format!("src/{file}"))));
+    }
+    let differences: Vec<_> = callers.symmetric_difference(&listed).collect();
+    assert!(differences.is_empty(), "{differences:?}: the calls differ from MIGRATE_CALLERS");
+}
+
+#[test]
+fn scanner_finds_numbered_revisions() {
+    let pattern = Regex::new(NUMBERED_REVISION).unwrap();
+    for code in [
+        "revision <= Some(6)",
+        "journal.revision() == 5",
+        "4 > self.revision",
+        "const ROOT_CAUSE_REVISION: u32 = 4;",
+        "file.revision.unwrap_or(2)",
+    ] {
+        assert!(pattern.is_match(code), "{code}");
+    }
+    assert!(!pattern.is_match("journal.revision() != REVISION"));
+}
+
+#[test]
+fn only_migrate_knows_older_formats() {
+    let patterns = [NUMBERED_REVISION, OLDER_FORMAT].map(|pattern| Regex::new(pattern).unwrap());
+    let mut violations = Vec::new();
+    for SourceFile { path, module, .. } in read_sources() {
+        if module == "migrate" || Path::new(&path) == Path::new("src/record/revision.rs") {
+            continue;
+        }
+        let text = fs::read_to_string(repository().join(&path)).unwrap();
+        for (number, line) in (1..).zip(text.lines()) {
+            if patterns.iter().any(|pattern| pattern.is_match(line)) {
+                violations.push(format!("{path}:{number}: {}", line.trim()));
+            }
+        }
+    }
+    assert!(violations.is_empty(), "move these to `migrate`:\n{}", violations.join("\n"));
 }
 
 #[test]

@@ -14,8 +14,8 @@ use crate::cli::output::screen;
 use crate::cli::runner::{self, ConsoleDriver};
 use crate::ids::{JobId, ServerId};
 use crate::live::{JOURNAL_FILE, JournalEntry, SERVERS_FOLDER, read_journal};
+use crate::migrate;
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::protocol::{Input, Message, Node};
 use crate::record::revision::REVISION;
 use crate::report::format;
 use crate::scenario::{Overrides, Scenario};
@@ -158,8 +158,8 @@ struct JournalChecker {
     /// The entries of each server that have not been compared yet.
     remaining: CompactMap<ServerId, std::vec::IntoIter<JournalEntry>>,
     steps_compared: usize,
-    /// An earlier model revision wrote the journals.
-    is_older: bool,
+    /// The model revision that wrote the journals, if they name it.
+    revision: Option<u32>,
     /// The server and time of the first mismatch, and the mismatching journal entry. The entry is
     /// `None` if the journal ended early.
     first_mismatch: Option<(ServerId, Time, Option<JournalEntry>)>,
@@ -171,8 +171,7 @@ impl JournalChecker {
         for server in (0..scenario.sites().len()).map(ServerId::from) {
             remaining.insert(server, read_entries(scenario, folder, server)?.into_iter());
         }
-        let is_older = revision < Some(REVISION);
-        Ok(Self { remaining, steps_compared: 0, is_older, first_mismatch: None })
+        Ok(Self { remaining, steps_compared: 0, revision, first_mismatch: None })
     }
 
     const fn has_ended_early(&self) -> bool {
@@ -203,29 +202,6 @@ impl JournalChecker {
     }
 }
 
-/// Returns whether the input of an older journal stands for the simulated one. Some of its `Result` and
-/// `Acknowledged` messages have a round number where the simulation has 0 or the reverse, and its
-/// clients do not mark resubmissions.
-fn is_older_form(mut journal_input: Input, simulated: Input) -> bool {
-    if let Input::Received { from: Node::Terminal(_), message: Message::Image { header, .. } } =
-        &mut journal_input
-    {
-        header.mark_resubmission();
-    }
-    without_round(journal_input) == simulated || journal_input == without_round(simulated)
-}
-
-fn without_round(mut input: Input) -> Input {
-    if let Input::Received {
-        message: Message::Result { round, .. } | Message::Acknowledged { round, .. },
-        ..
-    } = &mut input
-    {
-        *round = 0;
-    }
-    input
-}
-
 impl Observer for JournalChecker {
     fn see(&mut self, _: Time, _: &TraceEvent) {}
 
@@ -241,8 +217,8 @@ impl Observer for JournalChecker {
         self.steps_compared += 1;
         let entry = self.remaining.get_mut(&step.server).and_then(Iterator::next);
         let is_same = entry.as_ref().is_some_and(|entry| {
-            let has_same_input = entry.input == *step.input
-                || self.is_older && is_older_form(entry.input, *step.input);
+            let has_same_input =
+                migrate::live::is_same_input(entry.input, self.revision, *step.input);
             has_same_input && entry.at == now.as_nanos() && entry.random_draws == step.drawn
         });
         if !is_same {

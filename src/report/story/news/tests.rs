@@ -5,7 +5,7 @@
 //! Sentences that `.story` files can contain are compared in their earlier wording. The golden stories
 //! show the current one.
 use super::*;
-use crate::report::story::in_earlier_wording;
+use crate::migrate::story::in_earlier_wording;
 
 fn message_fault<'a>(
     from: &'a str,

@@ -128,6 +128,16 @@ const PHRASES: &[(&str, &str)] = &[
     ("via the LAN", "by the LAN"),
 ];
 
+/// Puts `lines` into the wording of earlier versions, if the `stored` story uses it.
+pub(crate) fn adopt_stored_wording(lines: &mut [String], stored: &[String]) {
+    let first_difference = lines.iter().zip(stored).find(|(line, stored)| line != stored);
+    if first_difference.is_some_and(|(line, stored)| in_earlier_wording(line) == *stored) {
+        for line in lines {
+            *line = in_earlier_wording(line);
+        }
+    }
+}
+
 /// Returns a line of a story as earlier versions worded it.
 pub(crate) fn in_earlier_wording(line: &str) -> String {
     let mut line = line.to_owned();

@@ -1,0 +1,70 @@
+//! Golden records. Version 1, of model revision 1, has no key `version` and holds only the digests of a run.
+//! Records of revision 2 do not name their revision.
+
+use serde::Deserialize;
+use toml::Table;
+
+/// From this revision on, the `spent` metrics attribute the time of faxes to root causes.
+const ROOT_CAUSE_REVISION: u32 = 4;
+
+/// From this revision on, the `takeover_time` of a custom protocol includes its request.
+const CUSTOM_REQUEST_REVISION: u32 = 8;
+
+/// The contents of a golden file.
+pub(crate) enum GoldenFile {
+    /// A transcript, with all of today's keys.
+    Transcript(Table),
+    Digests(DigestRecord),
+}
+
+/// A record without a transcript, which cannot be converted to one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct DigestRecord {
+    pub(crate) revision: u32,
+    outcome: u64,
+    messages: u64,
+}
+
+/// The keys of version 1 that do not depend on engine internals.
+#[derive(Deserialize)]
+struct Version1 {
+    outcome: String,
+    messages: String,
+}
+
+/// Converts the keys of a golden file as far as possible.
+pub(crate) fn upgrade(mut file: Table) -> Result<GoldenFile, toml::de::Error> {
+    if file.contains_key("version") {
+        file.entry("revision").or_insert(2.into());
+        return Ok(GoldenFile::Transcript(file));
+    }
+    let Version1 { outcome, messages } = file.try_into()?;
+    Ok(GoldenFile::Digests(DigestRecord {
+        revision: 1,
+        outcome: parse_digest(&outcome)?,
+        messages: parse_digest(&messages)?,
+    }))
+}
+
+fn parse_digest(hex: &str) -> Result<u64, toml::de::Error> {
+    u64::from_str_radix(hex, 16)
+        .map_err(|_| serde::de::Error::custom(format_args!("`{hex}` is not a valid digest")))
+}
+
+impl DigestRecord {
+    /// Returns the names of the levels at which a run with this `digest` differs.
+    pub(crate) fn differing_levels(&self, digest: [u64; 4]) -> Vec<&'static str> {
+        let [outcome, messages, ..] = digest;
+        let mut levels = Vec::new();
+        levels.extend((outcome != self.outcome).then_some("outcome"));
+        levels.extend((messages != self.messages).then_some("messages"));
+        levels
+    }
+}
+
+/// Returns whether `metric` has changed its meaning since a record of this `revision`.
+pub(crate) fn is_redefined(metric: &str, revision: u32, has_custom_protocol: bool) -> bool {
+    let is_custom_takeover = has_custom_protocol && metric.starts_with("takeover_time.");
+    revision < ROOT_CAUSE_REVISION && metric.contains(".spent.")
+        || revision < CUSTOM_REQUEST_REVISION && is_custom_takeover
+}
