@@ -8,6 +8,7 @@
 
 use super::dates;
 use super::values::{self, CallStatus};
+use super::words::trim_padding;
 use crate::call_logs::call::{CallOutcome, Direction};
 use crate::units::{Date, Span};
 
@@ -218,7 +219,7 @@ impl<'l> RowFields<'l> {
     /// Returns the text of a field without surrounding quotes, or an empty string if the field is
     /// missing or a dash.
     fn text(&self, index: usize) -> &'l str {
-        let text = self.0.get(index).map_or("", |(text, _)| text.trim());
+        let text = self.0.get(index).map_or("", |(text, _)| trim_padding(text));
         let text = text.strip_prefix('"').and_then(|text| text.strip_suffix('"')).unwrap_or(text);
         match text.trim() {
             "-" => "",
@@ -338,6 +339,13 @@ mod tests {
     const SEND_ROW: &str = "03/30/08 03:38\tSEND\t000000010\tttyS0\t5\t\"\"\tcba@192.168.0.118\t\
                         \"0900000000\"\t\"900000000\"\t3416105\t1\t0:57\t0:42\t\"\"\t\"\"\t\"\"\t\"\"\t\
                         \"cba\"\t\"00 00 00\"";
+
+    #[test]
+    fn row_after_the_nuls_of_a_crash_is_read() {
+        let line = format!("\0\0\0{SEND_ROW}");
+        let Ok(Row::Attempt(attempt)) = Row::parse(&line) else { panic!("{line} is an attempt") };
+        assert_eq!(attempt.start, "03/30/08 03:38".parse().ok());
+    }
 
     /// Returns `SEND_ROW` with the field at the 1-based `position` replaced by `text`. Position 1
     /// is the date, 2 the record type, 11 the page count, 12 the duration, 13 the connection time

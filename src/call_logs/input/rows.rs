@@ -3,6 +3,8 @@
 //! Cells are quoted as in RFC 4180. Unlike a general CSV parser, this one confines the damage of an
 //! unclosed quote to its own line, so that the rows below it are not swallowed.
 
+use super::words::trim_padding;
+
 /// The most lines that a row with line breaks in its cells may span.
 const MAX_LINES_PER_ROW: usize = 20;
 
@@ -33,11 +35,11 @@ impl Row<'_> {
         self.ends.len()
     }
 
-    /// Returns a cell without surrounding spaces, or an empty string if the row is too short.
+    /// Returns a cell without its padding, or an empty string if the row is too short.
     pub(crate) fn cell(&self, index: usize) -> &str {
         let Some(&end) = self.ends.get(index) else { return "" };
         let start = index.checked_sub(1).map_or(0, |previous| self.ends[previous]);
-        self.text[start..end].trim()
+        trim_padding(&self.text[start..end])
     }
 
     pub(crate) fn cells(&self) -> impl Iterator<Item = &str> {
@@ -63,7 +65,7 @@ impl Row<'_> {
         let find = |text: &str, wanted: u8| text.bytes().position(|byte| byte == wanted);
         self.clear();
         loop {
-            if let Some(quoted) = rest.trim_start_matches(' ').strip_prefix('"') {
+            if let Some(quoted) = rest.trim_start_matches([' ', '\0']).strip_prefix('"') {
                 rest = quoted;
                 loop {
                     let Some(quote) = find(rest, b'"') else {
@@ -150,7 +152,7 @@ impl<'t> RowReader<'t> {
                 }
             }
             // Spreadsheets write empty rows as delimiters alone.
-            if !row.text.trim().is_empty() {
+            if !trim_padding(&row.text).is_empty() {
                 return true;
             }
         }
@@ -232,6 +234,12 @@ mod tests {
         let summary: Vec<_> =
             rows.iter().map(|(line, row, bad)| (*line, row.len(), *bad)).collect();
         assert_eq!(summary, [(1, 2, true), (3, 3, false), (4, 3, false)]);
+    }
+
+    #[test]
+    fn nuls_around_a_cell_are_padding() {
+        let rows = read_all("\0\0\"a\",b\0\0\n\0\0\n", Some(2));
+        assert_eq!(rows, [(1, vec!["a".to_owned(), "b".to_owned()], false)]);
     }
 
     proptest! {

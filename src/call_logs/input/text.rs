@@ -7,7 +7,7 @@ use std::path::Path;
 use flate2::read::MultiGzDecoder;
 
 use super::json;
-use super::words::shorten;
+use super::words::{shorten, trim_padding};
 use crate::user_files::inputs::{self, InputKind};
 use crate::user_files::text::{EncodingError, EncodingProblem, decode_lossy};
 
@@ -153,7 +153,7 @@ impl LogText {
 
     /// Returns the non-blank lines with their 1-based line numbers.
     pub(crate) fn lines(&self) -> impl Iterator<Item = (usize, &str)> {
-        (1..).zip(self.text.lines()).filter(|(_, line)| !line.trim_ascii().is_empty())
+        (1..).zip(self.text.lines()).filter(|(_, line)| !trim_padding(line).is_empty())
     }
 
     /// Returns whether the last line is unterminated, as when a program is still writing it.
@@ -234,8 +234,8 @@ mod tests {
     }
 
     #[test]
-    fn blank_lines_are_skipped_but_counted() {
-        assert_eq!(lines(b"\n \n\0a\n\n"), [(3, "\0a".to_owned())]);
+    fn blank_and_nul_lines_are_skipped_but_counted() {
+        assert_eq!(lines(b"\n \na\n\0\0\n"), [(3, "a".to_owned())]);
         assert!(lines(b"").is_empty());
     }
 

@@ -25,6 +25,12 @@ pub(crate) fn split(text: &str) -> Vec<String> {
     words
 }
 
+/// Returns `text` without the spaces around it, and without the NULs with which an export can pad a
+/// cell, or a crash a log.
+pub(crate) fn trim_padding(text: &str) -> &str {
+    text.trim_matches(|c: char| c.is_whitespace() || c == '\0')
+}
+
 /// Returns `text` in lower case, without spaces and punctuation.
 pub(crate) fn squeeze(text: &str) -> String {
     text.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
