@@ -22,7 +22,7 @@ fn bench_scenarios(criterion: &mut Criterion) {
         group.bench_function("measured", |bencher| {
             bencher.iter(|| {
                 let finished = simulation::run(&scenario, &mut (), &mut |_| true);
-                finished.expect("the run is not cancelled").record(&scenario)
+                finished.expect("the run is not cancelled").results(&scenario).record
             });
         });
         group.finish();

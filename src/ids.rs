@@ -4,8 +4,6 @@
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) mod parts;
-
 macro_rules! id {
     ($(#[$doc:meta])* $name:ident) => {
         $(#[$doc])*
@@ -61,40 +59,87 @@ id! {
 
 /// A component of the network that can fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[non_exhaustive]
 pub enum Part {
     /// A server's fax board (the "FAX communication control", reference numeral 63 in the patent).
+    #[serde(rename = "Unit")]
     Unit(ServerId),
     /// Some of a server's telephone lines. A fault takes out the lowest-numbered lines that are in
     /// service.
+    #[serde(rename = "Line")]
     Line(ServerId),
     /// A line stuck off-hook: the next line of the server to end a call stays busy.
+    #[serde(rename = "Hook")]
     Hook(ServerId),
     /// The disk of a server (reference numeral 64 in the patent) or of the shared queue (see
     /// [`Self::Server`]).
+    #[serde(rename = "Storage")]
     Storage(ServerId),
     /// A server's image processor (reference numeral 62 in the patent).
+    #[serde(rename = "Imaging")]
     Imaging(ServerId),
     /// A whole server or, if the policy uses one, the queue that all servers share. That queue has
     /// the ID after the last server's.
+    #[serde(rename = "Server")]
     Server(ServerId),
     /// A LAN.
+    #[serde(rename = "Lan")]
     Lan(LanId),
     /// A bridge.
+    #[serde(rename = "Bridge")]
     Bridge(BridgeId),
     /// A trunk.
+    #[serde(rename = "Trunk")]
     Trunk(TrunkId),
     /// A remote fax machine, or a group of identical ones.
+    #[serde(rename = "Facsimile")]
     Facsimile(FacsimileId),
+    /// A load balancer, by its index among those of the scenario.
+    #[serde(rename = "Balancer")]
+    Balancer(u32),
+    /// A client.
+    #[serde(rename = "Client")]
+    Client(TerminalId),
 }
 
 impl Part {
+    /// Returns whether this is a load balancer or a client, which only bring work to the servers.
+    pub(crate) const fn is_entry_point(self) -> bool {
+        matches!(self, Self::Balancer(_) | Self::Client(_))
+    }
+
+    /// Returns whether this is a LAN or a bridge.
+    pub(crate) const fn is_network(self) -> bool {
+        matches!(self, Self::Lan(_) | Self::Bridge(_))
+    }
+
     /// Returns the server that this part belongs to, if any.
     pub const fn server(self) -> Option<ServerId> {
-        parts::Part::of(self).server()
+        match self {
+            Self::Unit(id)
+            | Self::Line(id)
+            | Self::Hook(id)
+            | Self::Storage(id)
+            | Self::Imaging(id)
+            | Self::Server(id) => Some(id),
+            _ => None,
+        }
     }
 
     /// Returns the word for this kind of part, for use in messages.
     pub const fn noun(self) -> &'static str {
-        parts::Part::of(self).noun()
+        match self {
+            Self::Unit(_) => "unit",
+            Self::Line(_) | Self::Hook(_) => "line",
+            Self::Storage(_) => "storage",
+            Self::Imaging(_) => "imaging",
+            Self::Server(_) => "server",
+            Self::Lan(_) => "LAN",
+            Self::Bridge(_) => "bridge",
+            Self::Trunk(_) => "trunk",
+            Self::Facsimile(_) => "facsimile",
+            Self::Balancer(_) => "load balancer",
+            Self::Client(_) => "client",
+        }
     }
 }

@@ -13,9 +13,7 @@ use std::sync::{Mutex, MutexGuard, Once, PoisonError};
 use std::time::{Duration, Instant};
 use std::{fs, process, thread};
 
-use super::exit::{Failure, usage};
-use crate::scenario::ScenarioError;
-use crate::simulation;
+use super::exit::Failure;
 
 /// The time that a command has for winding down, so that Ctrl-C is answered within a second.
 const GRACE_PERIOD: Duration = Duration::from_millis(700);
@@ -23,12 +21,8 @@ const MAX_DEFERRAL: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
-static STATE: Mutex<State> = Mutex::new(State {
-    deferrals: 0,
-    is_finishing: false,
-    temporary_paths: Vec::new(),
-    limit_error: None,
-});
+static STATE: Mutex<State> =
+    Mutex::new(State { deferrals: 0, is_finishing: false, temporary_paths: Vec::new() });
 
 struct State {
     /// The number of [`ExitDeferral`]s that exist.
@@ -36,8 +30,6 @@ struct State {
     /// Whether the command may take as long as it needs.
     is_finishing: bool,
     temporary_paths: Vec<PathBuf>,
-    /// The reason why the first run that exceeded a limit stopped.
-    limit_error: Option<ScenarioError>,
 }
 
 fn state() -> MutexGuard<'static, State> {
@@ -98,31 +90,17 @@ impl State {
     }
 }
 
-/// Returns whether the command should stop: the user has pressed Ctrl-C, or a run has exceeded a
-/// limit. A thread whose run ends without a result must call this to tell the other threads.
+/// Returns whether the user has pressed Ctrl-C.
 pub(super) fn is_interrupted() -> bool {
-    if let Some(error) = simulation::take_limit_error() {
-        stop_at_limit(error);
-    }
     INTERRUPTED.load(Ordering::Relaxed)
 }
 
-fn stop_at_limit(error: ScenarioError) {
-    state().limit_error.get_or_insert(error);
-    INTERRUPTED.store(true, Ordering::Relaxed);
-}
-
-/// Runs `command`. If one of its runs exceeded a limit, that is the failure, whatever the command
-/// made of the missing result.
+/// Runs `command`. Ctrl-C can end the process only until it returns.
 pub(super) fn supervise(command: impl FnOnce() -> Result<(), Failure>) -> Result<(), Failure> {
     state().is_finishing = false;
     let result = command();
-    is_interrupted();
-    let mut state = state();
-    state.is_finishing = true;
-    let Some(error) = state.limit_error.take() else { return result };
-    INTERRUPTED.store(false, Ordering::Relaxed);
-    Err(usage(error))
+    allow_finishing();
+    result
 }
 
 /// Lets the command take as long as it needs after Ctrl-C, because it has findings to report or

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::num::NonZeroUsize;
 use std::panic;
-use std::sync::Once;
+use std::sync::{Once, OnceLock};
 use std::time::{Duration, Instant};
 
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -18,10 +18,10 @@ use crate::external;
 use crate::record::Results;
 use crate::record::time_series::TimeSeries;
 use crate::report::format;
-use crate::scenario::Scenario;
-use crate::simulation::{self, Observer, Progress};
+use crate::scenario::{Scenario, ScenarioError};
+use crate::simulation::{self, Observer, Progress, RunStopped};
 use crate::systems::{crash, step_log};
-use crate::trace::{RunDriver, RunError, ScenarioRun};
+use crate::trace::{DrivenRun, RunDriver, RunError, ScenarioRun};
 use crate::units::Time;
 
 /// Runs shorter than this show no progress bar.
@@ -32,7 +32,7 @@ pub(super) type ErrorSlot = RefCell<Option<Failure>>;
 
 /// Runs the scenario to its end, unless the user interrupts it.
 pub(super) fn run(scenario: &Scenario) -> Result<Results, Failure> {
-    let run = |progress: Progress| simulation::run(scenario, &mut (), progress);
+    let run = |progress: Progress| simulation::try_run(scenario, &mut (), progress);
     let finished = drive(scenario, &|| true, run)?;
     Ok(finished.expect("the run was not cancelled").results(scenario))
 }
@@ -66,11 +66,7 @@ pub(super) fn observe(
 pub(super) struct ConsoleDriver;
 
 impl RunDriver for ConsoleDriver {
-    fn drive(&self, scenario: &Scenario, run: &mut dyn FnMut(Progress)) -> Result<(), RunError> {
-        let run = |progress: Progress| {
-            run(progress);
-            Some(())
-        };
+    fn drive(&self, scenario: &Scenario, run: DrivenRun<'_>) -> Result<(), RunError> {
         drive(scenario, &|| true, run).map(drop)
     }
 }
@@ -79,8 +75,44 @@ impl From<RunError> for Failure {
     fn from(error: RunError) -> Self {
         match error {
             RunError::Interrupted => Self::interrupted(),
+            RunError::LimitExceeded(error) => Self::new(Exit::Usage, error),
             RunError::Setup(message) => Self::new(Exit::Vacuous, message),
         }
+    }
+}
+
+impl From<RunStopped> for Failure {
+    fn from(stopped: RunStopped) -> Self {
+        RunError::from(stopped).into()
+    }
+}
+
+/// The error of the first of several parallel runs that has exceeded a limit. That decides the
+/// command's result, so the others need not finish.
+#[derive(Default)]
+pub(super) struct FirstLimitError(OnceLock<ScenarioError>);
+
+impl FirstLimitError {
+    /// Returns whether runs should stop, because of a limit or of Ctrl-C.
+    pub(super) fn should_stop(&self) -> bool {
+        self.0.get().is_some() || is_interrupted()
+    }
+
+    /// Returns the output of a run, unless runs should stop.
+    pub(super) fn check<T>(&self, result: Result<T, RunStopped>) -> Option<T> {
+        match result {
+            Ok(output) if !self.should_stop() => Some(output),
+            Ok(_) | Err(RunStopped::Cancelled) => None,
+            Err(RunStopped::LimitExceeded(error)) => {
+                self.0.get_or_init(|| error);
+                None
+            }
+        }
+    }
+
+    /// Returns why some runs have no output.
+    pub(super) fn reason(&self) -> RunError {
+        self.0.get().cloned().map_or(RunError::Interrupted, RunError::LimitExceeded)
     }
 }
 
@@ -90,7 +122,7 @@ impl From<RunError> for Failure {
 fn drive<T>(
     scenario: &Scenario,
     should_continue: &dyn Fn() -> bool,
-    run: impl FnOnce(Progress) -> Option<T>,
+    run: impl FnOnce(Progress) -> Result<T, RunStopped>,
 ) -> Result<Option<T>, RunError> {
     install_interrupt_handler()?;
     let mut bar = TimeProgress::new(scenario);
@@ -99,34 +131,41 @@ fn drive<T>(
         !is_interrupted() && should_continue()
     });
     bar.clear();
-    if is_interrupted() { Err(RunError::Interrupted) } else { Ok(finished) }
+    match finished {
+        Err(RunStopped::LimitExceeded(error)) => Err(RunError::LimitExceeded(error)),
+        _ if is_interrupted() => Err(RunError::Interrupted),
+        finished => Ok(finished.ok()),
+    }
 }
 
 /// Applies `work` to all `items` in parallel and returns the results in the order of `items`.
 /// `threads` defaults to the number of processors, and `label` names the items on the progress bar.
 ///
 /// `work` receives a progress callback, whose argument of type `A` is ignored. If the callback
-/// returns false, `work` should stop early and return `None`.
+/// returns false, `work` should stop early and fail.
 pub(super) fn run_parallel<T: Sync, A, R: Send>(
     items: &[T],
     threads: Option<NonZeroUsize>,
     label: &str,
-    work: impl Fn(&T, &mut dyn FnMut(A) -> bool) -> Option<R> + Sync,
+    work: impl Fn(&T, &mut dyn FnMut(A) -> bool) -> Result<R, RunStopped> + Sync,
 ) -> Result<Vec<R>, Failure> {
     install_interrupt_handler()?;
     let bar = CountProgress::new(items.len(), label);
+    let limit_error = FirstLimitError::default();
     let results = in_order::map(items, thread_count(threads), |item| {
         let mut progress = |_| {
             bar.show_if_due();
-            !is_interrupted()
+            !limit_error.should_stop()
         };
-        let result = if is_interrupted() { None } else { work(item, &mut progress) };
+        if limit_error.should_stop() {
+            return None;
+        }
+        let result = work(item, &mut progress);
         bar.increment();
-        // Called even without a result, so that an exceeded limit stops the other threads.
-        if is_interrupted() { None } else { result }
+        limit_error.check(result)
     });
     bar.clear();
-    results.into_iter().collect::<Option<_>>().ok_or_else(Failure::interrupted)
+    results.into_iter().collect::<Option<_>>().ok_or_else(|| limit_error.reason().into())
 }
 
 /// Silences the panics that a checker reports as violations, and blames a node's program for those

@@ -1,6 +1,6 @@
 //! Records the number of waiting faxes over the course of a run.
 
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::Annotation;
 use crate::record::window::Window;
 use crate::simulation::{Observer, TraceEvent};
 use crate::units::{Span, Time};
@@ -66,7 +66,7 @@ impl Observer for BacklogSeries {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        if let AnnotationKind::Backlog(level) = annotation.0 {
+        if let Annotation::Backlog(level) = *annotation {
             self.set(now, level);
         }
     }

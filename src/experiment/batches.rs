@@ -26,18 +26,13 @@ pub(crate) fn has_batches(scenario: &Scenario, traffic: &Traffic) -> bool {
 
 /// Returns the time that the faxes of `traffic` may take, if it sends batches.
 pub(crate) fn batch_time(scenario: &Scenario, traffic: &Traffic) -> Option<Span> {
-    scenario
-        .deadline(traffic)
-        .or(traffic.lifetime(Outgoing))
-        .filter(|_| has_batches(scenario, traffic))
+    traffic.deadline.or(traffic.lifetime(Outgoing)).filter(|_| has_batches(scenario, traffic))
 }
 
 /// Returns each source whose batches have a deadline but hold up ordinary faxes, with a priority that ends that.
 pub(crate) fn lower_priorities(scenario: &Scenario) -> impl Iterator<Item = (String, u8)> {
     outgoing_sources(scenario)
-        .filter(|traffic| {
-            scenario.deadline(traffic).is_some() && batch_time(scenario, traffic).is_some()
-        })
+        .filter(|traffic| traffic.deadline.is_some() && batch_time(scenario, traffic).is_some())
         .filter_map(|traffic| Some((traffic.name.clone(), yielding_priority(scenario, traffic)?)))
 }
 

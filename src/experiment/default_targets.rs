@@ -31,8 +31,7 @@ pub(crate) fn voice_metrics(scenario: &Scenario) -> Vec<String> {
 /// Returns the file's `targets`, and the default one of each `deadline` whose source has no time limit there.
 pub(crate) fn file_targets(scenario: &Scenario) -> Vec<String> {
     let (mut targets, defaults) = (scenario.targets().to_vec(), default_targets(scenario));
-    for traffic in scenario.active_traffic().filter(|traffic| scenario.deadline(traffic).is_some())
-    {
+    for traffic in scenario.active_traffic().filter(|traffic| traffic.deadline.is_some()) {
         let limits_source = |target: &&String| {
             target.trim_start().split('.').next() == Some(&traffic.name)
                 && target.contains(".within(")
@@ -66,7 +65,7 @@ fn on_time_targets(scenario: &Scenario, direction: Direction) -> Vec<String> {
         Direction::Internal => None,
     };
     let mut sources: Vec<_> = sources_of(scenario, direction).collect();
-    if sources.iter().all(|traffic| scenario.deadline(traffic).is_none()) {
+    if sources.iter().all(|traffic| traffic.deadline.is_none()) {
         let default = default.filter(|_| !sources.is_empty());
         return Vec::from_iter(
             default.map(|limit| format!("{}.within({limit}) {ON_TIME}", direction.name())),
@@ -75,7 +74,7 @@ fn on_time_targets(scenario: &Scenario, direction: Direction) -> Vec<String> {
     // A broadcast has its target among the outgoing faxes.
     sources.retain(|traffic| direction != Direction::Internal || traffic.directions().len() == 1);
     let target = |traffic: &Traffic| {
-        let limit = scenario.deadline(traffic).or(default)?;
+        let limit = traffic.deadline.or(default)?;
         Some(format!("{} {ON_TIME}", on_time_metric(traffic, direction, limit)))
     };
     sources.into_iter().filter_map(target).collect()

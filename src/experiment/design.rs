@@ -21,7 +21,7 @@ use crate::record::synonyms::WordKind;
 use crate::record::window::WindowedMetric;
 use crate::scenario::content_hash::{SimulatedSite, SiteWithoutProtocol, hash_of};
 use crate::scenario::{Axis, Combine, Constraint, Scenario, ScenarioFile, hint, unquote};
-use crate::simulation;
+use crate::simulation::{self, RunStopped};
 use crate::units::Span;
 
 /// A study that is ready to run: all of its scenarios have been parsed and validated.
@@ -203,13 +203,13 @@ impl Design {
         }
     }
 
-    /// Estimates the warm-up period of a variation from pilot runs. Returns `None` if
-    /// `should_continue` cancels them.
+    /// Estimates the warm-up period of a variation from pilot runs. Fails if `should_continue` cancels
+    /// them.
     pub fn warm_up(
         &self,
         variation: usize,
         should_continue: &mut dyn FnMut() -> bool,
-    ) -> Option<WarmUp> {
+    ) -> Result<WarmUp, RunStopped> {
         warm_up(self.scenarios_of(variation), should_continue)
     }
 
@@ -248,13 +248,13 @@ impl Design {
             .collect()
     }
 
-    /// Runs `unit` and returns the values of the plan's metrics, or `None` if `should_continue`
+    /// Runs `unit` and returns the values of the plan's metrics. Fails if `should_continue`
     /// cancels the run.
     pub fn run(
         &self,
         unit: WorkUnit,
         should_continue: &mut dyn FnMut() -> bool,
-    ) -> Option<ReplicationValues> {
+    ) -> Result<ReplicationValues, RunStopped> {
         let metrics: Vec<_> = self.plan.metrics.iter().map(|metric| metric.name.clone()).collect();
         self.run_with_metrics(&metrics, unit, should_continue)
     }
@@ -265,7 +265,7 @@ impl Design {
         metrics: &[String],
         unit: WorkUnit,
         should_continue: &mut dyn FnMut() -> bool,
-    ) -> Option<ReplicationValues> {
+    ) -> Result<ReplicationValues, RunStopped> {
         let variation = unit.variation as usize;
         let peak_hours = self.peak_hours.get(variation).cloned().unwrap_or_default();
         let (peak_columns, probes) = peak_hours.into_probes(self.scenario(variation, 0), metrics);
@@ -282,9 +282,8 @@ impl Design {
                     rows.push(metric_values(&results, metrics));
                 }
             } else {
-                let run =
-                    simulation::run_with_probes(&scenario, &probes, &mut |_| should_continue());
-                let (results, peak_values) = simulation::keep_limit_error(run)?;
+                let (results, peak_values) =
+                    simulation::run_with_probes(&scenario, &probes, &mut |_| should_continue())?;
                 let row = rows.push_mut(metric_values(&results, metrics));
                 for (&column, value) in peak_columns.iter().zip(peak_values) {
                     row[column] = value;
@@ -296,7 +295,7 @@ impl Design {
         for batch in 0..self.plan.batches as usize {
             values.extend(by_policy.iter_mut().map(|rows| mem::take(&mut rows[batch])));
         }
-        Some(values)
+        Ok(values)
     }
 
     /// Makes the first run of `alternative`. Returns its course, and the values of the plan's metrics.
@@ -306,7 +305,7 @@ impl Design {
         alternative: Alternative,
         animated: &[Alternative],
         should_continue: &mut dyn FnMut() -> bool,
-    ) -> Result<(FirstRun, Vec<Option<f64>>), simulation::RunStopped> {
+    ) -> Result<(FirstRun, Vec<Option<f64>>), RunStopped> {
         let scenario = Scenario {
             seed: 1,
             ..self.scenario(alternative.variation, alternative.policy).clone()
@@ -320,7 +319,7 @@ impl Design {
             simulation::results_with_time_series(&scenario, &mut backlog, progress)
                 .map(|(results, series)| (results, series, None))
         };
-        let (results, series, history) = run.ok_or_else(simulation::RunStopped::latest)?;
+        let (results, series, history) = run?;
         let values = metric_values(&results, &self.metric_names[..self.plan.metrics.len()]);
         let start = scenario.start.since_monday();
         let backlog = backlog.finish();
@@ -334,9 +333,9 @@ impl Design {
         &self,
         scenario: &Scenario,
         should_continue: &mut dyn FnMut() -> bool,
-    ) -> Option<Vec<Results>> {
+    ) -> Result<Vec<Results>, RunStopped> {
         match self.plan.batches {
-            1 => Some(vec![run_scenario(scenario, should_continue)?]),
+            1 => Ok(vec![run_scenario(scenario, should_continue)?]),
             batches => {
                 simulation::results_in_batches(scenario, batches, &mut |_| should_continue())
             }
@@ -363,12 +362,12 @@ fn metric_values(results: &Results, metrics: &[String]) -> Vec<Option<f64>> {
     metrics.iter().map(|name| *values.get(name)?).collect()
 }
 
-/// Runs `scenario` and returns its results, or `None` if `should_continue` cancels the run.
+/// Runs `scenario` and returns its results. Fails if `should_continue` cancels the run.
 pub(super) fn run_scenario(
     scenario: &Scenario,
     should_continue: &mut dyn FnMut() -> bool,
-) -> Option<Results> {
-    Some(simulation::run(scenario, &mut (), &mut |_| should_continue())?.results(scenario))
+) -> Result<Results, RunStopped> {
+    Ok(simulation::try_run(scenario, &mut (), &mut |_| should_continue())?.results(scenario))
 }
 
 /// Looks up the metrics called `names`. Also returns the names of all available metrics, with

@@ -4,10 +4,10 @@
 use std::ops::AddAssign;
 
 use super::theory;
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::Annotation;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
-use crate::simulation::{Observer, Simulation, TraceEvent};
+use crate::simulation::{Observer, RunStopped, Simulation, TraceEvent};
 use crate::units::{Octets, Span, Time};
 
 /// A line count that is large enough for no server ever to run out of lines.
@@ -43,13 +43,13 @@ impl AddAssign for OfferedLoad {
     }
 }
 
-/// Returns the load offered to each server, or `None` if `should_continue` cancels the pilot runs.
+/// Returns the load offered to each server. Fails if `should_continue` cancels the pilot runs.
 /// The load includes line turnaround. If the total load is known analytically, the results are
 /// scaled to match it.
 pub fn offered(
     scenario: &Scenario,
     should_continue: &mut dyn FnMut() -> bool,
-) -> Option<Vec<OfferedLoad>> {
+) -> Result<Vec<OfferedLoad>, RunStopped> {
     let unconstrained = with_unlimited_capacity(scenario);
     let measured_secs = scenario.length.saturating_sub(scenario.warm_up).as_secs_f64();
     let mut per_server = vec![OfferedLoad::default(); scenario.servers.len()];
@@ -83,7 +83,7 @@ pub fn offered(
         load.calls *= call_factor;
         load.pages *= call_factor;
     }
-    Some(per_server)
+    Ok(per_server)
 }
 
 /// Returns the total load offered to all servers.
@@ -110,7 +110,7 @@ fn with_unlimited_capacity(scenario: &Scenario) -> Scenario {
         unconstrained.rules = "conventional";
     }
     unconstrained.remove_trunk_capacity_limits();
-    unconstrained.set_faults(Vec::new());
+    unconstrained.faults.clear();
     unconstrained.drains.clear();
     unconstrained.disturbances.clear();
     unconstrained.length = unconstrained.length + unconstrained.length.min(MAX_RUN_EXTENSION);
@@ -127,7 +127,7 @@ struct CallObserver {
 
 impl Observer for CallObserver {
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        if let AnnotationKind::Turnaround(turnaround) = annotation.0
+        if let Annotation::Turnaround(turnaround) = *annotation
             && turnaround.is_over
             && self.window.contains(turnaround.started_at)
         {

@@ -2,10 +2,10 @@
 
 use std::fmt::Write as _;
 
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::record::window::Window;
 use crate::scenario::calendar::Moment;
-use crate::scenario::{FaultSchedule, Scenario, SiteFault};
+use crate::scenario::{Fault, FaultSchedule, Scenario};
 use crate::units::{Span, Time};
 
 /// Parts that fail together, and are repaired together.
@@ -47,8 +47,8 @@ impl Outage {
         let more_crews = lines.len() - usize::from(others.is_empty());
         scenario.repair_crews = scenario.repair_crews.map(|crews| crews + more_crews as u32);
         let name = format!("{} stops", first.owner(scenario));
-        let mut faults = scenario.site_faults();
-        faults.extend(others.into_iter().chain(lines).map(|part| SiteFault {
+        let mut faults = scenario.faults.clone();
+        faults.extend(others.into_iter().chain(lines).map(|part| Fault {
             name: name.clone(),
             part,
             active: true,

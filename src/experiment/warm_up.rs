@@ -3,7 +3,7 @@
 
 use super::steady_state::first_scheduled_change;
 use crate::scenario::Scenario;
-use crate::simulation::{self, Observer, TraceEvent};
+use crate::simulation::{self, Observer, RunStopped, TraceEvent};
 use crate::statistics::warm_up::mser5;
 use crate::units::{Span, Time};
 
@@ -21,11 +21,11 @@ pub enum WarmUp {
 
 /// Estimates a common warm-up for `scenarios`: the longest found in any pilot run, but never past
 /// the first scheduled change. Pilot runs use the largest seeds, which no replication uses.
-/// Returns `None` if `should_continue` cancels them.
+/// Fails if `should_continue` cancels them.
 pub fn warm_up(
     scenarios: &[Scenario],
     should_continue: &mut dyn FnMut() -> bool,
-) -> Option<WarmUp> {
+) -> Result<WarmUp, RunStopped> {
     let first_change = scenarios.iter().filter_map(first_scheduled_change).min();
     let limit = first_change.map_or(Span::MAX, |change| change.since(Time::ZERO));
     let mut longest = Span::ZERO;
@@ -37,15 +37,15 @@ pub fn warm_up(
             let seed = i64::MAX as u64 - pilot;
             let scenario = Scenario { seed, warm_up: Span::ZERO, ..scenario.clone() };
             let mut deliveries = DeliveryObserver::default();
-            simulation::run(&scenario, &mut deliveries, &mut |_| should_continue())?;
+            simulation::try_run(&scenario, &mut deliveries, &mut |_| should_continue())?;
             match deliveries.warm_up_length() {
                 Some(length) => longest = longest.max(length).min(limit),
                 None if limit < Span::from_nanos(scenario.length.as_nanos() / 2) => longest = limit,
-                None => return Some(WarmUp::NotOver),
+                None => return Ok(WarmUp::NotOver),
             }
         }
     }
-    Some(WarmUp::Lasts(longest))
+    Ok(WarmUp::Lasts(longest))
 }
 
 /// Records when each job is delivered, and how many seconds its delivery took.

@@ -473,7 +473,7 @@ fn first_mismatch(expected_actions: &[DispatcherAction], outputs: &[Output]) -> 
 impl Observer for Supervisor<'_> {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         match event {
-            TraceEvent::FaultBegins { part: Part::Server(server), line: None } => {
+            TraceEvent::FaultBegins { part: Part::Server(server), .. } => {
                 self.kill_server(*server);
             }
             TraceEvent::RunsAgain { server, .. } => self.start_server(now, *server),

@@ -51,7 +51,7 @@ pub use custom::{CustomValue, Decoded};
 pub use expression::Expression;
 pub(crate) use expression::ExpressionError;
 pub use fax_spooler::{FaxSpooler, FaxStatus, FaxSummary};
-pub use hardened::{HardenedSettings, Mutant};
+pub use hardened::{Fencing, HardenedSettings, Mutant};
 pub(crate) use invariant::PropertyKind;
 pub use invariant::{Invariant, NodeState};
 pub(crate) use load_sharing::QueueOffers;
@@ -123,9 +123,9 @@ impl Server {
     /// The body of `step`. It is not generic, so that downstream code that wraps a server does not
     /// recompile the protocols.
     fn step_dyn(&mut self, rules: &Rules, input: Input, out: &mut DynOutbox<'_>) {
-        match (&mut self.0, rules.full_hardened_settings()) {
+        match (&mut self.0, rules.hardened()) {
             (ServerKind::Patent(server), _) => server.step(rules, input, out),
-            (ServerKind::Hardened(server), Some(settings)) => server.step(&settings, input, out),
+            (ServerKind::Hardened(server), Some(settings)) => server.step(settings, input, out),
             // `rules` is not `hardened`, but the server was created as such. It cannot switch
             // protocols, so the input is ignored.
             (ServerKind::Hardened(_), None) => {}
@@ -168,8 +168,8 @@ impl Protocol for Server {
     type Settings = Rules;
 
     fn nodes(rules: &Rules, layout: &ClusterLayout<'_>) -> Vec<Self> {
-        if let Some(settings) = rules.full_hardened_settings() {
-            let servers = hardened::Server::nodes(&settings, layout).into_iter();
+        if let Some(settings) = rules.hardened() {
+            let servers = hardened::Server::nodes(settings, layout).into_iter();
             return servers.map(ServerKind::Hardened).map(Self).collect();
         }
         let servers = patent::PatentServer::nodes(rules, layout).into_iter();
@@ -230,8 +230,8 @@ impl Protocol for Server {
 
     fn timeless(rules: Rules) -> Rules {
         rules
-            .full_hardened_settings()
-            .map_or(rules, |settings| settings.with_uniform_durations().into())
+            .hardened()
+            .map_or(rules, |settings| Rules::Hardened(settings.with_uniform_durations()))
     }
 
     fn heartbeat(&self) -> Option<Message> {
@@ -253,12 +253,12 @@ impl Protocol for Server {
         message: &Message,
         is_referenced: bool,
     ) -> bool {
-        match (&self.0, rules.full_hardened_settings()) {
+        match (&self.0, rules.hardened()) {
             (ServerKind::Patent(server), _) => {
                 server.stays_idle(rules, from, message, is_referenced)
             }
             (ServerKind::Hardened(server), Some(settings)) => {
-                server.stays_idle(&settings, from, message, is_referenced)
+                server.stays_idle(settings, from, message, is_referenced)
             }
             (ServerKind::Hardened(_), None) => false,
         }

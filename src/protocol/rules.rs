@@ -1,14 +1,10 @@
 //! The built-in decentralised policies and their settings.
 
-use std::sync::Mutex;
-
 use super::contract::{Assumptions, Guarantees};
-use super::custom_policy::intern;
-use super::hardened::{self, HardenedSettings};
+use super::hardened::HardenedSettings;
 use super::load_sharing::{LoadSharing, Negotiation, PeersTried, QueueOffers, RenderedBy};
 use super::options::{Delivery, WaitsAt, WhenCongested};
 use super::selection::SelectionStrategy;
-use crate::ordering::CompactSet;
 use crate::settings::settings;
 use crate::units::Span;
 
@@ -28,9 +24,6 @@ pub enum Rules {
     OrderedList,
     /// Faxes go to the server with the lowest estimated cost, based on the peers' state reports.
     Ranked(RankedSettings),
-    /// Like [`Rules::Hardened`], with additional settings that [`HardenedSettings`] cannot
-    /// represent. The settings are interned, hence the `'static` reference.
-    HardenedWith(&'static hardened::AllSettings),
 }
 
 settings! {
@@ -66,55 +59,23 @@ settings! {
     }
 }
 
-/// Uses [`Rules::HardenedWith`] only if [`HardenedSettings`] cannot represent the settings.
-impl From<hardened::Settings> for Rules {
-    fn from(settings: hardened::Settings) -> Self {
-        static INTERNED: Mutex<CompactSet<&hardened::AllSettings>> = Mutex::new(CompactSet::new());
-        let public = settings.public_subset();
-        if hardened::Settings::from(public) == settings {
-            return Self::Hardened(public);
-        }
-        Self::HardenedWith(intern(
-            &INTERNED,
-            Box::new(hardened::AllSettings { public, complete: settings }),
-        ))
-    }
-}
-
-impl From<hardened::Section> for Rules {
-    fn from(section: hardened::Section) -> Self {
-        hardened::Settings::from(section).into()
-    }
-}
-
 impl Rules {
     /// Returns this policy with the selection strategy `strategy`. Policies without a strategy are
     /// returned unchanged.
     pub(crate) fn with_strategy(self, strategy: SelectionStrategy) -> Self {
         match self {
             Self::Seed(settings) => Self::Seed(PatentSettings { choose: strategy, ..settings }),
-            _ => match self.full_hardened_settings() {
-                Some(settings) => hardened::Settings { choose: strategy, ..settings }.into(),
-                None => self,
-            },
-        }
-    }
-
-    /// Returns the public subset of the settings, if the policy is `hardened`.
-    pub(crate) const fn public_hardened_settings(&self) -> Option<&HardenedSettings> {
-        match self {
-            Self::Hardened(public) | Self::HardenedWith(hardened::AllSettings { public, .. }) => {
-                Some(public)
+            Self::Hardened(settings) => {
+                Self::Hardened(HardenedSettings { choose: strategy, ..settings })
             }
-            _ => None,
+            _ => self,
         }
     }
 
-    /// Returns the complete settings, if the policy is `hardened`.
-    pub(crate) fn full_hardened_settings(&self) -> Option<hardened::Settings> {
+    /// Returns the settings if the policy is `hardened`.
+    pub(crate) const fn hardened(&self) -> Option<&HardenedSettings> {
         match self {
-            Self::Hardened(public) => Some((*public).into()),
-            Self::HardenedWith(settings) => Some(settings.complete),
+            Self::Hardened(settings) => Some(settings),
             _ => None,
         }
     }
@@ -128,8 +89,7 @@ impl Rules {
         let is_from_patent = matches!(self, Self::Conventional | Self::Seed(_));
         // `heartbeat` is (interval, missed heartbeats until a timeout).
         let (heartbeat, copies, at_most_once, server_ids_matter) = match self {
-            Self::Hardened(settings)
-            | Self::HardenedWith(hardened::AllSettings { public: settings, .. }) => {
+            Self::Hardened(settings) => {
                 let HardenedSettings { copies, delivery, choose, heartbeat, misses, .. } = settings;
                 let depends_on_ids = *copies > 1 || !matches!(choose, SelectionStrategy::MostFree);
                 let at_most_once = matches!(delivery, Delivery::AtMostOnce);
@@ -163,8 +123,8 @@ impl Rules {
             refers_clients: is_hardened,
             result_ends_upload: is_hardened,
             is_own_design: is_hardened,
-            accepts_one_copy: matches!(self, Self::HardenedWith(settings) if settings.complete.accept_one_copy),
-            probes_need_trunk: matches!(self, Self::HardenedWith(settings) if settings.complete.has_strict_fencing()),
+            accepts_one_copy: matches!(self, Self::Hardened(settings) if settings.accept_one_copy),
+            probes_need_trunk: matches!(self, Self::Hardened(settings) if settings.has_strict_fencing()),
             load_sharing: Some(load_sharing),
             server_order_matters: copies > 1 || follows_list(load_sharing.peers),
             guarantees: Guarantees {
@@ -195,8 +155,7 @@ impl Rules {
                 },
                 ..Negotiation::new(settings.choose, settings.answer_time)
             },
-            Self::Hardened(settings) => hardened_negotiation(settings, WaitsAt::Home),
-            Self::HardenedWith(all) => hardened_negotiation(&all.public, all.complete.waits_at),
+            Self::Hardened(settings) => hardened_negotiation(settings),
         };
         LoadSharing::new(PeersTried::ByOffer(negotiation), RenderedBy::Either).with_shared_disks()
     }
@@ -227,13 +186,13 @@ impl Rules {
     }
 }
 
-const fn hardened_negotiation(settings: &HardenedSettings, waits_at: WaitsAt) -> Negotiation {
+const fn hardened_negotiation(settings: &HardenedSettings) -> Negotiation {
     Negotiation {
         outbound_retry: Some(settings.ask_again_after),
         inbound_retry: Some(settings.confirm_after),
         skips_dead_peers: true,
         checks_disk: true,
-        queue_offers: match waits_at {
+        queue_offers: match settings.waits_at {
             WaitsAt::Home => QueueOffers::None,
             WaitsAt::ShortestQueue => QueueOffers::IfShorter,
         },

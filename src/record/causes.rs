@@ -8,8 +8,7 @@ use std::ops::AddAssign;
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::TrunkId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, TrunkId};
 use crate::ordering::StableSort as _;
 use crate::units::{Span, Time};
 

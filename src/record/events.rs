@@ -12,8 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::causes::Cause;
 use super::takeovers::TakeoverKind;
-use crate::ids::parts::Part as FailingPart;
-use crate::ids::{FacsimileId, JobId, LanId, Part as PublicPart, ServerId, TerminalId, TrunkId};
+use crate::ids::{FacsimileId, JobId, LanId, Part as FailingPart, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Session, V34Rate};
 use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};
 use crate::units::{Span, Time};
@@ -339,9 +338,8 @@ pub enum TraceEvent {
     /// A part fails, or stops as planned.
     FaultBegins {
         /// The affected part.
-        part: PublicPart,
-        /// For a line, its zero-based number. For a whole server, this field is a flag instead:
-        /// `Some` means that the server freezes, and `None` that it stops.
+        part: FailingPart,
+        /// For a line, its zero-based number.
         line: Option<u32>,
     },
     /// The server's image processing slows down.
@@ -351,11 +349,14 @@ pub enum TraceEvent {
     /// A part works normally again.
     Repaired {
         /// The repaired part.
-        part: PublicPart,
-        /// For a line, its zero-based number. For a whole server, this field is a flag instead:
-        /// `Some` means that the server was frozen, and `None` that it was stopped.
+        part: FailingPart,
+        /// For a line, its zero-based number.
         line: Option<u32>,
     },
+    /// The server freezes, but keeps its memory.
+    Paused(ServerId),
+    /// The frozen server continues.
+    Resumed(ServerId),
     /// A planned drain of the server begins: it gets no new jobs.
     DrainBegins(ServerId),
     /// The drain ends before the server has finished its jobs.
@@ -366,33 +367,10 @@ pub enum TraceEvent {
     WarmUpOver,
 }
 
-impl TraceEvent {
-    /// Returns the event for a server that freezes.
-    pub(crate) const fn pause_started(server: ServerId) -> Self {
-        Self::FaultBegins { part: PublicPart::Server(server), line: Some(0) }
-    }
-
-    /// Returns the event for a frozen server that resumes.
-    pub(crate) const fn pause_ended(server: ServerId) -> Self {
-        Self::Repaired { part: PublicPart::Server(server), line: Some(0) }
-    }
-}
-
-/// Extra detail about an event, for analyses such as why faxes failed or were late. Annotations are
-/// not variants of [`TraceEvent`], because downstream code matches that enum exhaustively and new
-/// variants would break it.
+/// A detail that accompanies the [trace events](TraceEvent), for faxsim's own analyses, such as why faxes
+/// failed or were late.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Annotation(pub(crate) AnnotationKind);
-
-impl Annotation {
-    /// Returns the rate if this announces a V.34 call.
-    pub(crate) const fn v34_rate(self) -> Option<V34Rate> {
-        if let AnnotationKind::V34Call(rate) = self.0 { Some(rate) } else { None }
-    }
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum AnnotationKind {
+pub(crate) enum Annotation {
     /// An inbound call did not get through.
     Unanswered(UnansweredCall),
     /// A fax call begins whose length is fixed in advance, rather than simulated page by page.
@@ -439,8 +417,6 @@ pub(crate) enum AnnotationKind {
     Congestion(LanId, bool),
     /// A call between two servers has ended. Reported during the warm-up too.
     PeerCallOver(FinishedPeerCall),
-    /// A load balancer or client fails or is repaired, for which there is no [`TraceEvent`].
-    PartChanged { part: FailingPart, is_up: bool },
     /// A client is down, and so does not submit a fax.
     NotSubmitted,
     /// Precedes each [`TraceEvent::Delivered`], [`TraceEvent::Result`] and [`TraceEvent::NoResult`].

@@ -11,7 +11,7 @@ use super::lateness::LateLimits;
 use super::reruns::TestedCauses;
 use super::timeline::SecondsByCause;
 use super::window::Window;
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 
 /// All findings of a run.

@@ -7,14 +7,12 @@
 
 mod table;
 
-use std::ops::Deref;
-
 use super::events::Direction;
 use super::service::ServiceRecord;
 use super::synonyms::{self, WordKind};
 use super::{
-    BridgeRecord, ExtendedMetrics, FaxStats, LanRecord, Record, Results, ServerRecord,
-    ServiceLevel, TrafficRecord, TrunkRecord, VoiceCalls,
+    BridgeRecord, FaxStats, LanRecord, Record, Results, ServerRecord, ServiceLevel, TrafficRecord,
+    TrunkRecord, VoiceCalls,
 };
 use crate::units::Span;
 use table::METRICS;
@@ -86,14 +84,14 @@ impl ValueKind {
 /// The scope of a metric, with the function that reads its value from that scope.
 #[derive(Clone, Copy, Debug)]
 enum Accessor {
-    Run(fn(MetricSource<'_, Record>) -> Option<f64>),
+    Run(fn(&Record) -> Option<f64>),
     /// The service level for one delivery time limit, as in `within(5 min)`.
     Within(fn(&ServiceLevel) -> Option<f64>),
-    Server(fn(MetricSource<'_, ServerRecord>) -> Option<f64>),
+    Server(fn(&ServerRecord) -> Option<f64>),
     Lan(fn(&LanRecord) -> Option<f64>),
     Bridge(fn(&BridgeRecord) -> Option<f64>),
     Trunk(fn(&TrunkRecord) -> Option<f64>),
-    Traffic(fn(MetricSource<'_, TrafficRecord>) -> Option<f64>),
+    Traffic(fn(&TrafficRecord) -> Option<f64>),
     /// The fax service as a whole.
     Service(fn(&ServiceRecord) -> Option<f64>),
     /// The outcomes and times of a traffic source.
@@ -102,22 +100,6 @@ enum Accessor {
     SourceWithin(fn(&ServiceLevel) -> Option<f64>),
     /// The `other-traffic` of a trunk.
     Voice(fn(VoiceCalls) -> Option<f64>),
-}
-
-/// The source of a metric's value: the record of a run or of one of its parts (`base`), and the
-/// corresponding extended metrics.
-#[derive(Clone, Copy, Debug)]
-struct MetricSource<'a, T> {
-    base: &'a T,
-    extended: &'a ExtendedMetrics,
-}
-
-impl<T> Deref for MetricSource<'_, T> {
-    type Target = T;
-
-    fn deref(&self) -> &T {
-        self.base
-    }
 }
 
 impl MetricSpec {
@@ -440,33 +422,25 @@ pub struct MetricValue {
 }
 
 impl Record {
-    /// Returns every metric's value in this run, in the order of [`all`], part by part. Metrics
-    /// that a record does not hold have no value; use [`Results::values`] for those.
-    pub fn values(&self) -> Vec<MetricValue> {
-        collect_values(self, &ExtendedMetrics::default(), &[], &[], None)
+    /// See [`Results::values`].
+    pub(crate) fn values(&self) -> Vec<MetricValue> {
+        collect_values(self, None)
     }
 }
 
 impl Results {
     /// Returns every metric's value in this run, in the order of [`all`], part by part.
     pub fn values(&self) -> Vec<MetricValue> {
-        collect_values(&self.record, &self.run, &self.servers, &self.traffic, None)
+        self.record.values()
     }
 
     /// Like [`Self::values`], but only for the metrics and [weights](weight_of) called `names`.
     pub(crate) fn values_of(&self, names: &[&str]) -> Vec<MetricValue> {
-        collect_values(&self.record, &self.run, &self.servers, &self.traffic, Some(names))
+        collect_values(&self.record, Some(names))
     }
 }
 
-fn collect_values(
-    record: &Record,
-    run: &ExtendedMetrics,
-    servers: &[ExtendedMetrics],
-    traffic: &[ExtendedMetrics],
-    wanted: Option<&[&str]>,
-) -> Vec<MetricValue> {
-    let empty = ExtendedMetrics::default();
+fn collect_values(record: &Record, wanted: Option<&[&str]>) -> Vec<MetricValue> {
     let (mut values, mut name) = (Vec::new(), String::new());
     let mut sorted = wanted.unwrap_or_default().to_vec();
     sorted.sort_unstable();
@@ -498,7 +472,7 @@ fn collect_values(
         }
     };
     add(&[], &|accessor| match accessor {
-        Accessor::Run(get) => Some(get(MetricSource { base: record, extended: run })),
+        Accessor::Run(get) => Some(get(record)),
         _ => None,
     });
     let limits: Vec<_> = record.within.iter().map(|level| level.limit.to_string()).collect();
@@ -508,10 +482,9 @@ fn collect_values(
             _ => None,
         });
     }
-    for (index, server) in record.servers.iter().enumerate() {
-        let extended = servers.get(index).unwrap_or(&empty);
+    for server in &record.servers {
         add(&[("SERVER", &server.name)], &|accessor| match accessor {
-            Accessor::Server(get) => Some(get(MetricSource { base: server, extended })),
+            Accessor::Server(get) => Some(get(server)),
             _ => None,
         });
     }
@@ -533,19 +506,18 @@ fn collect_values(
             _ => None,
         });
     }
-    for (index, source) in record.traffic.iter().enumerate() {
-        let extended = traffic.get(index).unwrap_or(&empty);
+    for source in &record.traffic {
         add(&[("TRAFFIC", &source.name)], &|accessor| match accessor {
-            Accessor::Traffic(get) => Some(get(MetricSource { base: source, extended })),
+            Accessor::Traffic(get) => Some(get(source)),
             _ => None,
         });
     }
     add(&[], &|accessor| match accessor {
-        Accessor::Service(get) => Some(get(&run.service)),
+        Accessor::Service(get) => Some(get(&record.service)),
         _ => None,
     });
-    for (index, source) in record.traffic.iter().enumerate() {
-        let faxes = traffic.get(index).and_then(|extended| extended.faxes.as_ref());
+    for source in &record.traffic {
+        let faxes = source.faxes.as_ref();
         add(&[("TRAFFIC", &source.name)], &|accessor| match accessor {
             Accessor::Faxes(get) => Some(faxes.and_then(get)),
             _ => None,

@@ -17,7 +17,6 @@ pub(crate) mod load_balance;
 pub mod metrics;
 pub(crate) mod ranking;
 pub(crate) mod reruns;
-mod results;
 pub mod revision;
 pub(crate) mod run_details;
 pub(crate) mod service;
@@ -35,13 +34,22 @@ pub(crate) mod timeline;
 pub mod verdict;
 pub(crate) mod window;
 
-pub use results::{ExtendedMetrics, Results};
-pub(crate) use results::{FaxStats, Unobserved};
-
+use self::causes::CauseTotals;
+use self::findings::RunFindings;
+use self::service::ServiceRecord;
+use self::takeovers::TakenFaxes;
 use crate::units::{Octets, Span};
 
-/// The summary metrics of one run.
+/// The results of one run.
 #[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Results {
+    /// The metrics as fields. [`Self::values`] lists them by name.
+    pub record: Record,
+}
+
+/// The metrics of one run.
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Record {
     /// The scenario's title.
     pub title: String,
@@ -142,6 +150,42 @@ pub struct Record {
     pub events: u64,
     /// The run's fingerprint, with one hash each for outcomes, messages, timing and random draws.
     pub digest: [u64; 4],
+    /// How the faxes' time divides among causes, such as calls or waits for a line. The entries are
+    /// for outbound, inbound and internal faxes, in that order.
+    pub causes: [CauseTotals; 3],
+    /// The time from the first call of an inbound fax until a server has stored all of it.
+    pub stored_time: TimeStats,
+    /// Calls between servers and facsimiles.
+    pub calls: CallStats,
+    /// The inbound subset of `calls`.
+    pub incoming_calls: CallStats,
+    /// Faxes that reached their destination. An inbound fax counts once a server has it, whether or
+    /// not it has been read.
+    pub arrived: u64,
+    /// Unfinished faxes that are not due yet, or still within the deadline of their source.
+    pub(crate) on_schedule: u64,
+    /// In the window of an outage, the faxes that were offered before it, and that it made fail.
+    pub(crate) earlier_failures: u64,
+    /// Faxes that were accepted without a second copy (a replica on a peer).
+    pub(crate) with_one_copy: u64,
+    /// Faxes that got through with errors in a page.
+    pub(crate) damaged: u64,
+    /// Referrals of clients to a peer with disk space.
+    pub(crate) referred: u64,
+    /// Faxes that were never offered, because their client was down.
+    pub(crate) not_submitted: u64,
+    /// The faxes that peers took over.
+    pub(crate) taken_over: Vec<TakenFaxes>,
+    /// Faults whose trigger was not reached.
+    pub(crate) untriggered_faults: u64,
+    /// Faxes that were in doubt at least once.
+    pub(crate) faxes_in_doubt: u64,
+    /// The faxes that were lost, duplicated, failed or late, the outages, and their
+    /// causes.
+    pub(crate) findings: RunFindings,
+    /// The availability of the service, its backlog and its recovery.
+    pub(crate) service: ServiceRecord,
+    pub(crate) unobserved: Unobserved,
 }
 
 impl Record {
@@ -149,6 +193,29 @@ impl Record {
     pub fn jobs(&self) -> JobCounts {
         self.outgoing + self.incoming + self.internal
     }
+}
+
+/// The counts that a custom protocol hides from the simulator. Their metrics have no value.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Unobserved {
+    pub(crate) requests: bool,
+    pub(crate) unhelped: bool,
+    pub(crate) heartbeats: bool,
+    pub(crate) takeovers: bool,
+}
+
+/// The outcomes and times of the faxes of one traffic source.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct FaxStats {
+    pub(crate) jobs: JobCounts,
+    /// The faxes with a late result.
+    pub(crate) late: u64,
+    pub(crate) delivery_time: TimeStats,
+    pub(crate) result_time: TimeStats,
+    pub(crate) causes: CauseTotals,
+    /// For the same limits as [`Record::within`].
+    pub(crate) within: Vec<ServiceLevel>,
 }
 
 /// The fractions of the time in which a given number of servers were up.
@@ -278,7 +345,7 @@ pub struct TakeoverCount {
 }
 
 /// The metrics of one server.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct ServerRecord {
     /// The server's name.
     pub name: String,
@@ -330,6 +397,11 @@ pub struct ServerRecord {
     pub storage_max: Octets,
     /// The fraction of the time in which image processing was busy.
     pub imaging_busy: f64,
+    /// The server's outbound calls, and the calls to the numbers that it answers.
+    pub calls: CallStats,
+    /// The inbound subset of `calls`.
+    pub incoming_calls: CallStats,
+    pub(crate) unobserved: Unobserved,
 }
 
 /// The metrics of one traffic source.
@@ -351,6 +423,9 @@ pub struct TrafficRecord {
     pub waited: u64,
     /// The total wait of the `dialled` documents for their first call attempt, in seconds.
     pub wait_total: f64,
+    /// The calls for the source's faxes.
+    pub calls: CallStats,
+    pub(crate) faxes: Option<FaxStats>,
 }
 
 /// The metrics of one LAN.

@@ -1,8 +1,7 @@
 //! The state of a site at every moment of a run: where faxes wait, what each line does, how full each
 //! disk is, and which parts are impaired. Times are milliseconds since the start of the run, rounded up.
 
-use crate::ids::parts::Part;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part, ServerId};
 use crate::units::{Octets, Span};
 
 #[derive(Clone, Debug)]

@@ -4,7 +4,7 @@
 use super::format::{self, span};
 use super::metric_labels::describe_late_limits;
 use super::{observations, reruns, takeovers};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::record::Results;
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
@@ -48,8 +48,8 @@ pub(crate) fn main_findings(results: &Results) -> Vec<String> {
 /// Returns the headline for the messages of a run. Unless faxes were harmed, it is about the takeovers.
 pub(crate) fn for_messages(results: &Results, scenario: &crate::scenario::Scenario) -> Headline {
     let Headline { result, cause } = for_run(results);
-    let faxes = &results.run.findings.faxes;
-    let is_unharmed = results.run.findings.harms.is_empty() && faxes.delivered == faxes.offered;
+    let faxes = &results.record.findings.faxes;
+    let is_unharmed = results.record.findings.harms.is_empty() && faxes.delivered == faxes.offered;
     if is_unharmed && let Some([route, triggers]) = takeovers::describe_only_kind(results, scenario)
     {
         return Headline { result: route, cause: format!("{triggers} {result}") };
@@ -68,9 +68,9 @@ pub(crate) fn summarise_faxes(results: &Results) -> String {
 
 fn run_sentences(results: &Results) -> Vec<String> {
     let mut sentences =
-        fax_sentences(&results.run.findings.faxes, &results.run.findings.late_limits);
+        fax_sentences(&results.record.findings.faxes, &results.record.findings.late_limits);
     sentences.extend(join_nonzero_counts(&[(
-        results.run.not_submitted,
+        results.record.not_submitted,
         "more fax was not submitted, because its client was down.",
         "more faxes were not submitted, because their clients were down.",
     )]));
@@ -150,7 +150,7 @@ pub(crate) struct SentenceLimits {
 
 /// Says what was observed, and then what was tested. Also returns the number of sentences left out.
 pub(crate) fn describe_findings(results: &Results, limits: SentenceLimits) -> (Vec<String>, usize) {
-    let (mut shown, mut omitted, findings) = (Vec::new(), 0, &results.run.findings);
+    let (mut shown, mut omitted, findings) = (Vec::new(), 0, &results.record.findings);
     for (sentences, limit) in [
         (observations::harms(results), limits.harms),
         (observations::outages(results), limits.outages),

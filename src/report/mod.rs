@@ -73,6 +73,7 @@ fn sample_server() -> crate::record::ServerRecord {
         storage_mean: 1_024.0,
         storage_max: Octets::new(2_048),
         imaging_busy: 0.25,
+        ..ServerRecord::default()
     }
 }
 
@@ -157,5 +158,6 @@ fn sample_record() -> crate::record::Record {
         }],
         events: 99,
         digest: [1, 2, 3, 0xabc],
+        ..Record::default()
     }
 }

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use super::format::{self, short_span, span};
 use super::headline::{component_name, delay_phrase};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::StableSort as _;
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::Direction;
@@ -22,25 +22,25 @@ use crate::words::{
 const MAX_NAMES: usize = 3;
 
 /// Returns one sentence for each group of harmed faxes, the largest first.
-pub(super) fn harms(Results { record, run, .. }: &Results) -> Vec<String> {
-    let mut harms = run.findings.harms.clone();
+pub(super) fn harms(Results { record }: &Results) -> Vec<String> {
+    let mut harms = record.findings.harms.clone();
     for harm in &mut harms {
         if harm.kind == HarmKind::Late {
             // All late faxes of a direction form one group, whatever their longest wait.
             harm.reason = HarmReason::Delay(Cause::Call);
         }
-        if direct_failure(harm, &run.findings).is_none() {
+        if direct_failure(harm, &record.findings).is_none() {
             harm.failed_component = None;
         }
     }
     let mut groups = Harm::merged(harms);
     groups.stable_sort_by_key(|harm| Reverse(harm.count));
-    groups.iter().map(|harm| describe_harm(harm, record, &run.findings)).collect()
+    groups.iter().map(|harm| describe_harm(harm, record, &record.findings)).collect()
 }
 
 /// Returns one sentence for each outage, unless no fax was harmed and none waited in it.
-pub(super) fn outages(Results { record, run, .. }: &Results) -> Vec<String> {
-    let findings = &run.findings;
+pub(super) fn outages(Results { record }: &Results) -> Vec<String> {
+    let findings = &record.findings;
     let notable = findings
         .outages
         .iter()

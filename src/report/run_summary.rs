@@ -13,7 +13,7 @@ const MAX_FINDINGS: SentenceLimits = SentenceLimits { harms: 2, outages: 1, reru
 
 pub(crate) fn summary(results: &Results) -> Summary {
     let record = &results.record;
-    let findings = &results.run.findings;
+    let findings = &results.record.findings;
     let metrics = Metrics(results.values().into_iter().map(|own| (own.name, own.value)).collect());
     let tone = if findings.harms.is_empty() { Tone::Neutral } else { Tone::Bad };
     let (mut details, _) = headline::describe_findings(results, MAX_FINDINGS);
@@ -76,7 +76,7 @@ impl Metrics {
     }
 
     /// Lists the trunks and the servers. Of many, it lists the busiest.
-    fn part_table(&self, Results { record, .. }: &Results) -> Table {
+    fn part_table(&self, Results { record }: &Results) -> Table {
         let mut rows = Vec::new();
         for server in record.servers.iter().filter(|server| server.lines > 0) {
             let metrics = ["lines_busy.share", "sent", "received", "not_answered"];

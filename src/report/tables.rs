@@ -11,7 +11,7 @@ use super::headline::{self, SentenceLimits};
 pub use super::lists::{MUTANT_COLUMNS, metrics, mutants};
 pub(crate) use super::text_table::render_table;
 use super::{format, takeovers};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::metrics::MetricValue;
 use crate::record::service::is_unrecovered;
@@ -51,7 +51,7 @@ pub(crate) enum Extent {
 /// problems, and where the time went.
 pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
     let mut metrics = MetricTables::new(results.values(), extent == Extent::All);
-    let mut outages = results.run.findings.outages.iter();
+    let mut outages = results.record.findings.outages.iter();
     metrics.has_lan_outage = outages.any(|it| matches!(it.component.part, Part::Lan(_)));
     let (tables, max_causes) = match extent {
         Extent::EveryTable => (render_tables(&results.record, &metrics), MAX_CAUSES),
@@ -61,7 +61,7 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
         ),
     };
     let (header, tables) = tables.split_once("\n\n").unwrap_or(("", &tables));
-    let (bold, findings) = (Style::new().bold(), &results.run.findings);
+    let (bold, findings) = (Style::new().bold(), &results.record.findings);
     let (mut causes, omitted) = headline::describe_findings(results, max_causes);
     if omitted > 0 {
         causes.push(format!(

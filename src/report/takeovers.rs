@@ -2,11 +2,11 @@
 
 use std::cmp::Reverse;
 
-use crate::ids::ServerId;
+use crate::ids::{Part, ServerId};
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::takeovers::{TakenFaxes, TakeoverReason};
 use crate::record::{LanRecord, Results};
-use crate::scenario::{Part, Scenario};
+use crate::scenario::Scenario;
 use crate::words::pluralise;
 
 /// The maximum number of sentences on takeovers, without `--all`.
@@ -14,7 +14,7 @@ pub(super) const MAX_SENTENCES: usize = 3;
 
 /// Returns a sentence for each kind of takeover, but at most `limit`. Routine load sharing comes last.
 pub(super) fn describe(results: &Results, limit: usize) -> Vec<String> {
-    let mut kinds = results.run.taken_over.clone();
+    let mut kinds = results.record.taken_over.clone();
     kinds.stable_sort_by_key(|faxes| (faxes.kind.reason.is_routine(), Reverse(faxes.count)));
     let described = if kinds.len() > limit { limit - 1 } else { kinds.len() };
     let others: u64 = kinds.drain(described..).map(|faxes| faxes.count).sum();
@@ -56,7 +56,9 @@ fn describe_kind(TakenFaxes { kind, direction, count }: TakenFaxes, results: &Re
 
 /// If all takeovers of a run are alike, returns a sentence on their route and one on what triggered them.
 pub(super) fn describe_only_kind(results: &Results, scenario: &Scenario) -> Option<[String; 2]> {
-    let [TakenFaxes { kind, direction, count }] = results.run.taken_over[..] else { return None };
+    let [TakenFaxes { kind, direction, count }] = results.record.taken_over[..] else {
+        return None;
+    };
     let trigger = match kind.reason {
         TakeoverReason::DiskFull => "was short of disk space",
         TakeoverReason::DiskDown => "had a failed disk",
@@ -91,7 +93,7 @@ pub(super) fn describe_only_kind(results: &Results, scenario: &Scenario) -> Opti
 /// Returns one sentence on all takeovers, if there are any, and few servers take part.
 pub(super) fn summarise(results: &Results) -> Option<String> {
     let mut counts = CompactMap::<_, u64>::new();
-    for TakenFaxes { kind, count, .. } in &results.run.taken_over {
+    for TakenFaxes { kind, count, .. } in &results.record.taken_over {
         *counts.entry((kind.from, kind.to)).or_default() += count;
     }
     let mut clauses = Vec::new();

@@ -446,6 +446,10 @@ call job 1   # the first
             give_up_after: span,
             keep_pages: span,
             mutant: Some(Mutant::LeaseIgnored),
+            ask_in_turn: true,
+            waits_at: WaitsAt::ShortestQueue,
+            accept_one_copy: true,
+            fencing: crate::protocol::Fencing::Strict,
         });
         // `Rules::Seed` is the patent's policy.
         let patent = |choose| Rules::Seed(PatentSettings { choose, ..PatentSettings::default() });

@@ -58,15 +58,10 @@ pub use sections::policy_names::{SelectionSettings, rule_names};
 pub(crate) use sections::policy_names::{
     canonical_policy_name, display_policy_name, is_protocol_name, with_node_hint,
 };
-pub(crate) use sections::protocol_checks::{FuzzCampaign, ProtocolChecks, SearchBounds};
+pub(crate) use sections::protocol_checks::{FuzzCampaign, SearchBounds};
 pub use sections::queues::QueueSpec;
 pub use sections::root::Scenario;
 pub(crate) use sections::server_behaviour::{CrashRecovery, ServerBehaviour};
-pub use sections::settings::{
-    BuiltinSettings, ConventionalSettings, HardenedSection, IdealPoolSettings, SeedSection,
-    Settings, SharedQueueSection,
-};
-pub(crate) use sections::site_faults::SiteFault;
 pub use sections::study::{Axis, Combine, Constraint, Study, unquote};
 pub use sections::topology::{
     BridgeSpec, FacsimileSpec, LanSpec, OtherTraffic, RetryIntervals, ServerSpec, TerminalSpec,
@@ -89,13 +84,11 @@ pub(crate) use syntax::shorten::shorten_message;
 pub(crate) use syntax::writer::ScenarioWriter;
 pub(crate) use variants::ScenarioFile;
 
-pub use crate::ids::Part;
 use crate::image::PageImage;
 use calendar::Clock;
 use logs::cache::{LogCache, SharedLogs};
 use logs::inline_logs;
 use sections::page_files::PageSizeTables;
-use sections::root::RootTable;
 pub(crate) use sections::settings::ACCEPT_ONE_COPY;
 use sections::{
     custom_strategies, defaults, expect, lan_load, page_files, policy_names, queues,
@@ -123,9 +116,6 @@ pub struct LoadedScenario {
     logs: SharedLogs,
     /// Notes for the user from reading the replayed logs, such as the places of bad rows.
     pub(crate) log_notes: Vec<String>,
-    pub(crate) design: DesignOptions,
-    /// One for each expectation.
-    pub(crate) protocol_checks: Vec<ProtocolChecks>,
 }
 
 impl LoadedScenario {
@@ -217,7 +207,7 @@ impl LoadedScenario {
 }
 
 /// The description of all scenario keys.
-pub(crate) static DESCRIPTION: LazyLock<SectionDescription> = LazyLock::new(RootTable::description);
+pub(crate) static DESCRIPTION: LazyLock<SectionDescription> = LazyLock::new(Scenario::description);
 
 /// Reads the scenario file at `path`.
 pub fn load(path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError> {
@@ -290,9 +280,8 @@ fn read_tree(
     limits::check_groups(&root, &source)?;
     let (expanded, groups) = groups::expand(inlined.as_ref().map_or(&root, |(_, root)| root));
     let reader = build_reader(&source, &expanded, groups, &logs)?;
-    let scenario = RootTable::read(&expanded, &reader)?;
-    let design = DesignOptions::from_root(&root, &reader)?;
-    let protocol_checks = ProtocolChecks::from_root(&expanded, &reader)?;
+    let scenario = Scenario::read(&expanded, &reader)?;
+    scenario.design.check_names(&root, &reader)?;
     Ok(LoadedScenario {
         scenario,
         source,
@@ -301,8 +290,6 @@ fn read_tree(
         page_notes,
         logs: file.logs.clone(),
         log_notes: logs.notes(),
-        design,
-        protocol_checks,
     })
 }
 
@@ -329,7 +316,7 @@ fn build_reader<'a>(
 
 /// Returns the JSON Schema (draft 2020-12) of scenario files, for editors.
 pub fn schema() -> Json {
-    let mut schema = RootTable::description().schema();
+    let mut schema = Scenario::description().schema();
     let settings = &mut schema["properties"]["settings"]["properties"];
     // `seed` is the older name of the policy `patent`; both are accepted.
     settings[policy_names::PATENT] = settings["seed"].clone();

@@ -8,14 +8,14 @@
 
 use std::fmt::Write as _;
 
-use super::sections::extensions::named_tables;
 use super::syntax::groups;
 use super::syntax::kind::EntityKind;
 use super::syntax::tree::{Node, Table, Value};
 use super::{Arrivals, LoadedScenario, PeerTopology, Scenario};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::protocol::Assumptions;
+use crate::scenario::syntax::entity_tables::named_tables;
 
 /// The kinds of entity that are nodes, apart from traffic sources.
 const KINDS: [EntityKind; 8] = [

@@ -2,13 +2,13 @@
 //! would mean in its file.
 
 use super::logs::cache::{LogCache, SharedLogs};
-use super::sections::root::RootTable;
+use super::sections::root::Scenario;
 use super::syntax::error::ScenarioSource;
 use super::syntax::groups;
 use super::syntax::section::Section as _;
 use super::syntax::tree::{Node, quote_string};
 use super::{LoadedScenario, Overrides, ScenarioError, build_reader, parse_file};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 
 /// A scenario file without any overrides. However often it is loaded, each of its logs is read once.
 #[derive(Clone, Debug)]
@@ -79,7 +79,7 @@ impl LoadedScenario {
         let (expanded, groups) = groups::expand(&root);
         let logs = LogCache::new(&self.logs);
         let reader = build_reader(&self.source, &expanded, groups, &logs)?;
-        let faults = RootTable::read(&expanded, &reader)?.site_faults();
+        let faults = Scenario::read(&expanded, &reader)?.faults;
         Ok(faults.iter().map(|fault| fault.part).collect())
     }
 }

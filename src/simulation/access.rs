@@ -4,8 +4,7 @@
 use std::sync::Arc;
 
 use super::detection::Detection;
-use crate::ids::parts::Part;
-use crate::ids::{ServerId, TrunkId};
+use crate::ids::{LanId, Part, ServerId, TrunkId};
 use crate::network::lan::PathTable;
 use crate::scenario::{FaxNumber, Scenario};
 use crate::units::Span;
@@ -49,11 +48,11 @@ impl<'s> Access<'s> {
         self.down.contains(&part).then_some(part)
     }
 
-    /// Returns a LAN or bridge whose failure cuts `server` off from the trunk or load balancer `name`.
-    pub(super) fn failed_hop(&self, server: ServerId, name: &str) -> Option<Part> {
+    /// Returns a LAN or bridge whose failure cuts `server` off from the `place` of a trunk or load balancer.
+    pub(super) fn failed_hop(&self, server: ServerId, place: &[LanId]) -> Option<Part> {
         let (paths, mut first) = (self.paths.as_ref()?, None);
         let from = self.scenario.servers[server.index()].lan.id();
-        for &to in self.scenario.place_of(name) {
+        for &to in place {
             let hop = paths.parts_between(from, to)?.find(|hop| self.down.contains(hop))?;
             first.get_or_insert(hop);
         }
@@ -64,7 +63,8 @@ impl<'s> Access<'s> {
     pub(crate) fn trunk(&self, server: ServerId, trunk: TrunkId) -> TrunkAccess {
         let is_silent = self.silent.contains(&trunk);
         let noticed = self.if_down(Part::Trunk(trunk)).filter(|_| !is_silent);
-        match noticed.or_else(|| self.failed_hop(server, &self.scenario.trunks[trunk.index()].name))
+        match noticed
+            .or_else(|| self.failed_hop(server, &self.scenario.trunks[trunk.index()].place))
         {
             Some(part) => TrunkAccess::Blocked(part),
             None if is_silent => TrunkAccess::Silent,
@@ -94,8 +94,8 @@ impl<'s> Access<'s> {
     #[inline]
     pub(crate) fn cuts_balancer(&self, server: ServerId, number: FaxNumber) -> Option<Part> {
         let FaxNumber::Balancer(index) = number else { return None };
-        let name = &self.scenario.hunt_groups[index as usize].name;
-        self.if_down(number.owner()).or_else(|| self.failed_hop(server, name))
+        let place = &self.scenario.hunt_groups[index as usize].place;
+        self.if_down(number.owner()).or_else(|| self.failed_hop(server, place))
     }
 
     /// Returns the failed part that keeps all calls to `number` from `server`.
@@ -159,6 +159,7 @@ impl<'s> Access<'s> {
 
     /// Returns the part for which the load balancer `name` should give a running `server` no calls.
     pub(super) fn failed_health_check(&self, server: ServerId, name: &str) -> Option<Part> {
-        self.failed_hop(server, name).or_else(|| self.failed_service_check(server))
+        self.failed_hop(server, self.scenario.place_of(name))
+            .or_else(|| self.failed_service_check(server))
     }
 }

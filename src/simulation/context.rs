@@ -7,8 +7,7 @@ use super::{FollowUp, SimEvent};
 use crate::engine::{Digest, EventQueue};
 use crate::ids::ServerId;
 use crate::protocol::{Assumptions, Input};
-use crate::scenario::Scenario;
-use crate::scenario::SiteFault;
+use crate::scenario::{Fault, Scenario};
 use crate::units::{Span, Time};
 
 /// Lets a subsystem schedule work without access to the other subsystems.
@@ -18,7 +17,7 @@ use crate::units::{Span, Time};
 pub(crate) struct Context<'s> {
     pub(super) scenario: &'s Scenario,
     /// See [`Scenario::site_faults`].
-    pub(super) faults: Arc<[SiteFault]>,
+    pub(super) faults: Arc<[Fault]>,
     /// The protocol's assumptions about its environment.
     pub(super) assumptions: Assumptions,
     pub(super) now: Time,
@@ -34,7 +33,7 @@ impl<'s> Context<'s> {
         Self {
             scenario,
             assumptions,
-            faults: scenario.site_faults().into(),
+            faults: scenario.faults.as_slice().into(),
             now: Time::ZERO,
             queue: EventQueue::new(),
             follow_ups: VecDeque::new(),

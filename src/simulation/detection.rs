@@ -8,9 +8,7 @@ use std::sync::Arc;
 
 use super::access::Access;
 use super::routes::Routes;
-use crate::ids::TrunkId;
-use crate::ids::parts::Part;
-use crate::ids::{LanId, ServerId};
+use crate::ids::{LanId, Part, ServerId, TrunkId};
 use crate::network::lan::PathTable;
 use crate::scenario::Scenario;
 use crate::units::{Span, Time};

@@ -4,8 +4,7 @@
 
 use super::observer::TraceEvent;
 use super::{Context, Core, SimEvent};
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::protocol::Input;
 use crate::record::findings::PartState;
 use crate::units::{Span, Time};

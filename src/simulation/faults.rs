@@ -16,15 +16,12 @@ use super::observer::{Step, TraceEvent, is_crash_point};
 use super::servers::imaging::announce_imaging;
 use super::{Context, Core, FollowUp, SimEvent};
 use crate::engine::{Distribution, RandomStream, RandomStreams};
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::network::facsimile::Coding;
 use crate::network::gauge::TimeWeighted;
 use crate::protocol::Input;
-use crate::record::events::AnnotationKind;
 use crate::record::findings::PartState;
-use crate::scenario::SiteFault;
-use crate::scenario::{FaultSchedule, Scenario};
+use crate::scenario::{Fault, FaultSchedule, Scenario};
 use crate::station;
 use crate::systems::DispatcherAction;
 use crate::units::{Span, Time};
@@ -49,8 +46,8 @@ impl Faults {
     pub(super) fn new(scenario: &Scenario, streams: &RandomStreams) -> Self {
         let stream = |name: &str| streams.stream(&format!("fault {name}"));
         let states = scenario
-            .site_faults()
-            .into_iter()
+            .faults
+            .iter()
             .map(|fault| FaultState { stream: stream(&fault.name), failed_lines: VecDeque::new() });
         Self {
             states: states.collect(),
@@ -186,7 +183,7 @@ impl Core<'_, '_> {
     pub(super) fn schedule_faults(&mut self) {
         for (index, fault) in Arc::clone(&self.context.faults).iter().enumerate() {
             // The first of several joint faults stands for them all.
-            let mut joint = SiteFault::joint_range(&self.context.faults, index);
+            let mut joint = Fault::joint_range(&self.context.faults, index);
             if !fault.active
                 || joint.start != index
                 || !joint.any(|it| self.servers.has_part(self.context.faults[it].part))
@@ -443,17 +440,11 @@ impl Core<'_, '_> {
     }
 
     fn emit_fault(&mut self, part: Part, line: Option<u32>) {
-        match part.public() {
-            Some(part) => self.emit(&TraceEvent::FaultBegins { part, line }),
-            None => self.emit_annotation(AnnotationKind::PartChanged { part, is_up: false }),
-        }
+        self.emit(&TraceEvent::FaultBegins { part, line });
     }
 
     fn emit_repair(&mut self, part: Part, line: Option<u32>) {
-        match part.public() {
-            Some(part) => self.emit(&TraceEvent::Repaired { part, line }),
-            None => self.emit_annotation(AnnotationKind::PartChanged { part, is_up: true }),
-        }
+        self.emit(&TraceEvent::Repaired { part, line });
     }
 
     /// Fails `part` and records the outage. Failures nest: a part that failed twice needs two

@@ -1,18 +1,11 @@
 //! Stops a run whose backlog would exhaust the memory. Limits that the scenario alone decides are
 //! checked when it is parsed.
 
-use std::cell::Cell;
-
 use super::Core;
 use crate::ids::JobId;
 use crate::scenario::limits::{FAXES_ALIVE, Limit, MESSAGES_IN_TRANSIT, PAGES_ALIVE};
 use crate::scenario::{Route, ScenarioError, Traffic};
 use crate::units::Time;
-
-thread_local! {
-    /// The reason for the functions that return an `Option` or a `bool`, which have no room for it.
-    static LIMIT_ERROR: Cell<Option<ScenarioError>> = const { Cell::new(None) };
-}
 
 /// The reason why a run has no result.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
@@ -27,11 +20,6 @@ pub enum RunStopped {
 }
 
 impl RunStopped {
-    /// Returns why this thread's latest run gave `None`.
-    pub(crate) fn latest() -> Self {
-        take_limit_error().map_or(Self::Cancelled, Self::LimitExceeded)
-    }
-
     pub(crate) fn into_limit_error(self) -> Option<ScenarioError> {
         match self {
             Self::Cancelled => None,
@@ -40,24 +28,8 @@ impl RunStopped {
     }
 }
 
-/// Returns the result of a run, or else keeps any exceeded limit for [`take_limit_error`].
-pub(crate) fn keep_limit_error<T>(result: Result<T, RunStopped>) -> Option<T> {
-    result.map_err(|stopped| LIMIT_ERROR.set(stopped.into_limit_error())).ok()
-}
-
-/// Returns the reason if this thread's latest run stopped at one of the
-/// [limits](crate::scenario::limits::all), and forgets it. Such a run has no result: [`run`]
-/// returns `None`, as it does when cancelled, and [`Simulation::advance`] returns `false`.
-/// [`try_run`](super::try_run) returns the reason instead.
-///
-/// [`run`]: super::run
-/// [`Simulation::advance`]: super::Simulation::advance
-pub fn take_limit_error() -> Option<ScenarioError> {
-    LIMIT_ERROR.take()
-}
-
 /// The state of a run's limits.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct RunLimits {
     exceeded: Option<Box<ScenarioError>>,
     /// An upper bound on the pages of the jobs in memory, which saves counting them for every job.
@@ -65,12 +37,6 @@ pub(super) struct RunLimits {
 }
 
 impl RunLimits {
-    /// Starts a run, and forgets the error of an earlier one.
-    pub(super) fn start() -> Self {
-        LIMIT_ERROR.set(None);
-        Self { exceeded: None, page_bound: 0 }
-    }
-
     /// Returns whether the run has stopped at a limit.
     pub(super) const fn is_exceeded(&self) -> bool {
         self.exceeded.is_some()

@@ -50,15 +50,12 @@ mod tests;
 pub(crate) use access::{Access, TrunkAccess};
 pub use faxes::jobs::{Direction, Outcome};
 pub use faxes::ledger::Ledger;
-pub(crate) use limits::keep_limit_error;
-pub use limits::{RunStopped, take_limit_error};
+pub use limits::RunStopped;
 pub use metrics::MetricsCollector;
 pub(crate) use metrics::batches::results_in_batches;
-pub use metrics::batches::run_in_batches;
 pub(crate) use metrics::harm::classify_harm;
 pub use metrics::inspection::{JobFacts, ServerFacts, ServerLoad};
 pub(crate) use metrics::state_recorder::MAX_DRAWN_SERVERS;
-pub use metrics::time_series::run_with_time_series;
 pub(crate) use metrics::time_series::{results_with_state_history, results_with_time_series};
 pub(crate) use metrics::timeline::TimelineRecorder;
 pub(crate) use metrics::waits::WaitFacts;
@@ -292,13 +289,13 @@ pub fn try_run(
     Ok(core.finish_measured())
 }
 
-/// Like [`try_run`], but returns `None` instead of the reason; see [`take_limit_error`].
+/// Like [`try_run`], but returns `None` instead of the reason.
 pub fn run(
     scenario: &Scenario,
     observer: &mut dyn Observer,
     progress: Progress,
 ) -> Option<FinishedRun<MetricsCollector>> {
-    keep_limit_error(try_run(scenario, observer, progress))
+    try_run(scenario, observer, progress).ok()
 }
 
 /// A callback that is periodically given the simulated time. If it returns `false`, the run is
@@ -334,7 +331,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             context: Context::new(scenario, rules.assumptions()),
             time_limit: Time::ZERO,
             step_state: StepState::new(scenario, rules, &streams, observer.follows_steps()),
-            limits: limits::RunLimits::start(),
+            limits: limits::RunLimits::default(),
             lans: Lans::new(scenario, &servers, heartbeats),
             telephony: Telephony::new(scenario, servers.len(), &streams),
             faxes: Faxes::new(scenario, &streams),
@@ -365,19 +362,17 @@ impl<'s, O: Observer> Simulation<'s, O> {
         &mut self.state
     }
 
-    /// Runs to the end of the scenario, calling `progress` periodically. Returns `None` if
-    /// `progress` cancels the run, or if it exceeds a limit (see [`take_limit_error`]).
-    pub fn run(mut self, progress: Progress) -> Option<FinishedRun<O>> {
-        keep_limit_error(self.core_mut().run_to_end(progress))?;
-        Some(self.core_mut().finish().with_observer(self.state.observer))
+    /// Runs to the end of the scenario, calling `progress` periodically. Fails if `progress`
+    /// cancels the run, or if it exceeds a limit.
+    pub fn run(mut self, progress: Progress) -> Result<FinishedRun<O>, RunStopped> {
+        self.core_mut().run_to_end(progress)?;
+        Ok(self.core_mut().finish().with_observer(self.state.observer))
     }
 
     /// Handles the next event and all the work it triggers at the same instant. Returns `false` if
-    /// no event is due by `end`, or if the run has exceeded a limit (see [`take_limit_error`]).
+    /// no event is due by `end`, or if the run has exceeded a limit (see [`Self::check_limits`]).
     pub fn advance(&mut self, end: Time) -> bool {
-        let has_advanced = self.core_mut().step(end);
-        keep_limit_error(self.state.limits.check());
-        has_advanced
+        self.core_mut().step(end)
     }
 
     /// Lets no fax arrive and no fault begin after `end`, so that the run can come to rest.
@@ -385,9 +380,9 @@ impl<'s, O: Observer> Simulation<'s, O> {
         (self.state.traffic_until, self.state.faults_until) = (end, end);
     }
 
-    /// Returns whether the run has stopped at a limit.
-    pub(crate) const fn is_past_limit(&self) -> bool {
-        self.state.limits.is_exceeded()
+    /// Fails if the run has stopped at a limit.
+    pub(crate) fn check_limits(&self) -> Result<(), RunStopped> {
+        self.state.limits.check()
     }
 
     /// Settles the jobs that are lost for good, as the end of a run does.
@@ -587,7 +582,7 @@ impl Core<'_, '_> {
             },
             FollowUp::Transmitted(token) => self.on_transmitted(token),
             FollowUp::Congestion(lan, congested) => {
-                self.emit_annotation(crate::record::events::AnnotationKind::Congestion(
+                self.emit_annotation(crate::record::events::Annotation::Congestion(
                     lan,
                     self.is_congested_by_load(lan),
                 ));

@@ -6,7 +6,7 @@ use crate::ids::ServerId;
 use crate::network::facsimile::Coding;
 use crate::protocol::{DispatcherAction, Input, Medium};
 use crate::record::causes::LatencyBreakdown;
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::Annotation;
 pub use crate::record::events::{
     CallParties, Departure, DialAttempt, DialOutcome, FinishedCall, Settlement, Takeover,
     TraceEvent,
@@ -87,6 +87,7 @@ pub trait Observer {
     /// Called with internal details from which faxsim derives its findings, the report of what went
     /// wrong in a run and why.
     #[doc(hidden)]
+    #[expect(private_interfaces, reason = "only the observers of this crate get annotations")]
     fn annotate(&mut self, _now: Time, _annotation: &Annotation) {}
 
     /// Called after an event and all the work it triggers at the same instant, with the number of
@@ -114,8 +115,7 @@ impl Core<'_, '_> {
 
     /// Reports an annotation to the metrics collector and the observer.
     #[inline(always)]
-    pub(super) fn emit_annotation(&mut self, kind: AnnotationKind) {
-        let annotation = Annotation(kind);
+    pub(super) fn emit_annotation(&mut self, annotation: Annotation) {
         if let Some(collector) = &mut self.collector {
             collector.annotate(self.context.now, &annotation);
         }

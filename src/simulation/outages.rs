@@ -4,8 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::faxes::jobs::Job;
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::record::findings::{Downtime, PartState};
 use crate::units::{Span, Time};
 

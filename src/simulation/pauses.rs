@@ -8,8 +8,7 @@
 use super::Core;
 use super::faxes::references::JobRef;
 use super::observer::TraceEvent;
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::protocol::{CallEnd, Input};
 use crate::record::findings::PartState;
 use crate::units::Time;
@@ -33,7 +32,7 @@ impl Core<'_, '_> {
             return self.keep_down_until(server, until);
         }
         self.start_outage(Part::Server(server), PartState::Paused, &mut |sim| {
-            sim.emit(&TraceEvent::pause_started(server));
+            sim.emit(&TraceEvent::Paused(server));
             // Keep in memory the jobs that the server's journal (its durable log) may mention.
             sim.pin_journal_jobs(server);
             sim.servers[server].pause = Some(Pause { until, deferred_inputs: Vec::new() });
@@ -107,7 +106,7 @@ impl Core<'_, '_> {
     /// Ends and returns the pause of `server`, if there is one.
     fn end_pause(&mut self, server: ServerId) -> Option<Pause> {
         let pause = self.servers[server].pause.take()?;
-        self.emit(&TraceEvent::pause_ended(server));
+        self.emit(&TraceEvent::Resumed(server));
         self.record_availability(server, true);
         self.end_outage(Part::Server(server), PartState::Paused);
         Some(pause)

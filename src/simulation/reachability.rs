@@ -22,16 +22,16 @@ use super::detection::Detection;
 use super::reactions::Reactions;
 use super::server_choice::SeenState;
 use super::servers::site;
-use crate::ids::parts::Part;
-use crate::ids::{LanId, ServerId, TerminalId, TrunkId};
+use crate::ids::{LanId, Part, ServerId, TerminalId, TrunkId};
 use crate::network::call_timing::ANSWER_TIMEOUT;
 use crate::network::facsimile::t30::longest_hold;
 use crate::network::lan::PathTable;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::protocol::{Assumptions, LoadSharing, ServerSetup};
 use crate::record::events::Direction;
-use crate::scenario::{self, Arrivals, Endpoint, PeerTopology, Route, Routing, Scenario, Traffic};
-use crate::scenario::{FaxNumber, SiteFault};
+use crate::scenario::{
+    self, Arrivals, Endpoint, Fault, FaxNumber, PeerTopology, Route, Routing, Scenario, Traffic,
+};
 use crate::units::{Span, Time};
 
 /// The fraction of the traffic that can get through, indexed by [`Direction`]. `None` for a
@@ -242,7 +242,7 @@ impl<'s> ServiceModel<'s> {
     /// Returns the ages at which a failure's effect can change, in ascending order.
     pub(crate) fn delays(&self) -> Vec<Span> {
         let standbys = self.servers().filter_map(|server| self.scenario.standby(server));
-        let checks = self.scenario.load_balancers().iter().map(|(_, it)| it.health_check_delay);
+        let checks = self.scenario.load_balancers().map(|(_, it)| it.health_check_delay);
         let mut delays: Vec<_> = standbys
             .map(|standby| standby.switchover_time)
             .chain(checks)
@@ -255,7 +255,7 @@ impl<'s> ServiceModel<'s> {
 
     /// Returns whether the service can depend on more than the parts that are down now.
     pub(crate) fn depends_on_history(&self) -> bool {
-        let mut balancers = self.scenario.load_balancers().iter();
+        let mut balancers = self.scenario.load_balancers();
         self.scenario.has_standby()
             || self.detection.delays().next().is_some()
             || balancers.any(|(_, it)| it.health_check_delay.max(it.return_delay) > Span::ZERO)
@@ -283,7 +283,7 @@ impl<'s> ServiceModel<'s> {
     }
 
     /// Returns whether `fault` pauses a server, which then resumes without a repair crew.
-    pub(crate) const fn pauses_server(&self, fault: &SiteFault) -> bool {
+    pub(crate) const fn pauses_server(&self, fault: &Fault) -> bool {
         fault.paused_server().is_some() && !self.assumptions.one_dispatcher
     }
 
@@ -706,7 +706,7 @@ impl NetworkState<'_, '_> {
     fn receive(&self, servers: &[ServerId], balancer: Option<usize>) -> f64 {
         let ServiceModel { scenario, assumptions, .. } = self.model;
         let answers = |server: &ServerId| self.takes_calls(*server) && !self.meets_silence(*server);
-        let spec = balancer.map(|index| &scenario.load_balancers()[index].1);
+        let spec = balancer.map(|index| scenario.load_balancer_at(index).1);
         let members: Vec<_> = servers.iter().map(|&it| self.reactions.acting_server(it)).collect();
         let is_in_rotation = |&position: &usize| match balancer {
             Some(index) => !self.reactions.out_of_rotation.contains(&(index, position)),

@@ -10,8 +10,7 @@ use crate::ids::TrunkId;
 
 use super::health_check::HealthCheck;
 use super::servers::standby::StandbyState;
-use crate::ids::parts::Part;
-use crate::ids::{LanId, ServerId};
+use crate::ids::{LanId, Part, ServerId};
 use crate::scenario::Scenario;
 use crate::units::{Span, Time};
 
@@ -67,7 +66,7 @@ impl Reactions {
                     .extend((age >= role.switchover_time).then_some((primary, server)));
             }
         }
-        for (index, (name, balancer)) in scenario.load_balancers().iter().enumerate() {
+        for (index, (name, balancer)) in scenario.load_balancers().enumerate() {
             let noticed = failures.iter().filter(|&&(_, age)| age >= balancer.health_check_delay);
             let noticed: Vec<_> = noticed.map(|&(part, _)| part).collect();
             let access = detection.access_with(
@@ -107,7 +106,7 @@ pub(crate) struct ReactionReplay<'s> {
 impl<'s> ReactionReplay<'s> {
     pub(crate) fn new(model: &ServiceModel<'s>) -> Self {
         let (scenario, detection) = (model.scenario, model.detection.clone());
-        let balancers = scenario.load_balancers().iter();
+        let balancers = scenario.load_balancers();
         let checks = balancers.map(|(_, it)| vec![HealthCheck::PASSING; it.servers.len()]);
         Self {
             scenario,
@@ -141,7 +140,7 @@ impl<'s> ReactionReplay<'s> {
         }
         let takeovers = self.standbys.iter().filter_map(StandbyState::takeover).collect();
         let mut reactions = Reactions::new(takeovers, &self.detection);
-        for (index, (name, balancer)) in self.scenario.load_balancers().iter().enumerate() {
+        for (index, (name, balancer)) in self.scenario.load_balancers().enumerate() {
             for (position, &server) in balancer.servers.iter().enumerate() {
                 let responds = passes_health_check(
                     self.detection.access(),
@@ -191,7 +190,7 @@ pub(super) fn detect_failures(run: &mut Core<'_, '_>) {
 
 /// Lets the site react to a failure or repair, once all its effects have been applied.
 pub(super) fn request_review(run: &mut Core<'_, '_>) {
-    let has_balancers = !run.context.scenario.load_balancers().is_empty();
+    let has_balancers = run.context.scenario.has_load_balancers();
     if run.detection.needs_client_review() || has_balancers || !run.servers.standbys().is_empty() {
         run.context.follow_ups.push_back(FollowUp::ReviewRedundancy);
     }

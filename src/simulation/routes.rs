@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use super::servers::site;
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::network::lan::PathTable;
 use crate::scenario::Scenario;
 

@@ -26,13 +26,12 @@ use super::telephony::calls::{
 };
 use super::telephony::trunks::{ChannelGrant, ChannelUse, TrunkRoute};
 use super::{Core, FollowUp, SimEvent};
-use crate::ids::parts::Part;
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::ids::{FacsimileId, JobId, Part, ServerId};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, negotiate};
 use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Output, Request, Timer};
 use crate::record::causes::{Cause, FailureReason};
-use crate::record::events::{AnnotationKind, CallFact};
+use crate::record::events::{Annotation, CallFact};
 use crate::station;
 use crate::units::{Span, Time};
 
@@ -162,7 +161,7 @@ impl Core<'_, '_> {
         let may_lack_copy =
             self.context.assumptions.accepts_one_copy && self.context.assumptions.copies > 1;
         if is_newly_accepted && may_lack_copy && !self.has_second_copy(server, id) {
-            self.annotate(id, AnnotationKind::OneCopy(id));
+            self.annotate(id, Annotation::OneCopy(id));
         }
         let job = self.faxes.get_mut(id);
         // Acceptance cancels the client's expiry event only for a plain outgoing fax, one that does
@@ -546,7 +545,7 @@ impl Core<'_, '_> {
         job.deliveries += 1;
         let (direction, is_duplicate) = (job.direction, job.deliveries > 1);
         let latency = now.since(job.arrived);
-        self.annotate(id, AnnotationKind::Call(id, CallFact::Delivered(sender)));
+        self.annotate(id, Annotation::Call(id, CallFact::Delivered(sender)));
         if is_duplicate {
             // `false` means that the fax is duplicated, not just its result.
             self.record_duplicate(id, false);
@@ -562,7 +561,7 @@ impl Core<'_, '_> {
     /// Counts a fax whose last page has just got through, if one of its pages has errors.
     fn report_damage(&mut self, id: JobId) {
         if self.faxes.get(id).calls.is_damaged() {
-            self.annotate(id, AnnotationKind::Damaged(id));
+            self.annotate(id, Annotation::Damaged(id));
         }
     }
 
@@ -630,7 +629,7 @@ impl Core<'_, '_> {
         }
         job.reports.push(result);
         let (counted, is_duplicate) = (job.counted, job.reports.len() > 1);
-        self.annotate(id, AnnotationKind::Call(id, CallFact::Reported(result)));
+        self.annotate(id, Annotation::Call(id, CallFact::Reported(result)));
         if is_duplicate {
             // `true` means that only the result is duplicated.
             self.record_duplicate(id, true);

@@ -25,7 +25,7 @@ pub use registry::{Entry, added, entries, register};
 pub(crate) use registry::{generic_entries, has_programs, register_programs};
 
 use crate::protocol::{
-    self, Assumptions, HardenedSettings, Mutant, PropertyKind, hardened, ideal_pool, shared_queue,
+    self, Assumptions, HardenedSettings, Mutant, PropertyKind, ideal_pool, shared_queue,
 };
 
 /// The name and description of a policy.
@@ -113,19 +113,10 @@ impl From<protocol::Rules> for Rules {
 }
 
 impl Rules {
-    /// Returns the settings if this is the `hardened` policy. [`HardenedSettings`] holds only the
-    /// subset of them that is in the public API.
+    /// Returns the settings if this is the `hardened` policy.
     pub const fn hardened(&self) -> Option<&HardenedSettings> {
         match self {
-            Self::Servers(rules) => rules.public_hardened_settings(),
-            _ => None,
-        }
-    }
-
-    /// Like `hardened`, but also returns the settings that are not in the public API.
-    pub(crate) fn full_hardened_settings(&self) -> Option<hardened::Settings> {
-        match self {
-            Self::Servers(rules) => rules.full_hardened_settings(),
+            Self::Servers(rules) => rules.hardened(),
             _ => None,
         }
     }

@@ -202,7 +202,6 @@ impl RegisteredProtocol {
 impl fmt::Debug for RegisteredProtocol {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.name(), self.settings())?;
-        // The keys of the runs that earlier releases stored are hashes of this text.
         self.program().map_or(Ok(()), |program| write!(f, " {}", program.fingerprint))
     }
 }

@@ -12,8 +12,8 @@ use super::registered::RegisteredProtocol;
 use super::{BUILT_IN_POLICIES, PolicyInfo, Rules, SharedQueueSettings};
 use crate::ordering::CompactSet;
 use crate::protocol::{
-    ClusterLayout, PatentSettings, Protocol, RankedSettings, Rules as ServerRules,
-    SelectionStrategy, hardened, ideal_pool, intern, patent, shared_queue,
+    ClusterLayout, HardenedSettings, PatentSettings, Protocol, RankedSettings,
+    Rules as ServerRules, SelectionStrategy, hardened, ideal_pool, intern, patent, shared_queue,
 };
 
 /// A protocol in the registry: its name, its description, and a function that builds it from its
@@ -38,7 +38,7 @@ static BUILT_IN: &[Entry] = &[
         Ok(ServerRules::Seed(from_json::<PatentSettings>(it)?).into())
     }),
     Entry::with_builder(BUILT_IN_POLICIES[2], |_, it| {
-        Ok(ServerRules::from(from_json::<hardened::Settings>(it)?).into())
+        Ok(ServerRules::Hardened(from_json::<HardenedSettings>(it)?).into())
     }),
     Entry::with_builder(BUILT_IN_POLICIES[3], |_, it| {
         require_no_settings(it, ServerRules::StaticProxy)
@@ -189,10 +189,10 @@ impl Rules {
     pub(crate) fn nodes(&self, layout: &ClusterLayout<'_>) -> Vec<DynNode> {
         // Nodes hold a `&'static` reference to their settings, so the settings are interned.
         static INTERNED_RULES: Mutex<CompactSet<&Rules>> = Mutex::new(CompactSet::new());
-        static INTERNED_HARDENED: Mutex<CompactSet<&hardened::Settings>> =
+        static INTERNED_HARDENED: Mutex<CompactSet<&HardenedSettings>> =
             Mutex::new(CompactSet::new());
-        if let Some(settings) = self.full_hardened_settings() {
-            let settings = intern(&INTERNED_HARDENED, Box::new(settings));
+        if let Some(settings) = self.hardened() {
+            let settings = intern(&INTERNED_HARDENED, Box::new(*settings));
             return DynNode::create_all::<hardened::Server>(settings, layout);
         }
         match intern(&INTERNED_RULES, Box::new(*self)) {
@@ -212,8 +212,8 @@ impl Rules {
     /// that no two states differ only in a duration. Other policies are returned unchanged.
     #[must_use]
     pub fn timeless(self) -> Self {
-        if let Some(settings) = self.full_hardened_settings() {
-            return ServerRules::from(settings.with_uniform_durations()).into();
+        if let Some(settings) = self.hardened() {
+            return ServerRules::Hardened(settings.with_uniform_durations()).into();
         }
         match self {
             Self::SharedQueue(settings) => {
@@ -231,7 +231,7 @@ impl Rules {
         let index = match self {
             Self::Servers(ServerRules::Conventional) => 0,
             Self::Servers(ServerRules::Seed(_)) => 1,
-            Self::Servers(ServerRules::Hardened(_) | ServerRules::HardenedWith(_)) => 2,
+            Self::Servers(ServerRules::Hardened(_)) => 2,
             Self::Servers(ServerRules::StaticProxy) => 3,
             Self::Servers(ServerRules::OrderedList) => 4,
             Self::Servers(ServerRules::Ranked(_)) => 5,
@@ -247,10 +247,7 @@ impl Rules {
     pub const fn choose(&self) -> Option<SelectionStrategy> {
         match self {
             Self::Servers(ServerRules::Seed(settings)) => Some(settings.choose),
-            Self::Servers(rules) => match rules.public_hardened_settings() {
-                Some(settings) => Some(settings.choose),
-                None => None,
-            },
+            Self::Servers(ServerRules::Hardened(settings)) => Some(settings.choose),
             _ => None,
         }
     }
@@ -288,7 +285,7 @@ impl Rules {
     /// Returns the settings as a JSON object. The selection strategy is omitted, because a scenario
     /// gives it together with the policy's name instead of in the settings table.
     pub fn settings(&self) -> Json {
-        if let Some(settings) = self.full_hardened_settings() {
+        if let Some(settings) = self.hardened() {
             return to_json(&settings);
         }
         match self {

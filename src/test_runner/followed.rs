@@ -10,7 +10,7 @@ use crate::record::window::WindowedMetric;
 use crate::report::format;
 use crate::scenario::traffic_load::scope::FaxScope;
 use crate::scenario::{Comparison, MetricClaim, Scenario};
-use crate::simulation::{self, Observer, Outcome, Progress, Settlement, TraceEvent};
+use crate::simulation::{self, Observer, Outcome, Progress, RunStopped, Settlement, TraceEvent};
 use crate::units::{Span, Time};
 
 /// Returns whether `claim` demands good service in a metric that [follows](metrics::is_followed) faxes.
@@ -35,12 +35,12 @@ pub(super) struct FollowedRun {
 }
 
 impl FollowedRun {
-    /// Repeats the run of `scenario` for these `claims`. Returns `None` if it is stopped.
+    /// Repeats the run of `scenario` for these `claims`.
     pub(super) fn simulate(
         scenario: &Scenario,
         claims: &[&MetricClaim],
         progress: Progress,
-    ) -> Option<Self> {
+    ) -> Result<Self, RunStopped> {
         let mut probes = Vec::new();
         for MetricClaim { measure, .. } in claims {
             let names = [
@@ -55,10 +55,10 @@ impl FollowedRun {
         let mut faxes = FollowedFaxes { end: Time::ZERO + scenario.length, ended: Vec::new() };
         let measured = simulation::measure_probes(scenario, &probes, None, &mut faxes, progress);
         let mut values = Vec::new();
-        for (probe, value) in probes.into_iter().zip(simulation::keep_limit_error(measured)?) {
+        for (probe, value) in probes.into_iter().zip(measured?) {
             values.push(MetricValue { name: probe.metric, unit: "", value });
         }
-        Some(Self { values, faxes })
+        Ok(Self { values, faxes })
     }
 }
 

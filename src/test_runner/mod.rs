@@ -27,7 +27,7 @@ use std::time::Duration;
 
 use crate::record::verdict::CheckRecord;
 use crate::scenario::{LoadedScenario, Overrides, ScenarioError};
-use crate::simulation::Progress;
+use crate::simulation::{Progress, RunStopped};
 use crate::trace::{RunDriver, RunError, TraceError};
 pub(crate) use cases::{TestSuite, filter_checks};
 pub(crate) use charts::failure_charts;
@@ -46,11 +46,11 @@ pub(crate) trait Host: RunDriver {
     fn load(&self, path: &Path, overrides: &Overrides) -> Result<LoadedScenario, ScenarioError>;
 
     /// Calls `run` for each index below `count`, possibly in parallel, and passes the outputs to `consumer` on this
-    /// thread. `run` returns `None` if its progress callback cancelled it.
+    /// thread. The first run that exceeds a limit stops the others.
     fn run_all(
         &self,
         count: usize,
-        run: &(dyn Fn(usize, Progress) -> Option<RunOutput> + Sync),
+        run: &(dyn Fn(usize, Progress) -> Result<RunOutput, RunStopped> + Sync),
         consumer: &mut dyn RunConsumer,
     ) -> Result<(), TestError>;
 

@@ -77,7 +77,7 @@ impl TestSuite {
         (loaded, index): (&LoadedScenario, usize),
         overrides: &[String],
     ) {
-        let checks = &loaded.protocol_checks[index];
+        let checks = &loaded.scenario.expect[index].checks;
         if !checks.use_policy() {
             return;
         }
@@ -126,7 +126,7 @@ impl TestSuite {
     pub(super) fn add_saved_logs(&mut self, loaded: &LoadedScenario, index: usize) {
         let line = loaded.line_in_expectation(index, "counterexamples");
         let folder = self.path.parent().unwrap_or(Path::new("")).to_owned();
-        for name in loaded.protocol_checks[index].counterexamples.iter().flatten() {
+        for name in loaded.scenario.expect[index].checks.counterexamples.iter().flatten() {
             let path = folder.join(name);
             if !path.exists() && path.extension().is_none() {
                 let message =

@@ -14,7 +14,7 @@ use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::report::format::Timestamp;
 use crate::report::story::{self, Sentence};
 use crate::scenario::Scenario;
-use crate::simulation::{self, Observer, Progress, TraceEvent};
+use crate::simulation::{self, Observer, Progress, RunStopped, TraceEvent};
 use crate::statistics::estimate::Observation;
 use crate::systems::crash;
 use crate::trace::listener::TraceObserver;
@@ -159,7 +159,7 @@ impl RunPlan {
         suites: &[TestSuite],
         index: usize,
         progress: Progress,
-    ) -> Option<RunOutput> {
+    ) -> Result<RunOutput, RunStopped> {
         let ((suite_index, variant, seed), required) = &self.runs[index];
         let scenario = suites[*suite_index].scenario(*variant);
         match *seed {
@@ -254,7 +254,8 @@ pub(super) fn record_story(
     let required = RequiredOutputs { story: true, ..RequiredOutputs::default() };
     let mut story = None;
     host.drive(scenario, &mut |progress| {
-        story = execute_run(scenario, &required, progress).and_then(|output| output.story);
+        story = execute_run(scenario, &required, progress)?.story;
+        Ok(())
     })?;
     Ok(story.unwrap_or_default())
 }
@@ -263,7 +264,7 @@ fn execute_run(
     scenario: &Scenario,
     required: &RequiredOutputs,
     progress: Progress,
-) -> Option<RunOutput> {
+) -> Result<RunOutput, RunStopped> {
     let start = Instant::now();
     let (mut output, crash) = match crash::catch(|| record_run(scenario, required, progress)) {
         Ok(output) => (output?, None),
@@ -278,14 +279,14 @@ fn execute_run(
         output.checked = Some(Box::new(checked));
     }
     output.wall_time = start.elapsed();
-    Some(output)
+    Ok(output)
 }
 
 fn record_run(
     scenario: &Scenario,
     required: &RequiredOutputs,
     progress: Progress,
-) -> Option<RunOutput> {
+) -> Result<RunOutput, RunStopped> {
     let mut lines = Vec::new();
     let on_sentence = |at, sentence: &Sentence<'_>| {
         lines.push((at, story::line_with_clock(None, Timestamp::Instant(at), sentence)));
@@ -302,7 +303,7 @@ fn record_run(
     let sequence_matcher =
         SequenceMatcher::new(scenario, required.sequence_expectations.iter().copied());
     let mut observers = ((golden_recorder, message_recorder), (story_observer, sequence_matcher));
-    let finished = simulation::run(scenario, &mut observers, progress)?;
+    let finished = simulation::try_run(scenario, &mut observers, progress)?;
     let results = finished.results(scenario);
     let (record, values) = (&results.record, results.values());
     let ((golden_recorder, message_recorder), (story_observer, sequence_matcher)) = observers;
@@ -319,7 +320,7 @@ fn record_run(
                 .counts_in_run(&values)?,
         ))
     };
-    Some(RunOutput {
+    Ok(RunOutput {
         busy_calls: required.claims.iter().filter_map(busy_calls).collect(),
         seed: record.seed,
         lacks_fault: values
@@ -348,7 +349,7 @@ fn measure_claims(
     results: &Results,
     values: &[MetricValue],
     progress: Progress,
-) -> Option<RunOutput> {
+) -> Result<RunOutput, RunStopped> {
     // `that` holds the expectation's claims.
     let claim_at = |&(expectation, claim): &ClaimKey| &scenario.expect[expectation].that[claim];
     let following: Vec<_> =
@@ -375,7 +376,7 @@ fn measure_claims(
         let account = FaxAccount::new(scenario, claim_at(key), values, followed.as_ref());
         output.accounts.insert(*key, account);
     }
-    Some(output)
+    Ok(output)
 }
 
 /// Records one line for each message that is sent.

@@ -1,6 +1,7 @@
 //! Records a run for its animations: the messages sent, the load of each server after every event,
 //! and the story (the event log in sentences) as captions.
 
+use crate::ids;
 use std::borrow::Cow;
 use std::cell::RefCell;
 
@@ -18,7 +19,7 @@ use crate::report::film::FilmRun;
 use crate::report::format;
 use crate::report::page::animation::FilmPage;
 use crate::report::story::{JobEnd, JobEvent, MessageKind, NetworkEvent, Sentence};
-use crate::scenario::{self, Scenario};
+use crate::scenario::Scenario;
 use crate::simulation::{
     CallParties, Departure, MAX_DRAWN_SERVERS, Observer, ServerLoad, Simulation, TraceEvent,
 };
@@ -260,23 +261,23 @@ impl<'s> AnimationRecorder<'s> {
 
     /// Updates the status labels after `part`, a component of a server or of the network, has
     /// failed or been repaired.
-    fn set_part_failed(&mut self, part: scenario::Part, failed: bool) {
+    fn set_part_failed(&mut self, part: ids::Part, failed: bool) {
         let state = match part {
-            scenario::Part::Server(_) => DOWN,
-            scenario::Part::Unit(_) => "▨ modem failed",
-            scenario::Part::Storage(_) => "▨ disk failed",
-            scenario::Part::Imaging(_) => "▨ rendering failed",
-            scenario::Part::Line(_) => "▨ line down",
-            scenario::Part::Hook(_) => "▨ line stuck busy",
-            scenario::Part::Lan(id) => {
+            ids::Part::Server(_) => DOWN,
+            ids::Part::Unit(_) => "▨ modem failed",
+            ids::Part::Storage(_) => "▨ disk failed",
+            ids::Part::Imaging(_) => "▨ rendering failed",
+            ids::Part::Line(_) => "▨ line down",
+            ids::Part::Hook(_) => "▨ line stuck busy",
+            ids::Part::Lan(id) => {
                 self.congested_lans[id.index()] = false;
                 return self.set_link_state(id.index(), if failed { FAILED } else { "" });
             }
-            scenario::Part::Bridge(id) => {
+            ids::Part::Bridge(id) => {
                 let link_index = self.scenario.lans.len() + id.index();
                 return self.set_link_state(link_index, if failed { FAILED } else { "" });
             }
-            scenario::Part::Trunk(id) => {
+            ids::Part::Trunk(id) => {
                 let servers = (0..self.scenario.servers.len()).map(ServerId::from);
                 for server in
                     servers.filter(|&it| self.scenario.trunks_of(it).any(|trunk| trunk == id))
@@ -285,8 +286,8 @@ impl<'s> AnimationRecorder<'s> {
                 }
                 return;
             }
-            // The map shows no state for facsimiles.
-            scenario::Part::Facsimile(_) => return,
+            // The map shows no state for these.
+            ids::Part::Facsimile(_) | ids::Part::Balancer(_) | ids::Part::Client(_) => return,
         };
         if let Some(server) = part.server() {
             self.set_server_label(server, state, failed);
@@ -386,10 +387,10 @@ impl<'s> TraceListener<'s> for &RefCell<AnimationRecorder<'s>> {
             TraceEvent::CallEnds(call) => recorder.on_call_end(call),
             // For a whole server, `line: Some(_)` does not name a line. It marks a pause (the
             // server freezes and later resumes) as opposed to a crash.
-            TraceEvent::FaultBegins { part: scenario::Part::Server(server), line: Some(_) } => {
+            TraceEvent::Paused(server) => {
                 recorder.set_server_label(server, PAUSED, true);
             }
-            TraceEvent::Repaired { part: scenario::Part::Server(server), line: Some(_) } => {
+            TraceEvent::Resumed(server) => {
                 recorder.set_server_label(server, PAUSED, false);
             }
             TraceEvent::FaultBegins { part, .. } => recorder.set_part_failed(part, true),
@@ -431,9 +432,10 @@ fn caption_kind(sentence: &Sentence<'_>) -> CaptionKind {
             _ => CaptionKind::Plain,
         },
         Sentence::Network(event) => match event {
-            NetworkEvent::Fails(_) | NetworkEvent::GoesSlow(_) | NetworkEvent::DrainBegins(_) => {
-                CaptionKind::Fault
-            }
+            NetworkEvent::Fails(_)
+            | NetworkEvent::Pauses(_)
+            | NetworkEvent::GoesSlow(_)
+            | NetworkEvent::DrainBegins(_) => CaptionKind::Fault,
             NetworkEvent::CanTake(..) | NetworkEvent::AsksWhat(..) | NetworkEvent::Searches(..) => {
                 CaptionKind::Detail
             }

@@ -13,10 +13,10 @@ use serde_json::{Value as Json, json};
 
 use super::participants::node_name;
 use super::{ScenarioRun, TraceError, WriteErrorSlot, route_names};
-use crate::ids::JobId;
+use crate::ids::{JobId, Part};
 use crate::protocol::{CallEnd, Node};
-use crate::record::events::{Annotation, AnnotationKind, FinishedPeerCall};
-use crate::scenario::{Fault, Part, Scenario};
+use crate::record::events::{Annotation, FinishedPeerCall};
+use crate::scenario::{Fault, Scenario};
 use crate::simulation::{Departure, FinishedCall, Observer, TraceEvent};
 use crate::units::Time;
 
@@ -205,12 +205,8 @@ impl<W: Write> EventWriter<'_, W> {
         part: Part,
         line: Option<u32>,
     ) -> io::Result<()> {
-        match (part, line) {
-            // For a whole server, `line` names no line but marks a pause.
-            (Part::Server(_), Some(_)) => self.write_fault(now, phase, (part, None), "paused"),
-            (Part::Hook(_), _) => self.write_fault(now, phase, (part, line), "stuck busy"),
-            _ => self.write_fault(now, phase, (part, line), "failed"),
-        }
+        let state = if matches!(part, Part::Hook(_)) { "stuck busy" } else { "failed" };
+        self.write_fault(now, phase, (part, line), state)
     }
 
     /// Writes the start (`phase` is `b`) or end (`e`) of an abnormal `state` such as `failed`.
@@ -240,7 +236,7 @@ impl<W: Write> EventWriter<'_, W> {
 
 impl<W: Write> Observer for EventWriter<'_, W> {
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        if let AnnotationKind::PeerCallOver(call) = &annotation.0 {
+        if let Annotation::PeerCallOver(call) = annotation {
             let result = self.write_peer_call(now, call);
             self.keep_error(result);
         }
@@ -252,6 +248,12 @@ impl<W: Write> Observer for EventWriter<'_, W> {
             TraceEvent::CallOver(ref call) => self.write_call(now, call),
             TraceEvent::FaultBegins { part, line } => self.write_outage(now, "b", part, line),
             TraceEvent::Repaired { part, line } => self.write_outage(now, "e", part, line),
+            TraceEvent::Paused(server) => {
+                self.write_fault(now, "b", (Part::Server(server), None), "paused")
+            }
+            TraceEvent::Resumed(server) => {
+                self.write_fault(now, "e", (Part::Server(server), None), "paused")
+            }
             TraceEvent::GoesSlow(server) => {
                 self.write_fault(now, "b", (Part::Imaging(server), None), "slow")
             }

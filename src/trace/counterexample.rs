@@ -196,7 +196,7 @@ fn regression_expectation(invariant: &str, scenario: &Scenario) -> String {
         return format!("\n[[expect]]\nthat = \"{metric} == 0\"\n");
     }
     let checked = scenario_trial::run(scenario, Scope::All, &mut |_| true);
-    let is_violated = checked.is_some_and(|checked| checked.trial.result.broken.is_some());
+    let is_violated = checked.is_ok_and(|checked| checked.trial.result.broken.is_some());
     if is_violated { "\n[[expect]]\ninvariants = true\n".to_owned() } else { String::new() }
 }
 

@@ -282,10 +282,11 @@ fn to_arrow(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ids::Part;
     use crate::ids::{JobId, ServerId};
     use crate::protocol::Node;
     use crate::report::story::{NetworkEvent, Sentence};
-    use crate::scenario::{self, Overrides, Part};
+    use crate::scenario::{self, Overrides};
     use crate::simulation::TraceEvent;
     use crate::trace::rows::state_changes;
     use crate::units::{NANOS_PER_SECOND, Time};

@@ -7,7 +7,7 @@ use std::collections::HashSet;
 use crate::ids::JobId;
 use crate::protocol::Node;
 use crate::record::causes::LatencyBreakdown;
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::Annotation;
 use crate::report::story::{Sentence, StoryContext, sentence_for_event};
 use crate::scenario::Scenario;
 use crate::simulation::{Departure, Observer, Settlement, TraceEvent};
@@ -112,7 +112,7 @@ impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
     }
 
     fn annotate(&mut self, at: Time, annotation: &Annotation) {
-        if let AnnotationKind::Duplicate { is_result_only, .. } = annotation.0
+        if let Annotation::Duplicate { is_result_only, .. } = *annotation
             && let Some(job) = self.duplicated_job.take()
         {
             let sentence = Some(Sentence::duplicate(job.0, is_result_only));
@@ -122,8 +122,8 @@ impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
                 sentence,
             });
         }
-        if let (AnnotationKind::TimedCall(departure), Some(reported_early)) =
-            (annotation.0, &mut self.reported_early)
+        if let (Annotation::TimedCall(departure), Some(reported_early)) =
+            (*annotation, &mut self.reported_early)
         {
             reported_early.extend(departure.message.job());
             let event = TraceEvent::Departure(departure);

@@ -33,7 +33,7 @@ use crate::simulation::Departure;
 use crate::units::{Span, Time};
 use participants::{Participants, node_name};
 use rows::{ChartRow, EventMark};
-pub(crate) use run::{RunDriver, RunError, ScenarioRun};
+pub(crate) use run::{DrivenRun, RunDriver, RunError, ScenarioRun};
 use story::Narrator;
 use triggers::TriggerFinder;
 

@@ -20,8 +20,8 @@ pub(crate) fn headline(
 ) -> Result<Headline, TraceError> {
     let scenario = source.scenario;
     let Some(JobId(job)) = job else {
-        let run = simulation::run(scenario, &mut (), &mut |_| true);
-        let run = run.ok_or(super::RunError::Interrupted)?;
+        let run =
+            simulation::try_run(scenario, &mut (), &mut |_| true).map_err(super::RunError::from)?;
         return Ok(headline::for_messages(&run.results(scenario), scenario));
     };
     let outcome_text =

@@ -295,6 +295,8 @@ const fn mark_location(event: &TraceEvent) -> Option<MarkLocation> {
         }
         TraceEvent::GoesSlow(server)
         | TraceEvent::SlowNoMore(server)
+        | TraceEvent::Paused(server)
+        | TraceEvent::Resumed(server)
         | TraceEvent::DrainBegins(server)
         | TraceEvent::DrainEnds(server)
         | TraceEvent::Drained(server)
@@ -328,8 +330,12 @@ pub(crate) fn state_changes(event: &TraceEvent) -> Vec<StateChange> {
             .map(|server_id| change(None, server_id, BarState::Broken, true))
             .into_iter()
             .collect(),
-        TraceEvent::GoesSlow(server_id) => vec![change(None, server_id, BarState::Broken, true)],
-        TraceEvent::SlowNoMore(server_id) => vec![change(None, server_id, BarState::Broken, false)],
+        TraceEvent::GoesSlow(server_id) | TraceEvent::Paused(server_id) => {
+            vec![change(None, server_id, BarState::Broken, true)]
+        }
+        TraceEvent::SlowNoMore(server_id) | TraceEvent::Resumed(server_id) => {
+            vec![change(None, server_id, BarState::Broken, false)]
+        }
         TraceEvent::Repaired { part, .. } => part
             .server()
             .map(|server_id| change(None, server_id, BarState::Broken, false))

@@ -10,27 +10,38 @@ use crate::ids::JobId;
 use crate::record::state_history::StateHistory;
 use crate::report::format::Timestamp;
 use crate::report::story::Sentence;
-use crate::scenario::Scenario;
-use crate::simulation::{Observer, Progress, Settlement, Simulation, TraceEvent};
+use crate::scenario::{Scenario, ScenarioError};
+use crate::simulation::{Observer, Progress, RunStopped, Settlement, Simulation, TraceEvent};
 use crate::units::{Span, Time};
 
 /// The number of events between progress callbacks.
 const PROGRESS_INTERVAL: u64 = 4_096;
 
+/// A run that is given its progress callback.
+pub(crate) type DrivenRun<'r> = &'r mut dyn FnMut(Progress) -> Result<(), RunStopped>;
+
 /// Supplies simulation runs with progress reporting and cancellation.
 pub(crate) trait RunDriver {
     /// Calls `run` once, passing it a progress callback. The callback returns `false` to cancel the
-    /// run of `scenario`.
-    fn drive(&self, scenario: &Scenario, run: &mut dyn FnMut(Progress)) -> Result<(), RunError>;
+    /// run of `scenario`. A run that cancels itself is no error.
+    fn drive(&self, scenario: &Scenario, run: DrivenRun<'_>) -> Result<(), RunError>;
 }
 
 /// Why a [`RunDriver`] did not complete a run.
 #[derive(Debug)]
 pub(crate) enum RunError {
-    /// The user cancelled the run, or it exceeded a limit.
+    /// The user cancelled the run.
     Interrupted,
+    /// The run exceeded a limit.
+    LimitExceeded(ScenarioError),
     /// The driver could not be set up, for this reason.
     Setup(String),
+}
+
+impl From<RunStopped> for RunError {
+    fn from(stopped: RunStopped) -> Self {
+        stopped.into_limit_error().map_or(Self::Interrupted, Self::LimitExceeded)
+    }
 }
 
 /// A run of a scenario, which is simulated again each time it is used.
@@ -65,7 +76,8 @@ impl<'s> ScenarioRun<'s> {
     ) -> Result<(), RunError> {
         self.driver.drive(self.scenario, &mut |progress| {
             Simulation::new(self.scenario, &mut *observer)
-                .run(&mut |now| progress(now) && should_continue());
+                .run(&mut |now| progress(now) && should_continue())
+                .map(drop)
         })
     }
 
@@ -83,14 +95,14 @@ impl<'s> ScenarioRun<'s> {
             while inspect(&simulation) {
                 if !simulation.advance(end) {
                     // No event is left before `end`; let the simulation finish the run.
-                    simulation.run(progress);
-                    return;
+                    return simulation.run(progress).map(drop);
                 }
                 steps += 1;
                 if steps.is_multiple_of(PROGRESS_INTERVAL) && !progress(simulation.now()) {
-                    return;
+                    return Err(RunStopped::Cancelled);
                 }
             }
+            Ok(())
         })
     }
 
@@ -105,10 +117,11 @@ impl<'s> ScenarioRun<'s> {
             while simulation.is_recording_state() && simulation.advance(end) {
                 steps += 1;
                 if steps.is_multiple_of(PROGRESS_INTERVAL) && !progress(simulation.now()) {
-                    return;
+                    return Err(RunStopped::Cancelled);
                 }
             }
             history = simulation.take_state_history();
+            simulation.check_limits()
         })?;
         Ok(history)
     }

@@ -3,7 +3,7 @@
 use crate::ids::{JobId, LanId, ServerId};
 use crate::ordering::CompactMap;
 use crate::protocol::{DiagnosisReason, DiagnosisResult, FreeCapacity, Input, Message, Node, Part};
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::Annotation;
 use crate::report::format;
 use crate::report::sequence_svg::{Note, NoteTone};
 use crate::scenario::Scenario;
@@ -178,7 +178,7 @@ impl Observer for TriggerFinder {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        let AnnotationKind::Congestion(lan, is_congested) = annotation.0 else { return };
+        let Annotation::Congestion(lan, is_congested) = *annotation else { return };
         if is_congested {
             self.congestion.push(CongestedPeriod { lan, from: now, until: None });
         } else if let Some(period) = self.congestion.iter_mut().rfind(|period| period.lan == lan) {

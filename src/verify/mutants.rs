@@ -9,8 +9,7 @@ use std::ops::RangeInclusive;
 use super::check::{self, Limits, Reductions, Report, System};
 use super::fuzz::campaign::{self, CampaignConfig, CampaignResult};
 use super::fuzz::plan::BaseNetwork;
-use crate::protocol::hardened::{self, AnyMutant, RecordMutant};
-use crate::protocol::{Delivery, Mutant, Rules};
+use crate::protocol::{Delivery, HardenedSettings, Mutant, Rules};
 use crate::scenario::{self, Overrides};
 
 /// A system in which a mutant violates an invariant, kept as small as possible so that model
@@ -99,38 +98,24 @@ impl MutantSetup {
             Mutant::AcceptedBeforeMirrored
             | Mutant::ClaimNotMade
             | Mutant::DeathIgnored
-            | Mutant::DroppedWithTheDead => Self::new(2, 1, 0).with_two_copies(),
+            | Mutant::DroppedWithTheDead
+            | Mutant::OlderTermAccepted
+            | Mutant::TombstoneDroppedEarly => Self::new(2, 1, 0).with_two_copies(),
             Mutant::MirrorSendsAgain => Self::new(2, 1, 0).with_two_copies().with_at_most_once(),
-            Mutant::VoidOfAnyRound => Self::new(2, 1, 1).with_two_copies(),
-            Mutant::CopiesDroppedAtRestart => Self::new(2, 2, 0).with_two_copies(),
-        }
-    }
-
-    /// Like [`Self::for_mutant`], for any mutant.
-    pub(crate) const fn for_any(mutant: AnyMutant) -> Self {
-        match mutant {
-            AnyMutant::Public(mutant) => Self::for_mutant(mutant),
-            AnyMutant::Record(RecordMutant::DialBeforeCommit) => {
+            Mutant::VoidOfAnyRound | Mutant::DialBeforeCommit => {
                 Self::new(2, 1, 1).with_two_copies()
             }
-            AnyMutant::Record(
-                RecordMutant::OlderTermAccepted | RecordMutant::TombstoneDroppedEarly,
-            ) => Self::new(2, 1, 0).with_two_copies(),
-            AnyMutant::Record(RecordMutant::DomainsIgnored) => Self::new(3, 0, 0).with_two_copies(),
+            Mutant::CopiesDroppedAtRestart => Self::new(2, 2, 0).with_two_copies(),
+            Mutant::DomainsIgnored => Self::new(3, 0, 0).with_two_copies(),
         }
     }
 
     /// Returns the system to model-check with this setup. Without a `mutant`, it runs the correct
     /// protocol.
     pub fn system(self, mutant: Option<Mutant>) -> System {
-        self.system_with(mutant.map(AnyMutant::Public))
-    }
-
-    fn system_with(self, mutant: Option<AnyMutant>) -> System {
         let Self { servers, faxes, faults, losses, copies, delivery } = self;
-        let settings =
-            hardened::Settings { copies, delivery, mutant, ..hardened::Settings::default() };
-        let rules = check::timeless(Rules::from(settings).into());
+        let settings = HardenedSettings { copies, delivery, mutant, ..HardenedSettings::default() };
+        let rules = check::timeless(Rules::Hardened(settings).into());
         let (disk_pages, services, reductions) = (self.disk_pages(), false, Reductions::ALL);
         System { rules, servers, faxes, services, room: disk_pages, faults, losses, reductions }
     }
@@ -164,11 +149,7 @@ impl fmt::Display for MutantSetup {
 
 /// Returns the `--set` options that a scenario needs for fuzzing to detect `mutant`.
 pub fn scenario_overrides(mutant: Mutant) -> Vec<String> {
-    overrides_for(AnyMutant::Public(mutant))
-}
-
-pub(crate) fn overrides_for(mutant: AnyMutant) -> Vec<String> {
-    let setup = MutantSetup::for_any(mutant);
+    let setup = MutantSetup::for_mutant(mutant);
     let mut overrides = vec!["rules=hardened".to_owned()];
     overrides.push(format!("settings.hardened.mutant={}", mutant.name()));
     if setup.copies > 1 {
@@ -185,12 +166,8 @@ const MAX_STATES: u32 = 300_000;
 
 /// Model-checks the mutant's system until an invariant is violated, the state space or the state
 /// limit is exhausted, or `should_continue` returns false.
-pub fn find(mutant: Mutant, should_continue: impl FnMut() -> bool) -> Report {
-    search_for(AnyMutant::Public(mutant), should_continue)
-}
-
-pub(crate) fn search_for(mutant: AnyMutant, mut should_continue: impl FnMut() -> bool) -> Report {
-    let system = MutantSetup::for_any(mutant).system_with(Some(mutant));
+pub fn find(mutant: Mutant, mut should_continue: impl FnMut() -> bool) -> Report {
+    let system = MutantSetup::for_mutant(mutant).system(Some(mutant));
     let limits = Limits { states: MAX_STATES, threads: NonZeroUsize::MIN };
     // Stop at the first violation.
     check::check(&system, &limits, |progress| progress.broken == 0 && should_continue())
@@ -217,18 +194,9 @@ pub fn find_in_runs(
     mutant: Mutant,
     seeds: RangeInclusive<u64>,
     threads: NonZeroUsize,
-    should_continue: impl FnMut() -> bool,
-) -> CampaignResult {
-    fuzz_for(AnyMutant::Public(mutant), seeds, threads, should_continue)
-}
-
-pub(crate) fn fuzz_for(
-    mutant: AnyMutant,
-    seeds: RangeInclusive<u64>,
-    threads: NonZeroUsize,
     mut should_continue: impl FnMut() -> bool,
 ) -> CampaignResult {
-    let (name, overrides) = ("scenarios/office-1993.toml", overrides_for(mutant));
+    let (name, overrides) = ("scenarios/office-1993.toml", scenario_overrides(mutant));
     let loaded = scenario::parse(name, SCENARIO_TEXT, &Overrides { seed: None, set: overrides });
     let network = BaseNetwork::new(name, &loaded.expect("the built-in scenario is valid"));
     let (seed, runs) = (*seeds.start(), seeds.count() as u64);

@@ -8,9 +8,7 @@ use super::check::Reductions;
 use super::invariants::{self, Violation};
 use super::log::{ActionLine, ChosenAction, LogStart};
 use super::walk::{self, ActionWeights};
-use super::world::{
-    Action, FIRST_START, START_CLOCK, Setting, StartingWorld, TimerOrder, WAIT, World,
-};
+use super::world::{Action, Setting, StartingWorld, TimerOrder, World};
 use crate::engine::RandomStreams;
 use crate::ids::ServerId;
 use crate::protocol::{Input, Output};
@@ -130,11 +128,14 @@ impl Replayer {
 
     /// Returns the distinct enabled actions that display as `text`.
     fn actions_with_text(&self, text: &str) -> Vec<Action> {
-        if self.setting.is_some() && text == FIRST_START.to_string() {
-            return vec![FIRST_START];
+        if self.setting.is_some() && text == Action::FirstStart.to_string() {
+            return vec![Action::FirstStart];
         }
-        if self.setting.is_some() && !self.world.is_timed() && text == START_CLOCK.to_string() {
-            return vec![START_CLOCK];
+        if self.setting.is_some()
+            && !self.world.is_timed()
+            && text == Action::StartClock.to_string()
+        {
+            return vec![Action::StartClock];
         }
         let mut world = self.world.clone();
         world.normalize_budget();
@@ -162,7 +163,7 @@ impl Replayer {
         let chosen = ChosenAction { action, choices: line.choices.clone() };
         let mut cursor =
             ChoiceCursor { recorded: &chosen.choices, position: 0, all_in_range: true };
-        if let (FIRST_START, Some(setting)) = (action, &self.setting) {
+        if let (Action::FirstStart, Some(setting)) = (action, &self.setting) {
             StartingWorld::new(setting, TimerOrder::Any).finish(&mut |n| cursor.next_choice(n));
         } else {
             let mut world = self.world.clone();
@@ -200,8 +201,8 @@ impl Replayer {
         let ChosenAction { action, choices } = chosen;
         let mut cursor = ChoiceCursor { recorded: choices, position: 0, all_in_range: true };
         match *action {
-            FIRST_START => self.start_choices.clone_from(choices),
-            START_CLOCK => self.start_again(TimerOrder::ByDeadline),
+            Action::FirstStart => self.start_choices.clone_from(choices),
+            Action::StartClock => self.start_again(TimerOrder::ByDeadline),
             _ => self.setting = None,
         }
         observer.begins(&self.world, action);
@@ -210,7 +211,7 @@ impl Replayer {
         };
         self.step_time = self.step_time + Span::from_secs(1);
         step_log::set_time(Some(self.step_time));
-        if *action == FIRST_START {
+        if *action == Action::FirstStart {
             step_log::clear();
             self.start_again(TimerOrder::timed_if(self.world.is_timed()));
         } else {
@@ -234,11 +235,11 @@ impl Replayer {
         mut self,
         actions: impl Iterator<Item = ChosenAction>,
     ) -> bool {
-        self.take(&ChosenAction::plain(START_CLOCK), &mut ());
+        self.take(&ChosenAction::plain(Action::StartClock), &mut ());
         for chosen in actions {
             while matches!(chosen.action, Action::Elapse(id, timer) if self.world.is_early(id, timer))
             {
-                if !self.world.apply(&WAIT) {
+                if !self.world.apply(&Action::Wait) {
                     return false;
                 }
             }
@@ -249,7 +250,7 @@ impl Replayer {
 
     /// Returns the time that passes in `action`, if any.
     pub(super) fn duration_of(&self, action: &Action) -> Option<Span> {
-        self.world.time_to_next_deadline().filter(|_| *action == WAIT)
+        self.world.time_to_next_deadline().filter(|_| *action == Action::Wait)
     }
 
     fn reduce(&mut self) {
@@ -385,7 +386,7 @@ pub(crate) fn replay_and_count(
     let verdict = (|| {
         let in_tail = |violation| (ViolationPoint::Tail, violation);
         let first_action = lines.first().and_then(|line| replayer.find(line));
-        if first_action.is_none_or(|chosen| chosen.action != FIRST_START) {
+        if first_action.is_none_or(|chosen| chosen.action != Action::FirstStart) {
             // A protocol's own invariant may fail before anything has happened.
             replayer.check_invariants().map_err(|violation| (ViolationPoint::Rest, violation))?;
         }

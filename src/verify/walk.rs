@@ -8,7 +8,7 @@ use std::fmt;
 use super::invariants::{self, EVERY_JOB_COMPLETES, Violation};
 use super::log::{self, ChosenAction, LogStart};
 use super::world::{
-    Action, ActionKind, Budget, Envelope, JobSpec, PAUSE, Payload, RunState, Setting, WAIT, World,
+    Action, ActionKind, Budget, Envelope, JobSpec, Payload, RunState, Setting, World,
 };
 use crate::ids::ServerId;
 use crate::protocol::{Part, Timer};
@@ -219,7 +219,7 @@ fn fire_timers(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation
             break;
         }
         time_left = time_left.saturating_sub(world.time_to_next_deadline().unwrap_or_default());
-        apply_and_check(world, log, WAIT)?;
+        apply_and_check(world, log, Action::Wait)?;
     }
     Ok(())
 }
@@ -282,7 +282,8 @@ fn apply_and_check(
 
 fn repair_all(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
     for id in servers(world) {
-        for part in [PAUSE, Part::Storage, Part::Unit, Part::Imaging] {
+        apply_and_check(world, log, Action::Resume(id))?;
+        for part in [Part::Storage, Part::Unit, Part::Imaging] {
             apply_and_check(world, log, Action::Repair(id, part))?;
         }
         if world.sites()[id.index()].state != RunState::Gone {

@@ -31,7 +31,6 @@ use crate::record::study::{Finding, ReplicationValues, StudyPlan};
 use crate::report::format::with_patent_name;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{Scenario, canonical_policy_name};
-use crate::simulation::RunStopped;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::breakdowns;
 use crate::study_store::manifest::StudyManifest;
@@ -339,7 +338,7 @@ impl Simulator for Design {
         metrics: &[String],
         should_continue: ShouldContinue<'_>,
     ) -> Result<ReplicationValues, AnalysisError> {
-        Ok(self.run_with_metrics(metrics, unit, should_continue).ok_or_else(RunStopped::latest)?)
+        Ok(self.run_with_metrics(metrics, unit, should_continue)?)
     }
 
     fn subject(&self, unit: WorkUnit) -> RunSubject {

@@ -6,14 +6,13 @@ use crate::experiment::design::Design;
 use crate::experiment::steady_state::{are_batches_alike, first_scheduled_change};
 use crate::experiment::warm_up::WarmUp;
 use crate::record::metrics;
-use crate::simulation::RunStopped;
 use crate::units::{Span, Time};
 
 /// Estimates one warm-up for all variations from pilot runs, so that their counts cover the same period.
 pub(super) fn estimate_warm_up(design: &Design, store: &RunStore) -> Result<Span, AnalysisError> {
     let estimates =
         store.map("pilots", design.plan.variations.len(), &|variation, should_continue| {
-            Ok(design.warm_up(variation, should_continue).ok_or_else(RunStopped::latest)?)
+            Ok(design.warm_up(variation, should_continue)?)
         })?;
     let mut warm_up = Span::ZERO;
     for (estimate, variation) in estimates.into_iter().zip(&design.plan.variations) {

@@ -11,12 +11,11 @@ use clap::{Args, value_parser};
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use crate::cli::exit::{Exit, Failure};
-use crate::cli::output::progress_lines;
 use crate::cli::output::reporting::{ReportArguments, ReportWriter};
-use crate::cli::output::{checker_findings, counterexample_files, screen};
+use crate::cli::output::{checker_findings, counterexample_files, progress_lines, screen};
 use crate::cli::{file_name, help_footer, load, option_args, runner};
 use crate::external;
-use crate::protocol::hardened::AnyMutant;
+use crate::protocol::hardened::Mutant;
 use crate::report::format::{self, shell_quote};
 use crate::report::invariants;
 use crate::report::origin::Command;
@@ -74,7 +73,7 @@ pub(in crate::cli) struct Fuzz {
     require_marks: bool,
     /// Inject this bug into `hardened`, and stop when it is found; `faxsim mutants` lists the names
     #[arg(long, value_name = "NAME", value_parser = super::mutants::name_parser(), hide_possible_values = true)]
-    mutant: Option<AnyMutant>,
+    mutant: Option<Mutant>,
     /// Override a scenario value, such as `server1.lines=6`, which no run then varies; can be repeated
     #[arg(long, value_name = "PATH=VALUE")]
     pub(in crate::cli) set: Vec<String>,
@@ -211,7 +210,7 @@ impl Fuzz {
             .chain(option_args("--seed", Some(self.seed)))
             .chain(marks_flag)
             .chain(option_args("--without", self.omitted_kinds()))
-            .chain(option_args("--mutant", self.mutant.map(AnyMutant::name)))
+            .chain(option_args("--mutant", self.mutant.map(Mutant::name)))
             .chain(option_args("--set", &self.set));
         Command::new(words, Some(fingerprint(loaded, "")))
     }
@@ -219,7 +218,7 @@ impl Fuzz {
     /// Returns the scenario overrides: those that the mutant (an injected bug) needs, followed by
     /// `--set`.
     fn overrides_with_mutant(&self) -> Vec<String> {
-        let mutant_overrides = self.mutant.map(mutants::overrides_for);
+        let mutant_overrides = self.mutant.map(mutants::scenario_overrides);
         mutant_overrides.into_iter().flatten().chain(self.set.clone()).collect()
     }
 

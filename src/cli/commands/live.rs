@@ -3,11 +3,10 @@
 //! counterpart.
 
 use std::fmt::Write as _;
-use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
-use std::{env, fs, thread};
+use std::{env, fs, io, thread};
 
 use clap::{Args, ValueEnum};
 use rand::TryRng as _;
@@ -262,7 +261,7 @@ impl Live {
                 if let Some(speed) = self.speed {
                     max_lag = max_lag.max(Duration::from_secs_f64(lag / speed));
                 }
-            } else if until == end {
+            } else if until == end || run.check_limits().is_err() {
                 break;
             } else {
                 thread::sleep(Duration::from_millis(1));
@@ -277,6 +276,7 @@ impl Live {
         if runner::is_interrupted() {
             return Err(Failure::interrupted());
         }
+        run.check_limits()?;
         // The `sites` of a scenario are its servers, plus the shared queue if there is one.
         let servers = (0..scenario.sites().len()).map(ServerId::from);
         let jobs: Vec<JobId> = run.jobs().map(|job| job.id).collect();

@@ -12,10 +12,11 @@ use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::reporting::ReportArguments;
 use crate::cli::output::screen;
 use crate::cli::{help_footer, option_args, runner};
-use crate::protocol::hardened::AnyMutant;
+use crate::protocol::hardened::Mutant;
 use crate::report::origin::Command;
 use crate::report::page::mutants::{self as page, MutantResult};
 use crate::report::{invariants, tables};
+use crate::simulation::RunStopped;
 use crate::verify::mutants;
 
 const EXAMPLES: &str = "  faxsim mutants
@@ -38,17 +39,17 @@ pub(in crate::cli) struct Mutants {
 }
 
 /// Returns the parser for a mutant's name on the command line.
-pub(super) fn name_parser() -> impl TypedValueParser<Value = AnyMutant> {
-    let by_name = |name: String| AnyMutant::all().find(|mutant| mutant.name() == name);
-    PossibleValuesParser::new(AnyMutant::all().map(AnyMutant::name))
+pub(super) fn name_parser() -> impl TypedValueParser<Value = Mutant> {
+    let by_name = |name: String| Mutant::ALL.iter().copied().find(|mutant| mutant.name() == name);
+    PossibleValuesParser::new(Mutant::ALL.iter().copied().map(Mutant::name))
         .map(move |name| by_name(name).expect("the parser accepts only mutant names"))
 }
 
 impl Mutants {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         let filter = self.filter.as_deref().unwrap_or_default();
-        let selected = AnyMutant::all().filter(|mutant| mutant.name().contains(filter));
-        let selected: Vec<AnyMutant> = selected.collect();
+        let selected = Mutant::ALL.iter().copied().filter(|mutant| mutant.name().contains(filter));
+        let selected: Vec<Mutant> = selected.collect();
         if selected.is_empty() {
             let message = format_args!("no mutant has `{filter}` in its name");
             return Err(Failure::new(Exit::Vacuous, message));
@@ -96,19 +97,19 @@ impl Mutants {
 /// Tries to detect a mutant (an injected bug) with the model checker and with the fuzzer. Returns
 /// the result and the elapsed time, or `None` if interrupted.
 fn test_mutant(
-    mutant: AnyMutant,
+    mutant: Mutant,
     mut should_continue: impl FnMut() -> bool,
-) -> Option<(MutantResult, Duration)> {
+) -> Result<(MutantResult, Duration), RunStopped> {
     let started = Instant::now();
-    let check_report = mutants::search_for(mutant, &mut should_continue);
-    let fuzz_outcome = mutants::fuzz_for(
+    let check_report = mutants::find(mutant, &mut should_continue);
+    let fuzz_outcome = mutants::find_in_runs(
         mutant,
         1..=mutants::MAX_RUNS,
         runner::thread_count(None),
         should_continue,
     );
     if runner::is_interrupted() {
-        return None;
+        return Err(RunStopped::Cancelled);
     }
     // `broken` lists the violations found: counterexamples for the model checker, failed runs for
     // the fuzzer.
@@ -121,7 +122,7 @@ fn test_mutant(
         states: counterexample.map_or(check_report.states, |counterexample| counterexample.states),
         runs: (!fuzz_outcome.broken.is_empty()).then_some(fuzz_outcome.runs),
     };
-    Some((result, started.elapsed()))
+    Ok((result, started.elapsed()))
 }
 
 /// Returns a mutant's table row. The violated invariant (`law`) is shown by its display name on a

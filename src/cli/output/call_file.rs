@@ -10,9 +10,10 @@ use super::folder::StagedFolder;
 use crate::cli::exit::Failure;
 use crate::cli::runner::ErrorSlot;
 use crate::ids::ServerId;
+use crate::network::facsimile::V34Rate;
 use crate::ordering::CompactMap;
 use crate::protocol::CallEnd;
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::Annotation;
 use crate::report::xferfaxlog::{CallRecord, LogWriter};
 use crate::scenario::Scenario;
 use crate::simulation::{Direction, FinishedCall, Observer, TraceEvent};
@@ -27,8 +28,8 @@ pub(in crate::cli) struct CallLogWriter<'r, W: Write> {
     scenario: &'r Scenario,
     /// Receives the first write error, which stops the run.
     error_slot: &'r ErrorSlot,
-    /// The latest annotation since the last call. A V.34 call has one just before its record.
-    annotation: Option<Annotation>,
+    /// The rate of the call that is about to be reported, if it used V.34.
+    v34_rate: Option<V34Rate>,
     /// The pages of the call that is about to be reported.
     pages: u32,
     /// Whether another fax follows in that call.
@@ -63,7 +64,7 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
             path,
             scenario,
             error_slot,
-            annotation: None,
+            v34_rate: None,
             pages: 0,
             is_continued: false,
             is_shortened: false,
@@ -77,7 +78,7 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
     }
 
     fn write(&mut self, now: Time, call: &FinishedCall) -> Result<()> {
-        let v34 = self.annotation.take().and_then(Annotation::v34_rate);
+        let v34 = self.v34_rate.take();
         let is_outgoing = call.direction == Direction::Outgoing;
         let open_call = self.open_calls.remove(&(call.server, call.line));
         // A further fax in a call is connected from its start.
@@ -132,11 +133,15 @@ const fn failure_reason(call_end: CallEnd, is_outgoing: bool) -> &'static str {
 
 impl<W: Write> Observer for CallLogWriter<'_, W> {
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
-        self.annotation = Some(*annotation);
-        if let AnnotationKind::CallSummary { pages, is_continued, is_shortened, .. } = annotation.0
-        {
-            (self.pages, self.is_continued, self.is_shortened) =
-                (pages, is_continued, is_shortened);
+        match *annotation {
+            Annotation::V34Call(rate) => self.v34_rate = Some(rate),
+            Annotation::CallSummary { pages, is_continued, is_shortened, .. } => {
+                self.v34_rate = None;
+                self.pages = pages;
+                self.is_continued = is_continued;
+                self.is_shortened = is_shortened;
+            }
+            _ => {}
         }
     }
 

@@ -59,8 +59,8 @@ pub(in crate::cli) fn write(
             varied: varied.collect(),
             out: csv::WriterBuilder::new().has_headers(false).from_writer(Vec::new()),
         };
-        simulation::run(&scenario, &mut rows, progress)?;
-        Some(into_bytes(rows.out))
+        simulation::try_run(&scenario, &mut rows, progress)?;
+        Ok(into_bytes(rows.out))
     };
     for batch in runs.chunks(RUNS_PER_THREAD * runner::thread_count(jobs).get()) {
         for rows in runner::run_parallel(batch, jobs, "runs (fax records)", simulate)? {

@@ -54,7 +54,7 @@ pub(crate) fn test<'a, E>(
     budget: u64,
     source: CauseRuns<'a, E>,
 ) -> Result<TestedCauses, E> {
-    let harms = &results.run.findings.harms;
+    let harms = &results.record.findings.harms;
     let suspects = if harms.is_empty() { Vec::new() } else { suspects::list(site, results) };
     let mut search = CauseSearch {
         runs: BudgetedRuns::new(site, results, budget, source),

@@ -1,8 +1,7 @@
 //! Removes a possible cause from a scenario.
 
 use crate::experiment::offered::{UNLIMITED_LINES, UNLIMITED_STORAGE};
-use crate::ids::parts::Part;
-use crate::ids::{ServerId, TrunkId};
+use crate::ids::{Part, ServerId, TrunkId};
 use crate::record::reruns::{Relief, ReliefKind};
 use crate::scenario::Scenario;
 use crate::units::BitRate;
@@ -60,7 +59,7 @@ impl Relief {
     pub(crate) fn apply_to(&self, scenario: &mut Scenario) {
         match self.kind {
             ReliefKind::Fault => {
-                let mut faults = scenario.site_faults();
+                let mut faults = scenario.faults.clone();
                 faults.retain(|fault| !self.names.contains(&fault.name));
                 scenario.set_faults(faults);
             }

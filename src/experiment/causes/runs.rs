@@ -22,8 +22,8 @@ pub(crate) struct Tally {
 }
 
 impl Tally {
-    fn new(Results { record, run, .. }: &Results) -> Self {
-        let harms = run.findings.harms.iter();
+    fn new(Results { record }: &Results) -> Self {
+        let harms = record.findings.harms.iter();
         Self {
             counts: harms
                 .map(|harm| (HarmClass::of(harm), harm.reason.name().to_owned(), harm.count))

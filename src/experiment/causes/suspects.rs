@@ -1,7 +1,7 @@
 //! Lists what a run makes plausible as a cause of its harm. A needless suspect costs only a rerun.
 
 use crate::experiment::batches::{has_batches, lower_priorities};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::record::Results;
 use crate::record::causes::{Cause, FailureReason, MIN_NOTICEABLE_DELAY};
 use crate::record::findings::{Harm, HarmReason, RunFindings};
@@ -52,7 +52,7 @@ pub(super) fn only_moves_calls(relief: &Relief) -> bool {
 
 /// Returns the single changes to try, in the order of their kinds.
 pub(super) fn list(site: &LoadedScenario, results: &Results) -> Vec<Relief> {
-    let (scenario, findings) = (&site.scenario, &results.run.findings);
+    let (scenario, findings) = (&site.scenario, &results.record.findings);
     let (mut suspects, is_loaded) =
         (incidents(scenario, findings), findings.harms.iter().any(depends_on_load));
     for source in
@@ -144,8 +144,8 @@ fn far_ends(scenario: &Scenario, findings: &RunFindings) -> Option<Relief> {
 }
 
 /// Returns whether a `kind` of capacity was ever used up, or harmed faxes waited for it.
-fn was_short(kind: ReliefKind, Results { record, run, .. }: &Results) -> bool {
-    let (findings, mut servers) = (&run.findings, record.servers.iter());
+fn was_short(kind: ReliefKind, Results { record }: &Results) -> bool {
+    let (findings, mut servers) = (&record.findings, record.servers.iter());
     match kind {
         ReliefKind::Lines => {
             has_waited(findings, Cause::Line)
@@ -180,13 +180,13 @@ fn has_waited(findings: &RunFindings, cause: Cause) -> bool {
 }
 
 /// Returns the options of each setting that may help, the mildest first.
-fn advice(site: &LoadedScenario, Results { record, run, .. }: &Results) -> Vec<Vec<String>> {
+fn advice(site: &LoadedScenario, Results { record }: &Results) -> Vec<Vec<String>> {
     let (servers, mut settings) = (&site.scenario.servers, Vec::new());
-    if site.scenario.requires_second_copy() && !run.findings.outages.is_empty() {
+    if site.scenario.requires_second_copy() && !record.findings.outages.is_empty() {
         settings.push(vec![ACCEPT_ONE_COPY.to_owned()]);
     }
     let assumptions = site.scenario.policy().assumptions();
-    let is_cut = run
+    let is_cut = record
         .findings
         .outages
         .iter()
@@ -194,11 +194,11 @@ fn advice(site: &LoadedScenario, Results { record, run, .. }: &Results) -> Vec<V
     if site.scenario.is_hardened()
         && assumptions.copies > 1
         && !assumptions.probes_need_trunk
-        && (is_cut || run.findings.faxes.duplicates > 0)
+        && (is_cut || record.findings.faxes.duplicates > 0)
     {
         settings.push(vec!["settings.hardened.fencing=strict".to_owned()]);
     }
-    if run.findings.has_failure(FailureReason::CallerBusy)
+    if record.findings.has_failure(FailureReason::CallerBusy)
         && record.servers.iter().any(|server| server.helped > 0)
     {
         let lines = servers.iter().map(|server| server.lines).max().unwrap_or(1);
@@ -211,10 +211,10 @@ fn advice(site: &LoadedScenario, Results { record, run, .. }: &Results) -> Vec<V
             );
         }
     }
-    if run.findings.has_failure(FailureReason::CallerBusy) && record.outgoing.offered > 0 {
+    if record.findings.has_failure(FailureReason::CallerBusy) && record.outgoing.offered > 0 {
         settings.extend([4, 2].map(|divisor| with_reserved_lines(site, divisor)));
     }
-    if run.findings.harms.iter().any(depends_on_load) {
+    if record.findings.harms.iter().any(depends_on_load) {
         settings.extend(without_reservations(site));
         settings.extend(
             lower_priorities(&site.scenario)

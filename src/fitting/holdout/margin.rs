@@ -5,6 +5,7 @@ use super::statistic::line_tolerance;
 use super::{HoldoutTest, TARGET_BLOCKING};
 use crate::fitting::from_log::{BlockingCurve, SiteLog, SiteSummary};
 use crate::scenario::ScenarioError;
+use crate::simulation::RunStopped;
 use crate::units::Time;
 
 /// The scatter of fewer days says little.
@@ -44,13 +45,13 @@ impl<'s> MarginCheck<'s> {
         (1..=(SIMULATED_CALLS / self.logged.blocking.calls()).ceil().min(MAX_RUNS) as u64).collect()
     }
 
-    /// Runs the model over the time of the log. Returns `None` if `progress` cancels the run.
+    /// Runs the model over the time of the log. Fails if `progress` cancels the run.
     pub(crate) fn run(
         &self,
         seed: u64,
         progress: &mut dyn FnMut(Time) -> bool,
-    ) -> Option<BlockingCurve> {
-        Some(self.model.run(seed, progress)?.blocking)
+    ) -> Result<BlockingCurve, RunStopped> {
+        Ok(self.model.run(seed, progress)?.blocking)
     }
 
     pub(crate) fn shortfall(&self, runs: &[BlockingCurve]) -> Option<Shortfall> {

@@ -13,7 +13,7 @@ use self::recorder::CallRecorder;
 use crate::call_logs::{Direction, ObservedCall};
 use crate::fitting::from_log::{SiteLog, SiteSummary};
 use crate::scenario::{Overrides, Scenario, ScenarioError, parse};
-use crate::simulation::Simulation;
+use crate::simulation::{RunStopped, Simulation};
 use crate::units::{Span, Time};
 
 /// The seeds of the model's runs.
@@ -57,12 +57,12 @@ impl<'s> HoldoutTest<'s> {
         self.split.as_ref().map(|(_, late)| late)
     }
 
-    /// Runs the model over the tested period. Returns `None` if `progress` cancels the run.
+    /// Runs the model over the tested period. Fails if `progress` cancels the run.
     pub(crate) fn run(
         &self,
         seed: u64,
         progress: &mut dyn FnMut(Time) -> bool,
-    ) -> Option<SiteSummary> {
+    ) -> Result<SiteSummary, RunStopped> {
         let tested = self.holdout().unwrap_or(self.site);
         let scenario = Scenario { seed, ..self.model.clone() };
         let mut recorder = CallRecorder::new(tested);
@@ -71,7 +71,7 @@ impl<'s> HoldoutTest<'s> {
         let end = self.holdout().and_then(SiteLog::early_end);
         let is_logged = |call: &ObservedCall| end.is_none_or(|end| call.start <= end);
         let calls = recorder.calls.into_iter().filter(is_logged);
-        Some(tested.with_simulated_calls(calls).summary_of_included_hours())
+        Ok(tested.with_simulated_calls(calls).summary_of_included_hours())
     }
 
     /// Compares the tested period with `runs`, by all that the log records. `overall` is the summary

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use crate::call_logs::{CallOutcome, Direction, LogCapabilities, ObservedCall};
 use crate::fitting::from_log::SiteLog;
 use crate::protocol::CallEnd;
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::Annotation;
 use crate::simulation::{self, Observer, TraceEvent};
 use crate::units::Time;
 
@@ -34,7 +34,7 @@ impl<'r> CallRecorder<'r> {
 
 impl Observer for CallRecorder<'_> {
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
-        if let AnnotationKind::CallSummary { pages, .. } = annotation.0 {
+        if let Annotation::CallSummary { pages, .. } = *annotation {
             self.pages = pages;
         }
     }

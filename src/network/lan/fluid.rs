@@ -38,8 +38,7 @@ use super::paths::PathTable;
 use super::sharing::{SharedResource, octets_to_work, work_to_octets};
 use super::{BridgeConfig, LanConfig, LanEvent, LanEventSink, LanPath};
 use crate::engine::FastMap;
-use crate::ids::parts::Part;
-use crate::ids::{BridgeId, LanId};
+use crate::ids::{BridgeId, LanId, Part};
 use crate::units::{BitRate, Octets, Span, Time};
 
 /// The longest message that fits in one TCP segment on Ethernet: an MTU of 1,500 bytes minus the IP

@@ -3,8 +3,7 @@
 use std::collections::VecDeque;
 
 use super::{BridgeConfig, LanConfig};
-use crate::ids::parts::Part;
-use crate::ids::{BridgeId, LanId};
+use crate::ids::{BridgeId, LanId, Part};
 use crate::units::Span;
 
 /// The path from one LAN to another: alternating LANs and bridges, including both ends.

@@ -82,10 +82,8 @@ use crate::ids::{JobId, ServerId};
 use job::{Job, Task};
 
 pub use mutant::Mutant;
-pub(crate) use mutant::{AnyMutant, RecordMutant};
 pub(crate) use replication::RecordMessage;
-pub(crate) use settings::{AllSettings, Fencing, Settings};
-pub use settings::{HardenedSettings, Section};
+pub use settings::{Fencing, HardenedSettings};
 
 /// A fax server that runs the `hardened` protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -186,7 +184,7 @@ impl Server {
 /// outbox.
 struct StepContext<'a, O> {
     server: &'a mut Server,
-    settings: &'a Settings,
+    settings: &'a HardenedSettings,
     out: &'a mut O,
     /// A peer that may not be receiving this server's LAN traffic. During this step, control
     /// messages to that peer are also sent over the PSTN.
@@ -201,10 +199,6 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns whether the bug `mutant` is injected.
     fn has_mutant(&self, mutant: Mutant) -> bool {
         self.settings.has_mutant(mutant)
-    }
-
-    fn has_record_mutant(&self, mutant: RecordMutant) -> bool {
-        self.settings.mutant == Some(AnyMutant::Record(mutant))
     }
 
     fn job(&mut self, id: JobId) -> Option<&mut Job> {

@@ -2,8 +2,8 @@
 //! checkers detect them.
 //!
 //! This file only describes the bugs. The protocol code injects each one behind a one-line
-//! `has_mutant` check. The last three are injected outside the protocol's state machine, into the
-//! in-memory state of the server's resources ([`VolatileState`](crate::station::VolatileState)).
+//! `has_mutant` check. Those of reservations and timers are injected outside the protocol's state
+//! machine, into the in-memory state of the server's resources ([`VolatileState`](crate::station::VolatileState)).
 //!
 //! In the descriptions, a *mirror* is the peer that holds the second copy of a job (one fax), and
 //! the *journal* is a server's durable state. A fax is *in doubt* if it may or may not have been
@@ -126,11 +126,6 @@ mutants! {
     LinePromisedTwice = "line-promised-twice",
     /// The first timer that a server starts for a fax after a restart never fires.
     TimerLostAtRestart = "timer-lost-at-restart",
-}
-
-mutants! {
-    /// A bug in the rule for the replicated record. [`Mutant`] cannot gain variants.
-    pub(crate) enum RecordMutant;
     /// An owner dials before its intent is committed.
     DialBeforeCommit = "dial-before-commit",
     /// A server votes for a record from an older term.
@@ -139,49 +134,6 @@ mutants! {
     TombstoneDroppedEarly = "tombstone-dropped-early",
     /// A second copy is placed without regard to failure domains.
     DomainsIgnored = "domains-ignored",
-}
-
-/// Any bug that the `mutant` setting can name.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(untagged)]
-pub(crate) enum AnyMutant {
-    Public(Mutant),
-    Record(RecordMutant),
-}
-
-impl AnyMutant {
-    pub(crate) fn all() -> impl Iterator<Item = Self> {
-        let public = Mutant::ALL.iter().copied().map(Self::Public);
-        public.chain(RecordMutant::ALL.iter().copied().map(Self::Record))
-    }
-
-    pub(crate) const fn name(self) -> &'static str {
-        match self {
-            Self::Public(mutant) => mutant.name(),
-            Self::Record(mutant) => mutant.name(),
-        }
-    }
-
-    pub(crate) const fn fault(self) -> &'static str {
-        match self {
-            Self::Public(mutant) => mutant.fault(),
-            Self::Record(mutant) => mutant.fault(),
-        }
-    }
-
-    pub(crate) const fn public(self) -> Option<Mutant> {
-        if let Self::Public(mutant) = self { Some(mutant) } else { None }
-    }
-}
-
-/// Prints only the inner variant, because study fingerprints hash this text.
-impl fmt::Debug for AnyMutant {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Public(mutant) => fmt::Debug::fmt(mutant, f),
-            Self::Record(mutant) => fmt::Debug::fmt(mutant, f),
-        }
-    }
 }
 
 impl fmt::Display for Mutant {

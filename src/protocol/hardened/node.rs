@@ -6,18 +6,17 @@
 
 use super::peers::{self, Reachability};
 use super::replication::NOT_VOUCHING;
-use super::{Mutant, Server, Settings, StepContext};
+use super::{HardenedSettings, Mutant, Server, StepContext};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::contract::{Assumptions, ClusterLayout, Protocol};
 use crate::protocol::interface::{DiagnosisReason, Input, Outbox};
 use crate::protocol::message::{HandoverId, HandoverSide, Message, Term};
-use crate::protocol::selection;
-use crate::protocol::{NodeView, Rules, ServerSetup};
+use crate::protocol::{NodeView, Rules, ServerSetup, selection};
 
 impl Protocol for Server {
-    type Settings = Settings;
+    type Settings = HardenedSettings;
 
-    fn nodes(settings: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
+    fn nodes(settings: &HardenedSettings, layout: &ClusterLayout<'_>) -> Vec<Self> {
         let mut servers: Vec<_> = layout.servers.iter().cloned().map(Self::new).collect();
         let has_partial_peers =
             layout.servers.iter().any(|it| it.peers.len() + 1 < layout.servers.len());
@@ -33,7 +32,7 @@ impl Protocol for Server {
         servers
     }
 
-    fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
+    fn step(&mut self, settings: &HardenedSettings, input: Input, out: &mut impl Outbox) {
         let mut context = StepContext {
             server: self,
             settings,
@@ -119,8 +118,8 @@ impl Protocol for Server {
         view
     }
 
-    fn assumptions(settings: &Settings) -> Assumptions {
-        Rules::from(*settings).assumptions()
+    fn assumptions(settings: &HardenedSettings) -> Assumptions {
+        Rules::Hardened(*settings).assumptions()
     }
 
     fn waiting_for_line(&self) -> Option<usize> {
@@ -141,7 +140,7 @@ impl Protocol for Server {
         self.mirror(id).or_else(|| Some(self.jobs.get(id)?.spare_copy?.peer))
     }
 
-    fn timeless(settings: Settings) -> Settings {
+    fn timeless(settings: HardenedSettings) -> HardenedSettings {
         settings.with_uniform_durations()
     }
 
@@ -172,7 +171,7 @@ impl Protocol for Server {
 
     fn stays_idle(
         &self,
-        settings: &Settings,
+        settings: &HardenedSettings,
         from: ServerId,
         message: &Message,
         is_referenced: bool,

@@ -6,7 +6,7 @@
 //! *delegator*. The *driver* is the simulator or live
 //! server that runs the protocol.
 
-use super::Settings;
+use super::HardenedSettings;
 use super::job::{
     DocumentLocation, Handover, InboundState, Job, OutboundState, PageState, ReceptionState,
     RetrievalState, SendPhase, Task,
@@ -33,7 +33,7 @@ impl Job {
     /// the wait.
     pub(super) fn retry_delay(
         &self,
-        settings: &Settings,
+        settings: &HardenedSettings,
         RetryContext { should_evacuate, asks_while_queued, needs_adoption }: RetryContext,
         is_dead: impl Fn(ServerId) -> bool,
     ) -> Option<Span> {
@@ -74,7 +74,7 @@ impl Job {
     fn inbound_retry_delay(
         &self,
         inbound: &InboundState,
-        settings: &Settings,
+        settings: &HardenedSettings,
         should_evacuate: bool,
     ) -> Option<Span> {
         let can_evacuate = should_evacuate && self.is_parked_locally();
@@ -132,7 +132,7 @@ impl Job {
 
 fn outbound_retry_delay(
     outbound: &OutboundState,
-    settings: &Settings,
+    settings: &HardenedSettings,
     asks_while_queued: bool,
     is_dead: impl Fn(ServerId) -> bool,
 ) -> Option<Span> {
@@ -162,6 +162,9 @@ fn outbound_retry_delay(
 
 /// Returns whether to wait for a dead helper to restart and report, instead of sending the fax
 /// again. Resending is ruled out by at-most-once delivery, or by the loss of the local document.
-pub(super) fn should_await_dead_helper(outbound: &OutboundState, settings: &Settings) -> bool {
+pub(super) fn should_await_dead_helper(
+    outbound: &OutboundState,
+    settings: &HardenedSettings,
+) -> bool {
     settings.delivery == Delivery::AtMostOnce || !outbound.stored
 }

@@ -19,7 +19,7 @@
 //! | confirmation of a release | It counts only for the release that it names, which is issued once. |
 //! | wanted, from the receiver | This message is always ignored. |
 
-use super::{RecordMessage, Server, Settings};
+use super::{HardenedSettings, RecordMessage, Server};
 use crate::ids::ServerId;
 use crate::protocol::Protocol;
 use crate::protocol::interface::{DynOutbox, Input, Node, Output};
@@ -31,7 +31,7 @@ impl Server {
     /// whether another message on its way to this server refers to the same handover.
     pub(super) fn is_permanently_ignored(
         &self,
-        settings: &Settings,
+        settings: &HardenedSettings,
         from: ServerId,
         message: &Message,
         has_related_message_in_transit: bool,

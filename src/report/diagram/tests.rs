@@ -169,7 +169,7 @@ fn boxes_are_apart_and_frames_hold_exactly_their_parts() {
                 overlapping.filter(|it| framed.contains(&group) || !framed.contains(it));
             let inside: BTreeSet<_> = overlapping.flat_map(|it| groups.names(it)).collect();
             let domain =
-                scenario.failure_domains().iter().find(|it| it.name == groups.names(group)[0]);
+                scenario.failure_domains.iter().find(|it| it.name == groups.names(group)[0]);
             let parts =
                 domain.filter(|_| framed.contains(&group)).into_iter().flat_map(|it| &it.parts);
             assert_eq!(inside, parts.map(|part| part.owner(&scenario)).collect(), "seed {seed}");

@@ -1,7 +1,6 @@
 //! The elements of a site and the links between them.
 
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::record::Record;
 use crate::record::time_series::NetworkLayout;
 use crate::scenario::{FaxNumber, Name, Routing, Scenario};
@@ -132,7 +131,7 @@ impl Wiring {
         wiring.add_clients_and_balancers(scenario, offsets);
         wiring.flag_servers_without_callers(scenario, offsets);
         wiring.add_domains(scenario, offsets);
-        for &part in scenario.assumed_redundant() {
+        for &part in &scenario.assumed_redundant {
             let relation = match part {
                 Part::Storage(_) => Relation::RedundantDisk,
                 Part::Unit(_) => Relation::RedundantModem,
@@ -237,7 +236,7 @@ impl Wiring {
                 Relation::Redundant,
                 (!scenario.is_single_balancer(&group.name)).then_some(element),
             );
-            let balancer = scenario.load_balancers().iter().find(|(name, _)| *name == group.name);
+            let balancer = scenario.load_balancers().find(|(name, _)| **name == group.name);
             let routing = balancer.map_or(Routing::Ordered, |(_, it)| it.routing);
             let name = Routing::NAMES.iter().find(|(_, it)| *it == routing);
             self.elements[element].note = name.map(|(name, _)| *name);
@@ -288,7 +287,7 @@ impl Wiring {
     }
 
     fn add_domains(&mut self, scenario: &Scenario, offsets: Offsets) {
-        for domain in scenario.failure_domains().iter().filter(|domain| !domain.parts.is_empty()) {
+        for domain in scenario.failure_domains.iter().filter(|domain| !domain.parts.is_empty()) {
             let element = self.add(Kind::Domain, &domain.name, None);
             for (index, client) in scenario.terminals.iter().enumerate() {
                 if domain.parts.contains(&Part::Lan(client.lan.id()))

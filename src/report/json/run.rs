@@ -13,7 +13,7 @@ use crate::record::revision::REVISION;
 /// Renders the analysis of a run (fax counts, outages, and the causes of losses and delays), and
 /// every metric keyed by name.
 pub(crate) fn render(results: &Results) -> String {
-    let (record, findings) = (&results.record, &results.run.findings);
+    let (record, findings) = (&results.record, &results.record.findings);
     let (faxes, causes) = (findings.faxes, &findings.causes);
     let harms = if causes.harms.is_empty() { &findings.harms } else { &causes.harms };
     let metrics =

@@ -12,12 +12,12 @@ use super::{
     timeline, what_if_link,
 };
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::record::findings::{FaxCounts, PartState, RunFindings};
+use crate::record::findings::PartState;
 use crate::record::load_balance::ServerLoad;
 use crate::record::time_series::{NotableJob, OutagePeriod, RunData, TimeSeries};
 use crate::record::timeline::{RunTimeline, SLOW_AFTER_SECS};
 use crate::record::verdict::CheckVerdict;
-use crate::record::{ExtendedMetrics, OnTimeCounts, Record, Results, ServerRecord, TakeoverCount};
+use crate::record::{OnTimeCounts, Record, Results, ServerRecord, TakeoverCount};
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::diagram::{Diagram, Wiring, utilisation};
 use crate::report::figure::{Figure, over_time, topology};
@@ -191,33 +191,6 @@ fn load_panels<'a>(run: RunData<'a>, waiting: &'a [f64]) -> Vec<over_time::Panel
     panels
 }
 
-/// Renders the page of `run` with its `figures`. `files` are the names of the files written beside
-/// the page.
-///
-/// The page omits the timeline, the delivery time charts and the causes of problems, because `run`
-/// does not have the data for them.
-pub fn html(
-    run: RunData<'_>,
-    figures: &[Figure],
-    expectations: &[ExpectationResult],
-    command: &Command,
-    files: &[&str],
-) -> String {
-    let record = run.record.clone();
-    let findings = RunFindings { faxes: FaxCounts::from_record(&record), ..RunFindings::default() };
-    let extended = ExtendedMetrics { findings, ..ExtendedMetrics::default() };
-    let results = Results { record, run: extended, servers: Vec::new(), traffic: Vec::new() };
-    let report = RunReport {
-        run,
-        results: &results,
-        run_timeline: &RunTimeline::default(),
-        diagram: None,
-        figures,
-        expectations,
-    };
-    report.html(&report.charts(), command, files)
-}
-
 /// The inputs of a run's page.
 #[derive(Clone, Copy)]
 pub(crate) struct RunReport<'a> {
@@ -252,14 +225,14 @@ impl RunReport<'_> {
     /// Returns the page's main charts, omitting those for which the run has no data.
     pub(crate) fn charts(&self) -> Vec<CaptionedChart> {
         let Self { run, run_timeline, results, .. } = self;
-        let outages = results.run.findings.outages.iter();
+        let outages = results.record.findings.outages.iter();
         let paused = outages.filter(|it| it.downtime.state == PartState::Paused);
         let paused_servers: Vec<_> = paused.map(|it| it.component.owner.as_str()).collect();
         let overview = (!run_timeline.faxes.is_empty()).then(|| {
             (timeline::draw(*run, run_timeline, &paused_servers), String::new(), String::new())
         });
         let breakdown =
-            delivery_times::breakdown_chart(&results.run.findings, &run_timeline.latencies).map(
+            delivery_times::breakdown_chart(&results.record.findings, &run_timeline.latencies).map(
                 |(chart, heading)| {
                     (chart, heading, "Mean time per delivered fax, by cause.".to_owned())
                 },
@@ -268,7 +241,7 @@ impl RunReport<'_> {
             delivery_times::distribution_chart(&run_timeline.latencies).map(|(chart, heading)| {
                 (chart, heading, "Percentage of faxes delivered within a given time.".to_owned())
             });
-        let reruns = causes::chart(&results.run.findings)
+        let reruns = causes::chart(&results.record.findings)
             .map(|chart| (chart.clone(), chart.title, causes::CAPTION.to_owned()));
         overview
             .into_iter()
@@ -331,7 +304,7 @@ impl RunReport<'_> {
         let body = html! {
             (page_header(&run_context(record, files), &result, &cause, &self.key_figures()))
             @if !main_findings.is_empty() { ul.findings { @for finding in &main_findings { li { (super::prose(finding)) } } } }
-            @for caveat in &results.run.findings.caveats { (render_warning(caveat)) }
+            @for caveat in &results.record.findings.caveats { (render_warning(caveat)) }
             @for expectation in expectations.iter().filter(|it| it.verdict != CheckVerdict::Passed) {
                 p.harm { b { (expectation.verdict.word()) } " The scenario expects " (expectation.claim) ". Observed: " (expectation.seen) "." }
             }

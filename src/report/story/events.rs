@@ -6,11 +6,12 @@ use super::{
     BlockedCallOutcome, CallFailure, CancelReason, JobEnd, JobEvent, MessageKind, NetworkComponent,
     NetworkEvent, Reachability, Sentence, StoryMessage,
 };
+use crate::ids;
 use crate::ids::ServerId;
 use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{CallEnd, HandoverSide, Medium, Message, Node, Part, Parts, Request};
 use crate::record::events::{Departure, Outcome, Settlement, TraceEvent};
-use crate::scenario::{self, Scenario};
+use crate::scenario::Scenario;
 use crate::units::Time;
 
 /// Returns the number of the job that `message` concerns, or 0 for a custom message without one.
@@ -30,11 +31,13 @@ pub(crate) fn sentence_for_event<'s>(
     let (job, job_event) = match *event {
         TraceEvent::Departure(ref departure) => return sentence_for_message(context, departure),
         TraceEvent::FaultBegins { part, line } => {
-            return network_sentence(NetworkEvent::Fails(to_component(scenario, part, line)));
+            return network_sentence(NetworkEvent::Fails(to_component(scenario, part, line)?));
         }
         TraceEvent::Repaired { part, line } => {
-            return network_sentence(NetworkEvent::Works(to_component(scenario, part, line)));
+            return network_sentence(NetworkEvent::Works(to_component(scenario, part, line)?));
         }
+        TraceEvent::Paused(id) => return network_sentence(NetworkEvent::Pauses(name(id))),
+        TraceEvent::Resumed(id) => return network_sentence(NetworkEvent::Resumes(name(id))),
         TraceEvent::GoesSlow(id) => return network_sentence(NetworkEvent::GoesSlow(name(id))),
         TraceEvent::SlowNoMore(id) => return network_sentence(NetworkEvent::SlowNoMore(name(id))),
         TraceEvent::DrainBegins(id) => {
@@ -143,33 +146,31 @@ fn settlement_event(now: Time, settlement: &Settlement) -> JobEvent<'static> {
     JobEvent::Settled(outcome, now.since(settlement.arrived).as_secs_f64())
 }
 
-/// Converts a failed or repaired `part` to a component with a name. `line` is zero-based.
+/// Converts a failed or repaired `part` to a component with a name. `line` is zero-based. Stories
+/// do not mention the failures of load balancers and clients.
 fn to_component(
     scenario: &Scenario,
-    part: scenario::Part,
+    part: ids::Part,
     line: Option<u32>,
-) -> NetworkComponent<'_> {
+) -> Option<NetworkComponent<'_>> {
     let server_name = |id: ServerId| scenario.name_of(Node::Server(id));
     // Number lines from 1, so that 0 means no line.
     let line_number = line.map_or(0, |line| line + 1);
-    match part {
-        // A fault of a whole server has a line number only if it is a pause, in which the server
-        // freezes and later resumes. `NetworkComponent` has no variant for a pause, and encodes it
-        // as line 0.
-        scenario::Part::Server(id) if line_number > 0 => NetworkComponent::Line(server_name(id), 0),
-        scenario::Part::Server(id) => NetworkComponent::Server(server_name(id)),
-        scenario::Part::Line(id) => NetworkComponent::Line(server_name(id), line_number),
-        scenario::Part::Hook(id) => NetworkComponent::Hook(server_name(id), line_number),
-        scenario::Part::Unit(id) => NetworkComponent::Unit(server_name(id)),
-        scenario::Part::Storage(id) => NetworkComponent::Storage(server_name(id)),
-        scenario::Part::Imaging(id) => NetworkComponent::Imaging(server_name(id)),
-        scenario::Part::Lan(id) => NetworkComponent::Link(&scenario.lans[id.index()].name),
-        scenario::Part::Bridge(id) => NetworkComponent::Link(&scenario.bridges[id.index()].name),
-        scenario::Part::Trunk(id) => NetworkComponent::Trunk(&scenario.trunks[id.index()].name),
-        scenario::Part::Facsimile(id) => {
+    Some(match part {
+        ids::Part::Server(id) => NetworkComponent::Server(server_name(id)),
+        ids::Part::Line(id) => NetworkComponent::Line(server_name(id), line_number),
+        ids::Part::Hook(id) => NetworkComponent::Hook(server_name(id), line_number),
+        ids::Part::Unit(id) => NetworkComponent::Unit(server_name(id)),
+        ids::Part::Storage(id) => NetworkComponent::Storage(server_name(id)),
+        ids::Part::Imaging(id) => NetworkComponent::Imaging(server_name(id)),
+        ids::Part::Lan(id) => NetworkComponent::Link(&scenario.lans[id.index()].name),
+        ids::Part::Bridge(id) => NetworkComponent::Link(&scenario.bridges[id.index()].name),
+        ids::Part::Trunk(id) => NetworkComponent::Trunk(&scenario.trunks[id.index()].name),
+        ids::Part::Facsimile(id) => {
             NetworkComponent::Facsimile(&scenario.facsimiles[id.index()].name)
         }
-    }
+        ids::Part::Balancer(_) | ids::Part::Client(_) => return None,
+    })
 }
 
 /// Returns those of a server's `parts` (its resources) that can be reserved: disk space and lines.

@@ -266,9 +266,7 @@ fn describe_call_failure(server: &str, job: u32, failure: CallFailure) -> String
 pub enum NetworkComponent<'a> {
     /// A whole server.
     Server(&'a str),
-    /// A server's line, numbered from 1, that is out of order or occupied by an unrelated call. As
-    /// a special case, line 0 stands for a pause, in which the whole server freezes and later
-    /// resumes.
+    /// A server's line, numbered from 1, that is out of order or occupied by an unrelated call.
     Line(&'a str, u32),
     /// A server's line, numbered from 1, that stays off-hook after its call.
     Hook(&'a str, u32),
@@ -320,6 +318,10 @@ pub enum NetworkEvent<'a> {
     Fails(NetworkComponent<'a>),
     /// A component recovers.
     Works(NetworkComponent<'a>),
+    /// The server freezes.
+    Pauses(&'a str),
+    /// The frozen server continues.
+    Resumes(&'a str),
     /// The server's image processing slows down.
     GoesSlow(&'a str),
     /// The server's image processing returns to normal speed.
@@ -374,6 +376,7 @@ impl NetworkEvent<'_> {
         match (*earlier, *self) {
             (Self::Fails(old), Self::Works(new)) => old == new,
             (Self::GoesSlow(old), Self::SlowNoMore(new))
+            | (Self::Pauses(old), Self::Resumes(new))
             | (Self::DrainBegins(old), Self::Drained(new) | Self::DrainEnds(new))
             // A restarted server has forgotten its drain state and its view of its peers.
             | (Self::Drained(old) | Self::Reach(old, ..), Self::Works(NetworkComponent::Server(new)))
@@ -390,6 +393,7 @@ impl NetworkEvent<'_> {
         matches!(
             self,
             Self::Fails(_)
+                | Self::Pauses(_)
                 | Self::GoesSlow(_)
                 | Self::DrainBegins(_)
                 | Self::Drained(_)
@@ -405,7 +409,6 @@ impl fmt::Display for NetworkEvent<'_> {
         match self {
             Self::Fails(component) => match component {
                 NetworkComponent::Server(_) => write!(f, "{component} goes down."),
-                NetworkComponent::Line(server, 0) => write!(f, "{server} pauses."),
                 NetworkComponent::Line(..) => write!(f, "{component} is unavailable."),
                 NetworkComponent::Hook(..) => write!(f, "{component} stays busy after its call."),
                 NetworkComponent::Storage(_) => {
@@ -418,13 +421,12 @@ impl fmt::Display for NetworkEvent<'_> {
             Self::Works(component) => match component {
                 NetworkComponent::Facsimile(_) => write!(f, "{component} is switched on."),
                 NetworkComponent::Server(_) => write!(f, "{component} is up again."),
-                NetworkComponent::Line(server, 0) => {
-                    write!(f, "{server} continues after its pause.")
-                }
                 NetworkComponent::Line(..) => write!(f, "{component} can be used again."),
                 NetworkComponent::Hook(..) => write!(f, "{component} is idle again."),
                 _ => write!(f, "{component} works again."),
             },
+            Self::Pauses(server) => write!(f, "{server} pauses."),
+            Self::Resumes(server) => write!(f, "{server} continues after its pause."),
             Self::GoesSlow(server) => {
                 write!(f, "{} slows down.", NetworkComponent::Imaging(server))
             }

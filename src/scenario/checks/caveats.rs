@@ -1,26 +1,14 @@
 //! The reasons to doubt a scenario's results: the records and measurements behind it, servers
 //! that bypass its trunks, and events that never happen.
 
-use crate::scenario::SiteFault;
 use crate::scenario::calendar::WEEK;
 use crate::scenario::sections::root::Scenario;
-use crate::scenario::syntax::parsers::{one_or_many, text};
-use crate::scenario::syntax::section::section;
-use crate::scenario::{Arrivals, FaultSchedule};
+use crate::scenario::{Arrivals, FaultSchedule, Traffic};
 use crate::units::{Span, Time};
 
 const NO_SUBMISSIONS: &str = "The replayed log has no submission times, so outgoing faxes are \
     offered at their first call. Delivery times leave out how long they had really been queued, \
     and can be far too short.";
-
-section! {
-    /// The known weaknesses of a model that was fitted to call records.
-    pub(crate) struct FitWarnings {
-        /// Weaknesses that `faxsim new --from-log` found in this model, such as a failed holdout
-        /// test. `faxsim plan`, `run` and `compare` repeat them.
-        fit_warnings: Option<Vec<String>> = one_or_many(text()), optional;
-    }
-}
 
 fn add_new(sentences: &mut Vec<String>, more: impl IntoIterator<Item = String>) {
     for sentence in more {
@@ -84,8 +72,8 @@ impl Scenario {
         if runs_without_it == 0 || !self.has_triggered_faults() {
             return None;
         }
-        let faults = self.active_faults().filter(SiteFault::needs_trigger);
-        let names: Vec<_> = faults.map(|fault| fault.name).collect();
+        let faults = self.active_faults().filter(|fault| fault.needs_trigger());
+        let names: Vec<_> = faults.map(|fault| fault.name.clone()).collect();
         let subject = if names.len() == 1 { "Fault" } else { "At least one of the faults" };
         let extent =
             if runs > 1 { format!(" in {runs_without_it} of {runs} runs") } else { String::new() };
@@ -171,7 +159,7 @@ impl Scenario {
             };
             if last_start.zip(duration).is_some_and(|(start, duration)| is_covered(start, duration))
             {
-                covered.push(fault.name);
+                covered.push(fault.name.clone());
             }
         }
         for drain in &self.drains {
@@ -228,15 +216,11 @@ impl Scenario {
 
     /// Returns the caveats that come from the call records behind the scenario.
     pub(in crate::scenario) fn record_caveats(&self) -> Vec<String> {
-        let extensions = &self.settings.extensions;
-        let lacks_submissions = self.traffic.iter().filter(|it| it.active).any(|traffic| {
-            extensions.replays.get(&traffic.name).is_some_and(|it| it.lacks_submissions)
-        });
-        let warnings = extensions
-            .fit_warnings
-            .iter()
-            .chain(&extensions.log_warnings)
-            .map(|text| text.replace(char::is_control, " "));
+        let replays: Vec<_> = self.active_traffic().filter_map(Traffic::replay_details).collect();
+        let lacks_submissions = replays.iter().any(|replay| replay.lacks_submissions);
+        let of_logs = replays.iter().flat_map(|replay| &replay.warnings);
+        let warnings = self.fit_warnings.iter().flatten().chain(of_logs);
+        let warnings = warnings.map(|text| text.replace(char::is_control, " "));
         warnings.chain(lacks_submissions.then(|| NO_SUBMISSIONS.to_owned())).collect()
     }
 }

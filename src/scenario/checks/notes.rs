@@ -1,8 +1,6 @@
 //! Notes about values that are valid, but may not have the effect that the user expects. A note
 //! points at its value like an error does.
 
-use std::fmt;
-
 use super::unusable::{self, UnusablePart};
 use crate::scenario::hours::hylafax_difference;
 use crate::scenario::sections::custom_strategies::truncation_warnings;
@@ -20,8 +18,8 @@ const DEFAULT_POLICY: &str = "`policy` is not set, so it is `patent`, under whic
     share load; for standalone servers, set `policy = \"conventional\"`";
 
 /// The notes about one scenario.
-#[derive(Clone, Default)]
-pub(in crate::scenario) struct Notes {
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Notes {
     default_policy: Option<ScenarioError>,
     send_windows: Vec<ScenarioError>,
     v34: V34Effect,
@@ -30,21 +28,6 @@ pub(in crate::scenario) struct Notes {
     trunks: TrunkWarnings,
     early_expiries: Vec<ScenarioError>,
     ignored_weights: Vec<ScenarioError>,
-}
-
-/// The keys of released searches hash this output, so it has only the fields of their time.
-#[expect(clippy::missing_fields_in_debug)]
-impl fmt::Debug for Notes {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Notes")
-            .field("default_policy", &self.default_policy)
-            .field("send_windows", &self.send_windows)
-            .field("v34", &self.v34)
-            .field("unusable_parts", &self.unusable_parts)
-            .field("truncations", &self.truncations)
-            .field("trunks", &self.trunks)
-            .finish()
-    }
 }
 
 /// Notes depend on the wording and layout of the file, which do not make scenarios differ.
@@ -84,7 +67,7 @@ impl Notes {
 /// Returns the notes about `variations`: one scenario, or all those that a study compares. Notes
 /// that several of them share are repeated.
 pub(crate) fn notes<'s>(variations: &[&'s Scenario]) -> Vec<&'s ScenarioError> {
-    let all = || variations.iter().map(|scenario| &scenario.settings.extensions.notes);
+    let all = || variations.iter().map(|scenario| &scenario.notes);
     // A study of V.34 has variations without it on purpose.
     let any_uses_v34 = all().any(|notes| matches!(notes.v34, V34Effect::Effective(_)));
     let v34_notes = all().filter_map(|notes| match &notes.v34 {
@@ -98,7 +81,7 @@ pub(crate) fn notes<'s>(variations: &[&'s Scenario]) -> Vec<&'s ScenarioError> {
 
 /// Like [`notes`], for values that are almost certainly mistakes.
 pub(crate) fn warnings<'s>(variations: &[&'s Scenario]) -> Vec<&'s ScenarioError> {
-    let all = || variations.iter().map(|scenario| &scenario.settings.extensions.notes);
+    let all = || variations.iter().map(|scenario| &scenario.notes);
     // A study may leave a part unused in some variations on purpose.
     let mut unusable: Vec<_> = all().take(1).flat_map(|notes| &notes.unusable_parts).collect();
     for notes in all() {

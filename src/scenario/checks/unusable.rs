@@ -7,11 +7,11 @@
 use crate::ids::{ServerId, TerminalId};
 use crate::ordering::CompactSet;
 use crate::scenario::FaxNumber;
-use crate::scenario::sections::extensions::named_tables;
 use crate::scenario::sections::phone_numbers::{HuntGroupSpec, PhoneNumber};
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::traffic::{Arrivals, Direction, Route, Service, Traffic};
 use crate::scenario::sections::trunks::TrunkSpec;
+use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::Endpoint;

@@ -2,21 +2,16 @@
 //! warm-up time, the shared queue, line faults, and connectivity between LANs.
 
 use super::notes::Notes;
-use crate::ids::LanId;
-use crate::ids::parts::Part;
-use crate::scenario::SiteFault;
-use crate::scenario::limits;
+use crate::ids::{LanId, Part, ServerId};
 use crate::scenario::peers::{self, PeerTopology};
-use crate::scenario::sections::extensions::Extensions;
-use crate::scenario::sections::faults::FaultKeys;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::topology::{BridgeSpec, ServerSpec};
-use crate::scenario::sections::{failure_domains, standby};
+use crate::scenario::sections::{call_paths, failure_domains, standby};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::names::Named;
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::Section as _;
 use crate::scenario::syntax::tree::Table;
+use crate::scenario::{Fault, limits};
 
 /// Checks the constraints that no single section can check.
 pub(in crate::scenario) fn check_scenario(
@@ -24,7 +19,12 @@ pub(in crate::scenario) fn check_scenario(
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<Scenario, ScenarioError> {
-    scenario.settings.extensions = Extensions::read(&scenario, table, reader)?;
+    // These are one for each table. They return once their domains have been expanded.
+    let faults = std::mem::take(&mut scenario.faults);
+    let servers = (0..scenario.servers.len()).map(ServerId::from);
+    scenario.standbys = servers.filter(|&server| scenario.standby(server).is_some()).collect();
+    scenario.balancing_groups = scenario.find_balancing_groups();
+    call_paths::check_reserved_lines(&scenario, reader)?;
     if scenario.servers.is_empty() {
         let message = "the scenario has no server; add a table [servers.NAME]";
         return Err(reader.error_at_keys(table, &["servers"], message));
@@ -47,12 +47,10 @@ pub(in crate::scenario) fn check_scenario(
     check_peer_lists(&scenario, table, reader)?;
     check_proxies(&scenario, table, reader)?;
     check_queue(&scenario, table, reader)?;
-    let faults = table.tables("faults").map(|fault| FaultKeys::read(fault, reader));
-    let faults = faults.collect::<Result<Vec<_>, _>>()?;
     check_line_faults(&scenario, &faults, table, reader)?;
     check_connectivity(&scenario, table, reader)?;
     standby::check_standbys(&scenario, table, reader)?;
-    scenario.settings.extensions.notes = Notes::collect(&scenario, reader);
+    scenario.notes = Notes::collect(&scenario, reader);
     failure_domains::expand_faults(&mut scenario, faults, reader);
     Ok(scenario)
 }
@@ -171,7 +169,7 @@ fn check_queue(
 /// Checks that no fault takes down more lines than its server has.
 fn check_line_faults(
     scenario: &Scenario,
-    faults: &[SiteFault],
+    faults: &[Fault],
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<(), ScenarioError> {

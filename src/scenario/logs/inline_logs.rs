@@ -21,8 +21,7 @@ pub(in crate::scenario) fn to_standalone_text(scenario: &Scenario, mut root: Tab
         let is_replaced =
             |key: &str| LOG_ONLY_KEYS.contains(&key) || ["documents", "xferfaxlog"].contains(&key);
         table.entries.retain(|entry| !is_replaced(&entry.key));
-        let rows =
-            Value::Text(format_rows(scenario, &replay.rows, &scenario.logged_calls(traffic)));
+        let rows = Value::Text(format_rows(scenario, &replay.rows, &traffic.logged_calls()));
         table.set("log", Node { value: rows, location: SourceLocation::Default });
     }
     // The rows do not show that a log had no submission times, so state its caveats outright.
@@ -83,7 +82,7 @@ mod tests {
             let [original, reloaded] = [original, reloaded].map(|loaded| {
                 let scenario = loaded.scenario;
                 let Arrivals::Log(replay) = &scenario.traffic[0].arrivals else { panic!("a log") };
-                let mut calls = (*scenario.logged_calls(&scenario.traffic[0])).clone();
+                let mut calls = (*scenario.traffic[0].logged_calls()).clone();
                 for (row, calls) in calls.iter_mut() {
                     calls.call_time = calls.call_time.or(replay.rows[*row].call_time);
                 }

@@ -8,8 +8,7 @@ use std::sync::Arc;
 use crate::ordering::CompactMap;
 use crate::protocol::CallResult;
 use crate::scenario::content_hash::has_content;
-use crate::scenario::sections::root::Scenario;
-use crate::scenario::sections::traffic::Traffic;
+use crate::scenario::sections::traffic::{Arrivals, Traffic};
 use crate::units::Span;
 
 /// The failures of a call, each with its name in a table of faxes.
@@ -22,16 +21,18 @@ const FAILURES: [(CallResult, &str); 3] = [
 /// The calls of those rows of a replay that have anything to add, by the index of the row.
 pub(crate) type CallsByRow = CompactMap<usize, LoggedCalls>;
 
-/// The knowledge about a replayed log that its [`Replay`](crate::scenario::Replay) has no field for.
+/// The knowledge about a replayed log beyond the arrivals of its faxes.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(in crate::scenario) struct ReplayDetails {
     /// Shared, because a scenario is cloned for every run.
     pub(in crate::scenario) calls: Arc<CallsByRow>,
     /// Whether outgoing faxes are offered at their first call, for lack of submission times.
     pub(in crate::scenario) lacks_submissions: bool,
+    /// The sentences on the ways in which the log could also be read.
+    pub(in crate::scenario) warnings: Vec<String>,
 }
 
-has_content!(struct ReplayDetails { calls, lacks_submissions });
+has_content!(struct ReplayDetails { calls, lacks_submissions } ignoring warnings);
 
 /// The calls of one replayed fax.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -68,11 +69,15 @@ pub(super) fn link_to_preceding(calls: &mut CallsByRow, row: usize) -> bool {
     calls.entry(preceding).or_default().following.replace(row).is_none()
 }
 
-impl Scenario {
-    /// Returns the calls in the log of `traffic`. There are none unless it replays one.
-    pub(crate) fn logged_calls(&self, traffic: &Traffic) -> Arc<CallsByRow> {
-        let details = self.settings.extensions.replays.get(&traffic.name);
-        details.map(|details| Arc::clone(&details.calls)).unwrap_or_default()
+impl Traffic {
+    /// Returns the details of the log that this source replays, if it replays one.
+    pub(in crate::scenario) const fn replay_details(&self) -> Option<&ReplayDetails> {
+        if let Arrivals::Log(replay) = &self.arrivals { Some(&replay.details) } else { None }
+    }
+
+    /// Returns the calls in the log that this source replays. There are none unless it replays one.
+    pub(crate) fn logged_calls(&self) -> Arc<CallsByRow> {
+        self.replay_details().map(|details| Arc::clone(&details.calls)).unwrap_or_default()
     }
 }
 

@@ -9,7 +9,6 @@
 
 use std::sync::Arc;
 
-use super::cache::TrafficLog;
 use super::logged_calls::{CallsByRow, FailedCall, LoggedCalls, ReplayDetails, link_to_preceding};
 use super::stand_ins::{self, EndpointMapper};
 use crate::call_logs::{Call, CallLog, CallOutcome, CallParty, LogServers, LoggedFax};
@@ -20,7 +19,6 @@ use crate::scenario::sections::traffic::{Direction, LogRow, Replay};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::names::Name;
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::tree::{Table, Value};
 use crate::units::{Date, Span, Time};
 
 const MINUTE: Span = Span::from_secs(60);
@@ -77,7 +75,13 @@ pub(in crate::scenario) fn build_replay(
     }
     let arrivals = arrivals(log, &faxes, run_start).into_iter();
     let rows = arrivals.map(|(at, fax)| LogRow { at, ..rows[fax] }).collect();
-    Ok(Replay { rows, start: Some(run_start), left_out: log.skipped_rows() })
+    let sends = log.calls.iter().any(|call| call.direction == Direction::Outgoing);
+    let details = ReplayDetails {
+        calls: Arc::new(calls_by_row(log, keep_call_times, run_start)),
+        lacks_submissions: sends && !log.capabilities.has_submissions,
+        warnings: log.reading.caveats(),
+    };
+    Ok(Replay { rows, start: Some(run_start), left_out: log.skipped_rows(), details })
 }
 
 /// Returns the time of each of `faxes` with its index, in the order of the rows of the replay.
@@ -98,41 +102,6 @@ fn arrivals(log: &CallLog, faxes: &[LoggedFax], run_start: Date) -> Vec<(Time, u
         arrivals.stable_sort_by_key(|arrival| arrival.0);
     }
     arrivals
-}
-
-/// Returns the warnings about the reading of the log that `table` replays.
-pub(in crate::scenario) fn read_warnings(
-    table: &Table,
-    reader: &ScenarioReader,
-) -> Result<Vec<String>, ScenarioError> {
-    let Some((TrafficLog::Calls(log), _)) = reader.logs.load_for(table, reader.source)? else {
-        return Ok(Vec::new());
-    };
-    Ok(log.reading.caveats())
-}
-
-/// Returns the details of the log that the traffic source `table` replays, if it has one.
-pub(in crate::scenario) fn read_details(
-    table: &Table,
-    reader: &ScenarioReader,
-) -> Result<Option<ReplayDetails>, ScenarioError> {
-    Ok(match reader.logs.load_for(table, reader.source)? {
-        None => None,
-        Some((TrafficLog::Table(faxes), _)) => Some(ReplayDetails {
-            calls: Arc::new(faxes.logged_calls(reader)?),
-            lacks_submissions: false,
-        }),
-        Some((TrafficLog::Calls(log), _)) => {
-            let setting = table.get("logged-call-times").map(|node| &node.value);
-            let keep_call_times = matches!(setting, Some(Value::Boolean(true)));
-            let run_start = reader.start_date.expect("a log with calls has a first date");
-            let sends = log.calls.iter().any(|call| call.direction == Direction::Outgoing);
-            Some(ReplayDetails {
-                calls: Arc::new(calls_by_row(&log, keep_call_times, run_start)),
-                lacks_submissions: sends && !log.capabilities.has_submissions,
-            })
-        }
-    })
 }
 
 fn calls_by_row(log: &CallLog, keep_call_times: bool, run_start: Date) -> CallsByRow {

@@ -3,6 +3,8 @@
 //!
 //! Terminals are client PCs, and facsimiles are remote fax machines.
 
+use std::sync::Arc;
+
 use super::traffic::{
     Arrivals, RateStage, RepeatPeriod, Replay, Route, Service, StageKeys, Traffic, TrafficKeys,
     TrafficMix,
@@ -11,6 +13,7 @@ use crate::engine::Distribution;
 use crate::ordering::StableSort as _;
 use crate::scenario::calendar::{Clock, DAY, Moment, WEEK};
 use crate::scenario::logs::cache::TrafficLog;
+use crate::scenario::logs::logged_calls::ReplayDetails;
 use crate::scenario::logs::replay::{self, StandIns};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{Endpoint, check_ascending};
@@ -67,6 +70,15 @@ pub(super) fn resolve_traffic(
         let message = "`sources` and `think-time` must be used together; set both or neither";
         return Err(reader.error_at_keys(table, &["think-time", "sources"], message));
     }
+    let has_rate = keys.rate.is_some() || keys.stages.is_some();
+    if keys.batch_spacing.is_some() && !(has_rate && table.get("batch").is_some()) {
+        let message = "`batch-spacing` applies only to traffic with `batch`, and `rate` or `stages`; remove it";
+        return Err(reader.error_at_keys(table, &["batch-spacing"], message));
+    }
+    if keys.day_variation.is_some() && !has_rate {
+        let message = "`day-variation` applies only to traffic with `rate` or `stages`; remove it";
+        return Err(reader.error_at_keys(table, &["day-variation"], message));
+    }
     let is_log = keys.log.is_some() || keys.xferfaxlog.is_some();
     if !is_log && let Some(entry) = LOG_ONLY_KEYS.iter().find_map(|key| table.entry(key)) {
         let message = format!("`{}` applies only to traffic from a `log`; remove it", entry.key);
@@ -114,6 +126,7 @@ pub(super) fn resolve_traffic(
     let TrafficKeys { name, active, priority, send_at, expires_after, .. } = keys;
     let TrafficKeys { redials, redial_chance, redial_after, other_numbers, .. } = keys;
     let TrafficKeys { batch, at_most, hours, channels, .. } = keys;
+    let TrafficKeys { batch_spacing, day_variation, deadline, .. } = keys;
     Ok(Traffic {
         name,
         active,
@@ -129,6 +142,9 @@ pub(super) fn resolve_traffic(
         redial_after,
         channels,
         other_numbers,
+        batch_spacing,
+        day_variation,
+        deadline,
     })
 }
 
@@ -153,7 +169,9 @@ fn resolve_replay(
         TrafficLog::Table(log) => {
             reject_keys_set_by_log(&MIX_KEYS, keys, table, reader)?;
             let rows = log.resolve_rows(&stand_ins, reader)?;
-            Ok(Replay { rows, start: reader.start_date, left_out: Vec::new() })
+            let calls = Arc::new(log.logged_calls(reader)?);
+            let details = ReplayDetails { calls, ..ReplayDetails::default() };
+            Ok(Replay { rows, start: reader.start_date, left_out: Vec::new(), details })
         }
         TrafficLog::Calls(log) => {
             // A call log supplies `from` and `to`, but not `documents`.

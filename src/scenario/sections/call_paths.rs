@@ -1,15 +1,13 @@
 //! The keys on the way that a call takes: where trunks and load balancers stand, which numbers a trunk
 //! delivers, and which lines and trunks a server dials on.
 
-use super::extensions::named_tables;
-use super::load_balancers::groups_by_number;
-use super::phone_numbers::{FaxNumberParser, PhoneNumber};
+use super::phone_numbers::FaxNumberParser;
 use super::root::Scenario;
 use super::traffic::{Arrivals, Direction, Route};
-use crate::ids::parts::Part;
-use crate::ids::{LanId, ServerId, TerminalId, TrunkId};
-use crate::ordering::{CompactMap, CompactSet};
+use crate::ids::{LanId, Part, ServerId, TerminalId, TrunkId};
+use crate::ordering::CompactSet;
 use crate::scenario::content_hash::has_content;
+use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::names::Name;
@@ -17,12 +15,13 @@ use crate::scenario::syntax::parsers::{
     boolean, integer, list, name, one_or_many, quantity, reject_duplicates,
 };
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::{Extensible as _, section};
+use crate::scenario::syntax::section::section;
+use crate::scenario::syntax::tree::Table;
 use crate::units::Span;
 
 section! {
     /// Where a trunk or load balancer stands.
-    pub(in crate::scenario) struct Place {
+    pub(in crate::scenario) struct Place => Vec<LanId>, resolve_place {
         /// The LAN of its gateway or SBC, or a list of LANs for a redundant pair. A server uses it
         /// only while it reaches one of them. Default: every server always reaches it.
         lan: Option<Vec<Name<LanId>>> = one_or_many(name::<LanId>()), optional;
@@ -31,7 +30,7 @@ section! {
 
 section! {
     /// The calls that a trunk gets.
-    pub(in crate::scenario) struct TrunkRouting {
+    pub(crate) struct TrunkRouting {
         /// The numbers that its carrier delivers over it: load balancers and servers, as in a client's
         /// `number`. An outgoing backup has `[]`. Default: all.
         numbers: Option<Vec<FaxNumber>> = list(FaxNumberParser), optional;
@@ -56,7 +55,7 @@ impl LineUse {
     pub(crate) const PLAIN: Self = Self { incoming_only: 0, retry_on_next_trunk: false };
 }
 
-/// A number by its owner. A [`PhoneNumber`] knows only the servers that answer it.
+/// The owner of a [`PhoneNumber`](super::phone_numbers::PhoneNumber).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum FaxNumber {
     Server(ServerId),
@@ -85,78 +84,61 @@ impl FaxNumber {
     }
 }
 
-/// The keys of this module, by the names of the parts that set them.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(in crate::scenario) struct CallPaths {
-    places: CompactMap<String, Vec<LanId>>,
-    trunks: CompactMap<String, TrunkRouting>,
-    servers: CompactMap<String, LineUse>,
-    /// See [`groups_by_number`].
-    hunt_groups: CompactMap<(String, usize), usize>,
+impl TrunkRouting {
+    pub(in crate::scenario) const fn has_keys(&self) -> bool {
+        self.numbers.is_some() || self.health_check_delay.is_some()
+    }
 }
 
-has_content!(struct CallPaths { places, trunks, servers, hunt_groups });
+fn resolve_place(
+    place: Place,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<Vec<LanId>, ScenarioError> {
+    let lans = place.lan.unwrap_or_default();
+    reject_duplicates(&lans, "lan", table, reader)?;
+    Ok(lans.iter().map(Name::id).collect())
+}
 
-impl CallPaths {
-    pub(super) fn read(
-        scenario: &Scenario,
-        reader: &ScenarioReader,
-    ) -> Result<Self, ScenarioError> {
-        let groups: Vec<_> = scenario.hunt_groups.iter().map(|group| &group.name).collect();
-        let mut paths = Self {
-            hunt_groups: groups_by_number(scenario, reader.root, &groups),
-            ..Self::default()
-        };
-        let tables = |kind| named_tables(reader.root, kind);
-        for (name, table) in tables(EntityKind::Trunk).chain(tables(EntityKind::HuntGroup)) {
-            if let Some(lans) = Place::read_fields(table, reader)?.lan {
-                reject_duplicates(&lans, "lan", table, reader)?;
-                paths.places.insert(name.to_owned(), lans.iter().map(Name::id).collect());
-            }
+/// Checks that no server reserves more lines for callers than it has.
+pub(in crate::scenario) fn check_reserved_lines(
+    scenario: &Scenario,
+    reader: &ScenarioReader,
+) -> Result<(), ScenarioError> {
+    let tables = named_tables(reader.root, EntityKind::Server);
+    for (server, (name, table)) in scenario.servers.iter().zip(tables) {
+        if server.line_use.incoming_only > server.lines {
+            let message = format!(
+                "{} lines are reserved for callers, but `{name}` has only {}; reserve fewer, or add lines",
+                server.line_use.incoming_only, server.lines
+            );
+            return Err(reader.error_at_keys(table, &["incoming-only"], &message));
         }
-        for (name, table) in tables(EntityKind::Trunk) {
-            let routing = TrunkRouting::read_fields(table, reader)?;
-            if routing.numbers.is_some() || routing.health_check_delay.is_some() {
-                paths.trunks.insert(name.to_owned(), routing);
-            }
-        }
-        for (server, (name, table)) in scenario.servers.iter().zip(tables(EntityKind::Server)) {
-            let line_use = LineUse::read_fields(table, reader)?;
-            if line_use.incoming_only > server.lines {
-                let message = format!(
-                    "{} lines are reserved for callers, but `{name}` has only {}; reserve fewer, or add lines",
-                    line_use.incoming_only, server.lines
-                );
-                return Err(reader.error_at_keys(table, &["incoming-only"], &message));
-            }
-            if line_use != LineUse::PLAIN {
-                paths.servers.insert(name.to_owned(), line_use);
-            }
-        }
-        Ok(paths)
     }
-
-    pub(super) fn check_delays_mut(&mut self) -> impl Iterator<Item = &mut Span> {
-        self.trunks.values_mut().filter_map(|routing| routing.health_check_delay.as_mut())
-    }
-
-    pub(super) fn has_keys(&self) -> bool {
-        !(self.places.is_empty() && self.trunks.is_empty() && self.servers.is_empty())
-    }
+    Ok(())
 }
 
 impl Scenario {
-    const fn call_paths(&self) -> &CallPaths {
-        &self.settings.extensions.call_paths
+    /// Returns whether the scenario sets any key of this module.
+    pub(super) fn has_call_path_keys(&self) -> bool {
+        self.has_places()
+            || self.trunks.iter().any(|trunk| trunk.routing.has_keys())
+            || self.servers.iter().any(|server| server.line_use != LineUse::PLAIN)
+    }
+
+    /// Returns the name and the LANs of each trunk and load balancer.
+    pub(in crate::scenario) fn places(&self) -> impl Iterator<Item = (&String, &Vec<LanId>)> {
+        let of_trunks = self.trunks.iter().map(|trunk| (&trunk.name, &trunk.place));
+        of_trunks.chain(self.hunt_groups.iter().map(|group| (&group.name, &group.place)))
     }
 
     pub(crate) fn has_places(&self) -> bool {
-        !self.call_paths().places.is_empty()
+        self.places().any(|(_, lans)| !lans.is_empty())
     }
 
     /// Returns the LANs of the trunk or load balancer called `name`, or none if it has no place.
     pub(crate) fn place_of(&self, name: &str) -> &[LanId] {
-        self.call_paths().places.get(name).map_or(&[], Vec::as_slice)
+        self.places().find(|(other, _)| *other == name).map_or(&[], |(_, lans)| lans)
     }
 
     /// Returns whether the load balancer called `name` has a place, and is no redundant pair.
@@ -165,7 +147,7 @@ impl Scenario {
     }
 
     pub(crate) fn line_use(&self, server: ServerId) -> &LineUse {
-        self.call_paths().servers.get(self.server_name(server)).unwrap_or(&LineUse::PLAIN)
+        self.servers.get(server.index()).map_or(&LineUse::PLAIN, |spec| &spec.line_use)
     }
 
     /// Returns whether `server` keeps all its lines for callers, or all its trunks their channels.
@@ -177,16 +159,12 @@ impl Scenario {
 
     /// Returns the number of lines that all servers together keep for callers.
     pub(crate) fn incoming_only_lines(&self) -> u32 {
-        self.call_paths().servers.values().map(|line_use| line_use.incoming_only).sum()
-    }
-
-    fn trunk_routing(&self, trunk: TrunkId) -> Option<&TrunkRouting> {
-        self.call_paths().trunks.get(&self.trunks[trunk.index()].name)
+        self.servers.iter().map(|server| server.line_use.incoming_only).sum()
     }
 
     /// Returns the time after which a silent failure of `trunk` is noticed, if it ever is.
     pub(crate) fn trunk_check_delay(&self, trunk: TrunkId) -> Option<Span> {
-        self.trunk_routing(trunk)?.health_check_delay
+        self.trunks[trunk.index()].routing.health_check_delay
     }
 
     /// Returns whether `part` hangs when an analysis or its domain fails it.
@@ -196,17 +174,16 @@ impl Scenario {
 
     /// Returns the `numbers` of `trunk`, or `None` if it delivers all.
     pub(crate) fn numbers_of_trunk(&self, trunk: TrunkId) -> Option<&[FaxNumber]> {
-        self.trunk_routing(trunk)?.numbers.as_deref()
+        self.trunks[trunk.index()].routing.numbers.as_deref()
     }
 
     pub(crate) fn has_listed_numbers(&self) -> bool {
-        self.call_paths().trunks.values().any(|routing| routing.numbers.is_some())
+        self.trunks.iter().any(|trunk| trunk.routing.numbers.is_some())
     }
 
     #[inline]
     pub(crate) fn trunk_delivers(&self, trunk: TrunkId, number: FaxNumber) -> bool {
-        self.call_paths().trunks.is_empty()
-            || self.numbers_of_trunk(trunk).is_none_or(|numbers| numbers.contains(&number))
+        self.numbers_of_trunk(trunk).is_none_or(|numbers| numbers.contains(&number))
     }
 
     /// Returns whether calls to `number` have a way to `server` while everything works. A number that a
@@ -218,8 +195,7 @@ impl Scenario {
         if self.trunk_of(server).is_some() {
             return self.trunks_of(server).any(|trunk| self.trunk_delivers(trunk, number));
         }
-        let mut lists =
-            self.call_paths().trunks.values().filter_map(|routing| routing.numbers.as_ref());
+        let mut lists = self.trunks.iter().filter_map(|trunk| trunk.routing.numbers.as_ref());
         let primaries = self.standby(server).map_or(&[][..], |role| &role.primaries);
         !lists.any(|numbers| numbers.contains(&number))
             || number.servers(self).iter().any(|member| {
@@ -233,17 +209,12 @@ impl Scenario {
     }
 
     pub(crate) fn number_of_client(&self, client: TerminalId) -> FaxNumber {
-        let client = &self.terminals[client.index()];
-        self.identify_number(&client.name, 0, &client.number)
+        self.terminals[client.index()].number.owner
     }
 
     /// Returns the `other-numbers` of a traffic source.
     pub(crate) fn numbers_of_traffic(&self, source: usize) -> Vec<FaxNumber> {
-        let traffic = &self.traffic[source];
-        (1..)
-            .zip(&traffic.other_numbers)
-            .map(|(position, number)| self.identify_number(&traffic.name, position, number))
-            .collect()
+        self.traffic[source].other_numbers.iter().map(|number| number.owner).collect()
     }
 
     /// Returns the numbers that the active traffic dials.
@@ -268,13 +239,5 @@ impl Scenario {
         }
         numbers.extend(called.into_iter().map(|client| self.number_of_client(client)));
         numbers
-    }
-
-    fn identify_number(&self, name: &str, position: usize, number: &PhoneNumber) -> FaxNumber {
-        match self.call_paths().hunt_groups.get(&(name.to_owned(), position)) {
-            // A program may have removed the hunt group.
-            Some(&index) if index < self.hunt_groups.len() => FaxNumber::Balancer(index as u32),
-            _ => FaxNumber::Server(number.servers[0]),
-        }
     }
 }

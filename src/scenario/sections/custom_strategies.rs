@@ -4,12 +4,12 @@
 
 use serde_json::{Value as Json, json};
 
-use super::extensions::named_tables;
 use super::root::Scenario;
 use crate::protocol::{
     CustomPolicy, Expression, ExpressionError, OfferLimits, OfferRanking, POLICY_VARIABLES,
     SelectionStrategy,
 };
+use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
 use crate::scenario::syntax::hints::{hint, quoted_list};
 use crate::scenario::syntax::kind::EntityKind;

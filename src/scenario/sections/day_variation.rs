@@ -8,11 +8,6 @@ use super::root::Scenario;
 use super::traffic::{Arrivals, Traffic};
 use crate::engine::normal_quantile;
 use crate::record::window::Window;
-use crate::scenario::syntax::error::ScenarioError;
-use crate::scenario::syntax::parsers::float;
-use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::section;
-use crate::scenario::syntax::tree::Table;
 
 /// The largest value of `day-variation`.
 pub(crate) const MAX_DAY_VARIATION: f64 = 2.0;
@@ -22,29 +17,6 @@ const BUSY_DAY_FRACTION: f64 = 2.0 / 30.0;
 /// The number of equally likely days that stand for all days in a formula.
 const REPRESENTATIVE_DAYS: u32 = 400;
 
-section! {
-    /// The day-to-day variation of a traffic source.
-    pub(crate) struct DayVariation => Self, check_arrivals {
-        /// With `rate` or `stages`: the standard deviation of a day's volume as a fraction of its
-        /// mean, such as 0.2, on top of the chance variation of random arrivals. The mean is
-        /// unchanged, and all sources are busy on the same days. Default: 0.
-        day_variation: Option<f64> = float(0.0, MAX_DAY_VARIATION), optional;
-    }
-}
-
-fn check_arrivals(
-    keys: DayVariation,
-    table: &Table,
-    reader: &ScenarioReader,
-) -> Result<DayVariation, ScenarioError> {
-    let has_rate = table.get("rate").is_some() || table.get("stages").is_some();
-    if keys.day_variation.is_some() && !has_rate {
-        let message = "`day-variation` applies only to traffic with `rate` or `stages`; remove it";
-        return Err(reader.error_at_keys(table, &["day-variation"], message));
-    }
-    Ok(keys)
-}
-
 /// Returns the factor on the volume that a fraction `rank` of all days stays below. `variation` is
 /// the coefficient of variation of the factor.
 pub(crate) fn day_factor(variation: f64, rank: f64) -> f64 {
@@ -52,28 +24,30 @@ pub(crate) fn day_factor(variation: f64, rank: f64) -> f64 {
     libm::exp(log_variance.sqrt() * normal_quantile(rank) - log_variance / 2.0)
 }
 
-impl Scenario {
-    /// Returns the `day-variation` of `traffic`, which is 0 if all its days are alike.
-    pub(crate) fn day_variation(&self, traffic: &Traffic) -> f64 {
-        let keys = self.settings.extensions.day_variation.get(&traffic.name);
-        keys.and_then(|keys| keys.day_variation).unwrap_or(0.0)
+impl Traffic {
+    /// Returns the `day-variation`, which is 0 if all days are alike.
+    pub(crate) fn day_variation(&self) -> f64 {
+        self.day_variation.unwrap_or(0.0)
     }
+}
 
+impl Scenario {
     /// Returns whether the volume of any active source varies from day to day.
     pub(crate) fn has_day_variation(&self) -> bool {
-        self.traffic.iter().any(|traffic| traffic.active && self.day_variation(traffic) > 0.0)
+        self.traffic.iter().any(|traffic| traffic.active && traffic.day_variation() > 0.0)
     }
 
     /// Makes every day an average one.
     pub(crate) fn remove_day_variation(&mut self) {
-        self.settings.extensions.day_variation.clear();
+        for traffic in &mut self.traffic {
+            traffic.day_variation = None;
+        }
     }
 
     /// Makes every day a busy one.
     pub(crate) fn make_every_day_busy(&mut self) {
-        let factor = |traffic| day_factor(self.day_variation(traffic), 1.0 - BUSY_DAY_FRACTION);
-        let factors: Vec<f64> = self.traffic.iter().map(factor).collect();
-        for (traffic, factor) in self.traffic.iter_mut().zip(factors) {
+        for traffic in &mut self.traffic {
+            let factor = day_factor(traffic.day_variation(), 1.0 - BUSY_DAY_FRACTION);
             if let Arrivals::Poisson { stages, .. } = &mut traffic.arrivals {
                 for stage in stages {
                     stage.rate = stage.rate.scaled(factor);
@@ -107,7 +81,7 @@ impl Scenario {
             let faxes = traffic.expected_arrivals_until(self.load, window.until)
                 - traffic.expected_arrivals_until(self.load, window.from);
             mean_volume += faxes;
-            volume += faxes * day_factor(self.day_variation(traffic), rank);
+            volume += faxes * day_factor(traffic.day_variation(), rank);
         }
         if mean_volume > 0.0 { volume / mean_volume } else { 1.0 }
     }

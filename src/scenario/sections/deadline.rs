@@ -2,43 +2,15 @@
 
 use super::root::Scenario;
 use super::traffic::Traffic;
-use crate::ordering::CompactMap;
 use crate::record::events::Direction;
 use crate::record::lateness::LateLimits;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
-use crate::scenario::syntax::parsers::quantity;
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::{Extensible as _, section};
-use crate::scenario::syntax::tree::Table;
 use crate::units::Span;
 
 /// The default lifetime of an outgoing fax, as in HylaFAX.
 const DEFAULT_EXPIRY: Span = Span::from_secs(3 * 3_600);
-
-section! {
-    /// The service level of a traffic source.
-    pub(crate) struct DeadlineKey {
-        /// The time from when a fax is due until it should be delivered, such as "6 h" for a nightly
-        /// batch. It replaces `late-after` for this source. With any deadline in a direction, the
-        /// default target holds for each source separately. Default: none.
-        deadline: Option<Span> = quantity("1 s", "36525 d"), optional;
-    }
-}
-
-/// Returns the deadlines of the sources that have one. `tables` has the name and table of each.
-pub(super) fn read<'t>(
-    tables: impl Iterator<Item = (&'t str, &'t Table)>,
-    reader: &ScenarioReader,
-) -> Result<CompactMap<String, Span>, ScenarioError> {
-    let mut deadlines = CompactMap::new();
-    for (name, table) in tables {
-        if let Some(deadline) = DeadlineKey::read_fields(table, reader)?.deadline {
-            deadlines.insert(name.to_owned(), deadline);
-        }
-    }
-    Ok(deadlines)
-}
 
 /// Returns a warning for each source whose faxes expire before their deadline.
 pub(in crate::scenario) fn expiry_warnings(
@@ -49,7 +21,7 @@ pub(in crate::scenario) fn expiry_warnings(
     for (traffic, table) in
         scenario.traffic.iter().zip(reader.root.tables(EntityKind::Traffic.key()))
     {
-        let Some(deadline) = scenario.deadline(traffic).filter(|_| traffic.active) else {
+        let Some(deadline) = traffic.deadline.filter(|_| traffic.active) else {
             continue;
         };
         let directions = traffic.directions().into_iter();
@@ -78,19 +50,15 @@ impl Traffic {
 }
 
 impl Scenario {
-    pub(crate) fn deadline(&self, traffic: &Traffic) -> Option<Span> {
-        self.settings.extensions.deadlines.get(&traffic.name).copied()
-    }
-
     /// Returns the time after which a fax of the source at index `flow` is late.
     pub(crate) fn late_limit(&self, flow: u32) -> Span {
-        self.deadline(&self.traffic[flow as usize]).unwrap_or(self.late_after)
+        self.traffic[flow as usize].deadline.unwrap_or(self.late_after)
     }
 
     pub(crate) fn late_limits(&self) -> LateLimits {
         let mut limits = LateLimits { late_after: self.late_after, deadlines: Vec::new() };
         for (flow, traffic) in (0..).zip(&self.traffic) {
-            if let Some(deadline) = self.deadline(traffic).filter(|_| traffic.active) {
+            if let Some(deadline) = traffic.deadline.filter(|_| traffic.active) {
                 limits.deadlines.push((flow, traffic.name.clone(), deadline));
             }
         }

@@ -8,9 +8,9 @@ use crate::scenario::syntax::groups::{self, COUNT_KEY};
 use crate::scenario::syntax::hints::hint;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::names::declared_names;
-use crate::scenario::syntax::parsers::{float, list, table, text};
+use crate::scenario::syntax::parsers::{float, list, text};
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::{Extensible as _, KeyContent, SectionDescription, section};
+use crate::scenario::syntax::section::{KeyContent, SectionDescription, section};
 use crate::scenario::syntax::tree::{Table, Value};
 use crate::scenario::{DESCRIPTION, LoadedScenario, canonical_policy_name};
 
@@ -21,14 +21,6 @@ pub(crate) const MAX_PRICE: f64 = 1e15;
 
 /// Stands for every name in a path.
 pub(super) const ANY_NAME: &str = "*";
-
-section! {
-    /// The top-level key of the table.
-    pub(in crate::scenario) struct DesignKey {
-        /// The changes that `faxsim failover` may propose, and their prices.
-        design: DesignOptions = table::<DesignOptions>(), default "{}";
-    }
-}
 
 section! {
     /// The changes that `faxsim failover` may propose, and their prices.
@@ -65,16 +57,16 @@ impl DesignOptions {
         self.policies.iter().flatten().any(|&policy| policy == "shared-queue")
     }
 
-    /// Reads the table from `root`, whose groups are not expanded.
-    pub(in crate::scenario) fn from_root(
+    /// Checks the names in the table against `root`, whose groups are not expanded.
+    pub(in crate::scenario) fn check_names(
+        &self,
         root: &Table,
         reader: &ScenarioReader,
-    ) -> Result<Self, ScenarioError> {
-        let options = DesignKey::read_fields(root, reader)?.design;
+    ) -> Result<(), ScenarioError> {
         check_sizes(root, reader)?;
         let kept = root.table(DESIGN_KEY).and_then(|design| design.get("keep"));
-        let Some(Value::List(nodes)) = kept.map(|node| &node.value) else { return Ok(options) };
-        for (path, node) in options.keep.iter().flatten().zip(nodes) {
+        let Some(Value::List(nodes)) = kept.map(|node| &node.value) else { return Ok(()) };
+        for (path, node) in self.keep.iter().flatten().zip(nodes) {
             let name = path.split('.').next().unwrap_or_default();
             // `plan --choose` may try a smaller group.
             if full_paths(root, path).is_empty()
@@ -83,7 +75,7 @@ impl DesignOptions {
                 return Err(reader.error_at(&node.location, describe_unknown(root, path)));
             }
         }
-        Ok(options)
+        Ok(())
     }
 }
 
@@ -93,7 +85,7 @@ impl LoadedScenario {
         let (path, value) = option.split_once('=').unwrap_or((option, ""));
         if path == "rules" && !value.is_empty() {
             let policy = canonical_policy_name(value);
-            if !self.design.policies.iter().flatten().any(|listed| *listed == policy) {
+            if !self.scenario.design.policies.iter().flatten().any(|listed| *listed == policy) {
                 return false;
             }
         }
@@ -121,9 +113,9 @@ impl LoadedScenario {
     /// A failure domain stands for its parts, too.
     fn kept_paths(&self) -> Vec<Vec<String>> {
         let mut paths = Vec::new();
-        for path in self.design.keep.iter().flatten() {
+        for path in self.scenario.design.keep.iter().flatten() {
             paths.extend(full_paths(&self.root, path));
-            let domain = self.scenario.failure_domains().iter().find(|domain| domain.name == *path);
+            let domain = self.scenario.failure_domains.iter().find(|domain| domain.name == *path);
             for &part in domain.iter().flat_map(|domain| &domain.parts) {
                 paths.extend(full_paths(&self.root, &self.scenario.component(part).path()));
             }

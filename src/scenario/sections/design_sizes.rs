@@ -101,7 +101,7 @@ impl LoadedScenario {
         let [section, key] =
             SIZE_KEYS[usize::from(self.scenario.trunks.iter().any(|trunk| trunk.name == name))];
         let (own, mut applicable) = ([section, name, key].map(str::to_owned), Vec::new());
-        for SizeList { path, sizes } in self.design.sizes.iter().flatten() {
+        for SizeList { path, sizes } in self.scenario.design.sizes.iter().flatten() {
             let paths = full_paths(&self.root, path);
             if let Some(full) = paths.iter().find(|full| overlap(full, &own)) {
                 let breadth = if full.get(1) == Some(&own[1]) { paths.len() } else { usize::MAX };

@@ -18,7 +18,7 @@ use crate::scenario::syntax::parsers::{
     NamesFiles, ValueParser, boolean, integer, list, one_or_many, positive_fraction, text,
 };
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::{Extensible as _, FileUse, section};
+use crate::scenario::syntax::section::{FileUse, keys_of, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
 use crate::units::text::{Quantity, QuantityError};
 use crate::units::{Octets, Span};
@@ -49,6 +49,8 @@ section! {
         allowance: Option<f64> = positive_fraction(), optional;
         /// With `~`: check it only in `faxsim test --full`, because a short run is too imprecise.
         only_full: bool = boolean(), default "false";
+        /// The checks of the protocol that it asks for.
+        checks: ProtocolChecks = keys_of::<ProtocolChecks>(), included;
     }
 }
 
@@ -67,11 +69,19 @@ fn check_expectation(
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<Expectation, ScenarioError> {
-    let Expectation { that, messages, replications, rules, set, within, allowance, only_full } =
-        &expectation;
+    let Expectation {
+        that,
+        messages,
+        replications,
+        rules,
+        set,
+        within,
+        allowance,
+        only_full,
+        checks,
+    } = &expectation;
     let uses_approx_operator = that.iter().any(|claim| claim.comparison == Comparison::Agrees);
     let error_at = |key: &str, message| Err(reader.error_at_keys(table, &[key], message));
-    let checks = ProtocolChecks::read_fields(table, reader)?;
     let has_runs = !that.is_empty() || !messages.is_empty() || checks.invariants == Some(true);
     let uses_policy = has_runs || checks.use_policy();
     if !uses_policy && checks.counterexamples.is_none() {

@@ -1,28 +1,18 @@
 //! Failure domains: named sets of parts that fail together, such as a data centre.
 //!
-//! A [`SiteFault`] has one part, so a fault of a domain is stored as consecutive faults, one for each
-//! part, with the same name and schedule. [`SiteFault::joint_range`] finds them again.
+//! A [`Fault`] has one part, so a fault of a domain is stored as consecutive faults, one for each
+//! part, with the same name and schedule. [`Fault::joint_range`] finds them again.
 
-use super::faults::ComponentParser;
+use super::faults::{ComponentParser, Fault};
 use super::root::Scenario;
-use super::site_faults::SiteFault;
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::StableSort as _;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
-use crate::scenario::syntax::names::Named;
 use crate::scenario::syntax::parsers::{list, named_tables};
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::{Extensible as _, section};
+use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{Node, Table, Value};
-
-section! {
-    /// The failure domains of a scenario.
-    pub(in crate::scenario) struct FailureDomains {
-        /// Failure domains, by name: parts that fail together.
-        failure_domains: Vec<Named<FailureDomain>> = named_tables::<FailureDomain>(), default "{}";
-    }
-}
 
 section! {
     /// Parts that fail together, such as a data centre, a rack or a virtualisation host.
@@ -36,15 +26,10 @@ section! {
 }
 
 impl Scenario {
-    /// Returns the failure domains, in file order.
-    pub(crate) fn failure_domains(&self) -> &[Named<FailureDomain>] {
-        &self.settings.extensions.failure_domains
-    }
-
     /// Returns, for each failure domain, the servers whose disks are lost with it, sorted.
     pub(crate) fn disks_by_domain(&self) -> Vec<Vec<crate::ids::ServerId>> {
         let mut domains = Vec::new();
-        for domain in self.failure_domains() {
+        for domain in &self.failure_domains {
             let disks =
                 domain.parts.iter().filter(|it| matches!(it, Part::Server(_) | Part::Storage(_)));
             let mut servers: Vec<_> = disks.filter_map(|it| it.server()).collect();
@@ -58,10 +43,10 @@ impl Scenario {
     /// Returns the name of the failure domain with which `part` fails, if all of its faults are
     /// those of that one domain.
     pub(crate) fn failed_domain_of(&self, part: Part) -> Option<&str> {
-        let faults = self.site_faults();
+        let faults = &self.faults;
         let domain_of_fault = |index: usize| {
-            let joint = &faults[SiteFault::joint_range(&faults, index)];
-            let mut domains = self.failure_domains().iter().filter(|it| it.parts.len() > 1);
+            let joint = &faults[Fault::joint_range(faults, index)];
+            let mut domains = self.failure_domains.iter().filter(|it| it.parts.len() > 1);
             let domain = domains.find(|it| it.parts.iter().eq(joint.iter().map(|it| &it.part)));
             domain.map(|it| it.name.as_str())
         };
@@ -82,7 +67,8 @@ pub(super) fn domain_index(node: &Node, reader: &ScenarioReader) -> Option<usize
 /// Returns the first part of the domain at `index`, which stands in for all of them until
 /// [`expand_faults`] runs. Any part will do for an empty domain.
 pub(super) fn first_part(index: usize, reader: &ScenarioReader) -> Result<Part, ScenarioError> {
-    let domains = FailureDomains::read_fields(reader.root, reader)?.failure_domains;
+    let parser = named_tables::<FailureDomain>();
+    let domains = reader.required(reader.root, "failure_domains", &parser)?;
     Ok(domains[index].parts.first().copied().unwrap_or(Part::Server(crate::ids::ServerId(0))))
 }
 
@@ -106,7 +92,7 @@ pub(super) fn check_fault(table: &Table, reader: &ScenarioReader) -> Result<(), 
 /// Stores `faults`, one for each table, in `scenario`. That of a domain becomes one for each of its parts.
 pub(in crate::scenario) fn expand_faults(
     scenario: &mut Scenario,
-    faults: Vec<SiteFault>,
+    faults: Vec<Fault>,
     reader: &ScenarioReader,
 ) {
     let mut expanded = Vec::new();
@@ -115,12 +101,8 @@ pub(in crate::scenario) fn expand_faults(
             expanded.push(fault);
             continue;
         };
-        for &part in &scenario.failure_domains()[index].parts {
-            expanded.push(SiteFault {
-                part,
-                hangs: scenario.fails_silently(part),
-                ..fault.clone()
-            });
+        for &part in &scenario.failure_domains[index].parts {
+            expanded.push(Fault { part, hangs: scenario.fails_silently(part), ..fault.clone() });
         }
     }
     scenario.set_faults(expanded);
@@ -145,7 +127,7 @@ fn check_domain(
         };
         return Err(reader.error_at(&node.location, message));
     }
-    // This is the order of `Scenario::site_faults`.
-    domain.parts.stable_sort_by_key(|part| part.public().is_none());
+    // This is the order of `Scenario::set_faults`.
+    domain.parts.stable_sort_by_key(|part| part.is_entry_point());
     Ok(domain)
 }

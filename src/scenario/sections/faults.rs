@@ -3,10 +3,7 @@
 use serde_json::{Value as Json, json};
 
 use super::failure_domains;
-use super::site_faults::SiteFault;
-use crate::ids::Part as PublicPart;
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::ordering::CompactSet;
 use crate::record::findings::Component;
 use crate::record::synonyms::WordKind;
@@ -27,7 +24,7 @@ section! {
     /// A component that fails: at fixed times (`at`), once at a random time (`between`), repeatedly
     /// at random (`mean-time-to-failure` and `mean-time-to-repair`), or in the middle of an
     /// operation (`before-output`).
-    pub(in crate::scenario) struct FaultKeys => SiteFault, resolve_fault {
+    pub(in crate::scenario) struct FaultKeys => Fault, resolve_fault {
         /// Its name. Default: fault1, fault2 and so on.
         name: String = text(), filled;
         /// The component that fails: a server, LAN, bridge, trunk, load balancer, client or remote fax machine, or a server component:
@@ -65,14 +62,14 @@ section! {
     }
 }
 
-/// A component failure and its schedule. A scenario holds the faults of load balancers and clients
-/// privately; override `faults` to change them.
+/// A component failure and its schedule.
 #[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
 pub struct Fault {
     /// The name of the fault.
     pub name: String,
     /// The component that fails.
-    pub part: PublicPart,
+    pub part: Part,
     /// Whether the fault is enabled.
     pub active: bool,
     /// When the component fails and is repaired.
@@ -87,17 +84,10 @@ pub struct Fault {
     pub slows_to: Option<f64>,
 }
 
-impl PublicPart {
+impl Part {
     /// Returns the name of the component. For a part of a server, such as a line, returns the name
     /// of that server.
     pub fn owner(self, scenario: &Scenario) -> &str {
-        Part::of(self).owner(scenario)
-    }
-}
-
-impl Part {
-    /// See [`PublicPart::owner`].
-    pub(crate) fn owner(self, scenario: &Scenario) -> &str {
         match self {
             Self::Balancer(index) => &scenario.hunt_groups[index as usize].name,
             Self::Client(id) => &scenario.terminals[id.index()].name,
@@ -291,7 +281,7 @@ fn resolve_fault(
     keys: FaultKeys,
     table: &Table,
     reader: &ScenarioReader,
-) -> Result<SiteFault, ScenarioError> {
+) -> Result<Fault, ScenarioError> {
     failure_domains::check_fault(table, reader)?;
     let schedule = resolve_schedule(&keys, table, reader)?;
     let FaultKeys { name, part, active, lines, hangs, slows_to, .. } = keys;
@@ -323,7 +313,7 @@ fn resolve_fault(
         return Err(reader.error_at_keys(table, &["slows-to"], message));
     }
     let (lines, hangs) = (lines.unwrap_or(1), hangs == Some(true));
-    Ok(SiteFault { name, part, active, when: schedule, lines, hangs, slows_to })
+    Ok(Fault { name, part, active, when: schedule, lines, hangs, slows_to })
 }
 
 /// Builds the failure schedule. Exactly one of `at`, `between`, `before-output` and the pair of

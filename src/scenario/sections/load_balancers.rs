@@ -1,18 +1,19 @@
 //! The keys that turn a hunt group into a load balancer for incoming calls. They follow the
 //! dispatcher module of the SIP proxy Kamailio 5.6, whose algorithm numbers are given below.
 
-use super::extensions::named_tables;
+use super::call_paths::FaxNumber;
+use super::phone_numbers::PhoneNumber;
 use super::redundancy::CheckDepth;
 use super::root::Scenario;
 use crate::ids::{ServerId, TerminalId};
-use crate::ordering::CompactMap;
 use crate::scenario::content_hash::has_content;
+use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::{boolean, choice, integer, list, quantity};
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::{Extensible as _, section};
-use crate::scenario::syntax::tree::{Node, Table, Value};
+use crate::scenario::syntax::section::section;
+use crate::scenario::syntax::tree::{Table, Value};
 use crate::units::Span;
 
 section! {
@@ -57,7 +58,12 @@ pub(crate) enum Routing {
 }
 
 has_content!(variants of Routing {
-    Ordered, RoundRobin, Weighted, WeightedRandom, LeastBusy, Random
+    "Ordered" => Ordered,
+    "RoundRobin" => RoundRobin,
+    "Weighted" => Weighted,
+    "WeightedRandom" => WeightedRandom,
+    "LeastBusy" => LeastBusy,
+    "Random" => Random,
 });
 
 impl Routing {
@@ -88,97 +94,52 @@ impl LoadBalancer {
     }
 }
 
-/// The hunt groups that balance load, and the numbers that lead to them. A
-/// [`PhoneNumber`](crate::scenario::PhoneNumber) cannot tell which group it came from.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(in crate::scenario) struct LoadBalancers {
-    /// Each with the name of its hunt group.
-    pub(super) all: Vec<(String, LoadBalancer)>,
-    /// Indices in `all`; see [`groups_by_number`].
-    by_number: CompactMap<(String, usize), usize>,
-}
-
-has_content!(struct LoadBalancers { all, by_number });
-
-impl LoadBalancers {
-    pub(in crate::scenario) fn read(
-        scenario: &Scenario,
-        check: CheckDepth,
-        root: &Table,
-        reader: &ScenarioReader,
-    ) -> Result<Self, ScenarioError> {
-        let mut all = Vec::new();
-        let tables = named_tables(root, EntityKind::HuntGroup);
-        for (group, (_, table)) in scenario.hunt_groups.iter().zip(tables) {
-            let mut balancer = LoadBalancer::read_fields(table, reader)?;
-            balancer.servers = group.servers.iter().map(crate::scenario::Name::id).collect();
-            if !balancer.is_plain() || check == CheckDepth::Service {
-                all.push((group.name.clone(), balancer));
-            }
-        }
-        let names: Vec<_> = all.iter().map(|(name, _)| name).collect();
-        let by_number = groups_by_number(scenario, root, &names);
-        Ok(Self { all, by_number })
-    }
-
-    /// Returns the index of the balancer behind a number, unless a program has since given that
-    /// number other `servers`.
-    fn find(&self, name: &str, position: usize, servers: &[ServerId]) -> Option<usize> {
-        let index = *self.by_number.get(&(name.to_owned(), position))?;
-        (self.all[index].1.servers == servers).then_some(index)
-    }
-}
-
-/// Returns the index in `groups` of each number that is one of them. The key is a client's name and 0, or
-/// a traffic source's name and the one-based position in its `other-numbers`.
-pub(super) fn groups_by_number(
-    scenario: &Scenario,
-    root: &Table,
-    groups: &[&String],
-) -> CompactMap<(String, usize), usize> {
-    let mut by_number = CompactMap::new();
-    let mut add = |name: &str, position: usize, node: &Node| {
-        let Value::Text(group) = &node.value else { return };
-        if let Some(index) = groups.iter().position(|&name| name == group) {
-            by_number.insert((name.to_owned(), position), index);
-        }
-    };
-    for (name, table) in named_tables(root, EntityKind::Terminal) {
-        if let Some(node) = table.get("number") {
-            add(name, 0, node);
-        }
-    }
-    for (traffic, table) in scenario.traffic.iter().zip(root.tables(EntityKind::Traffic.key())) {
-        if let Some(Value::List(nodes)) = table.get("other-numbers").map(|node| &node.value) {
-            (1..).zip(nodes).for_each(|(position, node)| add(&traffic.name, position, node));
-        }
-    }
-    by_number
-}
-
 impl Scenario {
+    /// Returns the indices of the hunt groups that do more than take the first free line.
+    pub(in crate::scenario) fn find_balancing_groups(&self) -> Vec<usize> {
+        let checks_service = self.reactions.health_check == CheckDepth::Service;
+        let indices = 0..self.hunt_groups.len();
+        indices
+            .filter(|&index| checks_service || !self.hunt_groups[index].balancer.is_plain())
+            .collect()
+    }
+
     /// Returns the hunt groups that do more than take the first free line, with their names.
-    pub(crate) fn load_balancers(&self) -> &[(String, LoadBalancer)] {
-        &self.settings.extensions.load_balancers.all
+    pub(crate) fn load_balancers(
+        &self,
+    ) -> impl ExactSizeIterator<Item = (&String, &LoadBalancer)> + Clone {
+        (0..self.balancing_groups.len()).map(|index| self.load_balancer_at(index))
+    }
+
+    pub(crate) const fn has_load_balancers(&self) -> bool {
+        !self.balancing_groups.is_empty()
+    }
+
+    /// Returns one of the [`Self::load_balancers`].
+    pub(crate) fn load_balancer_at(&self, index: usize) -> (&String, &LoadBalancer) {
+        let group = &self.hunt_groups[self.balancing_groups[index]];
+        (&group.name, &group.balancer)
     }
 
     /// Returns the load balancer behind the number of `terminal`, if there is one.
     pub(crate) fn load_balancer(&self, terminal: TerminalId) -> Option<&LoadBalancer> {
-        Some(&self.load_balancers()[self.balancer_of_terminal(terminal)?].1)
+        Some(self.load_balancer_at(self.balancer_of_terminal(terminal)?).1)
+    }
+
+    /// Returns the index in [`Self::load_balancers`] of the one behind `number`, if there is one.
+    pub(in crate::scenario) fn balancer_of(&self, number: &PhoneNumber) -> Option<usize> {
+        let FaxNumber::Balancer(group) = number.owner else { return None };
+        self.balancing_groups.binary_search(&(group as usize)).ok()
     }
 
     /// Like [`Self::load_balancer`], but returns the index in [`Self::load_balancers`].
     pub(crate) fn balancer_of_terminal(&self, terminal: TerminalId) -> Option<usize> {
-        let terminal = &self.terminals[terminal.index()];
-        self.settings.extensions.load_balancers.find(&terminal.name, 0, &terminal.number.servers)
+        self.balancer_of(&self.terminals[terminal.index()].number)
     }
 
     /// Like [`Self::balancer_of_terminal`], for each of the `other-numbers` of a traffic source.
     pub(crate) fn balancers_of_traffic(&self, source: usize) -> Vec<Option<usize>> {
-        let (balancers, traffic) =
-            (&self.settings.extensions.load_balancers, &self.traffic[source]);
-        let numbers = (1..).zip(&traffic.other_numbers);
-        numbers.map(|(position, it)| balancers.find(&traffic.name, position, &it.servers)).collect()
+        self.traffic[source].other_numbers.iter().map(|number| self.balancer_of(number)).collect()
     }
 }
 

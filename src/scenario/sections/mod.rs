@@ -1,12 +1,9 @@
 //! The sections of a scenario file, starting from `root`. Each key is declared once; parsing,
 //! printing and the schema all derive from that declaration.
 //!
-//! `extensions` adds keys, such as those of `server_behaviour` and `standby`, to tables whose
-//! public types cannot gain fields. `defaults` adds the parts and keys that a minimal scenario
-//! omits.
+//! `defaults` adds the parts and keys that a minimal scenario omits.
 
 pub(super) mod arrivals;
-mod batch_spacing;
 pub(super) mod call_paths;
 pub(super) mod custom_strategies;
 pub(crate) mod day_variation;
@@ -18,7 +15,6 @@ pub(super) mod disturbances;
 pub(super) mod documents;
 pub(super) mod drains;
 pub(super) mod expect;
-pub(super) mod extensions;
 pub(super) mod failure_domains;
 pub(super) mod fault_classes;
 pub(super) mod faults;
@@ -37,7 +33,6 @@ pub(crate) mod server_behaviour;
 pub(super) mod settings;
 pub(super) mod shorthands;
 pub(super) mod site_faults;
-mod slow_imaging;
 pub(super) mod standby;
 pub(super) mod strategy_names;
 pub(super) mod study;

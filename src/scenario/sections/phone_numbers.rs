@@ -2,17 +2,17 @@
 
 use serde_json::{Value as Json, json};
 
-use super::call_paths::FaxNumber;
-use super::extensions::named_tables;
-use super::root::HuntGroupTable;
-use crate::ids::{ServerId, TerminalId};
+use super::call_paths::{FaxNumber, Place};
+use super::load_balancers::LoadBalancer;
+use crate::ids::{LanId, ServerId, TerminalId};
 use crate::scenario::Scenario;
+use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::names::{NAME_PATTERN, Name};
 use crate::scenario::syntax::parsers::{ValueParser, list, name, reject_duplicates};
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::{Section, section};
+use crate::scenario::syntax::section::{Section, keys_of, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
 
 section! {
@@ -21,14 +21,26 @@ section! {
     pub struct HuntGroupSpec => Self, check_hunt_group {
         /// The servers of the load balancer or hunt group, in the order in which they are tried.
         servers: Vec<Name<ServerId>> = list(name::<ServerId>()).at_least(1), required;
+        /// The LANs on which it stands. Empty if it always reaches every server.
+        place: Vec<LanId> = keys_of::<Place>(), included, hashed_by_name;
+        /// How it distributes its calls.
+        balancer: LoadBalancer = keys_of::<LoadBalancer>(), included, hashed_by_name;
     }
 }
 
-/// A PSTN number, identified by the servers that answer it.
+/// A PSTN number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PhoneNumber {
     /// The servers that answer the number, in the order in which they are tried. Never empty.
     pub servers: Vec<ServerId>,
+    pub(crate) owner: FaxNumber,
+}
+
+impl PhoneNumber {
+    /// Returns the number of a server's own lines.
+    pub(super) fn of_server(server: ServerId) -> Self {
+        Self { servers: vec![server], owner: FaxNumber::Server(server) }
+    }
 }
 
 /// Returns the index of the number to dial on the 1-based `attempt`. Attempts cycle through the
@@ -74,15 +86,16 @@ impl ValueParser for PhoneNumberParser {
     }
 
     fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<PhoneNumber, ScenarioError> {
-        let index = match FaxNumberParser.read(node, reader)? {
-            FaxNumber::Server(server) => return Ok(PhoneNumber { servers: vec![server] }),
+        let owner = FaxNumberParser.read(node, reader)?;
+        let index = match owner {
+            FaxNumber::Server(server) => return Ok(PhoneNumber::of_server(server)),
             FaxNumber::Balancer(index) => index as usize,
         };
         // The `Scenario` does not exist yet, so read the load balancer from its TOML table.
         let group = named_tables(reader.root, EntityKind::HuntGroup).nth(index);
         let (_, group) = group.expect("load balancers are read before their names are used");
-        let servers = HuntGroupTable::read(group, reader)?.servers;
-        Ok(PhoneNumber { servers: servers.iter().map(Name::id).collect() })
+        let servers = HuntGroupSpec::read(group, reader)?.servers;
+        Ok(PhoneNumber { servers: servers.iter().map(Name::id).collect(), owner })
     }
 }
 
@@ -113,10 +126,11 @@ impl ValueParser for FaxNumberParser {
 }
 
 fn check_hunt_group(
-    group: HuntGroupSpec,
+    mut group: HuntGroupSpec,
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<HuntGroupSpec, ScenarioError> {
     reject_duplicates(&group.servers, "servers", table, reader)?;
+    group.balancer.servers = group.servers.iter().map(Name::id).collect();
     Ok(group)
 }

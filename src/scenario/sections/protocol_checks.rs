@@ -1,13 +1,10 @@
 //! The keys of `[[expect]]` that check a protocol instead of a metric. No run depends on them.
 
 use super::fault_classes::FaultClass;
-use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{
     NamesFiles, boolean, choice, integer, one_or_many, table, text,
 };
-use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::{Extensible as _, FileUse, section};
-use crate::scenario::syntax::tree::Table;
+use crate::scenario::syntax::section::{FileUse, section};
 
 section! {
     /// The checks of the protocol that an expectation asks for.
@@ -66,14 +63,6 @@ section! {
 }
 
 impl ProtocolChecks {
-    /// Reads the checks of each expectation.
-    pub(in crate::scenario) fn from_root(
-        root: &Table,
-        reader: &ScenarioReader,
-    ) -> Result<Vec<Self>, ScenarioError> {
-        root.tables("expect").map(|table| Self::read_fields(table, reader)).collect()
-    }
-
     /// Returns whether any check uses the expectation's policy.
     pub(crate) fn use_policy(&self) -> bool {
         self.invariants == Some(true) || self.check.is_some() || self.fuzz.is_some()

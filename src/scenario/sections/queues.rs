@@ -1,7 +1,9 @@
 //! The `[queues]` section: the central node of the `shared-queue` policy, which is modelled as a
 //! server without lines.
 
+use super::call_paths::LineUse;
 use super::root::Scenario;
+use super::server_behaviour::ServerBehaviour;
 use super::topology::ServerSpec;
 use crate::ids::{LanId, ServerId};
 use crate::protocol;
@@ -108,6 +110,9 @@ impl Scenario {
             diagnosis_time: Span::ZERO,
             storage_rate: None,
             clock: 1.0,
+            line_use: LineUse::PLAIN,
+            behaviour: ServerBehaviour::PLAIN,
+            standby: None,
             ..first_server.clone()
         };
         Some(Named { name: name.clone(), spec })

@@ -3,7 +3,7 @@
 
 use super::faults::ComponentParser;
 use super::root::Scenario;
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{choice, list, quantity};
@@ -29,19 +29,9 @@ section! {
     }
 }
 
-impl Default for FailoverKeys {
-    fn default() -> Self {
-        Self {
-            failover_time: Span::ZERO,
-            health_check: CheckDepth::Process,
-            reroute_time: Span::from_secs(6),
-        }
-    }
-}
-
 section! {
     /// The parts that do not fail alone.
-    pub(crate) struct AssumedParts => Self, check_assumed_parts {
+    pub(crate) struct AssumedParts => Vec<Part>, check_assumed_parts {
         /// Parts with redundancy of their own, such as stacked switches or mirrored disks. `faxsim
         /// failover` fails them only with their failure domain, or if `--part` asks. A LAN that the
         /// file does not declare is always among them.
@@ -56,7 +46,10 @@ pub(crate) enum CheckDepth {
     Service,
 }
 
-has_content!(variants of CheckDepth { Process, Service });
+has_content!(variants of CheckDepth {
+    "Process" => Process,
+    "Service" => Service,
+});
 
 impl CheckDepth {
     const NAMES: [(&'static str, Self); 2] =
@@ -66,36 +59,36 @@ impl CheckDepth {
 impl Scenario {
     /// Returns the time that clients take to leave a server.
     pub(crate) fn failover_time(&self) -> Span {
-        let time = self.settings.extensions.failover.failover_time;
+        let time = self.reactions.failover_time;
         if time > Span::ZERO && self.is_ideal_pool() { Span::ZERO } else { time }
     }
 
     /// Returns the time that routes take to converge, or `None` if there is no second path.
     pub(crate) fn reroute_time(&self) -> Option<Span> {
-        self.has_redundant_bridges().then_some(self.settings.extensions.failover.reroute_time)
+        self.has_redundant_bridges().then_some(self.reactions.reroute_time)
     }
 
     #[inline]
     pub(crate) fn has_service_check(&self) -> bool {
-        self.settings.extensions.failover.health_check == CheckDepth::Service
-            && !self.is_ideal_pool()
+        self.reactions.health_check == CheckDepth::Service && !self.is_ideal_pool()
     }
 
     /// Returns this scenario with failover and a service check.
     pub(crate) fn with_service_check(&self) -> Self {
         let mut scenario = Self { failover: true, ..self.clone() };
-        scenario.settings.extensions.failover.health_check = CheckDepth::Service;
+        scenario.reactions.health_check = CheckDepth::Service;
         scenario
     }
 
     /// Cuts the delays of clients, routes and health checks that `keys` name to at most `limit`.
     pub(crate) fn limit_delays(&mut self, keys: &[&str], limit: Span) {
-        let extensions = &mut self.settings.extensions;
-        let FailoverKeys { failover_time, reroute_time, .. } = &mut extensions.failover;
-        let balancers = extensions.load_balancers.all.iter_mut();
-        let checks = balancers
-            .map(|(_, balancer)| &mut balancer.health_check_delay)
-            .chain(extensions.call_paths.check_delays_mut())
+        let FailoverKeys { failover_time, reroute_time, .. } = &mut self.reactions;
+        let trunks = self.trunks.iter_mut();
+        let checks = self
+            .hunt_groups
+            .iter_mut()
+            .map(|group| &mut group.spec.balancer.health_check_delay)
+            .chain(trunks.filter_map(|trunk| trunk.spec.routing.health_check_delay.as_mut()))
             .map(|delay| ("health-check-delay", delay));
         for (key, delay) in
             checks.chain([("failover-time", failover_time), ("reroute-time", reroute_time)])
@@ -109,20 +102,15 @@ impl Scenario {
     pub(crate) fn is_ideal_pool(&self) -> bool {
         self.rules_of(self.rules).is_some_and(|rules| rules.are_ideal())
     }
-
-    /// Returns the parts that do not fail alone, in file order.
-    pub(crate) fn assumed_redundant(&self) -> &[Part] {
-        &self.settings.extensions.assumed_redundant
-    }
 }
 
 fn check_assumed_parts(
     keys: AssumedParts,
     table: &Table,
     reader: &ScenarioReader,
-) -> Result<AssumedParts, ScenarioError> {
+) -> Result<Vec<Part>, ScenarioError> {
     let Some(Value::List(nodes)) = table.get(ASSUME_REDUNDANT_KEY).map(|node| &node.value) else {
-        return Ok(keys);
+        return Ok(keys.assume_redundant);
     };
     let mut distinct = Vec::new();
     for (part, node) in keys.assume_redundant.into_iter().zip(nodes) {
@@ -138,5 +126,5 @@ fn check_assumed_parts(
             distinct.push(part);
         }
     }
-    Ok(AssumedParts { assume_redundant: distinct })
+    Ok(distinct)
 }

@@ -1,66 +1,41 @@
 //! The top-level section of a scenario file.
 
-use super::batch_spacing::BatchSpacing;
-use super::call_paths::{LineUse, Place, TrunkRouting};
 use super::custom_strategies::PolicyKeys;
-use super::day_variation::DayVariation;
-use super::deadline::DeadlineKey;
-use super::design::{DESIGN_KEY, DesignKey};
+use super::design::{DESIGN_KEY, DesignOptions};
 use super::disturbances::Disturbance;
 use super::documents::{DocumentKeys, DocumentSpec, PageKeys, PageSpec};
 use super::drains::Drain;
 use super::expect::{Expectation, FullTestOverrides};
-use super::extensions::Extended;
-use super::failure_domains::FailureDomains;
-use super::faults::Fault;
-use super::load_balancers::LoadBalancer;
+use super::failure_domains::FailureDomain;
+use super::faults::{Fault, FaultKeys};
 use super::phone_numbers::HuntGroupSpec;
 use super::policy_names::PolicyNameParser;
-use super::protocol_checks::ProtocolChecks;
 use super::queues::QueueSpec;
 use super::redundancy::{ASSUME_REDUNDANT_KEY, AssumedParts, FailoverKeys};
-use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
 use super::settings::Settings;
-use super::site_faults::FaultTables;
-use super::slow_imaging::SlowImagingKey;
-use super::standby::StandbyKeys;
 use super::study::Study;
-use super::targets::TargetKeys;
+use super::targets::TargetParser;
 use super::topology::{BridgeSpec, FacsimileSpec, LanSpec, ServerSpec, TerminalKeys, TerminalSpec};
 use super::traffic::{Arrivals, Traffic, TrafficKeys};
-use super::trunk_quality::{CallLimits, TrunkQuality};
 use super::trunks::TrunkSpec;
-use super::v34::{FacsimileV34, ServerV34, TrunkV34};
+use crate::ids::{Part, ServerId};
 use crate::protocol::OfferRanking;
+use crate::record::window::Window;
 use crate::scenario::calendar::Clock;
-use crate::scenario::checks::caveats::FitWarnings;
+use crate::scenario::checks::notes::Notes;
 use crate::scenario::checks::validation;
 use crate::scenario::equipment::{Equipment, PartSize};
 use crate::scenario::limits::MAX_LOAD;
 use crate::scenario::syntax::names::Named;
 use crate::scenario::syntax::parsers::{
-    boolean, clock, float, integer, named_tables, quantity, table, table_array, text,
+    boolean, clock, float, integer, named_tables, one_or_many, quantity, table, table_array, text,
 };
-use crate::scenario::syntax::section::section;
+use crate::scenario::syntax::section::{keys_of, section};
 use crate::units::{Date, Span, Time};
 
 /// Unlike the other top-level keys, these are also valid names for parts, as in earlier releases.
 pub(in crate::scenario) const UNRESERVED_KEYS: [&str; 6] =
     ["targets", "failover-time", "health-check", "reroute-time", ASSUME_REDUNDANT_KEY, DESIGN_KEY];
-
-type RedundancyTable =
-    Extended<Extended<Extended<FailoverKeys, AssumedParts>, FailureDomains>, DesignKey>;
-pub(in crate::scenario) type RootTable =
-    Extended<Extended<Extended<Scenario, FitWarnings>, TargetKeys>, RedundancyTable>;
-type ServerEquipment = Extended<Extended<Extended<ServerSpec, SlowImagingKey>, LineUse>, ServerV34>;
-type ServerTable = Extended<Extended<ServerEquipment, ServerBehaviour>, StandbyKeys>;
-pub(in crate::scenario) type HuntGroupTable =
-    Extended<Extended<HuntGroupSpec, Place>, LoadBalancer>;
-type PlacedTrunk = Extended<Extended<TrunkSpec, Place>, TrunkRouting>;
-type TrunkTable = Extended<Extended<Extended<PlacedTrunk, TrunkV34>, TrunkQuality>, CallLimits>;
-type FacsimileTable = Extended<Extended<FacsimileSpec, FacsimileV34>, RemoteBehaviour>;
-type TrafficTable =
-    Extended<Extended<Extended<TrafficKeys, BatchSpacing>, DayVariation>, DeadlineKey>;
 
 section! {
     /// A fax network with its traffic, faults and drains.
@@ -111,29 +86,29 @@ section! {
         /// Bridges, by name.
         bridges: Vec<Named<BridgeSpec>> = named_tables::<BridgeSpec>(), default "{}";
         /// Fax servers, by name.
-        servers: Vec<Named<ServerSpec>> = named_tables::<ServerTable>(), default "{}";
+        servers: Vec<Named<ServerSpec>> = named_tables::<ServerSpec>(), default "{}";
         /// The queue of the policy `shared-queue`, by name; other policies have none. Default: one
         /// called `queue`.
         queues: Vec<Named<QueueSpec>> = named_tables::<QueueSpec>(), default "{}";
         /// Hunt groups, by name: PSTN numbers that several servers answer.
-        hunt_groups: Vec<Named<HuntGroupSpec>> = named_tables::<HuntGroupTable>(), default "{}";
+        hunt_groups: Vec<Named<HuntGroupSpec>> = named_tables::<HuntGroupSpec>(), default "{}";
         /// Trunks, by name: PSTN channels that several servers share.
-        trunks: Vec<Named<TrunkSpec>> = named_tables::<TrunkTable>(), default "{}";
+        trunks: Vec<Named<TrunkSpec>> = named_tables::<TrunkSpec>(), default "{}";
         /// Clients, by name. If there are none and traffic omits `from` or `to`, each server gets
         /// one called `clients`.
         terminals: Vec<Named<TerminalSpec>> = named_tables::<TerminalKeys>(), default "{}";
         /// Remote fax machines, by name. If there are none and traffic omits `from` or `to`, one
         /// called `remote` with many lines is created.
-        facsimiles: Vec<Named<FacsimileSpec>> = named_tables::<FacsimileTable>(), default "{}";
+        facsimiles: Vec<Named<FacsimileSpec>> = named_tables::<FacsimileSpec>(), default "{}";
         /// Page types, by name.
         pages: Vec<Named<PageSpec>> = named_tables::<PageKeys>(), default "{}";
         /// Document types, by name. If there are none and traffic omits `documents`, one called
         /// `letter` is created, with two pages on average.
         documents: Vec<Named<DocumentSpec>> = named_tables::<DocumentKeys>(), default "{}";
         /// Traffic sources.
-        traffic: Vec<Traffic> = table_array::<TrafficTable>(), default "[]";
+        traffic: Vec<Traffic> = table_array::<TrafficKeys>(), default "[]";
         /// Component failures.
-        faults: Vec<Fault> = FaultTables, default "[]";
+        faults: Vec<Fault> = table_array::<FaultKeys>(), default "[]";
         /// Planned downtime of servers.
         drains: Vec<Drain> = table_array::<Drain>(), default "[]";
         /// LAN messages that are lost, duplicated or delayed.
@@ -141,9 +116,34 @@ section! {
         /// What `faxsim compare` runs.
         study: Study = table::<Study>(), default "{}";
         /// Expectations that `faxsim test` checks.
-        expect: Vec<Expectation> = table_array::<Extended<Expectation, ProtocolChecks>>(), default "[]";
+        expect: Vec<Expectation> = table_array::<Expectation>(), default "[]";
         /// Longer or more runs for `faxsim test --full`.
         full: FullTestOverrides = table::<FullTestOverrides>(), default "{}";
+        /// Weaknesses that `faxsim new --from-log` found in this model, such as a failed holdout
+        /// test. `faxsim plan`, `run` and `compare` repeat them.
+        fit_warnings: Option<Vec<String>> = one_or_many(text()), optional;
+        /// The targets of `faxsim plan`, `faxsim failover` and the what-if page, each an upper or
+        /// lower limit on a metric. `--target` replaces them. Default: the standard targets.
+        targets: Option<Vec<String>> = one_or_many(TargetParser).at_least(0), optional;
+        /// The reactions of the network and the clients to a failure.
+        reactions: FailoverKeys = keys_of::<FailoverKeys>(), included;
+        /// The parts that do not fail alone, in file order.
+        assumed_redundant: Vec<Part> = keys_of::<AssumedParts>(), included;
+        /// Failure domains, by name: parts that fail together.
+        failure_domains: Vec<Named<FailureDomain>> = named_tables::<FailureDomain>(), default "{}";
+        /// The changes that `faxsim failover` may propose, and their prices.
+        design: DesignOptions = table::<DesignOptions>(), default "{}";
+    } with {
+        /// The servers that are standbys.
+        standbys: Vec<ServerId>,
+        /// The indices of the hunt groups that do more than take the first free line.
+        balancing_groups: Vec<usize>,
+        /// The windows with traffic if capacity planning has made this an excerpt, or else none.
+        excerpt: Vec<Window>,
+        /// The index of a traffic source whose faxes only use up their numbers.
+        withheld_source: Option<usize>,
+        /// The notes about the file.
+        notes: Notes,
     }
 }
 

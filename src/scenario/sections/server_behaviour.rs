@@ -88,7 +88,11 @@ pub(crate) enum CrashRecovery {
     Hylafax,
 }
 
-has_content!(variants of CrashRecovery { Resume, Restart, Hylafax });
+has_content!(variants of CrashRecovery {
+    "Resume" => Resume,
+    "Restart" => Restart,
+    "Hylafax" => Hylafax,
+});
 
 impl CrashRecovery {
     const ALL: [Self; 3] = [Self::Resume, Self::Restart, Self::Hylafax];
@@ -111,7 +115,10 @@ pub(crate) enum Profile {
     Hylafax,
 }
 
-has_content!(variants of Profile { None, Hylafax });
+has_content!(variants of Profile {
+    "None" => None,
+    "Hylafax" => Hylafax,
+});
 
 /// The keys and TOML values of HylaFAX 6.0.7 with iaxmodem 1.2.0, from the calibration runs of
 /// `docs/accuracy.md`. The names in capitals are HylaFAX's settings and functions.
@@ -218,16 +225,14 @@ impl ServerBehaviour {
 impl Scenario {
     /// Returns the behaviour of `server`. That of the shared queue is plain.
     pub(crate) fn behaviour_of(&self, server: ServerId) -> &ServerBehaviour {
-        let server = self.servers.get(server.index());
-        let behaviour =
-            server.and_then(|it| self.settings.extensions.server_behaviour.get(&it.name));
-        behaviour.unwrap_or(&ServerBehaviour::PLAIN)
+        self.servers.get(server.index()).map_or(&ServerBehaviour::PLAIN, |spec| &spec.behaviour)
     }
 
     /// Returns a copy of the scenario in which turnaround keeps no line busy.
     pub(crate) fn without_turnaround(&self) -> Self {
         let mut scenario = self.clone();
-        for behaviour in scenario.settings.extensions.server_behaviour.values_mut() {
+        for server in &mut scenario.servers {
+            let behaviour = &mut server.spec.behaviour;
             behaviour.turnaround_before_dial = Span::ZERO;
             behaviour.turnaround_after_receiving = Span::ZERO;
         }
@@ -236,14 +241,12 @@ impl Scenario {
 
     /// Returns the probability that a fax for `facsimile` has a wrong number.
     pub(crate) fn person_answers(&self, facsimile: FacsimileId) -> f64 {
-        let name = &self.facsimiles[facsimile.index()].name;
-        self.settings.extensions.remote_behaviour.get(name).map_or(0.0, |it| it.person_answers)
+        self.facsimiles[facsimile.index()].behaviour.person_answers
     }
 
     /// Returns the fastest rate at which the calls of `facsimile` never drop, if there is one.
     pub(crate) fn reliable_rate(&self, facsimile: FacsimileId) -> Option<BitRate> {
-        let name = &self.facsimiles[facsimile.index()].name;
-        self.settings.extensions.remote_behaviour.get(name)?.reliable_up_to
+        self.facsimiles[facsimile.index()].behaviour.reliable_up_to
     }
 }
 

@@ -2,8 +2,8 @@
 //! `pages` for a document type of that length.
 
 use super::defaults::{self, ORDINARY_PAGES, entities_mut};
-use super::extensions::named_tables;
 use crate::scenario::limits;
+use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::{ScenarioError, ScenarioSource, SourceLocation};
 use crate::scenario::syntax::groups;
 use crate::scenario::syntax::kind::EntityKind;

@@ -1,36 +1,12 @@
-//! All faults of a scenario. Its public list cannot hold those of load balancers and clients, which are
-//! therefore kept in its extensions.
+//! Questions about the faults of a scenario, and changes to them.
 
 use std::ops::Range;
 
-use serde_json::Value as Json;
-
-use super::faults::{Fault, FaultKeys, FaultSchedule};
+use super::faults::{Fault, FaultSchedule};
 use super::root::Scenario;
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
-use crate::scenario::content_hash::has_content;
-use crate::scenario::syntax::error::ScenarioError;
-use crate::scenario::syntax::parsers::{ValueParser, table_array};
-use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::KeyContent;
-use crate::scenario::syntax::tree::Node;
+use crate::ids::{Part, ServerId};
 
-/// Like [`Fault`], for any part.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct SiteFault {
-    pub(crate) name: String,
-    pub(crate) part: Part,
-    pub(crate) active: bool,
-    pub(crate) when: FaultSchedule,
-    pub(crate) lines: u32,
-    pub(crate) hangs: bool,
-    pub(crate) slows_to: Option<f64>,
-}
-
-has_content!(struct SiteFault { name, part, active, when, lines, hangs, slows_to });
-
-impl SiteFault {
+impl Fault {
     /// Returns whether the fault is enabled and scheduled, but strikes only on an event that a run
     /// may lack: a numbered output, or the end of a call.
     pub(crate) const fn needs_trigger(&self) -> bool {
@@ -80,30 +56,9 @@ impl SiteFault {
 }
 
 impl Scenario {
-    /// Returns all faults. Those of load balancers and clients follow the others of their domain.
-    pub(crate) fn site_faults(&self) -> Vec<SiteFault> {
-        let mut faults = Vec::new();
-        for Fault { name, part, active, when, lines, hangs, slows_to } in self.faults.clone() {
-            faults.push(SiteFault {
-                name,
-                part: Part::of(part),
-                active,
-                when,
-                lines,
-                hangs,
-                slows_to,
-            });
-        }
-        for fault in &self.settings.extensions.private_faults {
-            let last_joint = faults.iter().rposition(|other| fault.is_joint_with(other));
-            faults.insert(last_joint.map_or(faults.len(), |index| index + 1), fault.clone());
-        }
-        faults
-    }
-
     /// Returns the faults that are enabled.
-    pub(crate) fn active_faults(&self) -> impl Iterator<Item = SiteFault> + use<> {
-        self.site_faults().into_iter().filter(|fault| fault.active)
+    pub(crate) fn active_faults(&self) -> impl Iterator<Item = &Fault> {
+        self.faults.iter().filter(|fault| fault.active)
     }
 
     pub(crate) fn has_faults(&self) -> bool {
@@ -119,45 +74,20 @@ impl Scenario {
 
     /// Removes all faults, drains and disturbances.
     pub(crate) fn remove_incidents(&mut self) {
-        self.set_faults(Vec::new());
+        self.faults.clear();
         self.drains.clear();
         self.disturbances.clear();
     }
 
-    /// Replaces all faults.
-    pub(crate) fn set_faults(&mut self, faults: Vec<SiteFault>) {
-        self.faults.clear();
-        self.settings.extensions.private_faults.clear();
-        for fault in faults {
-            let Some(part) = fault.part.public() else {
-                self.settings.extensions.private_faults.push(fault);
-                continue;
-            };
-            let SiteFault { name, active, when, lines, hangs, slows_to, .. } = fault;
-            self.faults.push(Fault { name, part, active, when, lines, hangs, slows_to });
+    /// Replaces all faults. Those of load balancers and clients follow the others of their domain, or
+    /// else come last. This decides the order of simultaneous failures.
+    pub(crate) fn set_faults(&mut self, faults: Vec<Fault>) {
+        let (of_entry_points, mut ordered): (Vec<_>, Vec<_>) =
+            faults.into_iter().partition(|fault| fault.part.is_entry_point());
+        for fault in of_entry_points {
+            let last_joint = ordered.iter().rposition(|other| fault.is_joint_with(other));
+            ordered.insert(last_joint.map_or(ordered.len(), |index| index + 1), fault);
         }
-    }
-}
-
-/// Describes and validates `[[faults]]`, but yields none: they are stored once the domains are known.
-pub(super) struct FaultTables;
-
-impl ValueParser for FaultTables {
-    type Output = Vec<Fault>;
-
-    fn schema(&self) -> Json {
-        table_array::<FaultKeys>().schema()
-    }
-
-    fn expected(&self) -> String {
-        table_array::<FaultKeys>().expected()
-    }
-
-    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Vec<Fault>, ScenarioError> {
-        table_array::<FaultKeys>().read(node, reader).map(|_| Vec::new())
-    }
-
-    fn content(&self) -> KeyContent {
-        table_array::<FaultKeys>().content()
+        self.faults = ordered;
     }
 }

@@ -1,10 +1,10 @@
 //! Standby servers, which are idle until they take over from a failed primary.
 
-use super::extensions::named_tables;
 use super::root::Scenario;
 use crate::ids::ServerId;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::peers::PeerTopology;
+use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::names::Name;
@@ -43,17 +43,16 @@ has_content!(struct Standby { primaries, switchover_time });
 impl Scenario {
     /// Returns the role of `server` if it is a standby.
     pub(crate) fn standby(&self, server: ServerId) -> Option<&Standby> {
-        self.settings.extensions.standbys.get(&self.servers.get(server.index())?.name)
+        self.servers.get(server.index())?.standby.as_ref()
     }
 
     pub(crate) fn has_standby(&self) -> bool {
-        !self.settings.extensions.standbys.is_empty()
+        !self.standbys.is_empty()
     }
 
     /// Returns the standbys that can replace `primary`, in file order.
     pub(crate) fn standbys_for(&self, primary: ServerId) -> impl Iterator<Item = ServerId> + '_ {
-        let count = if self.has_standby() { self.servers.len() } else { 0 };
-        (0..count).map(ServerId::from).filter(move |&server| {
+        self.standbys.iter().copied().filter(move |&server| {
             self.standby(server).is_some_and(|standby| standby.primaries.contains(&primary))
         })
     }

@@ -5,29 +5,19 @@ use serde_json::Value as Json;
 use super::expect::{ClaimParser, Comparison, read_claim};
 use super::root::Scenario;
 use crate::scenario::syntax::error::ScenarioError;
-use crate::scenario::syntax::parsers::{ValueParser, one_or_many};
+use crate::scenario::syntax::parsers::ValueParser;
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{Node, Value};
-
-section! {
-    /// The service levels that a site should meet.
-    pub(crate) struct TargetKeys {
-        /// The targets of `faxsim plan`, `faxsim failover` and the what-if page, each an upper or
-        /// lower limit on a metric. `--target` replaces them. Default: the standard targets.
-        targets: Option<Vec<String>> = one_or_many(TargetParser).at_least(0), optional;
-    }
-}
 
 impl Scenario {
     /// Returns the targets as written. One may name a member beyond the `count` of its group.
     pub(crate) fn targets(&self) -> &[String] {
-        &self.settings.extensions.targets
+        self.targets.as_deref().unwrap_or_default()
     }
 }
 
 /// Validates a target, and yields its text.
-struct TargetParser;
+pub(super) struct TargetParser;
 
 impl ValueParser for TargetParser {
     type Output = String;

@@ -3,9 +3,12 @@
 
 use serde_json::Value as Json;
 
+use super::call_paths::LineUse;
 use super::lan_load::{OtherTrafficParser, resolve_thresholds, threshold};
 use super::phone_numbers::{PhoneNumber, phone_number};
-use super::v34;
+use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
+use super::standby::{Standby, StandbyKeys};
+use super::v34::{self, FacsimileV34, ServerV34};
 use crate::engine::Distribution;
 use crate::ids::{LanId, ServerId};
 use crate::network::facsimile::{Coding, Modem};
@@ -19,7 +22,7 @@ use crate::scenario::syntax::parsers::{
     quantity, reject_duplicates, time_distribution,
 };
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::section;
+use crate::scenario::syntax::section::{keys_of, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
 use crate::units::{BitRate, DotsPerInch, Octets, Span, Time};
 
@@ -135,6 +138,17 @@ section! {
         redial_after_no_answer: Span = first_interval(), default r#""300 s""#;
         /// Retry interval after a dropped call.
         redial_after_broken: Span = first_interval(), default r#""60 s""#;
+        /// Rendering counts as slow if its queue and one more page of standard resolution need longer
+        /// than this, while a line is idle. The policy then looks for a peer to render and send the fax.
+        slow_imaging_after: Span = quantity("0 s", "36525 d"), default r#""30 s""#, hashed_by_name;
+        /// The lines and trunks on which it dials.
+        line_use: LineUse = keys_of::<LineUse>(), included, hashed_by_name;
+        /// Its support for V.34.
+        v34: ServerV34 = keys_of::<ServerV34>(), included, hashed_by_name;
+        /// How it uses its lines and orders its queue.
+        behaviour: ServerBehaviour = keys_of::<ServerBehaviour>(), included, hashed_by_name;
+        /// Its role, if it is a standby.
+        standby: Option<Standby> = keys_of::<StandbyKeys>(), included, hashed_by_name;
     } with {
         // The `redial_after_*` fields above hold only the first interval of each list.
         /// The per-attempt retry intervals of the `redial-after-*` keys that are given as lists.
@@ -273,6 +287,10 @@ section! {
         /// Whether servers know its encoding in advance. Otherwise they use MH until the first call
         /// reveals it.
         in_directory: bool = boolean(), default "true";
+        /// Its support for V.34.
+        v34: FacsimileV34 = keys_of::<FacsimileV34>(), included, hashed_by_name;
+        /// Its wrong numbers, and the rates at which it fails.
+        behaviour: RemoteBehaviour = keys_of::<RemoteBehaviour>(), included, hashed_by_name;
     }
 }
 
@@ -334,7 +352,7 @@ fn resolve_terminal(
     let TerminalKeys { lan, server, number, read_after, .. } = keys;
     let TerminalKeys { ask_again_after, search_every, resolution, .. } = keys;
     let servers: Vec<_> = server.iter().map(Name::id).collect();
-    let number = number.unwrap_or_else(|| PhoneNumber { servers: vec![servers[0]] });
+    let number = number.unwrap_or_else(|| PhoneNumber::of_server(servers[0]));
     Ok(TerminalSpec { lan, servers, number, read_after, ask_again_after, search_every, resolution })
 }
 

@@ -3,6 +3,7 @@
 //! the simulation.
 
 use super::arrivals;
+use super::day_variation::MAX_DAY_VARIATION;
 use super::phone_numbers::{PhoneNumber, phone_number};
 pub use crate::call_logs::Direction;
 use crate::engine::Distribution;
@@ -10,10 +11,11 @@ use crate::ids::{FacsimileId, TerminalId};
 use crate::scenario::calendar::Moment;
 use crate::scenario::hours::{WeeklyHours, hours};
 use crate::scenario::logs::cache::LogPathParser;
+use crate::scenario::logs::logged_calls::ReplayDetails;
 use crate::scenario::syntax::names::Name;
 use crate::scenario::syntax::parsers::{
     Endpoint, NamesFiles, ascending_instants, boolean, choice, count_distribution,
-    document_weights, endpoint, inline_table, integer, list, moment, name, one_or_many,
+    document_weights, endpoint, float, inline_table, integer, list, moment, name, one_or_many,
     probability, quantity, text, time_distribution,
 };
 use crate::scenario::syntax::section::{FileUse, section};
@@ -124,6 +126,17 @@ section! {
         /// Alternative numbers (servers or load balancers) for incoming calls. Each retry dials the
         /// next one, then the client's own number again.
         other_numbers: Vec<PhoneNumber> = list(phone_number()), default "[]";
+        /// With `batch`, and `rate` or `stages`: the time between consecutive faxes of a batch.
+        /// Default: they arrive together.
+        batch_spacing: Option<Distribution> = time_distribution(), optional;
+        /// With `rate` or `stages`: the standard deviation of a day's volume as a fraction of its
+        /// mean, such as 0.2, on top of the chance variation of random arrivals. The mean is
+        /// unchanged, and all sources are busy on the same days. Default: 0.
+        day_variation: Option<f64> = float(0.0, MAX_DAY_VARIATION), optional;
+        /// The time from when a fax is due until it should be delivered, such as "6 h" for a nightly
+        /// batch. It replaces `late-after` for this source. With any deadline in a direction, the
+        /// default target holds for each source separately. Default: none.
+        deadline: Option<Span> = quantity("1 s", "36525 d"), optional;
     }
 }
 
@@ -160,6 +173,12 @@ pub struct Traffic {
     /// Alternative numbers for retries. Attempts cycle through the terminal's own number and then
     /// these.
     pub other_numbers: Vec<PhoneNumber>,
+    /// The time between the faxes of a batch, or `None` if they arrive together.
+    pub(crate) batch_spacing: Option<Distribution>,
+    /// The coefficient of variation of a day's volume, or `None` if all days are alike.
+    pub(crate) day_variation: Option<f64>,
+    /// The time from when a fax is due until it should be delivered.
+    pub(crate) deadline: Option<Span>,
 }
 
 /// The arrival process of a traffic source.
@@ -225,6 +244,7 @@ pub struct Replay {
     pub start: Option<Date>,
     /// The number of skipped log rows, by kind of row.
     pub left_out: Vec<(&'static str, u32)>,
+    pub(in crate::scenario) details: ReplayDetails,
 }
 
 /// How a document submitted by a terminal is distributed to its recipients.

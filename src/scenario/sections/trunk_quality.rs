@@ -2,11 +2,11 @@
 
 #![expect(clippy::struct_field_names, reason = "fields are named after their keys")]
 
-use super::extensions::named_tables;
 use super::root::Scenario;
 use crate::ids::{ServerId, TrunkId};
 use crate::network::facsimile::Modem;
 use crate::network::trunk_errors::{Concealment, PacketLoss, Transport, TrunkErrors};
+use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::{choice_of, integer, probability, quantity};
@@ -109,17 +109,13 @@ impl TrunkQuality {
 }
 
 impl Scenario {
-    fn trunk_quality(&self, trunk: TrunkId) -> Option<&TrunkQuality> {
-        self.settings.extensions.trunk_quality.get(&self.trunks[trunk.index()].name)
-    }
-
     fn trunk_ids(&self) -> impl Iterator<Item = TrunkId> + use<> {
         (0..self.trunks.len()).map(TrunkId::from)
     }
 
     /// Returns the errors of `trunk`, if it has any.
     pub(crate) fn trunk_errors(&self, trunk: TrunkId) -> Option<TrunkErrors> {
-        let quality = self.trunk_quality(trunk)?;
+        let quality = &self.trunks[trunk.index()].quality;
         let errors = TrunkErrors {
             fails_before_page: quality.fails_before_page,
             fails_in_page: quality.fails_in_page,
@@ -129,13 +125,8 @@ impl Scenario {
         (errors != TrunkErrors::default()).then_some(errors)
     }
 
-    pub(crate) fn call_limits(&self, trunk: TrunkId) -> CallLimits {
-        let limits = self.settings.extensions.call_limits.get(&self.trunks[trunk.index()].name);
-        limits.cloned().unwrap_or(CallLimits {
-            max_call_time: None,
-            max_calls_per_second: None,
-            max_calls_per_minute: None,
-        })
+    pub(crate) fn call_limits(&self, trunk: TrunkId) -> &CallLimits {
+        &self.trunks[trunk.index()].call_limits
     }
 
     /// Returns the trunks whose errors or time limit drop every call with a remote fax machine.
@@ -188,7 +179,7 @@ impl Scenario {
     /// Returns the `--set` options that give `trunk` T.38 with enough redundancy, if its packet loss
     /// drops a noticeable share of the calls and they would at least halve that.
     pub(crate) fn redundancy_options(&self, trunk: TrunkId) -> Option<Vec<String>> {
-        let quality = self.trunk_quality(trunk)?;
+        let quality = &self.trunks[trunk.index()].quality;
         let drop_rate = |loss: PacketLoss| {
             let call = loss.in_call(TYPICAL_RATE, true);
             1.0 - (1.0 - call.fails_before_page()) * (1.0 - call.fails_in_page(TYPICAL_PAGE))
@@ -220,10 +211,7 @@ impl Scenario {
         };
         let conditions = [
             (variations.iter().any(|it| !losses(it).is_empty()), LOSS_CAVEAT),
-            (
-                variations.iter().any(|it| it.settings.extensions.notes.has_unmeasured_loss()),
-                RANGE_CAVEAT,
-            ),
+            (variations.iter().any(|it| it.notes.has_unmeasured_loss()), RANGE_CAVEAT),
             (variations.iter().any(|it| can_damage(it)), DAMAGE_CAVEAT),
         ];
         conditions.into_iter().filter(|it| it.0).map(|it| it.1.to_owned()).collect()
@@ -259,7 +247,7 @@ impl Scenario {
         // If no trunk is ever full, every call takes its server's first trunk, unless keys route it.
         let servers = (0..self.servers.len()).map(ServerId::from);
         let first_trunks: Vec<_> = servers.filter_map(|server| self.trunk_of(server)).collect();
-        let has_routing = self.settings.extensions.call_paths.has_keys();
+        let has_routing = self.has_call_path_keys();
         for (index, trunk) in self.trunks.iter_mut().enumerate() {
             let spec = &mut trunk.spec;
             spec.channels =
@@ -278,24 +266,19 @@ impl Scenario {
     }
 
     pub(crate) fn remove_call_rate_limit(&mut self, trunk: TrunkId) {
-        if let Some(limits) =
-            self.settings.extensions.call_limits.get_mut(&self.trunks[trunk.index()].name)
-        {
-            (limits.max_calls_per_second, limits.max_calls_per_minute) = (None, None);
-        }
+        let limits = &mut self.trunks[trunk.index()].spec.call_limits;
+        limits.max_calls_per_second = None;
+        limits.max_calls_per_minute = None;
     }
 
     /// Lets `trunk` neither drop nor lengthen any call.
     pub(crate) fn remove_trunk_errors(&mut self, trunk: TrunkId) {
-        let (name, extensions) = (&self.trunks[trunk.index()].name, &mut self.settings.extensions);
-        if let Some(quality) = extensions.trunk_quality.get_mut(name) {
-            (quality.fails_before_page, quality.fails_in_page, quality.packet_loss) =
-                (0.0, 0.0, 0.0);
-            quality.extra_time_per_page = Span::ZERO;
-        }
-        if let Some(limits) = extensions.call_limits.get_mut(name) {
-            limits.max_call_time = None;
-        }
+        let spec = &mut self.trunks[trunk.index()].spec;
+        spec.quality.fails_before_page = 0.0;
+        spec.quality.fails_in_page = 0.0;
+        spec.quality.packet_loss = 0.0;
+        spec.quality.extra_time_per_page = Span::ZERO;
+        spec.call_limits.max_call_time = None;
     }
 
     /// Returns a rate of the calls on `trunk` at which packet loss was not measured, if there is one.
@@ -336,7 +319,7 @@ impl TrunkWarnings {
             let Some(trunk) = scenario.trunks.iter().position(|it| it.name == name) else {
                 continue;
             };
-            let Some(quality) = scenario.trunk_quality(trunk.into()) else { continue };
+            let quality = &scenario.trunks[trunk].quality;
             warnings.transports.push((name.to_owned(), quality.transport));
             for (key, transport) in quality.ineffective_keys() {
                 let message = format!("`{key}` has no effect unless `transport` is {transport}");

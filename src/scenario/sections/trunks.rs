@@ -2,21 +2,22 @@
 
 use serde_json::{Value as Json, json};
 
+use super::call_paths::{Place, TrunkRouting};
 use super::root::Scenario;
 use super::traffic::RateStage;
-use crate::ids::parts::Part;
-use crate::ids::{ServerId, TrunkId};
+use super::trunk_quality::{CallLimits, TrunkQuality};
+use crate::ids::{LanId, Part, ServerId, TrunkId};
 use crate::ordering::{CompactSet, StableSort as _};
 use crate::protocol::CallEnd;
 use crate::scenario::calendar::{Clock, DAY, Moment, WEEK};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::names::Name;
 use crate::scenario::syntax::parsers::{
-    ValueParser, check_ascending, choice, inline_table, integer, list, moment, name, quantity,
-    reject_duplicates,
+    ValueParser, boolean, check_ascending, choice, inline_table, integer, list, moment, name,
+    quantity, reject_duplicates,
 };
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::scenario::syntax::section::section;
+use crate::scenario::syntax::section::{keys_of, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
 use crate::units::{Erlangs, EventRate, Span, Time};
 
@@ -44,6 +45,17 @@ section! {
         other_traffic: Vec<OtherCalls> = BackgroundLoadParser, default r#""0 erlang""#;
         /// Mean duration of those calls (exponential).
         other_call_time: Span = quantity("1 s", "1 d"), default r#""3 min""#;
+        /// The LANs of its gateway. Empty if every server always reaches it.
+        place: Vec<LanId> = keys_of::<Place>(), included, hashed_by_name;
+        /// The calls that it gets.
+        routing: TrunkRouting = keys_of::<TrunkRouting>(), included, hashed_by_name;
+        /// Whether it carries V.34 (Super G3). If not, as with T.38 before version 3, its calls
+        /// fall back to V.17.
+        v34: bool = boolean(), default "true", hashed_by_name;
+        /// The errors that it causes.
+        quality: TrunkQuality = keys_of::<TrunkQuality>(), included, hashed_by_name;
+        /// The limits that its carrier sets.
+        call_limits: CallLimits = keys_of::<CallLimits>(), included, hashed_by_name;
     }
 }
 

@@ -1,15 +1,15 @@
 //! The keys for V.34 (Super G3) of servers, remote fax machines and trunks.
 //!
-//! The public [`Modem`] has no variant for V.34. A `modem` key that names V.34 therefore yields two
-//! values: V.17, to which such a modem falls back, and the V.34 rate, which is stored here.
+//! A `modem` key that names V.34 yields two values: the [`Modem`] V.17, to which such a modem falls
+//! back, and the V.34 rate, which is stored here.
 
-use super::extensions::named_tables;
 use super::root::Scenario;
 use crate::ids::{FacsimileId, ServerId, TrunkId};
 use crate::network::facsimile::{Modem, V34Rate};
+use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
 use crate::scenario::syntax::kind::EntityKind;
-use crate::scenario::syntax::parsers::{ChoiceParser, boolean, choice, probability};
+use crate::scenario::syntax::parsers::{ChoiceParser, choice, probability};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{Node, Table, Value};
@@ -35,15 +35,6 @@ section! {
     } with {
         /// The rate of `modem`, if that is V.34.
         rate: Option<V34Rate>,
-    }
-}
-
-section! {
-    /// A trunk's support for V.34.
-    pub(crate) struct TrunkV34 {
-        /// Whether it carries V.34 (Super G3). If not, as with T.38 before version 3, its calls
-        /// fall back to V.17.
-        v34: bool = boolean(), default "true";
     }
 }
 
@@ -139,7 +130,7 @@ pub(in crate::scenario) enum V34Effect {
 }
 
 impl V34Effect {
-    /// Determines the effect in `scenario`, whose extensions have been read.
+    /// Determines the effect in `scenario`.
     pub(in crate::scenario) fn of(scenario: &Scenario, reader: &ScenarioReader) -> Self {
         let first_with_v34 = |kind| {
             named_tables(reader.root, kind)
@@ -193,20 +184,18 @@ impl V34Effect {
 impl Scenario {
     /// Returns the fastest V.34 rate of `server`, if it has V.34.
     pub(crate) fn server_v34(&self, server: ServerId) -> Option<V34Rate> {
-        self.settings.extensions.server_v34.get(&self.servers[server.index()].name)?.rate
+        self.servers[server.index()].v34.rate
     }
 
     /// Returns the fastest V.34 rate of `facsimile` and the fraction of its machines that have
     /// V.34, if any do.
     pub(crate) fn facsimile_v34(&self, facsimile: FacsimileId) -> Option<(V34Rate, f64)> {
-        let name = &self.facsimiles[facsimile.index()].name;
-        let keys = self.settings.extensions.facsimile_v34.get(name)?;
+        let keys = &self.facsimiles[facsimile.index()].v34;
         let share = keys.v34_share.or(keys.rate.map(|_| 1.0)).filter(|&share| share > 0.0)?;
         Some((keys.rate.unwrap_or(V34Rate::FASTEST), share))
     }
 
     pub(crate) fn trunk_carries_v34(&self, trunk: TrunkId) -> bool {
-        let name = &self.trunks[trunk.index()].name;
-        self.settings.extensions.trunk_v34.get(name).is_none_or(|keys| keys.v34)
+        self.trunks[trunk.index()].v34
     }
 }

@@ -6,7 +6,18 @@ use super::kind::EntityKind;
 use super::names::declared_names;
 use super::tree::{Node, Table, Value};
 use crate::scenario::LoadedScenario;
-use crate::scenario::sections::extensions::named_tables;
+
+/// Returns the name and table of each entity of `kind`.
+pub(in crate::scenario) fn named_tables(
+    root: &Table,
+    kind: EntityKind,
+) -> impl Iterator<Item = (&str, &Table)> {
+    let entries = root.table(kind.key()).map_or(&[][..], |entities| &entities.entries);
+    entries.iter().filter_map(|entry| match &entry.node.value {
+        Value::Table(table) => Some((entry.key.as_str(), table)),
+        _ => None,
+    })
+}
 
 impl LoadedScenario {
     /// Returns the name and size of the group (a table with a `count`) that `server` belongs to.

@@ -16,7 +16,7 @@ const BYTE_ORDER_MARK: char = '\u{feff}';
 /// that option instead.
 ///
 /// If a file has several independent mistakes, this is the first, and [`Self::further`] has the others.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScenarioError {
     /// The text before the message, such as `a.toml:2:9` or `--set x=y`.
     location: String,
@@ -44,19 +44,6 @@ pub(super) enum ErrorScope {
     /// One key or its value, and the names that the value refers to.
     OneKey,
     SeveralKeys,
-}
-
-/// The keys of released searches hash this output, so it has only the fields of their time.
-#[expect(clippy::missing_fields_in_debug)]
-impl fmt::Debug for ScenarioError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("ScenarioError")
-            .field("location", &self.location)
-            .field("line", &self.line)
-            .field("message", &self.message)
-            .field("excerpt", &self.excerpt)
-            .finish()
-    }
 }
 
 impl ScenarioError {

@@ -3,7 +3,7 @@
 
 use super::section::{KeyContent, Presence, Section as _, SectionDescription};
 use crate::record::synonyms::WordKind;
-use crate::scenario::sections::root::RootTable;
+use crate::scenario::sections::root::Scenario;
 
 /// A key of a scenario file, as the reference documents it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,7 +52,7 @@ impl ScenarioKey {
 /// Returns all keys of scenario files, grouped by table.
 pub fn keys() -> Vec<ScenarioKey> {
     let mut keys = Vec::new();
-    collect_keys("", "", RootTable::description(), &mut keys);
+    collect_keys("", "", Scenario::description(), &mut keys);
     keys
 }
 

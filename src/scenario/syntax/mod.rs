@@ -10,7 +10,7 @@
 //! - `equivalence` decides whether two files differ only in wording and layout, and `entity_tables`
 //!   looks up how a part is declared.
 
-mod entity_tables;
+pub(super) mod entity_tables;
 pub(crate) mod equivalence;
 pub(crate) mod error;
 pub(super) mod explain;

@@ -27,13 +27,40 @@ pub(in crate::scenario) trait Section: Sized {
     fn read(table: &Table, reader: &ScenarioReader) -> Result<Self::Output, ScenarioError>;
 }
 
-/// A section that can share its table with another; see [`crate::scenario::sections::extensions`].
-pub(in crate::scenario) trait Extensible: Section {
+/// A section that another one can [include](keys_of).
+pub(in crate::scenario) trait KeyGroup: Section {
     /// Returns the Rust field names of the section's keys.
     fn fields() -> Vec<&'static str>;
 
     /// Reads and validates the section's own keys from `table`, and ignores any others.
     fn read_fields(table: &Table, reader: &ScenarioReader) -> Result<Self::Output, ScenarioError>;
+}
+
+/// The keys of `G`, as a part of another section's table.
+pub(in crate::scenario) struct IncludedKeys<G>(PhantomData<G>);
+
+/// Stands in place of the parser of an `included` field.
+pub(in crate::scenario) const fn keys_of<G: KeyGroup>() -> IncludedKeys<G> {
+    IncludedKeys(PhantomData)
+}
+
+#[expect(clippy::unused_self, reason = "`section!` has the value, but not the type")]
+impl<G: KeyGroup> IncludedKeys<G> {
+    pub(in crate::scenario) fn descriptions(self) -> Vec<KeyDescription> {
+        G::description().keys
+    }
+
+    pub(in crate::scenario) fn fields(self) -> Vec<&'static str> {
+        G::fields()
+    }
+
+    pub(in crate::scenario) fn read(
+        self,
+        table: &Table,
+        reader: &ScenarioReader,
+    ) -> Result<G::Output, ScenarioError> {
+        G::read_fields(table, reader)
+    }
 }
 
 /// The documentation and keys of a section.
@@ -235,62 +262,90 @@ impl KeyDescription {
 /// `optional`, `filled` or `default "TOML"` (see [`Presence`]). Doc comments also go into the JSON
 /// schema.
 ///
+/// A field declared as `field: Type = keys_of::<Group>(), included;` holds a group of related keys,
+/// which the file has in the same table.
+///
 /// With `=> Output, function` after the struct's name, `function` receives the struct, its table
 /// and the reader, and returns the output or an error. Fields in a trailing `with` block are not
 /// keys; `function` fills them in.
+///
+/// Every field is part of the section's [content](crate::scenario::content_hash), unless it is marked
+/// `hashed_by_name`. The fields are as visible as the struct, unless they state their own visibility.
 macro_rules! section {
     ($(#[doc = $section_doc:literal])* $vis:vis struct $name:ident $(=> $output:ty, $resolve:path)? {
         $($(#[doc = $doc:literal])* $field:ident: $type:ty = $parser:expr,
-            $presence:ident $($default:literal)?;)*
+            $presence:ident $($default:literal)? $(, $hashing:ident)?;)*
     } $(with {
         $($(#[doc = $extra_doc:literal])* $extra:ident: $extra_type:ty,)*
     })?) => {
+        $crate::scenario::syntax::section::section! {
+            @define $(#[doc = $section_doc])* $vis struct $name $(=> $output, $resolve)? {
+                $($(#[doc = $doc])* $vis $field: $type = $parser,
+                    $presence $($default)? $(, $hashing)?;)*
+            } with {
+                $($($(#[doc = $extra_doc])* $vis $extra: $extra_type,)*)?
+            }
+        }
+    };
+    (@define $(#[doc = $section_doc:literal])* $vis:vis struct $name:ident
+        $(=> $output:ty, $resolve:path)? {
+        $($(#[doc = $doc:literal])* $field_vis:vis $field:ident: $type:ty = $parser:expr,
+            $presence:ident $($default:literal)? $(, $hashing:ident)?;)*
+    } with {
+        $($(#[doc = $extra_doc:literal])* $extra_vis:vis $extra:ident: $extra_type:ty,)*
+    }) => {
         $(#[doc = $section_doc])*
         #[derive(Clone, Debug, PartialEq)]
         $vis struct $name {
-            $($(#[doc = $doc])* $vis $field: $type,)*
-            $($($(#[doc = $extra_doc])* $vis $extra: $extra_type,)*)?
+            $($(#[doc = $doc])* $field_vis $field: $type,)*
+            $($(#[doc = $extra_doc])* $extra_vis $extra: $extra_type,)*
         }
 
         // With `for<'any>`, a section whose fields lack the trait lacks it too, and is no error.
         impl $crate::scenario::content_hash::HasContent for $name
         where
             $(for<'any> $type: $crate::scenario::content_hash::HasContent,)*
+            $(for<'any> $extra_type: $crate::scenario::content_hash::HasContent,)*
         {
             #[allow(unused_variables, reason = "a section may have no keys")]
             fn write_to(&self, out: &mut $crate::scenario::content_hash::Content) {
-                $(self.$field.write_to(out);)*
-                $($(self.$extra.write_to(out);)*)?
+                $($crate::scenario::syntax::section::section!(@hash self.$field, out $(, $hashing)?);)*
+                $(self.$extra.write_to(out);)*
             }
         }
 
         impl $crate::scenario::syntax::section::Section for $name {
             type Output = $crate::scenario::syntax::section::section!(@output $($output)?);
 
+            #[allow(unused_mut, clippy::vec_init_then_push, reason = "a field has any number of keys")]
             fn description() -> $crate::scenario::syntax::section::SectionDescription {
                 use $crate::scenario::syntax::section;
-                section::SectionDescription {
-                    doc: concat!($($section_doc),*).trim().to_owned(),
-                    keys: vec![$(section::section!(
-                        @key $presence, stringify!($field), concat!($($doc),*),
-                        std::marker::PhantomData::<$type>, || $parser $(, $default)?
-                    ),)*],
-                }
+                let mut keys = Vec::new();
+                $(section::section!(
+                    @describe keys, $presence, stringify!($field), concat!($($doc),*),
+                    std::marker::PhantomData::<$type>, $parser $(, $default)?
+                );)*
+                section::SectionDescription { doc: concat!($($section_doc),*).trim().to_owned(), keys }
             }
 
             fn read(
                 table: &$crate::scenario::syntax::tree::Table,
                 reader: &$crate::scenario::syntax::reader::ScenarioReader,
             ) -> Result<Self::Output, $crate::scenario::syntax::error::ScenarioError> {
-                use $crate::scenario::syntax::section::Extensible as _;
+                use $crate::scenario::syntax::section::KeyGroup as _;
                 reader.reject_unknown_fields(table, &Self::fields())?;
                 Self::read_fields(table, reader)
             }
         }
 
-        impl $crate::scenario::syntax::section::Extensible for $name {
+        impl $crate::scenario::syntax::section::KeyGroup for $name {
+            #[allow(unused_mut, clippy::vec_init_then_push, reason = "a field has any number of keys")]
             fn fields() -> Vec<&'static str> {
-                vec![$(stringify!($field)),*]
+                let mut fields = Vec::new();
+                $($crate::scenario::syntax::section::section!(
+                    @list fields, $presence, stringify!($field), $parser
+                );)*
+                fields
             }
 
             #[allow(unused_variables, reason = "a section may have no keys")]
@@ -300,20 +355,30 @@ macro_rules! section {
             ) -> Result<Self::Output, $crate::scenario::syntax::error::ScenarioError> {
                 let parsed = Self {
                     $($field: $crate::scenario::syntax::section::section!(
-                        @read $presence, reader, table, stringify!($field), &$parser
-                        $(, $default)?
+                        @read $presence, reader, table, stringify!($field), $parser $(, $default)?
                     )?,)*
-                    $($($extra: Default::default(),)*)?
+                    $($extra: Default::default(),)*
                 };
                 $crate::scenario::syntax::section::section!(@resolve parsed, table, reader $(, $resolve)?)
             }
         }
     };
+    (@hash $value:expr, $out:ident) => { $value.write_to($out) };
+    (@hash $value:expr, $out:ident, hashed_by_name) => {};
     (@output) => { Self };
     (@output $output:ty) => { $output };
     (@resolve $parsed:ident, $table:ident, $reader:ident) => { Ok($parsed) };
     (@resolve $parsed:ident, $table:ident, $reader:ident, $resolve:path) => {
         $resolve($parsed, $table, $reader)
+    };
+    (@list $fields:ident, included, $field:expr, $group:expr) => { $fields.extend($group.fields()) };
+    (@list $fields:ident, $presence:ident, $field:expr, $parser:expr) => { $fields.push($field) };
+    (@describe $keys:ident, included, $field:expr, $doc:expr, $type:expr, $group:expr) => {
+        $keys.extend($group.descriptions())
+    };
+    (@describe $keys:ident, $presence:ident, $field:expr, $doc:expr, $type:expr, $parser:expr
+        $(, $default:literal)?) => {
+        $keys.push(section::section!(@key $presence, $field, $doc, $type, || $parser $(, $default)?))
     };
     (@key required, $($args:expr),*) => {
         section::KeyDescription::new(section::Presence::Required, $($args),*)
@@ -327,9 +392,17 @@ macro_rules! section {
             section::Presence::Default($default), $field, $doc, $type, $parser
         )
     };
-    (@read required, $reader:ident, $($rest:expr),*) => { $reader.required($($rest),*) };
-    (@read optional, $reader:ident, $($rest:expr),*) => { $reader.optional($($rest),*) };
-    (@read filled, $reader:ident, $($rest:expr),*) => { $reader.required($($rest),*) };
-    (@read default, $reader:ident, $($rest:expr),*) => { $reader.or_default($($rest),*) };
+    (@read included, $reader:ident, $table:ident, $field:expr, $group:expr) => {
+        $group.read($table, $reader)
+    };
+    (@read optional, $reader:ident, $table:ident, $field:expr, $parser:expr) => {
+        $reader.optional($table, $field, &$parser)
+    };
+    (@read default, $reader:ident, $table:ident, $field:expr, $parser:expr, $default:literal) => {
+        $reader.or_default($table, $field, &$parser, $default)
+    };
+    (@read $required_or_filled:ident, $reader:ident, $table:ident, $field:expr, $parser:expr) => {
+        $reader.required($table, $field, &$parser)
+    };
 }
 pub(in crate::scenario) use section;

@@ -1,10 +1,10 @@
 //! Tests of groups (tables with a `count`): their expansion into members, and their errors.
 
 use super::options::assert_explain_round_trips;
-use crate::ids::{LanId, ServerId, TerminalId};
+use crate::ids::{LanId, Part, ServerId, TerminalId};
 use crate::protocol::Node;
 use crate::scenario::{
-    Arrivals, LoadedScenario, Name, Named, Overrides, Part, Route, Scenario, ScenarioError, parse,
+    Arrivals, LoadedScenario, Name, Named, Overrides, Route, Scenario, ScenarioError, parse,
 };
 
 /// A central server and three branch servers, which are identical except that the second has more

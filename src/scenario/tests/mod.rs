@@ -17,7 +17,7 @@ use std::path::{MAIN_SEPARATOR, Path};
 
 use super::*;
 use crate::engine::Distribution;
-use crate::ids::{BridgeId, FacsimileId, LanId, ServerId, TerminalId};
+use crate::ids::{BridgeId, FacsimileId, LanId, Part, ServerId, TerminalId};
 use crate::network::facsimile::{Coding, Modem};
 use crate::network::page::{Resolution, charts};
 use crate::protocol::{
@@ -65,7 +65,7 @@ fn full_scenario_is_parsed() {
     assert_eq!((scenario.rules, scenario.seed), ("seed", 42));
     assert_eq!(scenario.start.to_string(), "Mon 08:00");
     assert_eq!(scenario.length, Span::from_secs(2 * 86_400));
-    let settings = &scenario.settings.seed;
+    let settings = &scenario.settings.builtin.seed;
     assert_eq!(settings.answer_time, Span::from_secs(5));
     assert_eq!(settings.when_congested, WhenCongested::Image);
     assert_eq!((settings.waits_at, settings.waiting_threshold), (WaitsAt::ShortestQueue, 2));
@@ -88,11 +88,11 @@ fn full_scenario_is_parsed() {
         delivery: Delivery::AtMostOnce,
         give_up_after: Span::from_secs(7_200),
         keep_pages: Span::from_secs(3_600),
-        mutant: None,
+        ask_in_turn: true,
+        ..HardenedSettings::default()
     };
     let hardened_rules = scenario.rules_of("hardened").unwrap();
     assert_eq!(hardened_rules.hardened(), Some(&hardened));
-    assert!(hardened_rules.full_hardened_settings().unwrap().ask_in_turn);
     let gossip =
         HardenedSettings { choose: SelectionStrategy::Gossip(Span::from_secs(60)), ..hardened };
     assert_eq!(scenario.rules_of("hardened/gossip").unwrap().hardened(), Some(&gossip));

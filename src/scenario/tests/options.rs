@@ -36,7 +36,7 @@ fn set_overrides_top_level_keys_and_named_entities() {
     assert_eq!(scenario_with("server15.lan=lan11").servers[1].lan.id(), LanId(1));
     assert_eq!(scenario_with("rules=conventional").rules, "conventional");
     let settings = scenario_with("settings.seed.answer-time=7 s").settings;
-    assert_eq!(settings.seed.answer_time, Span::from_secs(7));
+    assert_eq!(settings.builtin.seed.answer_time, Span::from_secs(7));
     assert_eq!(scenario_with("start=Mon 07:00").start.to_string(), "Mon 07:00");
     // `morning` and `once` are traffic sources, `slow` is a fault, `holiday` is a drain and `ward`
     // is a hunt group. In paths, positions count from 1.
@@ -70,7 +70,7 @@ fn patent_is_an_alias_of_the_seed_policy() {
     let error = load_with(&["rules=patent/most-fre"]).unwrap_err().to_string();
     assert!(error.contains("did you mean `patent/most-free`?"), "{error}");
     let settings = scenario_with("settings.patent.answer-time=7 s").settings;
-    assert_eq!(settings.seed.answer_time, Span::from_secs(7));
+    assert_eq!(settings.builtin.seed.answer_time, Span::from_secs(7));
     let scenario = scenario_with("seed=1");
     assert_eq!(scenario.rules_of("patent/random"), scenario.rules_of("seed/random"));
     assert!(scenario.rules_of("patent").is_some());
@@ -150,7 +150,7 @@ fn set_creates_missing_tables() {
     text.replace_range(start..end, "");
     let overrides = Overrides { seed: None, set: vec!["settings.seed.answer-time=7 s".to_owned()] };
     let loaded = parse("office.toml", &text, &overrides).unwrap();
-    assert_eq!(loaded.scenario.settings.seed.answer_time, Span::from_secs(7));
+    assert_eq!(loaded.scenario.settings.builtin.seed.answer_time, Span::from_secs(7));
 }
 
 #[test]

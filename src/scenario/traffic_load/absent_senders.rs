@@ -1,7 +1,6 @@
 //! The traffic that is not offered, or is offered later, because its clients are down.
 
-use crate::ids::TerminalId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, TerminalId};
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Direction, FaultSchedule, Route, Scenario, Traffic};
 use crate::units::{Span, Time};
@@ -74,9 +73,9 @@ impl Scenario {
         let mut outages = Vec::new();
         for fault in self.active_faults() {
             if let (Part::Client(client), FaultSchedule::At { instants, repair_after }) =
-                (fault.part, fault.when)
+                (fault.part, &fault.when)
             {
-                for from in instants {
+                for &from in instants {
                     let until = repair_after.map_or(Time::MAX, |duration| from + duration);
                     outages.push((client, Window { from, until }));
                 }

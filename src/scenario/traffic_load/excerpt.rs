@@ -76,7 +76,7 @@ impl Scenario {
             && !self.has_trunk_errors()
             && self.trunks.iter().all(|trunk| trunk.background_stages(self.start).is_none())
             && self
-                .site_faults()
+                .faults
                 .iter()
                 .all(|fault| !fault.active || matches!(fault.when, FaultSchedule::At { .. }))
             && self.disturbances.iter().all(|disturbance| !disturbance.active)
@@ -84,27 +84,21 @@ impl Scenario {
 
     /// Makes this scenario an excerpt with traffic in `windows`, which are disjoint and in order.
     pub(crate) fn restrict_traffic_to(&mut self, windows: &[Window]) {
-        self.settings.extensions.excerpt = windows.to_vec();
-    }
-
-    /// Returns the windows of an excerpt, or none for a full run.
-    pub(crate) fn excerpt(&self) -> &[Window] {
-        &self.settings.extensions.excerpt
+        self.excerpt = windows.to_vec();
     }
 
     /// Leaves out the faxes of one source. Unlike an inactive one, it changes no other fax.
     pub(crate) fn withhold_source(&mut self, name: &str) {
-        self.settings.extensions.withheld_source =
-            self.traffic.iter().position(|source| source.name == name);
+        self.withheld_source = self.traffic.iter().position(|source| source.name == name);
     }
 
     /// Returns whether a fax of `source` that arrives at `now` is part of the run. A deferred one may
     /// become due in any later window.
     pub(crate) fn offers_traffic_at(&self, source: usize, now: Time) -> bool {
-        if self.settings.extensions.withheld_source == Some(source) {
+        if self.withheld_source == Some(source) {
             return false;
         }
-        let windows = self.excerpt();
+        let windows = &self.excerpt;
         windows.is_empty() || is_deferred(&self.traffic[source]) || {
             let next = windows.partition_point(|window| window.until <= now);
             windows.get(next).is_some_and(|window| window.contains(now))
@@ -122,7 +116,7 @@ impl Scenario {
 
     /// Returns the expected number of faxes that a run simulates, those of the warm-up included.
     pub(crate) fn simulated_faxes(&self) -> f64 {
-        match self.excerpt() {
+        match &self.excerpt[..] {
             [] => self.expected_faxes_in(Window { from: Time::ZERO, ..self.measured_window() }),
             windows => windows.iter().map(|window| self.expected_faxes_in(*window)).sum(),
         }

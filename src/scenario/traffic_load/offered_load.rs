@@ -2,13 +2,12 @@
 //! simulation. Also lists the scenario's scheduled outages.
 
 use super::busy_hour::step_times;
-use crate::ids::TerminalId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, TerminalId};
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::sections::faults::FaultSchedule;
 use crate::scenario::sections::traffic::{Arrivals, Route, Traffic, TrafficMix};
-use crate::scenario::{Endpoint, LogRow, Scenario, SiteFault};
+use crate::scenario::{Endpoint, Fault, LogRow, Scenario};
 use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
@@ -177,7 +176,7 @@ impl Scenario {
     /// Returns the outages of servers, fax modems, disks, trunks and load balancers that are scheduled
     /// at fixed times, clipped to the time after the warm-up.
     pub(crate) fn scheduled_outages(&self) -> Vec<Window> {
-        let is_service_outage = |fault: &&SiteFault| {
+        let is_service_outage = |fault: &&Fault| {
             fault.active
                 && matches!(
                     fault.part,
@@ -189,7 +188,7 @@ impl Scenario {
                 )
         };
         let mut windows = Vec::new();
-        for fault in self.site_faults().iter().filter(is_service_outage) {
+        for fault in self.faults.iter().filter(is_service_outage) {
             let FaultSchedule::At { instants, repair_after } = &fault.when else { continue };
             for window in instants.iter().filter_map(|&at| self.outage_window(at, *repair_after)) {
                 if !windows.contains(&window) {

@@ -1,8 +1,7 @@
 //! Records the failed or saturated parts (components such as servers, disks, lines and trunks) that
 //! affected a fax, for root cause analysis.
 
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 
 /// The failed or saturated parts that have affected one fax.
 #[derive(Clone, Copy, Debug)]

@@ -13,8 +13,7 @@
 //! cause.
 
 use super::jobs::Direction;
-use crate::ids::parts::Part;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part, ServerId};
 use crate::record::causes::{Cause, MIN_NOTICEABLE_DELAY};
 use crate::scenario::Scenario;
 use crate::simulation::Core;

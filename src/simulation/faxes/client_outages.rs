@@ -6,12 +6,11 @@
 use super::jobs::{Circulation, Direction, SubmissionState};
 use super::multi_recipient::due_and_expiry;
 use super::references::JobRef;
-use crate::ids::parts::Part;
-use crate::ids::{JobId, TerminalId};
+use crate::ids::{JobId, Part, TerminalId};
 use crate::ordering::StableSort as _;
 use crate::protocol::Node;
 use crate::record::causes::Cause;
-use crate::record::events::AnnotationKind;
+use crate::record::events::Annotation;
 use crate::scenario::Arrivals;
 use crate::simulation::Core;
 
@@ -59,7 +58,7 @@ pub(super) fn withholds(run: &mut Core<'_, '_>, id: JobId) -> bool {
 
 fn count_fax(run: &mut Core<'_, '_>) {
     if run.context.is_warm_up_over() {
-        run.emit_annotation(AnnotationKind::NotSubmitted);
+        run.emit_annotation(Annotation::NotSubmitted);
     }
 }
 

@@ -18,12 +18,8 @@ pub(crate) struct DayVolumes {
 
 impl DayVolumes {
     /// Returns `None` if all days of `traffic` are alike.
-    pub(crate) fn new(
-        scenario: &Scenario,
-        traffic: &Traffic,
-        streams: &RandomStreams,
-    ) -> Option<Self> {
-        let variation = scenario.day_variation(traffic);
+    pub(crate) fn new(traffic: &Traffic, streams: &RandomStreams) -> Option<Self> {
+        let variation = traffic.day_variation();
         (variation > 0.0).then(|| Self {
             streams: streams.keyed("day volume"),
             variation,

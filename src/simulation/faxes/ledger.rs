@@ -11,8 +11,7 @@ use crate::ids::{JobId, ServerId};
 use crate::network::gauge::TimeWeighted;
 use crate::protocol::{CallResult, Message};
 use crate::record::causes::{CauseTracker, LatencyBreakdown};
-use crate::record::events::AnnotationKind;
-use crate::record::events::CallFact;
+use crate::record::events::{Annotation, CallFact};
 use crate::scenario::Scenario;
 use crate::simulation::Core;
 use crate::simulation::observer::{Settlement, TraceEvent};
@@ -194,7 +193,7 @@ impl Core<'_, '_> {
     pub(crate) fn emit_duration(&mut self, id: JobId, event: &TraceEvent) {
         let &Job { counted, flow, due, arrived, .. } = self.faxes.get(id);
         if counted {
-            self.emit_annotation(AnnotationKind::TimedFax { flow, deferral: due.since(arrived) });
+            self.emit_annotation(Annotation::TimedFax { flow, deferral: due.since(arrived) });
             self.emit(event);
         }
     }
@@ -237,11 +236,11 @@ impl Core<'_, '_> {
         self.emit_for_job(id, TraceEvent::Doubled(id));
         let job = self.faxes.get(id);
         let (direction, failed_part) = (job.direction, self.outages.suspected_part(job));
-        self.annotate(id, AnnotationKind::Duplicate { direction, is_result_only, failed_part });
+        self.annotate(id, Annotation::Duplicate { direction, is_result_only, failed_part });
     }
 
     /// Sends an annotation of `kind` to the observer if job `id` arrived after the warm-up.
-    pub(crate) fn annotate(&mut self, id: JobId, kind: AnnotationKind) {
+    pub(crate) fn annotate(&mut self, id: JobId, kind: Annotation) {
         if self.faxes.get(id).counted {
             self.emit_annotation(kind);
         }
@@ -263,7 +262,7 @@ impl Core<'_, '_> {
         if !job.has_result && matches!(job.outcome, Some(Outcome::Delivered | Outcome::Lost)) {
             self.emit_duration(id, &TraceEvent::NoResult(waited));
             if waited == Span::MAX {
-                self.annotate(id, AnnotationKind::Call(id, CallFact::NeverReported));
+                self.annotate(id, Annotation::Call(id, CallFact::NeverReported));
             }
         }
     }

@@ -85,11 +85,7 @@ impl Faxes {
             earlier_notifiers: Vec::new(),
             suspended: client_outages::SuspendedWork::default(),
             stats: JobStats::default(),
-            flows: scenario
-                .traffic
-                .iter()
-                .map(|it| FlowState::new(scenario, it, streams))
-                .collect(),
+            flows: scenario.traffic.iter().map(|it| FlowState::new(it, streams)).collect(),
             job_streams: JobStreams {
                 document: streams.keyed("document"),
                 reading: streams.keyed("reading"),

@@ -7,11 +7,10 @@ use std::cmp::Reverse;
 use crate::ids::{JobId, ServerId};
 use crate::ordering::StableSort as _;
 use crate::protocol::{Medium, Part};
-use crate::record::events::AnnotationKind;
+use crate::record::events::Annotation;
 use crate::simulation::lans::sessions::Transfer;
 use crate::simulation::server_choice::ServerChoice;
-use crate::simulation::servers::Servers;
-use crate::simulation::servers::takeovers;
+use crate::simulation::servers::{Servers, takeovers};
 use crate::simulation::{Context, Core, SimEvent};
 use crate::units::{Octets, Span};
 
@@ -86,7 +85,7 @@ impl Core<'_, '_> {
         };
         self.withdraw_submission(token);
         self.servers[server].last_referral = Some(peer);
-        self.annotate(job, AnnotationKind::Referred(job));
+        self.annotate(job, Annotation::Referred(job));
         let request = (self.context.now, Some(Part::Storage));
         takeovers::report_handover(self, job, [server, peer], request, Medium::Lan);
         // While this flag is set, the submission skips the peer's admission queue.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::Faxes;
 use super::jobs::Direction;
 use crate::ids::JobId;
-use crate::scenario::{self, Arrivals, CallsByRow, LoggedCalls, Scenario, Traffic};
+use crate::scenario::{self, Arrivals, CallsByRow, LoggedCalls, Traffic};
 use crate::simulation::{Core, SimEvent};
 use crate::units::Span;
 
@@ -19,8 +19,8 @@ pub(super) struct ReplayState {
 }
 
 impl ReplayState {
-    pub(super) fn new(scenario: &Scenario, traffic: &Traffic) -> Self {
-        Self { calls: scenario.logged_calls(traffic), jobs: BTreeMap::new() }
+    pub(super) fn new(traffic: &Traffic) -> Self {
+        Self { calls: traffic.logged_calls(), jobs: BTreeMap::new() }
     }
 }
 

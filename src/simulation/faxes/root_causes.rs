@@ -12,8 +12,7 @@
 
 use super::attribution::Attribution;
 use super::jobs::{Direction, Job, Outcome, ReadState};
-use crate::ids::parts::Part;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::HandoverPurpose;
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::findings::PartState;

@@ -10,7 +10,7 @@ use crate::engine::{Distribution, RandomStream, RandomStreams, choose_weighted};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{JobOptions, Output};
 use crate::scenario::{
-    Arrivals, DocumentSpec, Endpoint, RateStage, Route, Scenario, Service, Traffic, TrafficMix,
+    Arrivals, DocumentSpec, Endpoint, RateStage, Route, Service, Traffic, TrafficMix,
 };
 use crate::simulation::{Context, Core, SimEvent};
 use crate::units::{Span, Time};
@@ -28,13 +28,13 @@ pub(crate) struct FlowState {
 }
 
 impl FlowState {
-    pub(crate) fn new(scenario: &Scenario, traffic: &Traffic, streams: &RandomStreams) -> Self {
+    pub(crate) fn new(traffic: &Traffic, streams: &RandomStreams) -> Self {
         Self {
             stream: streams.stream(&format!("traffic {}", traffic.name)),
             arrival_count: 0,
             document_count: 0,
-            day_volumes: DayVolumes::new(scenario, traffic, streams),
-            replay: ReplayState::new(scenario, traffic),
+            day_volumes: DayVolumes::new(traffic, streams),
+            replay: ReplayState::new(traffic),
         }
     }
 }
@@ -159,7 +159,7 @@ impl Core<'_, '_> {
         flow.document_count += batch_size;
         self.check_room_for_documents(spec, batch_size);
         // The lookup is by name, so it is left out for single faxes.
-        let spacing = if batch_size > 1 { self.context.scenario.batch_spacing(spec) } else { None };
+        let spacing = if batch_size > 1 { spec.batch_spacing.as_ref() } else { None };
         let mut at = self.context.now;
         for index in 0..batch_size {
             if self.limits.is_exceeded() {
@@ -288,7 +288,7 @@ impl Faxes {
             // arrival once the sender's previous job is settled.
             Arrivals::Sources { .. } => None,
         };
-        let excerpt_end = context.scenario.excerpt().last().map(|window| window.until);
+        let excerpt_end = context.scenario.excerpt.last().map(|window| window.until);
         if let Some(at) = at.filter(|at| excerpt_end.is_none_or(|end| *at < end)) {
             context.queue.push(at, SimEvent::Arrival { flow: flow_index });
         }

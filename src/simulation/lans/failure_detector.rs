@@ -153,8 +153,7 @@ impl HeartbeatScheduler {
     ) -> Self {
         // Disturbances (injected message faults) and paused servers affect heartbeats individually,
         // which rules out batching.
-        let has_pauses =
-            scenario.site_faults().iter().any(|it| it.active && it.paused_server().is_some());
+        let has_pauses = scenario.faults.iter().any(|it| it.active && it.paused_server().is_some());
         if has_pauses || !scenario.disturbances.is_empty() {
             return Self::default();
         }

@@ -5,7 +5,7 @@
 
 use crate::ids::{JobId, ServerId};
 use crate::record::causes::{Cause, LatencyBreakdown};
-use crate::record::events::{Annotation, AnnotationKind, Direction};
+use crate::record::events::{Annotation, Direction};
 use crate::record::metrics;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
@@ -193,8 +193,8 @@ pub(super) fn report_end(run: &Core<'_, '_>, observer: &mut dyn Observer) {
         }
         if !job.has_result && matches!(state.outcome, Some(Outcome::Delivered | Outcome::Lost)) {
             let deferral = job.due.since(job.arrived);
-            let timed_fax = AnnotationKind::TimedFax { flow: job.flow, deferral };
-            observer.annotate(now, &Annotation(timed_fax));
+            let timed_fax = Annotation::TimedFax { flow: job.flow, deferral };
+            observer.annotate(now, &timed_fax);
             observer.see(now, &TraceEvent::NoResult(now.since(job.arrived)));
         }
     }
@@ -258,7 +258,7 @@ impl Observer for UntilEnd<'_> {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        if now <= self.end || matches!(annotation.0, AnnotationKind::Duplicate { .. }) {
+        if now <= self.end || matches!(*annotation, Annotation::Duplicate { .. }) {
             self.observer.annotate(now, annotation);
         }
     }

@@ -5,25 +5,17 @@
 //! after the end of the run count for no batch. The exception is on-time delivery, which counts for
 //! the batch in which the job becomes due (may first be sent).
 
-use crate::record::{Record, Results};
+use crate::record::Results;
 use crate::scenario::Scenario;
 use crate::simulation::faxes::ledger;
-use crate::simulation::metrics;
-use crate::simulation::{Progress, Simulation, keep_limit_error};
+use crate::simulation::{Progress, RunStopped, Simulation, metrics};
 
-/// Runs a scenario and returns a record for each of `count` batches. Returns `None` if `progress`
-/// cancels the run.
-pub fn run_in_batches(scenario: &Scenario, count: u32, progress: Progress) -> Option<Vec<Record>> {
-    let batches = results_in_batches(scenario, count, progress)?;
-    Some(batches.into_iter().map(|results| results.record).collect())
-}
-
-/// Like [`run_in_batches`], but returns the full [`Results`] of each batch.
+/// Runs a scenario and returns the results of each of `count` batches.
 pub(crate) fn results_in_batches(
     scenario: &Scenario,
     count: u32,
     progress: Progress,
-) -> Option<Vec<Results>> {
+) -> Result<Vec<Results>, RunStopped> {
     let mut simulation = Simulation::measured(scenario, ());
     let simulation = simulation.core_mut();
     let mut results = Vec::with_capacity(count as usize);
@@ -32,7 +24,7 @@ pub(crate) fn results_in_batches(
         let [from, until] = [batch - 1, batch]
             .map(|boundary| simulation.context.end_of_interval(boundary, count as usize));
         simulation.collector.as_mut().expect("the run collects metrics").set_interval(from, until);
-        keep_limit_error(simulation.run_until(until, progress))?;
+        simulation.run_until(until, progress)?;
         let mut collector = simulation.collector.take().expect("the run collects metrics");
         let in_flight = simulation.faxes.iter().filter(|job| job.outcome.is_none() && job.counted);
         for job in in_flight {
@@ -50,5 +42,5 @@ pub(crate) fn results_in_batches(
         earlier_event_count = simulation.event_count;
         simulation.reset_all_metrics();
     }
-    Some(results)
+    Ok(results)
 }

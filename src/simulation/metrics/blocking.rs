@@ -14,7 +14,7 @@ use super::endpoints::EndpointIndex;
 use crate::ids::ServerId;
 use crate::ordering::{CompactMap, CompactSet};
 use crate::record::events::UnansweredCall;
-use crate::record::{CallCounts, CallStats, ExtendedMetrics};
+use crate::record::{CallCounts, CallStats};
 use crate::scenario::{PhoneNumber, Scenario};
 use crate::simulation::observer::{DialAttempt, DialOutcome};
 use crate::units::Time;
@@ -177,22 +177,21 @@ impl BlockingCounter {
         }
     }
 
-    /// Returns the call metrics of the whole run, of each server and of each traffic source.
-    pub(crate) fn results(&self) -> (ExtendedMetrics, Vec<ExtendedMetrics>, Vec<ExtendedMetrics>) {
-        let scope_metrics = |scope: &ReportScope| {
-            let [calls, incoming_calls] = self.calls(scope, DialCounts::blocked);
-            ExtendedMetrics { calls, incoming_calls, ..ExtendedMetrics::default() }
-        };
-        let traffic = self.traffic_tallies.iter().zip(&self.grouping.traffic_busy_hours);
-        let traffic = traffic.map(|(tally, hours)| {
-            let calls = sum_tallies([tally], *hours, DialCounts::blocked);
-            ExtendedMetrics { calls, ..ExtendedMetrics::default() }
-        });
-        (
-            scope_metrics(&self.grouping.run),
-            self.grouping.servers.iter().map(scope_metrics).collect(),
-            traffic.collect(),
-        )
+    /// Returns the counts of all calls and of incoming calls in the whole run.
+    pub(crate) fn run_calls(&self) -> [CallStats; 2] {
+        self.calls(&self.grouping.run, DialCounts::blocked)
+    }
+
+    /// Like [`Self::run_calls`], for the server at `index`. A shared queue has none.
+    pub(crate) fn server_calls(&self, index: usize) -> [CallStats; 2] {
+        let scope = self.grouping.servers.get(index);
+        scope.map(|scope| self.calls(scope, DialCounts::blocked)).unwrap_or_default()
+    }
+
+    /// Returns the counts of all calls for the traffic source at `index`.
+    pub(crate) fn traffic_calls(&self, index: usize) -> CallStats {
+        let hours = self.grouping.traffic_busy_hours[index];
+        sum_tallies([&self.traffic_tallies[index]], hours, DialCounts::blocked)
     }
 
     /// Returns the counts of all calls and of incoming calls for each trunk. Here a call counts as

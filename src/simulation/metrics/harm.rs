@@ -4,8 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::Record;
 use crate::record::causes::{

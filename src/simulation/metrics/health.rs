@@ -4,8 +4,7 @@
 //! believe. The queries share no code with the protocols' search for a helper (a peer that takes
 //! over a fax).
 
-use crate::ids::parts::Part;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::Node;
 use crate::record::causes::Cause;
 use crate::scenario::Scenario;
@@ -13,8 +12,7 @@ use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::telephony::calls::CallKind;
 use crate::simulation::{Observer, Simulation};
-use crate::station::ImagingState;
-use crate::station::SpaceLevel;
+use crate::station::{ImagingState, SpaceLevel};
 use crate::units::{Octets, Span, Time};
 
 /// The approximate size of one page as a bitmap.

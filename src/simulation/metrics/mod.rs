@@ -22,8 +22,7 @@ pub(crate) mod timeline;
 pub(crate) mod waits;
 pub(crate) mod windows;
 
-use std::collections::BTreeMap;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use self::takeovers::TakeoverTally;
 use super::faxes::jobs::{Direction, Outcome};
@@ -31,13 +30,11 @@ use super::observer::{Observer, Settlement, Takeover, TraceEvent};
 use super::servers::custom_requests::BlindSpots;
 use super::{Core, FinishedRun};
 use crate::engine::{Digest, DigestLevel};
-use crate::ids::JobId;
-use crate::ids::ServerId;
-use crate::ids::parts::Part as FailingPart;
+use crate::ids::{JobId, Part as FailingPart, ServerId};
 use crate::protocol::{Medium, Message, Part};
-use crate::record::causes::{Cause, FailureReason, LatencyBreakdown};
-use crate::record::events::{Annotation, AnnotationKind};
-use crate::record::findings::Downtime;
+use crate::record::causes::{Cause, LatencyBreakdown};
+use crate::record::events::Annotation;
+use crate::record::findings::{Downtime, RunFindings};
 use crate::record::service::ServiceRecord;
 use crate::record::spans::{SpanSample, by_direction};
 use crate::record::time_series::DeliveryTimeCdf;
@@ -121,8 +118,6 @@ pub struct MetricsCollector {
     on_schedule: u64,
     /// Faxes that were offered before the measured outage, and that it made fail.
     earlier_failures: u64,
-    /// For each terminal, the only server that answers its number, if there is just one.
-    sole_answerers: Vec<Option<ServerId>>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -134,8 +129,6 @@ struct ServerCounts {
     help_requests: u64,
     /// The number of times that the server found no peer to take over a fax.
     no_helper: u64,
-    /// Callers who gave up after getting only busy signals from this server.
-    always_busy: u64,
 }
 
 impl MetricsCollector {
@@ -190,7 +183,6 @@ impl MetricsCollector {
             delivered_or_stored: 0,
             on_schedule: 0,
             earlier_failures: 0,
-            sole_answerers: sole_answerers(scenario),
         }
     }
 
@@ -320,45 +312,35 @@ impl Observer for MetricsCollector {
             Some(outcome) => outcome == Outcome::Delivered,
             None => is_stored,
         });
-        // `end` is the failure reason.
-        let LatencyBreakdown { spent, end, .. } = breakdown;
-        let had_call_or_outage =
-            [Cause::Call, Cause::Down].iter().any(|it| spent.on(*it) > Span::ZERO);
-        if let (Some(FailureReason::CallerBusy), false) = (end, had_call_or_outage)
-            && let Some(server) = self.sole_answerers[job.terminal.index()]
-        {
-            self.servers[server.index()].always_busy += 1;
-        }
     }
 
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
-        match annotation.0 {
-            AnnotationKind::CallSummary { trunk: Some(trunk), is_continued: false, .. } => {
+        match *annotation {
+            Annotation::CallSummary { trunk: Some(trunk), is_continued: false, .. } => {
                 self.carried_by_trunk[trunk.index()] += 1;
             }
-            AnnotationKind::TimedCall(_)
-            | AnnotationKind::CallSummary { .. }
-            | AnnotationKind::Turnaround(_)
-            | AnnotationKind::Backlog(_)
-            | AnnotationKind::Congestion(..)
-            | AnnotationKind::PeerCallOver(_)
-            | AnnotationKind::Call(..)
-            | AnnotationKind::PartChanged { .. }
-            | AnnotationKind::V34Call(_) => {}
-            AnnotationKind::TimedFax { flow, deferral } => {
+            Annotation::TimedCall(_)
+            | Annotation::CallSummary { .. }
+            | Annotation::Turnaround(_)
+            | Annotation::Backlog(_)
+            | Annotation::Congestion(..)
+            | Annotation::PeerCallOver(_)
+            | Annotation::Call(..)
+            | Annotation::V34Call(_) => {}
+            Annotation::TimedFax { flow, deferral } => {
                 self.outcomes.announce_duration(flow, deferral);
             }
-            AnnotationKind::VoiceCall(trunk, _) => self.voice_by_trunk[trunk.index()].carried += 1,
-            AnnotationKind::VoiceBlocked(trunk) => self.voice_by_trunk[trunk.index()].blocked += 1,
-            AnnotationKind::NotSubmitted => self.not_submitted += 1,
-            AnnotationKind::OneCopy(_) => self.accepted_with_one_copy += 1,
-            AnnotationKind::Damaged(_) => self.damaged += 1,
-            AnnotationKind::DroppedByTrunk(trunk) => self.dropped_by_trunk[trunk.index()] += 1,
-            AnnotationKind::Referred(_) => self.referred += 1,
-            AnnotationKind::TookOver(job, kind) => self.taken_over.add(job, kind),
-            AnnotationKind::Returned(job, server) => self.taken_over.withdraw(job, server),
-            AnnotationKind::Unanswered(ref call) => self.blocking.record_unanswered(call),
-            AnnotationKind::Duplicate { direction, is_result_only: is_result, failed_part } => {
+            Annotation::VoiceCall(trunk, _) => self.voice_by_trunk[trunk.index()].carried += 1,
+            Annotation::VoiceBlocked(trunk) => self.voice_by_trunk[trunk.index()].blocked += 1,
+            Annotation::NotSubmitted => self.not_submitted += 1,
+            Annotation::OneCopy(_) => self.accepted_with_one_copy += 1,
+            Annotation::Damaged(_) => self.damaged += 1,
+            Annotation::DroppedByTrunk(trunk) => self.dropped_by_trunk[trunk.index()] += 1,
+            Annotation::Referred(_) => self.referred += 1,
+            Annotation::TookOver(job, kind) => self.taken_over.add(job, kind),
+            Annotation::Returned(job, server) => self.taken_over.withdraw(job, server),
+            Annotation::Unanswered(ref call) => self.blocking.record_unanswered(call),
+            Annotation::Duplicate { direction, is_result_only: is_result, failed_part } => {
                 self.harm.add_duplicate(direction, is_result, failed_part);
             }
         }
@@ -436,6 +418,8 @@ impl Observer for MetricsCollector {
             | TraceEvent::DrainEnds(_)
             | TraceEvent::Drained(_)
             | TraceEvent::FaultBegins { .. }
+            | TraceEvent::Paused(_)
+            | TraceEvent::Resumed(_)
             | TraceEvent::GoesSlow(_)
             | TraceEvent::SlowNoMore(_)
             | TraceEvent::Repaired { .. } => {}
@@ -597,18 +581,6 @@ fn mean_background_load(lan: &LanSpec, start: Time, end: Time) -> f64 {
     stages.sum::<f64>() / end.since(start).as_secs_f64()
 }
 
-/// Returns, for each terminal, the only server that answers its number. An entry is `None` if
-/// several servers do, or if any traffic source has alternative numbers.
-fn sole_answerers(scenario: &Scenario) -> Vec<Option<ServerId>> {
-    let has_other_numbers =
-        scenario.traffic.iter().any(|traffic| !traffic.other_numbers.is_empty());
-    let sole_server = |servers: &[ServerId]| match *servers {
-        [server] if !has_other_numbers => Some(server),
-        _ => None,
-    };
-    scenario.terminals.iter().map(|terminal| sole_server(&terminal.number.servers)).collect()
-}
-
 fn empty_traffic_record(name: &str) -> record::TrafficRecord {
     record::TrafficRecord { name: name.to_owned(), ..record::TrafficRecord::default() }
 }
@@ -636,11 +608,6 @@ fn digest_values(digest: &Digest) -> [u64; 4] {
 }
 
 impl FinishedRun<MetricsCollector> {
-    /// Returns the run's [`Record`], without the additional metrics in [`Results`].
-    pub fn record(&self, scenario: &Scenario) -> Record {
-        self.results(scenario).record
-    }
-
     /// Returns all metrics of the run.
     pub fn results(&self, scenario: &Scenario) -> Results {
         self.observer.results(&self.parts, scenario, self.events, &self.digest)
@@ -666,41 +633,22 @@ impl MetricsCollector {
         events: u64,
         digest: &Digest,
     ) -> Results {
-        let record = self.record(resources, scenario, events, digest);
-        let (mut run_metrics, mut server_metrics, mut traffic_metrics) = self.blocking.results();
-        run_metrics.causes =
-            self.outcomes.directions.each_ref().map(|totals| totals.causes.clone());
-        for (metrics, faxes) in
-            traffic_metrics.iter_mut().zip(self.outcomes.by_source(&self.on_time, &record))
-        {
-            metrics.faxes = Some(faxes);
+        let mut record = self.record(resources, scenario, events, digest);
+        // These follow from the other metrics.
+        let by_source = Vec::from_iter(self.outcomes.by_source(&self.on_time, &record));
+        for (index, (source, faxes)) in record.traffic.iter_mut().zip(by_source).enumerate() {
+            source.calls = self.blocking.traffic_calls(index);
+            source.faxes = Some(faxes);
         }
-        run_metrics.stored_time = self.stored_time.statistics();
-        run_metrics.service = resources.service;
-        run_metrics.arrived = self.delivered_or_stored;
-        run_metrics.on_schedule = self.on_schedule;
-        run_metrics.earlier_failures = self.earlier_failures;
-        run_metrics.damaged = self.damaged;
-        run_metrics.taken_over = self.taken_over.results();
-        (run_metrics.with_one_copy, run_metrics.referred) =
-            (self.accepted_with_one_copy, self.referred);
-        run_metrics.unobserved = resources.blind_spots.unobserved_in(&record);
-        for (metrics, counts) in server_metrics.iter_mut().zip(&self.servers) {
-            metrics.unobserved = run_metrics.unobserved;
-            metrics.always_busy = counts.always_busy;
+        record.unobserved = resources.blind_spots.unobserved_in(&record);
+        for server in &mut record.servers {
+            server.unobserved = record.unobserved;
         }
-        run_metrics.findings = self.harm.findings(&record, &resources.downtimes, scenario);
-        run_metrics.findings.faxes.damaged = self.damaged;
-        run_metrics.not_submitted = self.not_submitted;
-
-        run_metrics.faxes_in_doubt = self.faxes_in_doubt.len() as u64;
-        run_metrics.untriggered_faults = resources.untriggered_faults;
+        record.findings = self.harm.findings(&record, &resources.downtimes, scenario);
+        record.findings.faxes.damaged = self.damaged;
         let runs_without_fault = usize::from(resources.untriggered_faults > 0);
-        run_metrics
-            .findings
-            .caveats
-            .extend(scenario.untriggered_fault_warning(runs_without_fault, 1));
-        Results { record, run: run_metrics, servers: server_metrics, traffic: traffic_metrics }
+        record.findings.caveats.extend(scenario.untriggered_fault_warning(runs_without_fault, 1));
+        Results { record }
     }
 
     #[expect(clippy::too_many_lines, reason = "one line per field")]
@@ -721,8 +669,9 @@ impl MetricsCollector {
             helped[helper.index()] += count;
         }
         let servers = sites.iter().zip(&self.servers).zip(&resources.servers);
-        let servers =
-            servers.enumerate().map(|(index, ((spec, counts), resources))| record::ServerRecord {
+        let servers = servers.enumerate().map(|(index, ((spec, counts), resources))| {
+            let [calls, incoming_calls] = self.blocking.server_calls(index);
+            record::ServerRecord {
                 name: spec.name.clone(),
                 lines: spec.lines,
                 sent: counts.calls[Direction::Outgoing as usize],
@@ -748,7 +697,12 @@ impl MetricsCollector {
                 storage_mean: resources.storage_mean,
                 storage_max: resources.storage_max,
                 imaging_busy: resources.imaging_busy,
-            });
+                calls,
+                incoming_calls,
+                unobserved: record::Unobserved::default(),
+            }
+        });
+        let [calls, incoming_calls] = self.blocking.run_calls();
         Record {
             title: scenario.title.clone(),
             rules: scenario.rules.to_owned(),
@@ -820,6 +774,23 @@ impl MetricsCollector {
             traffic: self.traffic.clone(),
             events,
             digest: digest_values(digest),
+            causes: directions.map(|totals| totals.causes.clone()),
+            stored_time: self.stored_time.statistics(),
+            calls,
+            incoming_calls,
+            arrived: self.delivered_or_stored,
+            on_schedule: self.on_schedule,
+            earlier_failures: self.earlier_failures,
+            with_one_copy: self.accepted_with_one_copy,
+            damaged: self.damaged,
+            referred: self.referred,
+            not_submitted: self.not_submitted,
+            taken_over: self.taken_over.results(),
+            untriggered_faults: resources.untriggered_faults,
+            faxes_in_doubt: self.faxes_in_doubt.len() as u64,
+            findings: RunFindings::default(),
+            service: resources.service,
+            unobserved: record::Unobserved::default(),
         }
     }
 }

@@ -72,7 +72,7 @@ impl OnTimeCounter {
         // `span` extracts the time limit from a metric's name.
         let named_limits = metric_names.filter_map(|name| span(name));
         let mut limits: Vec<_> = DEFAULT_LIMITS.into_iter().chain(named_limits).collect();
-        limits.extend(scenario.traffic.iter().filter_map(|traffic| scenario.deadline(traffic)));
+        limits.extend(scenario.traffic.iter().filter_map(|traffic| traffic.deadline));
         limits.sort_unstable();
         limits.dedup();
         let deferral = |traffic: &Traffic| (traffic.send_at, traffic.hours.clone());

@@ -9,10 +9,9 @@
 //! Only a level that lasts counts. Levels that come and go within one instant are artefacts of the
 //! order in which events are handled.
 
-use crate::ids::JobId;
-use crate::ids::parts::Part;
+use crate::ids::{JobId, Part};
 use crate::record::causes::Cause;
-use crate::record::events::AnnotationKind;
+use crate::record::events::Annotation;
 use crate::record::service::{ServiceRecord, UNRECOVERED};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
@@ -324,7 +323,7 @@ impl Core<'_, '_> {
         let service = &mut self.service;
         service.advance(self.context.now);
         service.backlog = if is_increment { service.backlog + 1 } else { service.backlog - 1 };
-        self.emit_annotation(AnnotationKind::Backlog(self.service.backlog));
+        self.emit_annotation(Annotation::Backlog(self.service.backlog));
     }
 
     /// Updates the service metrics after `outages` has recorded a failure.

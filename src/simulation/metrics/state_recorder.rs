@@ -2,8 +2,7 @@
 //! not depend on the number of waiting faxes.
 
 use crate::engine::FastMap;
-use crate::ids::parts::Part;
-use crate::ids::{JobId, LanId, ServerId, TrunkId};
+use crate::ids::{JobId, LanId, Part, ServerId, TrunkId};
 use crate::network::pstn::LineState;
 use crate::record::state_history::{
     DiskLevel, ImpairedPeriod, Impairment, ImpairmentKind, LineUse, ServerHistory, StateHistory,

@@ -6,16 +6,15 @@
 
 use crate::ids::ServerId;
 use crate::ordering::CompactMap;
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::Results;
 use crate::record::state_history::StateHistory;
 use crate::record::time_series::{
     LanSeries, NetworkLayout, NotableJob, OutagePeriod, ServerSeries, TimeSeries, TrunkSeries,
 };
-use crate::record::{Record, Results};
 use crate::scenario::{Drain, Scenario};
 use crate::simulation::faxes::jobs::Outcome;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
-use crate::simulation::{Core, Progress, Simulation, keep_limit_error};
+use crate::simulation::{Core, Progress, RunStopped, Simulation};
 use crate::units::Time;
 
 /// The number of intervals in a time series.
@@ -157,16 +156,6 @@ impl<'s> TimeSeriesRecorder<'s> {
 }
 
 impl Observer for TimeSeriesRecorder<'_> {
-    fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        let AnnotationKind::PartChanged { part, is_up } = annotation.0 else { return };
-        let (owner, noun) = (part.owner(self.scenario), part.noun());
-        if is_up {
-            self.on_outage_end(now, owner, noun);
-        } else {
-            self.on_outage_start(now, owner, noun);
-        }
-    }
-
     fn see(&mut self, now: Time, event: &TraceEvent) {
         let scenario = self.scenario;
         match *event {
@@ -175,6 +164,12 @@ impl Observer for TimeSeriesRecorder<'_> {
             }
             TraceEvent::Repaired { part, .. } => {
                 self.on_outage_end(now, part.owner(scenario), part.noun());
+            }
+            TraceEvent::Paused(server) => {
+                self.on_outage_start(now, scenario.server_name(server), "server");
+            }
+            TraceEvent::Resumed(server) => {
+                self.on_outage_end(now, scenario.server_name(server), "server");
             }
             TraceEvent::GoesSlow(server) => {
                 self.on_outage_start(now, scenario.server_name(server), "slow imaging");
@@ -245,23 +240,12 @@ fn interval_means(
         .collect()
 }
 
-/// Runs a scenario and returns its record and time series. `observer` receives every event. Returns
-/// `None` if `progress` cancels the run.
-pub fn run_with_time_series(
-    scenario: &Scenario,
-    observer: &mut dyn Observer,
-    progress: Progress,
-) -> Option<(Record, TimeSeries)> {
-    let (results, time_series) = results_with_time_series(scenario, observer, progress)?;
-    Some((results.record, time_series))
-}
-
-/// Like [`run_with_time_series`], but returns the full [`Results`].
+/// Runs a scenario and returns its results and time series. `observer` receives every event.
 pub(crate) fn results_with_time_series(
     scenario: &Scenario,
     observer: &mut dyn Observer,
     progress: Progress,
-) -> Option<(Results, TimeSeries)> {
+) -> Result<(Results, TimeSeries), RunStopped> {
     run_sampled(scenario, observer, progress, None)
 }
 
@@ -270,10 +254,10 @@ pub(crate) fn results_with_state_history(
     scenario: &Scenario,
     observer: &mut dyn Observer,
     progress: Progress,
-) -> Option<(Results, TimeSeries, Option<StateHistory>)> {
+) -> Result<(Results, TimeSeries, Option<StateHistory>), RunStopped> {
     let mut history = None;
     let (results, time_series) = run_sampled(scenario, observer, progress, Some(&mut history))?;
-    Some((results, time_series, history))
+    Ok((results, time_series, history))
 }
 
 /// Also records the site's state into `history`, if that is given.
@@ -282,7 +266,7 @@ fn run_sampled(
     observer: &mut dyn Observer,
     progress: Progress,
     history: Option<&mut Option<StateHistory>>,
-) -> Option<(Results, TimeSeries)> {
+) -> Result<(Results, TimeSeries), RunStopped> {
     let mut recorder = TimeSeriesRecorder::new(scenario);
     let mut simulation = Simulation::measured(scenario, (&mut recorder, observer));
     if history.is_some() {
@@ -293,7 +277,7 @@ fn run_sampled(
     for boundary in 0..=INTERVAL_COUNT {
         let run = simulation.core_mut();
         let until = run.context.end_of_interval(boundary, INTERVAL_COUNT);
-        keep_limit_error(run.run_until(until, progress))?;
+        run.run_until(until, progress)?;
         snapshots.push(IntegralSnapshot::capture(run));
     }
     if let Some(history) = history {
@@ -356,7 +340,7 @@ fn run_sampled(
         remarkable: undelivered.chain(recorder.slowest).collect(),
         network: network_topology(scenario),
     };
-    Some((results, time_series))
+    Ok((results, time_series))
 }
 
 fn network_topology(scenario: &Scenario) -> NetworkLayout {

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use super::time_series::INTERVAL_COUNT;
 use crate::ids::{JobId, ServerId};
 use crate::record::causes::{Cause, LatencyBreakdown};
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::Annotation;
 use crate::record::timeline::{
     DeliveryClass, LineOccupancy, RunTimeline, SLOW_AFTER_SECS, ServerTimeline,
 };
@@ -201,12 +201,12 @@ impl Observer for TimelineRecorder {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        if let AnnotationKind::VoiceCall(trunk, length) = annotation.0 {
+        if let Annotation::VoiceCall(trunk, length) = *annotation {
             for (interval, fraction) in self.overlaps([now, now + length].map(Time::as_secs_f64)) {
                 self.timeline.voice_channels[trunk.index()][interval] += fraction;
             }
         }
-        let AnnotationKind::Turnaround(turnaround) = annotation.0 else { return };
+        let Annotation::Turnaround(turnaround) = *annotation else { return };
         // Like calls, turnarounds that begin in the warm-up are left out.
         if turnaround.started_at.as_secs_f64() < self.start_secs {
             return;

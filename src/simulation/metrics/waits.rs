@@ -2,15 +2,13 @@
 //! against waste. These are plain counts: none of them comes from the code that assigns lines,
 //! channels or servers.
 
-use crate::ids::parts::Part;
-use crate::ids::{JobId, LanId, ServerId, TrunkId};
+use crate::ids::{JobId, LanId, Part, ServerId, TrunkId};
 use crate::protocol::Node;
-use crate::simulation::Access;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::lans::sessions::server_id;
 use crate::simulation::observer::Observer;
 use crate::simulation::telephony::trunks::ChannelsInUse;
-use crate::simulation::{Core, Simulation};
+use crate::simulation::{Access, Core, Simulation};
 use crate::station::ImagingState;
 use crate::units::{Octets, Span};
 

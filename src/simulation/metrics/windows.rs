@@ -8,7 +8,7 @@ use super::{MetricsCollector, ResourceMetrics};
 use crate::ids::{JobId, ServerId};
 use crate::record::Results;
 use crate::record::causes::{Cause, LatencyBreakdown};
-use crate::record::events::{Annotation, AnnotationKind, Takeover};
+use crate::record::events::{Annotation, Takeover};
 use crate::record::metrics::{self, MetricSpec, MetricValue};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
@@ -279,13 +279,13 @@ impl ScopedCollector {
     /// Like [`Self::is_in_scope`]. What happens to a fax of the window counts even after its end.
     fn covers_annotation(&self, now: Time, annotation: &Annotation) -> bool {
         let window = self.scope.window;
-        match annotation.0 {
-            AnnotationKind::Unanswered(ref call) => window.contains(call.dialled_at),
-            AnnotationKind::TimedFax { .. } => true,
-            AnnotationKind::TookOver(..) | AnnotationKind::Returned(..) => false,
-            AnnotationKind::Damaged(job)
-            | AnnotationKind::OneCopy(job)
-            | AnnotationKind::Referred(job) => now >= window.from && self.has_job(job),
+        match *annotation {
+            Annotation::Unanswered(ref call) => window.contains(call.dialled_at),
+            Annotation::TimedFax { .. } => true,
+            Annotation::TookOver(..) | Annotation::Returned(..) => false,
+            Annotation::Damaged(job) | Annotation::OneCopy(job) | Annotation::Referred(job) => {
+                now >= window.from && self.has_job(job)
+            }
             _ => window.contains(now),
         }
     }
@@ -481,8 +481,8 @@ impl Observer for ScopedCollectors {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        use AnnotationKind::{Unanswered, VoiceBlocked, VoiceCall};
-        let is_basic = matches!(annotation.0, Unanswered(_) | VoiceCall(..) | VoiceBlocked(_));
+        use Annotation::{Unanswered, VoiceBlocked, VoiceCall};
+        let is_basic = matches!(*annotation, Unanswered(_) | VoiceCall(..) | VoiceBlocked(_));
         if !self.needs_all_events && !is_basic {
             return;
         }

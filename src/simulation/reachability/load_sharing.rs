@@ -3,8 +3,7 @@
 
 use super::NetworkState;
 use super::offers::{Reply, Respondent, Round};
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::ordering::StableSort as _;
 use crate::protocol::{
     FreeCapacity, LoadSharing, Negotiation, Part as Shortage, PeersTried, Polling, QueueOffers,

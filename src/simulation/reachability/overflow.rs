@@ -1,8 +1,7 @@
 //! Follows the calls that get past a server or trunk that drops every fax, because it is busy.
 
 use super::{CallLoad, NetworkState};
-use crate::ids::parts::Part;
-use crate::ids::{ServerId, TrunkId};
+use crate::ids::{Part, ServerId, TrunkId};
 use crate::record::events::Direction;
 use crate::simulation::call_loads::CallFailure;
 use crate::units::Span;

@@ -2,13 +2,12 @@
 //! network models.
 
 use super::site::Site;
-use crate::ids::parts::Part as FailingPart;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part as FailingPart, ServerId};
 use crate::protocol::{
     CallResult, DiagnosisReason, Input, Medium, Message, Node, Output, Part, Request,
 };
 use crate::record::causes::Cause;
-use crate::record::events::{AnnotationKind, CallFact};
+use crate::record::events::{Annotation, CallFact};
 use crate::simulation::faxes::jobs::SubmissionState;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::Payload;
@@ -128,7 +127,7 @@ impl Core<'_, '_> {
 
     fn on_document_lost_with_disk(&mut self, server: ServerId, id: JobId) {
         self.servers[server].lost_documents.push(self.faxes.reference(id));
-        self.annotate(id, AnnotationKind::Call(id, CallFact::CopyLost));
+        self.annotate(id, Annotation::Call(id, CallFact::CopyLost));
         let was_last_copy = self.is_on_no_disk(id);
         let job = self.faxes.get_mut(id);
         let disk = Some(FailingPart::Storage(server));
@@ -280,7 +279,7 @@ impl Core<'_, '_> {
             (Node::Server(_), Message::Result { job, result: CallResult::NoLine, .. })
                 if self.faxes.is_alive(job) =>
             {
-                self.annotate(job, AnnotationKind::Returned(job, from));
+                self.annotate(job, Annotation::Returned(job, from));
                 self.send_control_message(from, to, message, medium);
             }
             (Node::Server(_), Message::Own { .. } | Message::Notice { .. })

@@ -10,7 +10,7 @@ use crate::network::pstn::TrunkGroup;
 use crate::protocol::{
     Assumptions, DiagnosisReason, DispatcherAction, Input, Outbox, Output, Part, Timer,
 };
-use crate::record::events::{AnnotationKind, CallFact};
+use crate::record::events::{Annotation, CallFact};
 use crate::scenario::{Scenario, ServerBehaviour};
 use crate::simulation::faxes::Faxes;
 use crate::simulation::faxes::jobs::Direction;
@@ -327,7 +327,7 @@ impl Core<'_, '_> {
                 return self.store_page_in_pool(server, job);
             }
             Output::Dial { job, .. } => {
-                self.annotate(job, AnnotationKind::Call(job, CallFact::DialRequested(server)));
+                self.annotate(job, Annotation::Call(job, CallFact::DialRequested(server)));
                 if !self.skip_dial_if_expired(server, job)
                     && !self.postpone_if_outside_window(server, job)
                     && !self.wait_for_preceding_fax(server, job)

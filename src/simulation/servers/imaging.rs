@@ -3,8 +3,7 @@
 
 use super::Servers;
 use super::site::Site;
-use crate::ids::parts::Part as FailingPart;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part as FailingPart, ServerId};
 use crate::network::page::charts::STANDARD_PAGE;
 use crate::protocol::{Input, Part};
 use crate::simulation::{Context, Core, SimEvent};

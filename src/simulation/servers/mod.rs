@@ -32,11 +32,9 @@ use smallvec::SmallVec;
 
 use super::faxes::references::JobRef;
 use super::{Context, FollowUp};
-use crate::ids::parts::Part;
-use crate::ids::{LanId, ServerId};
+use crate::ids::{LanId, Part, ServerId};
 use crate::protocol::{Node, ServerSetup};
-use crate::scenario::SiteFault;
-use crate::scenario::{PeerTopology, Scenario};
+use crate::scenario::{Fault, PeerTopology, Scenario};
 use crate::station::{DiagnosisRequest, Storage};
 use crate::systems::{DynNode, Rules};
 use crate::units::Time;
@@ -76,7 +74,7 @@ impl<'s> Servers<'s> {
             site.lines.keep_for_callers(scenario.line_use(setup.id).incoming_only);
             site.only_receives = scenario.only_receives(setup.id);
             if rules.assumptions().diagnoses_slow_rendering {
-                site.slow_imaging_after = Some(scenario.slow_imaging_after(setup.id));
+                site.slow_imaging_after = Some(specs[setup.id.index()].slow_imaging_after);
             }
             if rules.assumptions().copies > 1 {
                 let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
@@ -157,10 +155,10 @@ impl<'s> Servers<'s> {
     /// Returns the fault at `index`, or all those of its failure domain whose parts exist.
     pub(crate) fn joint_faults<'f>(
         &self,
-        faults: &'f [SiteFault],
+        faults: &'f [Fault],
         index: u32,
-    ) -> SmallVec<[&'f SiteFault; 1]> {
-        let joint = &faults[SiteFault::joint_range(faults, index as usize)];
+    ) -> SmallVec<[&'f Fault; 1]> {
+        let joint = &faults[Fault::joint_range(faults, index as usize)];
         joint.iter().filter(|fault| self.has_part(fault.part)).collect()
     }
 

@@ -1,8 +1,7 @@
 //! Which servers can take a client, a document or a call at present.
 
 use super::Servers;
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::network::facsimile::{Capabilities, negotiate};
 use crate::simulation::Context;
 use crate::simulation::faxes::jobs::Job;

@@ -4,8 +4,7 @@
 //! After a failback it is drained again, and finishes or hands over what it has.
 
 use super::{Servers, dispatcher};
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::protocol::Input;
 use crate::scenario::Scenario;
 use crate::simulation::detection::Detection;

@@ -1,10 +1,9 @@
 //! Reports who takes over a fax, and why. A protocol knows only which part it lacks, so the reason comes
 //! from the true state of the server.
 
-use crate::ids::parts::Part as FailingPart;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part as FailingPart, ServerId};
 use crate::protocol::{Medium, Part};
-use crate::record::events::AnnotationKind;
+use crate::record::events::Annotation;
 use crate::record::takeovers::{TakeoverKind, TakeoverReason};
 use crate::simulation::Core;
 use crate::units::Time;
@@ -42,7 +41,7 @@ pub(crate) fn report_handover(
         None => TakeoverReason::HigherCost,
     };
     let kind = TakeoverKind { from, to, reason, is_over_pstn: medium == Medium::Pstn };
-    run.annotate(job, AnnotationKind::TookOver(job, kind));
+    run.annotate(job, Annotation::TookOver(job, kind));
 }
 
 /// Reports that `to` has made `job` its own, unless it was working on that fax already.
@@ -63,6 +62,6 @@ pub(crate) fn report_adoption(run: &mut Core<'_, '_>, job: JobId, to: ServerId) 
     };
     run.annotate(
         job,
-        AnnotationKind::TookOver(job, TakeoverKind { from, to, reason, is_over_pstn: false }),
+        Annotation::TookOver(job, TakeoverKind { from, to, reason, is_over_pstn: false }),
     );
 }

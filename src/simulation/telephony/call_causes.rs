@@ -4,11 +4,10 @@
 
 use super::calls::{Call, CallKind, CallStage, RemoteEnd};
 use super::load_balancing::HuntRoute;
-use crate::ids::parts::Part;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::{CallEnd, HandoverPurpose};
 use crate::record::causes::{Cause, FailureReason};
-use crate::record::events::{AnnotationKind, Obstacle, UnansweredCall};
+use crate::record::events::{Annotation, Obstacle, UnansweredCall};
 use crate::simulation::Core;
 use crate::simulation::access::TrunkAccess;
 use crate::simulation::observer::{DialOutcome, TraceEvent};
@@ -184,10 +183,7 @@ impl Core<'_, '_> {
         obstacle: Obstacle,
     ) {
         let dial = self.faxes.latest_dial(id, server, outcome);
-        self.annotate(
-            id,
-            AnnotationKind::Unanswered(UnansweredCall { dial, dialled_at, obstacle }),
-        );
+        self.annotate(id, Annotation::Unanswered(UnansweredCall { dial, dialled_at, obstacle }));
     }
 
     /// Returns the reason that no server answered the call for job `id`, and the failed part behind

@@ -11,16 +11,14 @@ use super::call_drops::{DropCause, DropPoint};
 use super::trunks::{ChannelGrant, ChannelUse};
 use super::wrong_numbers::LISTENING_TIME;
 use crate::engine::EventKey;
-use crate::ids::TrunkId;
-use crate::ids::parts::Part;
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::ids::{FacsimileId, JobId, Part, ServerId, TrunkId};
 use crate::network::call_timing::{ANSWER_TIMEOUT, CallTiming, GAP_BETWEEN_FAXES};
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, Session, negotiate};
 use crate::network::pstn::LineState;
 use crate::protocol::{CallEnd, Input, Message};
 use crate::record::causes::Cause;
-use crate::record::events::{AnnotationKind, FinishedPeerCall, Obstacle};
+use crate::record::events::{Annotation, FinishedPeerCall, Obstacle};
 use crate::scenario::Scenario;
 use crate::simulation::connections::Connection;
 use crate::simulation::faxes::jobs::ReadState;
@@ -345,7 +343,7 @@ impl Core<'_, '_> {
             // now. The departure itself is reported only when that time has passed.
             if times.upfront_duration().is_some() {
                 let departure = self.faxes.fax_departure(&self.telephony[call_id]);
-                self.annotate(job, AnnotationKind::TimedCall(departure));
+                self.annotate(job, Annotation::TimedCall(departure));
             }
         }
         if let Some(participants) = self.telephony.calls[call_id].participants() {
@@ -529,7 +527,7 @@ impl Core<'_, '_> {
             self.emit_for_job(participants.job, TraceEvent::CallEnds(participants));
         }
         if let RemoteEnd::Server(peer, peer_line) = call.remote {
-            self.emit_annotation(AnnotationKind::PeerCallOver(FinishedPeerCall {
+            self.emit_annotation(Annotation::PeerCallOver(FinishedPeerCall {
                 server: call.server,
                 line: call.line,
                 peer,
@@ -602,12 +600,12 @@ impl Core<'_, '_> {
         let counted = job.counted;
         let dropped_by = call.dropped_by.filter(|_| end != CallEnd::Complete);
         if let Some(DropCause::Trunk(trunk) | DropCause::TimeLimit(trunk)) = dropped_by {
-            self.annotate(record.job, AnnotationKind::DroppedByTrunk(trunk));
+            self.annotate(record.job, Annotation::DroppedByTrunk(trunk));
         }
         let is_shortened = dropped_by == Some(DropCause::LostPosition);
         self.annotate(
             record.job,
-            AnnotationKind::CallSummary {
+            Annotation::CallSummary {
                 pages,
                 is_continued: call.is_continued,
                 is_shortened,
@@ -615,7 +613,7 @@ impl Core<'_, '_> {
             },
         );
         if let Some(rate) = call.times.v34() {
-            self.annotate(record.job, AnnotationKind::V34Call(rate));
+            self.annotate(record.job, Annotation::V34Call(rate));
         }
         self.emit_if_counted(counted, TraceEvent::CallOver(record));
     }

@@ -9,7 +9,7 @@ use super::schedules::next_window_opening;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, Input, Timer};
 use crate::record::causes::Cause;
-use crate::record::events::{AnnotationKind, CallFact};
+use crate::record::events::{Annotation, CallFact};
 use crate::simulation::Core;
 
 impl Core<'_, '_> {
@@ -27,7 +27,7 @@ impl Core<'_, '_> {
 
     pub(super) fn ask_to_confirm_dial(&mut self, server: ServerId, job: JobId) {
         self.set_time_cause_at(server, job, Cause::Peers);
-        self.annotate(job, AnnotationKind::Call(job, CallFact::LineHeld(server)));
+        self.annotate(job, Annotation::Call(job, CallFact::LineHeld(server)));
         self.context.enqueue_input(server, Input::Elapsed(Timer::LineUse(job)));
     }
 

@@ -2,8 +2,7 @@
 
 use super::load_balancing::HuntRoute;
 use super::trunks::{ChannelUse, TrunkRoute};
-use crate::ids::parts::Part;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part, ServerId};
 use crate::simulation::Core;
 
 /// The progress of one call from server to server.

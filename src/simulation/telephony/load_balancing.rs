@@ -10,10 +10,8 @@ use std::cmp::Reverse;
 use super::Telephony;
 use super::calls::CallKind;
 use crate::engine::{KeyedStreams, RandomStreams};
-use crate::ids::parts::Part;
-use crate::ids::{JobId, ServerId};
-use crate::scenario::FaxNumber;
-use crate::scenario::{Routing, Scenario, dialled_number_index};
+use crate::ids::{JobId, Part, ServerId};
+use crate::scenario::{FaxNumber, Routing, Scenario, dialled_number_index};
 use crate::simulation::Core;
 use crate::simulation::access::Access;
 use crate::simulation::health_check::HealthCheck;
@@ -92,10 +90,10 @@ pub(super) struct Balancers {
 impl Balancers {
     /// Returns `None` if the scenario has no load balancer.
     pub(super) fn new(scenario: &Scenario, streams: &RandomStreams) -> Option<Box<Self>> {
-        if scenario.load_balancers().is_empty() {
+        if !scenario.has_load_balancers() {
             return None;
         }
-        let states = scenario.load_balancers().iter().map(|(name, spec)| BalancerState {
+        let states = scenario.load_balancers().map(|(name, spec)| BalancerState {
             members: spec.effective_weights(scenario).into_iter().map(Member::new).collect(),
             next_turn: 0,
             streams: streams.keyed(&format!("routing {name}")),
@@ -222,7 +220,7 @@ impl<'s> Core<'s, '_> {
         for (index, state) in
             self.telephony.balancers.iter().flat_map(|balancers| &balancers.states).enumerate()
         {
-            let servers = &self.context.scenario.load_balancers()[index].1.servers;
+            let servers = &self.context.scenario.load_balancer_at(index).1.servers;
             for (position, (member, &server)) in state.members.iter().zip(servers).enumerate() {
                 let is_drained = self.servers[self.servers.acting_server(server)].active_drains > 0;
                 if is_drained || !member.health.passes(at) {
@@ -243,8 +241,7 @@ impl<'s> Core<'s, '_> {
     /// Updates the health check of balancer `index`, and returns the positions of the members that
     /// are in rotation. An administrator who drains a server removes it at once.
     fn check_health(&mut self, index: usize) -> Vec<usize> {
-        let ((name, spec), now) =
-            (&self.context.scenario.load_balancers()[index], self.context.now);
+        let ((name, spec), now) = (self.context.scenario.load_balancer_at(index), self.context.now);
         let mut usable = Vec::new();
         for (position, &server) in spec.servers.iter().enumerate() {
             let server = self.servers.acting_server(server);
@@ -262,7 +259,7 @@ impl<'s> Core<'s, '_> {
     }
 
     fn balance(&mut self, index: usize, id: JobId) -> Detour {
-        let (name, spec) = &self.context.scenario.load_balancers()[index];
+        let (name, spec) = self.context.scenario.load_balancer_at(index);
         let usable = self.check_health(index);
         let preferred = self.preferred_position(index, id, &usable);
         let first = usable.iter().position(|&it| it >= preferred).unwrap_or(0);
@@ -273,9 +270,10 @@ impl<'s> Core<'s, '_> {
             usable.iter().map(|&it| self.servers.acting_server(spec.servers[it])).collect();
         in_rotation.rotate_left(first);
         let offered = in_rotation.iter().copied().take(if spec.overflow { usize::MAX } else { 1 });
+        let place = self.context.scenario.place_of(name);
         let responds = |&server: &ServerId| {
             self.servers[server].is_responsive()
-                && self.detection.access().failed_hop(server, name).is_none()
+                && self.detection.access().failed_hop(server, place).is_none()
         };
         Detour {
             servers: offered.clone().take_while(responds).collect(),
@@ -288,7 +286,7 @@ impl<'s> Core<'s, '_> {
     /// Applies the routing rule. If the result is not among the `usable` positions, the call goes
     /// to the next that is.
     fn preferred_position(&mut self, index: usize, id: JobId, usable: &[usize]) -> usize {
-        let spec = &self.context.scenario.load_balancers()[index].1;
+        let spec = self.context.scenario.load_balancer_at(index).1;
         match spec.routing {
             Routing::Ordered => None,
             Routing::RoundRobin => Some(self.telephony.balancer_mut(index).next_turn),

@@ -3,8 +3,7 @@
 
 use super::calls::{Call, CallKind, RemoteEnd};
 use super::line_assignment::request_line_review;
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::protocol::CallEnd;
 use crate::simulation::Core;
 use crate::simulation::access::{Access, TrunkAccess};
@@ -51,7 +50,7 @@ fn has_lost_path(run: &Core<'_, '_>, access: &Access<'_>, call: &Call) -> bool {
     // Such a call waits for its timeout, even if the failure is noticed meanwhile.
     if let RemoteEnd::Silent(trunk) = call.remote {
         return access
-            .failed_hop(call.server, &access.scenario.trunks[trunk.index()].name)
+            .failed_hop(call.server, &access.scenario.trunks[trunk.index()].place)
             .is_some();
     }
     // A server that has not dialled yet cannot tell that its trunk is silent.

@@ -4,8 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::Telephony;
-use crate::ids::parts::Part;
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::ids::{FacsimileId, JobId, Part, ServerId};
 use crate::protocol::{CallEnd, Input, Output};
 use crate::record::causes::Cause;
 use crate::scenario::Scenario;

@@ -8,13 +8,11 @@ use super::Telephony;
 use super::call_rates::{CallRateLimit, NextCall};
 use super::trunk_pools::TrunkPools;
 use crate::engine::{Distribution, RandomStream, RandomStreams};
-use crate::ids::parts::Part;
-use crate::ids::{JobId, ServerId, TrunkId};
+use crate::ids::{JobId, Part, ServerId, TrunkId};
 use crate::network::gauge::TimeWeighted;
 use crate::protocol::CallEnd;
-use crate::record::events::AnnotationKind;
-use crate::scenario::FaxNumber;
-use crate::scenario::{RateStage, Scenario, WhenFull};
+use crate::record::events::Annotation;
+use crate::scenario::{FaxNumber, RateStage, Scenario, WhenFull};
 use crate::simulation::access::{Access, TrunkAccess};
 use crate::simulation::faxes::traffic::next_poisson_arrival;
 use crate::simulation::observer::TraceEvent;
@@ -207,7 +205,7 @@ impl TrunkTable {
             when_full: spec.when_full,
             used: [0; 3],
             is_up: true,
-            rate_limit: CallRateLimit::new(&scenario.call_limits(index.into())),
+            rate_limit: CallRateLimit::new(scenario.call_limits(index.into())),
             is_throttled: false,
             background: spec.background_stages(scenario.start).map(|(stages, period)| {
                 BackgroundCalls {
@@ -682,14 +680,14 @@ impl Telephony {
         &mut self,
         context: &mut Context<'_>,
         id: TrunkId,
-    ) -> Option<AnnotationKind> {
+    ) -> Option<Annotation> {
         self.schedule_background_call(context, id);
         let trunk = &mut self.trunks.trunks[id.index()];
         if !trunk.is_up {
             return None;
         }
         if trunk.idle(ChannelUse::Background) == 0 {
-            return Some(AnnotationKind::VoiceBlocked(id));
+            return Some(Annotation::VoiceBlocked(id));
         }
         let mean = context.scenario.trunks[id.index()].other_call_time.as_secs_f64();
         let background = trunk.background.as_mut().expect("the trunk has background traffic");
@@ -698,6 +696,6 @@ impl Telephony {
         self.trunks.seize(context.now, grant);
         let length = Span::from_secs_f64(holding_secs);
         context.queue.push(context.now + length, SimEvent::BackgroundCallEnd { trunk: id });
-        Some(AnnotationKind::VoiceCall(id, length))
+        Some(Annotation::VoiceCall(id, length))
     }
 }

@@ -9,7 +9,7 @@ use crate::ids::{JobId, ServerId};
 use crate::network::pstn::LineState;
 use crate::protocol::{CallEnd, Input};
 use crate::record::causes::Cause;
-use crate::record::events::{AnnotationKind, TurnaroundEvent};
+use crate::record::events::{Annotation, TurnaroundEvent};
 use crate::simulation::connections::Connection;
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::{Core, SimEvent};
@@ -152,7 +152,7 @@ impl Core<'_, '_> {
     }
 
     fn report_turnaround(&mut self, event: TurnaroundEvent) {
-        self.emit_annotation(AnnotationKind::Turnaround(event));
+        self.emit_annotation(Annotation::Turnaround(event));
     }
 
     /// Removes a turnaround and undoes its bookkeeping, but leaves its line as it is.

@@ -1,7 +1,7 @@
 //! Tests that splitting a run into batches (consecutive intervals of equal length) preserves its
 //! totals. Also tests the bridge utilisation metric.
 
-use super::super::{run, run_in_batches};
+use super::super::{results_in_batches, run};
 use super::scenario_options::{OUTGOING, office_scenario};
 use crate::record::Record;
 
@@ -15,8 +15,9 @@ fn assert_near(actual: f64, expected: f64) {
 fn batches_add_up_to_the_run() {
     let traffic = format!("{OUTGOING}rate = \"200 /h\"\n");
     let scenario = office_scenario(&traffic, &["length=10 h", "warm-up=50 min"]);
-    let full_run = run(&scenario, &mut (), &mut |_| true).unwrap().record(&scenario);
-    let batches = run_in_batches(&scenario, BATCHES, &mut |_| true).unwrap();
+    let full_run = run(&scenario, &mut (), &mut |_| true).unwrap().results(&scenario).record;
+    let batches = results_in_batches(&scenario, BATCHES, &mut |_| true).unwrap();
+    let batches: Vec<_> = batches.into_iter().map(|results| results.record).collect();
     assert_eq!(batches.len(), BATCHES as usize);
     let sum = |metric: &dyn Fn(&Record) -> f64| batches.iter().map(metric).sum::<f64>();
     let totals: [&dyn Fn(&Record) -> f64; 6] = [
@@ -53,7 +54,7 @@ fn bridge_utilisation_is_relative_to_the_bridge_rate() {
     // Returns the utilisation of the second LAN and of the bridge.
     let utilisations = |overrides: &[&str]| {
         let scenario = super::network(&[&["pc52.lan=lan12", "length=1 h"], overrides].concat());
-        let record = run(&scenario, &mut (), &mut |_| true).unwrap().record(&scenario);
+        let record = run(&scenario, &mut (), &mut |_| true).unwrap().results(&scenario).record;
         (record.lans[1].utilisation, record.bridges[0].utilisation)
     };
     let (lan, bridge) = utilisations(&[]);

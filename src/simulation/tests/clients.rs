@@ -17,8 +17,8 @@ fn document_is_accepted_only_on_the_accept_output() {
     script.execute(S14, Output::Accept(OUTGOING_JOB));
     assert!(script.sim.state.faxes.get(OUTGOING_JOB).accepted);
     script.inputs.clear();
-    script.fail(scenario::Part::Server(S14));
-    script.repair(scenario::Part::Server(S14));
+    script.fail(ids::Part::Server(S14));
+    script.repair(ids::Part::Server(S14));
     script.run_until(60);
     let is_resubmission = |(_, input): &(_, Input)| matches!(input, Input::Received { .. });
     assert!(
@@ -34,9 +34,9 @@ fn unaccepted_document_is_resubmitted_after_a_crash() {
     script.run_until(20);
     let octets = script.stored_octets(S14, OUTGOING_JOB);
     script.inputs.clear();
-    script.fail(scenario::Part::Server(S14));
+    script.fail(ids::Part::Server(S14));
     script.run_until(30);
-    script.repair(scenario::Part::Server(S14));
+    script.repair(ids::Part::Server(S14));
     script.execute(S14, Output::Discard(OUTGOING_JOB));
     assert_eq!(script.stored_octets(S14, OUTGOING_JOB), 0);
     script.run_until(60);
@@ -52,10 +52,10 @@ fn unaccepted_document_is_resubmitted_after_a_disk_failure() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.fail(scenario::Part::Storage(S14));
+    script.fail(ids::Part::Storage(S14));
     script.run_until(30);
     assert_eq!(script.stored_octets(S14, OUTGOING_JOB), 0);
-    script.repair(scenario::Part::Storage(S14));
+    script.repair(ids::Part::Storage(S14));
     script.run_until(60);
     assert_eq!(script.holders(OUTGOING_JOB), [S14]);
 }
@@ -65,7 +65,7 @@ fn unaccepted_document_is_not_lost_with_its_server() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.fail(scenario::Part::Server(S14));
+    script.fail(ids::Part::Server(S14));
     // Server 14 (index 0) never restarts. The job is not lost, because the terminal still has the
     // document.
     script.sim.state.servers[S14].is_permanently_down = true;
@@ -144,9 +144,9 @@ fn job_stays_alive_while_a_journal_may_mention_it() {
     script.execute(S14, report_result(CallResult::Sent));
     script.run_until(30);
     script.sim.core_mut().record_delivery(OUTGOING_JOB, None);
-    script.fail(scenario::Part::Server(S15));
+    script.fail(ids::Part::Server(S15));
     script.execute(S14, Output::Discard(OUTGOING_JOB));
     assert!(script.sim.state.faxes.is_alive(OUTGOING_JOB));
-    script.repair(scenario::Part::Server(S15));
+    script.repair(ids::Part::Server(S15));
     assert!(!script.sim.state.faxes.is_alive(OUTGOING_JOB));
 }

@@ -177,7 +177,7 @@ fn flood_of_messages_stops_at_a_limit() {
         (network(&[]), Settings { copies: 1, multiplies: true, ..Settings::default() });
     let mut simulation = Simulation::start(&scenario, &policy::<Courier>(&settings), None, ());
     while simulation.advance(Time::ZERO + scenario.length) {}
-    let Err(RunStopped::LimitExceeded(error)) = simulation.state.limits.check() else {
+    let Err(RunStopped::LimitExceeded(error)) = simulation.check_limits() else {
         panic!("no limit")
     };
     assert!(error.to_string().contains("in transit at once"), "{error}");

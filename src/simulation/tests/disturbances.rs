@@ -75,7 +75,7 @@ fn duplicated_message_arrives_again_later() {
     send_message(&mut script, S15, 1);
     script.run_until(60);
     assert_eq!(script.take_inputs(), [received_by(S15, 1)]);
-    script.fail(scenario::Part::Server(S14));
+    script.fail(ids::Part::Server(S14));
     script.run_until(3_700);
     assert!(
         script.take_inputs().contains(&received_by(S15, 1)),

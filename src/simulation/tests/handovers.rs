@@ -85,7 +85,7 @@ fn stored_copy_survives_an_aborted_newer_transfer() {
 fn stopped_server_refuses_a_transfer_immediately() {
     let scenario = network(&[]);
     let mut script = script_with_document(&scenario);
-    script.fail(scenario::Part::Server(S15));
+    script.fail(ids::Part::Server(S15));
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Pstn);
     assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, INCOMING_JOB, 1, false))]);
     assert!(script.sim.state.faxes.get(INCOMING_JOB).handovers().is_empty());
@@ -98,9 +98,9 @@ fn crash_aborts_transfers_and_notifies_the_surviving_end() {
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     script.send_document(S14, S16, INCOMING_JOB, (2, HandoverPurpose::Mirror), Medium::Lan);
     script.inputs.clear();
-    script.fail(scenario::Part::Server(S15));
+    script.fail(ids::Part::Server(S15));
     assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, INCOMING_JOB, 1, false))]);
-    script.fail(scenario::Part::Server(S14));
+    script.fail(ids::Part::Server(S14));
     assert_eq!(script.take_inputs(), [(S16, transfer_ended(S14, INCOMING_JOB, 2, false))]);
 }
 
@@ -110,7 +110,7 @@ fn document_lost_in_a_disk_failure_is_not_sent() {
     let mut script = script_with_document(&scenario);
     // Keep the job in memory after its only copy is lost.
     let _reference = script.sim.state.faxes.reference(INCOMING_JOB);
-    script.fail(scenario::Part::Storage(S14));
+    script.fail(ids::Part::Storage(S14));
     script.inputs.clear();
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, INCOMING_JOB, 1, false))]);
@@ -144,9 +144,9 @@ fn job_is_lost_with_its_last_copy() {
     let mut script = script_with_document(&scenario);
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Mirror), Medium::Lan);
     script.run_until(400);
-    script.fail(scenario::Part::Storage(S14));
+    script.fail(ids::Part::Storage(S14));
     assert!(!script.sim.state.faxes.get(INCOMING_JOB).has_no_copy(), "the second copy is complete");
-    script.fail(scenario::Part::Storage(S15));
+    script.fail(ids::Part::Storage(S15));
     let is_settled_as_lost = script.sim.state.observer.0.iter().any(|event| {
         matches!(event, TraceEvent::Settled(settlement) if settlement.job == INCOMING_JOB
             && settlement.outcome == Some(crate::simulation::Outcome::Lost))
@@ -163,7 +163,7 @@ fn handover_call_drops_when_the_helper_fails() {
     assert_eq!(script.take_inputs(), [(S15, arriving(S14, INCOMING_JOB, 1))]);
     assert!(script.sim.state.servers[S15].lines.busy() == 1);
     // `Unit` is the server's fax modem.
-    script.fail(scenario::Part::Unit(S15));
+    script.fail(ids::Part::Unit(S15));
     let inputs = script.take_inputs();
     assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))), "{inputs:?}");
     assert!(inputs.contains(&(S15, transfer_ended(S14, INCOMING_JOB, 1, false))), "{inputs:?}");

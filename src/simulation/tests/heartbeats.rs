@@ -53,13 +53,13 @@ fn heartbeats_do_not_pile_up_while_the_lan_is_down() {
     let scenario = idle_network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.fail(scenario::Part::Lan(crate::ids::LanId(0)));
+    script.fail(ids::Part::Lan(crate::ids::LanId(0)));
     for _ in 0..10 {
         script.execute(S14, heartbeat_to(S15, Medium::Lan));
     }
     // Only one heartbeat is waiting for the LAN.
     assert_eq!(script.sim.state.lans.sessions().iter().count(), 1);
-    script.repair(scenario::Part::Lan(crate::ids::LanId(0)));
+    script.repair(ids::Part::Lan(crate::ids::LanId(0)));
     script.run_until(30);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
@@ -82,7 +82,7 @@ fn delayed_heartbeat_neither_blocks_others_nor_lets_them_pile_up() {
     script.run_until(37);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
     // The delayed heartbeat arrives while another is waiting for the LAN to be repaired.
-    script.fail(scenario::Part::Lan(crate::ids::LanId(0)));
+    script.fail(ids::Part::Lan(crate::ids::LanId(0)));
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     script.run_until(50);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
@@ -96,11 +96,11 @@ fn crash_discards_the_pending_heartbeat() {
     let scenario = idle_network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.fail(scenario::Part::Lan(crate::ids::LanId(0)));
+    script.fail(ids::Part::Lan(crate::ids::LanId(0)));
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
-    script.fail(scenario::Part::Server(S14));
-    script.repair(scenario::Part::Server(S14));
-    script.repair(scenario::Part::Lan(crate::ids::LanId(0)));
+    script.fail(ids::Part::Server(S14));
+    script.repair(ids::Part::Server(S14));
+    script.repair(ids::Part::Lan(crate::ids::LanId(0)));
     script.inputs.clear();
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     script.run_until(30);
@@ -113,14 +113,14 @@ fn queued_heartbeat_arrives_only_if_the_peer_is_up() {
         let scenario = idle_network(&[]);
         let mut script = ScriptedRun::new(&scenario);
         script.run_until(20);
-        script.fail(scenario::Part::Lan(crate::ids::LanId(0)));
+        script.fail(ids::Part::Lan(crate::ids::LanId(0)));
         script.execute(S14, heartbeat_to(S15, Medium::Lan));
-        script.fail(scenario::Part::Server(S15));
+        script.fail(ids::Part::Server(S15));
         if is_repaired {
-            script.repair(scenario::Part::Server(S15));
+            script.repair(ids::Part::Server(S15));
         }
         script.inputs.clear();
-        script.repair(scenario::Part::Lan(crate::ids::LanId(0)));
+        script.repair(ids::Part::Lan(crate::ids::LanId(0)));
         script.run_until(30);
         script.inputs.retain(|(_, input)| matches!(input, Input::Received { .. }));
         assert_eq!(script.take_inputs(), expected);
@@ -170,7 +170,7 @@ fn running_peer_answers() {
 #[test]
 fn failed_peer_does_not_answer() {
     // Either the whole server fails, or only its fax modem (`Unit`).
-    for part in [scenario::Part::Server(S15), scenario::Part::Unit(S15)] {
+    for part in [ids::Part::Server(S15), ids::Part::Unit(S15)] {
         let scenario = idle_network(&[]);
         let mut script = ScriptedRun::new(&scenario);
         script.run_until(20);
@@ -194,7 +194,7 @@ fn server_with_a_failed_modem_learns_at_once_that_it_cannot_dial() {
     let scenario = idle_network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.fail(scenario::Part::Unit(S14));
+    script.fail(ids::Part::Unit(S14));
     assert_eq!(heartbeat_call(&mut script), (CallEnd::NotDialled, 0));
 }
 
@@ -206,7 +206,7 @@ fn peer_crash_during_the_call_breaks_it() {
     script.execute(S14, heartbeat_to(S15, Medium::Pstn));
     script.run_until(30);
     script.inputs.clear();
-    script.fail(scenario::Part::Server(S15));
+    script.fail(ids::Part::Server(S15));
     let end = CallEnd::Broken;
     assert_eq!(script.take_inputs(), [(S14, Input::PeerCalled { peer: S15, end })]);
 }

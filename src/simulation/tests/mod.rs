@@ -16,6 +16,7 @@ mod time_series;
 
 use super::observer::{Observer, TraceEvent};
 use super::{FollowUp, Simulation};
+use crate::ids;
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
     DiagnosisReason, HandoverId, HandoverPurpose, HandoverSide, HardenedSettings, Header, Input,
@@ -184,13 +185,13 @@ impl<'s> ScriptedRun<'s> {
         inputs
     }
 
-    fn fail(&mut self, part: scenario::Part) {
-        self.sim.core_mut().fail_part(crate::ids::parts::Part::of(part));
+    fn fail(&mut self, part: ids::Part) {
+        self.sim.core_mut().fail_part(part);
         self.run_follow_ups();
     }
 
-    fn repair(&mut self, part: scenario::Part) {
-        self.sim.core_mut().repair_part(crate::ids::parts::Part::of(part));
+    fn repair(&mut self, part: ids::Part) {
+        self.sim.core_mut().repair_part(part);
         self.run_follow_ups();
     }
 

@@ -132,7 +132,7 @@ fn page_stays_pending_when_its_relay_is_aborted() {
     script.await_page();
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     script.execute(S14, Output::Relay { job: INCOMING_JOB, confirm: false });
-    script.fail(scenario::Part::Server(S15));
+    script.fail(ids::Part::Server(S15));
     assert!(script.take_inputs().contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))));
     script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: true });
     assert_eq!(script.holders(INCOMING_JOB), [S14]);

@@ -91,7 +91,7 @@ fn crash_ends_every_reservation() {
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
     script.reserve(S15, S14, OUTGOING_JOB, RequestTopic::LineUse, 0);
     assert_eq!(script.sim.state.servers[S15].lines.spare(), 0);
-    script.fail(scenario::Part::Server(S15));
+    script.fail(ids::Part::Server(S15));
     assert_eq!(script.sim.state.servers[S15].lines.spare(), 2);
     assert_eq!(script.sim.state.servers[S15].station.storage.free(), scenario.servers[1].storage);
 }
@@ -101,8 +101,8 @@ fn disk_failure_ends_only_space_reservations() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
-    script.fail(scenario::Part::Storage(S15));
-    script.repair(scenario::Part::Storage(S15));
+    script.fail(ids::Part::Storage(S15));
+    script.repair(ids::Part::Storage(S15));
     assert_eq!(script.sim.state.servers[S15].lines.spare(), 1);
     assert_eq!(script.sim.state.servers[S15].station.storage.free(), scenario.servers[1].storage);
 }

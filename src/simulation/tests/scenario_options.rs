@@ -51,7 +51,7 @@ pub(super) fn office_scenario(tables: &str, overrides: &[&str]) -> Scenario {
 fn run_office(tables: &str, overrides: &[&str]) -> Record {
     let scenario = office_scenario(tables, overrides);
     let run = simulation::run(&scenario, &mut (), &mut |_| true);
-    run.expect("the run was not cancelled").record(&scenario)
+    run.expect("the run was not cancelled").results(&scenario).record
 }
 
 fn assert_near(value: f64, expected: f64) {

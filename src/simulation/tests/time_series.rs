@@ -1,6 +1,6 @@
 //! Tests of the outages recorded in a run's time series.
 
-use super::super::run_with_time_series;
+use super::super::results_with_time_series;
 use super::scenario_options::{OUTGOING, office_scenario};
 use crate::record::time_series::TimeSeries;
 
@@ -9,7 +9,9 @@ use crate::record::time_series::TimeSeries;
 fn run_time_series(tables: &str) -> TimeSeries {
     let scenario =
         office_scenario(&format!("{OUTGOING}rate = \"400 /h\"\n{tables}"), &["rules=hardened"]);
-    run_with_time_series(&scenario, &mut (), &mut |_| true).expect("the run was not cancelled").1
+    results_with_time_series(&scenario, &mut (), &mut |_| true)
+        .expect("the run was not cancelled")
+        .1
 }
 
 /// Returns each outage as (server, kind, start, end). Times are in seconds, and the end is `None`

@@ -174,7 +174,7 @@ impl IncrementalPlanner {
             for &RunSpec { situation, ref scenario, .. } in batch {
                 if std::ptr::eq(situation, &raw const self.request.situations[0]) {
                     let extent =
-                        if scenario.excerpt().is_empty() { Extent::Full } else { Extent::Excerpt };
+                        if scenario.excerpt.is_empty() { Extent::Full } else { Extent::Excerpt };
                     let key =
                         (self.request.resource.capacity(scenario), extent, scenario.seed as u32);
                     match self.cache.runs.get(&key) {

@@ -39,10 +39,10 @@ pub(crate) use self::observer::RunObservation;
 pub(crate) use self::request::CapacityRequest;
 pub(crate) use self::trial::{PlanRuns, RunSpec, Situation};
 use crate::experiment::run_source::{Measured, RunSource};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::CompactSet;
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::{Scenario, SiteFault, short_list};
+use crate::scenario::{Fault, Scenario, short_list};
 use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::cases::moved_numbers;
 use crate::sizing::results::capacity::{
@@ -149,9 +149,9 @@ pub(crate) fn assess<E>(
 pub(crate) fn outage_notes(situations: &[Situation]) -> Vec<String> {
     let (mut moved, mut clients) = (Vec::new(), CompactSet::new());
     for case in situations.iter().flat_map(Situation::all_cases) {
-        let faults = case.scenario.site_faults();
+        let faults = &case.scenario.faults;
         for (index, fault) in faults.iter().enumerate().filter(|(_, fault)| fault.active) {
-            let joint = SiteFault::joint_range(&faults, index);
+            let joint = Fault::joint_range(&faults, index);
             if joint.start == index {
                 let down: Vec<_> = faults[joint].iter().map(|fault| fault.part).collect();
                 moved.extend(moved_numbers(&case.scenario, &down));

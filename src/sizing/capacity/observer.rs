@@ -6,9 +6,9 @@ mod call_rates;
 use serde::{Deserialize, Serialize};
 
 use super::resource::SizedResource;
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::record::causes::{Cause, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
-use crate::record::events::{Annotation, AnnotationKind, Obstacle};
+use crate::record::events::{Annotation, Obstacle};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::has_content;
@@ -461,42 +461,41 @@ impl Observer for CapacityObserver {
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
         let window = self.scope.window;
-        match annotation.0 {
-            AnnotationKind::Unanswered(call) => {
+        match *annotation {
+            Annotation::Unanswered(call) => {
                 self.counts.add(Counter::Unanswered, 1.0);
                 if window.contains(call.dialled_at) {
                     self.record_obstacle(Affected::Call, call.obstacle);
                 }
             }
-            AnnotationKind::Duplicate { is_result_only: false, failed_part, .. } => {
+            Annotation::Duplicate { is_result_only: false, failed_part, .. } => {
                 self.count_if(
                     Counter::Duplicates,
                     window.contains(now) || self.is_failed(failed_part),
                 );
             }
-            AnnotationKind::Turnaround(turnaround) if self.sizes_lines => {
+            Annotation::Turnaround(turnaround) if self.sizes_lines => {
                 self.update_usage(now, turnaround.server.index(), !turnaround.is_over);
             }
-            AnnotationKind::Duplicate { .. }
-            | AnnotationKind::Turnaround(_)
-            | AnnotationKind::TimedCall(_)
-            | AnnotationKind::Call(..)
-            | AnnotationKind::V34Call(_)
-            | AnnotationKind::CallSummary { .. }
-            | AnnotationKind::DroppedByTrunk(_)
-            | AnnotationKind::Damaged(_)
-            | AnnotationKind::VoiceCall(..)
-            | AnnotationKind::VoiceBlocked(_)
-            | AnnotationKind::OneCopy(_)
-            | AnnotationKind::PartChanged { .. }
-            | AnnotationKind::NotSubmitted
-            | AnnotationKind::TimedFax { .. }
-            | AnnotationKind::Backlog(_)
-            | AnnotationKind::Congestion(..)
-            | AnnotationKind::PeerCallOver(_)
-            | AnnotationKind::TookOver(..)
-            | AnnotationKind::Returned(..)
-            | AnnotationKind::Referred(_) => {}
+            Annotation::Duplicate { .. }
+            | Annotation::Turnaround(_)
+            | Annotation::TimedCall(_)
+            | Annotation::Call(..)
+            | Annotation::V34Call(_)
+            | Annotation::CallSummary { .. }
+            | Annotation::DroppedByTrunk(_)
+            | Annotation::Damaged(_)
+            | Annotation::VoiceCall(..)
+            | Annotation::VoiceBlocked(_)
+            | Annotation::OneCopy(_)
+            | Annotation::NotSubmitted
+            | Annotation::TimedFax { .. }
+            | Annotation::Backlog(_)
+            | Annotation::Congestion(..)
+            | Annotation::PeerCallOver(_)
+            | Annotation::TookOver(..)
+            | Annotation::Returned(..)
+            | Annotation::Referred(_) => {}
         }
     }
 

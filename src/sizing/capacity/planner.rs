@@ -11,7 +11,7 @@ use super::resource::SizedResource;
 use super::staffing::Staffing;
 use super::trial::{PlanRuns, Situation, Trial};
 use super::{RemedyRuns, contention, effort, remedy};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::CompactMap;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::capacity::formula;

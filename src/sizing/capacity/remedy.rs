@@ -6,7 +6,7 @@ use super::observer::{Affected, RunObservation};
 use super::resource::SizedResource;
 use super::trial::{PlanRuns, Situation, Trial};
 use crate::experiment::causes::{CAPACITIES, MIN_RELIEF, needed_together};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::record::causes::Cause;
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
@@ -264,7 +264,7 @@ fn outage_bottleneck(part: Part, direction: Option<Direction>, scenario: &Scenar
         served
     };
     let [at_once, in_the_end] = [Span::ZERO, Span::MAX].map(served_at);
-    let lacks_overflow = scenario.load_balancers().iter().any(|(_, balancer)| !balancer.overflow);
+    let lacks_overflow = scenario.load_balancers().any(|(_, balancer)| !balancer.overflow);
     let has_running_server =
         matches!(&faults[..], [fault] if matches!(fault.part, Part::Unit(_) | Part::Storage(_)));
     let lacks_check = has_running_server
@@ -316,7 +316,6 @@ fn takeover_delay_keys(scenario: &Scenario, cut_off_at: &dyn Fn(Span) -> f64) ->
     delays.extend(
         scenario
             .load_balancers()
-            .iter()
             .map(|(_, balancer)| ("health-check-delay", balancer.health_check_delay)),
     );
     let trunk_checks =

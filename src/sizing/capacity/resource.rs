@@ -25,7 +25,12 @@ pub(crate) enum SizedResource {
     UnequalLines,
 }
 
-has_content!(variants of SizedResource { Channels(trunk), Lines(servers), Trunks(trunks), UnequalLines });
+has_content!(variants of SizedResource {
+    "Channels" => Channels(trunk),
+    "Lines" => Lines(servers),
+    "Trunks" => Trunks(trunks),
+    "UnequalLines" => UnequalLines,
+});
 has_content!(struct SizedTrunk { name, floor });
 
 impl SizedResource {

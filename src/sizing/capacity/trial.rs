@@ -12,7 +12,7 @@ use crate::experiment::busy_hour::busy_hour;
 use crate::experiment::run_source::{
     CaseRun, Extent, KeyedRun, Measured, RunSource, ShouldContinue,
 };
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::StableSort as _;
 use crate::record::events::Direction;
 use crate::record::findings::Component;

@@ -25,7 +25,7 @@ impl RelaxedBatches {
         let mut batches = Vec::new();
         for traffic in outgoing_sources(scenario) {
             let time = batch_time(scenario, traffic)
-                .filter(|_| !own.is_empty() || scenario.deadline(traffic).is_none());
+                .filter(|_| !own.is_empty() || traffic.deadline.is_none());
             let priority = yielding_priority(scenario, traffic);
             batches.extend(time.map(|deadline| RelaxedBatch {
                 source: traffic.name.clone(),

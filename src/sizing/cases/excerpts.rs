@@ -86,7 +86,7 @@ impl ExcerptPlan {
 /// for them.
 fn has_rare_backlogs(scenario: &Scenario) -> bool {
     let has_random_faults = scenario
-        .site_faults()
+        .faults
         .iter()
         .any(|fault| fault.active && !matches!(fault.when, FaultSchedule::At { .. }));
     has_random_faults || scenario.has_random_surges()

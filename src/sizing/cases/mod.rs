@@ -30,7 +30,7 @@ pub(crate) use self::requirements::{Requirements, add_voice_targets};
 pub(crate) use self::work_peaks::WorkPeaks;
 use crate::engine::Distribution;
 use crate::experiment::outage::Outage;
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::CompactSet;
 use crate::scenario::limits::MAX_LOAD;
 use crate::scenario::{Arrivals, LoadedScenario, MetricClaim, NetworkGraph, Scenario, Traffic};

@@ -1,8 +1,7 @@
 //! Finds the numbers that survive a failure only by moving to another trunk. A site can choose its
 //! outgoing carrier, but needs an agreement for that.
 
-use crate::ids::parts::Part;
-use crate::ids::{ServerId, TrunkId};
+use crate::ids::{Part, ServerId, TrunkId};
 use crate::ordering::CompactSet;
 use crate::scenario::{FaxNumber, Scenario};
 use crate::simulation::{Access, TrunkAccess};

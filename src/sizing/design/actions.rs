@@ -3,8 +3,7 @@
 
 use super::{new_parts, reservations};
 use crate::experiment::batches::lower_priorities;
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::protocol::Assumptions;
 use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Name, Scenario, display_policy_name};
 use crate::sizing::capacity::formula::traffic_directions;
@@ -253,7 +252,6 @@ impl Action {
             Self::Overflow(name)
                 if scenario
                     .load_balancers()
-                    .iter()
                     .any(|(group, balancer)| group == name && !balancer.overflow) =>
             {
                 (
@@ -298,8 +296,7 @@ fn shorten(scenario: &Scenario, delay: &Delay, to: Span) -> Option<Edit> {
             scenario.standby(server_id(scenario, standby)?)?.switchover_time,
         ),
         Delay::HealthCheck { hunt_group } => {
-            let (_, balancer) =
-                scenario.load_balancers().iter().find(|(name, _)| name == hunt_group)?;
+            let (_, balancer) = scenario.load_balancers().find(|(name, _)| *name == hunt_group)?;
             (format!("hunt-groups.{hunt_group}.health-check-delay"), balancer.health_check_delay)
         }
         Delay::TrunkCheck { trunk } => {
@@ -379,7 +376,7 @@ pub(super) fn join_hunt_groups(
 /// New members get the lowest of any weights.
 fn extend_hunt_group(site: &LoadedScenario, group: &str, servers: &[String]) -> Vec<String> {
     let mut set = vec![site.append_option(&format!("hunt-groups.{group}.servers"), servers)];
-    let balancer = site.scenario.load_balancers().iter().find(|(name, _)| name == group);
+    let balancer = site.scenario.load_balancers().find(|(name, _)| *name == group);
     if let Some(mut weights) = balancer.and_then(|(_, balancer)| balancer.weights.clone()) {
         let lowest = weights.iter().copied().min().unwrap_or(1);
         weights.resize(weights.len() + servers.len(), lowest);

@@ -4,7 +4,7 @@ use std::slice;
 
 use super::actions::{self, Action};
 use super::remedies::{HARDENED, Remedy, RemedyList, purchases};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::record::findings::Component;
 use crate::scenario::LoadedScenario;
 use crate::sizing::failures::selection::Failure;
@@ -28,7 +28,7 @@ pub(crate) fn change_for(
     bottleneck: &Bottleneck,
 ) -> Option<BottleneckChange> {
     let mut unrestricted = site.clone();
-    unrestricted.design.keep = None;
+    unrestricted.scenario.design.keep = None;
     let Remedy { description, set } =
         remedy(site, bottleneck).or_else(|| remedy(&unrestricted, bottleneck))?;
     let is_permitted = set.iter().all(|option| site.permits(option));

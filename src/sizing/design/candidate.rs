@@ -5,7 +5,7 @@ use std::slice;
 
 use super::actions::{self, Action, Edit};
 use super::reservations::reserved;
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::scenario::traffic_load::call_times::CallSource;
 use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};

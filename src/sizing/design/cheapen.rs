@@ -175,7 +175,7 @@ impl Search<'_, '_> {
             added.iter().filter_map(Action::new_part).map(|part| part.item).collect();
         let only_adds =
             sized.structure.actions.iter().all(|action| other.structure.actions.contains(action));
-        if bought.is_empty() || !only_adds || self.site.loaded.design.sizes.is_some() {
+        if bought.is_empty() || !only_adds || self.site.loaded.scenario.design.sizes.is_some() {
             return least.cost(prices);
         }
         let mut cost = other.structure.cost(prices);

@@ -43,7 +43,7 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         let [ample_size, ..] = sizing::ample_sizes(sizing::erlang_size(scenario, &periods));
         let (_, edits) = actions::apply(&loaded, &sorted(actions::free_actions(scenario)));
         Self {
-            prices: price_list(&loaded.design),
+            prices: price_list(&loaded.scenario.design),
             site: Site { loaded, set: Vec::new(), chosen_parts: Vec::new(), least_new_size: 1 },
             judge,
             ample_size,

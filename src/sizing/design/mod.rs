@@ -113,11 +113,11 @@ pub(crate) fn propose(
         servers_that_fail_faxes,
         changes: Vec::new(),
         set: Vec::from_iter(policy),
-        prices: price_list(&loaded.design),
+        prices: price_list(&loaded.scenario.design),
         outcome: None,
-        kept: loaded.design.keep.clone().unwrap_or_default(),
-        has_listed_sizes: loaded.design.sizes.is_some(),
-        allows_queue: loaded.design.allows_queue(),
+        kept: loaded.scenario.design.keep.clone().unwrap_or_default(),
+        has_listed_sizes: loaded.scenario.design.sizes.is_some(),
+        allows_queue: loaded.scenario.design.allows_queue(),
         has_chosen_time: request.at.is_some(),
         existing_carriers: None,
         is_cut_short: false,
@@ -311,7 +311,13 @@ impl Search<'_, '_> {
             if let Some(key) = key
                 && !self.is_harmful(&listed.reverted)?
             {
-                self.site.loaded.design.keep.get_or_insert_default().push(key.path.clone());
+                self.site
+                    .loaded
+                    .scenario
+                    .design
+                    .keep
+                    .get_or_insert_default()
+                    .push(key.path.clone());
                 return Ok(!self.site.loaded.permits(&key.path));
             }
         }

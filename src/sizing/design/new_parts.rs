@@ -6,8 +6,7 @@ use super::actions::{
     server_id,
 };
 use super::candidate::{next_size, size_path, sized_parts};
-use crate::ids::parts::Part;
-use crate::ids::{LanId, ServerId};
+use crate::ids::{LanId, Part, ServerId};
 use crate::ordering::StableSort as _;
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::results::proposal::{ChangeKind, Item, NewPart};
@@ -22,7 +21,7 @@ const TRUNK_ROLE: [&str; 5] =
 const MAX_LANS: usize = 3;
 
 pub(super) fn domains_of(scenario: &Scenario, part: Part) -> Vec<String> {
-    let domains = scenario.failure_domains().iter().filter(|domain| domain.parts.contains(&part));
+    let domains = scenario.failure_domains.iter().filter(|domain| domain.parts.contains(&part));
     domains.map(|domain| domain.name.clone()).collect()
 }
 
@@ -65,7 +64,7 @@ pub(super) fn orders(
 /// Leaves out the domains that have only trunks and load balancers.
 pub(super) fn place_of(scenario: &Scenario, part: Part) -> Vec<String> {
     let mut place = Vec::new();
-    for domain in scenario.failure_domains().iter().filter(|domain| domain.parts.contains(&part)) {
+    for domain in scenario.failure_domains.iter().filter(|domain| domain.parts.contains(&part)) {
         if !domain.parts.iter().all(|member| matches!(member, Part::Trunk(_) | Part::Balancer(_))) {
             place.push(domain.name.clone());
         }
@@ -79,7 +78,7 @@ pub(super) fn place_of(scenario: &Scenario, part: Part) -> Vec<String> {
 fn places(scenario: &Scenario, models: &[Part], nearby: &[Part]) -> Vec<Vec<String>> {
     let mut places = Vec::new();
     for &part in
-        nearby.iter().chain(scenario.failure_domains().iter().flat_map(|domain| &domain.parts))
+        nearby.iter().chain(scenario.failure_domains.iter().flat_map(|domain| &domain.parts))
     {
         let place = place_of(scenario, part);
         if !place.is_empty() && !places.contains(&place) {
@@ -164,7 +163,7 @@ pub(super) fn pair_balancer(
     );
     let mut trunks = Vec::new();
     for domain in
-        site.scenario.failure_domains().iter().filter(|domain| domains.contains(&domain.name))
+        site.scenario.failure_domains.iter().filter(|domain| domains.contains(&domain.name))
     {
         let path = format!("failure-domains.{}.parts", domain.name);
         let own_trunks = domain.parts.iter().filter(|part| matches!(part, Part::Trunk(_)));
@@ -182,7 +181,7 @@ pub(super) fn pair_balancer(
     // A pair on the only LAN has the same place as one load balancer.
     if lan.is_none()
         && site.scenario.is_single_balancer(name)
-        && !site.scenario.assumed_redundant().contains(&Part::Balancer(index as u32))
+        && !site.scenario.assumed_redundant.contains(&Part::Balancer(index as u32))
     {
         set.push(site.append_option("assume-redundant", &[name]));
     }
@@ -243,7 +242,7 @@ fn servers(site: &LoadedScenario) -> Vec<NewPart> {
         }
     }
     // A standby does no better than an active server, unless the ways to that may not change.
-    if site.design.keep.is_some() {
+    if site.scenario.design.keep.is_some() {
         let primaries = active_servers(scenario)
             .into_iter()
             .map(|server| scenario.server_name(server).to_owned());

@@ -5,7 +5,7 @@ use std::cell::{OnceCell, RefCell};
 use super::actions::{self, Action, Edit, FAST_SWITCHOVER};
 use super::candidate::{next_size, size_path, sized_parts};
 use super::{new_parts, reservations};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::failures::selection::Failure;

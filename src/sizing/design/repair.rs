@@ -10,7 +10,7 @@ use super::binding::Case;
 use super::candidate::{Candidate, Structure};
 use super::screening::Effort;
 use super::{Search, SearchError, new_parts, reservations, sizing};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::cases::evaluation::judge::GROSS_SLACK;
@@ -41,7 +41,7 @@ impl Search<'_, '_> {
         let mut free = actions::free_actions(&site.scenario);
         free.extend(reservations::alternatives(&site.scenario).pop().unwrap_or_default());
         let mut structures = vec![Structure::new(&self.site, free.clone())];
-        for &policy in site.design.policies.iter().flatten() {
+        for &policy in site.scenario.design.policies.iter().flatten() {
             if policy != self.findings.policy && site.permits("rules") {
                 let actions = [&free[..], &[Action::Policy(policy)]].concat();
                 structures.push(Structure::new(&self.site, actions));
@@ -244,7 +244,7 @@ impl Search<'_, '_> {
         let (mut alternatives, mut changed) =
             (reservations::alternatives(&structure.loaded.scenario), Vec::new());
         // The largest size that can be bought may have no room for a full reservation.
-        if present.is_empty() && self.site.loaded.design.sizes.is_some() {
+        if present.is_empty() && self.site.loaded.scenario.design.sizes.is_some() {
             present = alternatives.last().cloned().unwrap_or_default();
         }
         alternatives.extend(reservations::smaller(&structure.loaded.scenario, &present));

@@ -4,7 +4,7 @@ use super::actions::{Action, Edit};
 use super::candidate::{listed_sizes, size_path, sized_parts};
 use super::sizing::{lines_for, peak_erlangs};
 use crate::call_logs::Direction;
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::record::window::Window;
 use crate::record::{events, metrics};
 use crate::scenario::traffic_load::peaks::Peaks;

@@ -41,9 +41,8 @@ pub(super) fn peak_erlangs(
         {
             let (until, mut erlangs) = (from + SLICE, 0.0);
             for source in &sources {
-                let deadline = scenario
-                    .deadline(source.traffic)
-                    .filter(|_| source.direction == Direction::Outgoing);
+                let deadline =
+                    source.traffic.deadline.filter(|_| source.direction == Direction::Outgoing);
                 let spare = deadline.unwrap_or_default().saturating_sub(period.length());
                 let length = SLICE.max(Span::from_nanos(spare.as_nanos() / 2));
                 let load =

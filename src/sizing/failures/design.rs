@@ -325,8 +325,7 @@ impl<'a> FailoverDesign<'a> {
     /// Returns the names of the parts that are assumed redundant, and not tried alone.
     pub(super) fn assumed_redundant(&self) -> Vec<String> {
         let scenario = self.baseline();
-        let names =
-            scenario.assumed_redundant().iter().map(|&part| scenario.component(part).path());
+        let names = scenario.assumed_redundant.iter().map(|&part| scenario.component(part).path());
         let tried = self
             .failures
             .iter()
@@ -623,7 +622,7 @@ fn list_failures(
             let problem = message.split_once("}]: ").map_or(&*message, |(_, problem)| problem);
             invalid(CaseError::Syntax(problem.to_owned()))
         })?;
-        let parts = loaded.scenario.site_faults().iter().map(|fault| fault.part).collect();
+        let parts = loaded.scenario.faults.iter().map(|fault| fault.part).collect();
         let failure = Failure::new(name.clone(), parts, scenario);
         if !applies(&failure) {
             return Err(invalid(CaseError::QueueOfOtherPolicy));

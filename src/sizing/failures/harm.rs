@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use crate::experiment::backlog::BacklogSeries;
 use crate::record::causes::LatencyBreakdown;
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::Annotation;
 use crate::record::findings::HarmKind;
 use crate::record::lateness::LateLimits;
 use crate::record::window::Window;
@@ -51,16 +51,16 @@ impl Observer for &RefCell<HarmTally> {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        match annotation.0 {
-            AnnotationKind::Duplicate { is_result_only: false, .. } => {
+        match *annotation {
+            Annotation::Duplicate { is_result_only: false, .. } => {
                 let [_, _, _, duplicated, ..] = &mut self.borrow_mut().counts;
                 *duplicated += 1;
             }
-            AnnotationKind::NotSubmitted => {
+            Annotation::NotSubmitted => {
                 let [.., not_submitted] = &mut self.borrow_mut().counts;
                 *not_submitted += 1;
             }
-            AnnotationKind::Backlog(level) => self.borrow_mut().backlog.set(now, level),
+            Annotation::Backlog(level) => self.borrow_mut().backlog.set(now, level),
             _ => {}
         }
     }

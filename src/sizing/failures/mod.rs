@@ -24,7 +24,7 @@ pub(crate) use self::design::{FailoverDesign, FailureQuery};
 pub(crate) use self::keyed_case::KeyedCase;
 pub(crate) use self::measurement::RunValues;
 use crate::experiment::run_source::{CaseRun, Measured, RunSource};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::events::Direction;
 use crate::record::sizing::TargetVerdict;

@@ -1,7 +1,6 @@
 //! Lists the failures to try, with one representative for each set of identical ones.
 
-use crate::ids::ServerId;
-use crate::ids::parts::Part;
+use crate::ids::{Part, ServerId};
 use crate::ordering::CompactMap;
 use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};
 use crate::simulation::Access;
@@ -45,7 +44,7 @@ impl Failure {
     /// Returns whether this is the failure of one part that has redundancy of its own.
     pub(crate) fn is_of_redundant_part(&self, scenario: &Scenario) -> bool {
         self.kind != DOMAIN_KIND
-            && matches!(self.parts[..], [part] if scenario.assumed_redundant().contains(&part))
+            && matches!(self.parts[..], [part] if scenario.assumed_redundant.contains(&part))
     }
 
     /// Returns whether some of the running servers lose their modem, disk or trunks, and others do not.
@@ -92,7 +91,7 @@ pub(crate) fn of_every_part(scenario: &Scenario) -> Vec<Failure> {
         .chain((0..scenario.lans.len()).map(|index| Part::Lan(index.into())))
         .chain((0..scenario.bridges.len()).map(|index| Part::Bridge(index.into())));
     let single = |part| Failure::new(scenario.component(part).path(), vec![part], scenario);
-    let domains = scenario.failure_domains().iter().filter(|domain| !domain.parts.is_empty());
+    let domains = scenario.failure_domains.iter().filter(|domain| !domain.parts.is_empty());
     let domains = domains.map(|it| Failure::new(it.name.clone(), it.parts.clone(), scenario));
     parts.map(single).chain(domains).collect()
 }

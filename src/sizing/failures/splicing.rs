@@ -89,7 +89,7 @@ impl Replication<'_> {
             scenario.rules_of(scenario.rules).and_then(|policy| policy.assumptions().heartbeat);
         let detection =
             heartbeat.map_or(Span::ZERO, |(interval, misses)| interval * u64::from(misses + 1));
-        let returns = scenario.load_balancers().iter().map(|(_, balancer)| balancer.return_delay);
+        let returns = scenario.load_balancers().map(|(_, balancer)| balancer.return_delay);
         let earliest_end =
             judged.until.max(outage.until + MIN_AFTERMATH + returns.fold(detection, Span::max));
         // Servers remember the machines that they have called, which a lead-in cannot make up for.
@@ -230,7 +230,7 @@ impl Replication<'_> {
         let mut visit = |time: Time, state: Option<StateSummary>| {
             if time < outage.from {
                 match &baseline.before {
-                    _ if scenario.excerpt().is_empty() => {}
+                    _ if scenario.excerpt.is_empty() => {}
                     Some((expected, harm)) if has_work_of(state, expected) => {
                         tally.borrow_mut().clone_from(harm);
                     }

@@ -45,7 +45,7 @@ impl PlanSearch<'_> {
     /// Returns the prices of the command, completed by those of the file, if there are any.
     pub(super) fn equipment_prices(&self) -> Option<EquipmentPrices> {
         let given = self.request.equipment_prices.unwrap_or_default();
-        let file = &self.site.design;
+        let file = &self.site.scenario.design;
         let prices = EquipmentPrices {
             server: given.server.or(file.server_cost),
             line: given.line.or(file.line_cost),

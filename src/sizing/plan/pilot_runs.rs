@@ -32,7 +32,7 @@ impl KeyedRun for PilotRuns<'_> {
     }
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {
-        let loads = offered(self.0, should_continue).ok_or_else(RunStopped::latest)?;
+        let loads = offered(self.0, should_continue)?;
         Ok(loads
             .iter()
             .map(|load| [load.erlang, load.calls, load.pages].map(f64::to_bits))

@@ -89,7 +89,7 @@ impl PlanSearch<'_> {
         let mut site = self.site.clone();
         for axis in self.axes {
             if !matches!(axis.path.rsplit('.').next(), Some("lines" | "channels" | "count")) {
-                site.design.keep.get_or_insert_default().push(axis.path.clone());
+                site.scenario.design.keep.get_or_insert_default().push(axis.path.clone());
             }
         }
         site

@@ -212,7 +212,7 @@ impl WhatIfSession {
             Err(stopped) => return json!({ "printed": stopped.to_string() }),
         };
         let text = tables::render_results(&results, tables::Extent::EveryTable)
-            + &tables::render_caveats(&results.run.findings.caveats);
+            + &tables::render_caveats(&results.record.findings.caveats);
         json!({ "printed": anstream::adapter::strip_str(&text).to_string() })
     }
 }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::experiment::outage::Outage;
 use crate::experiment::run_source::KeyedRun as _;
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::StableSort as _;
 use crate::report::format;
 use crate::scenario::{
@@ -364,7 +364,7 @@ impl Site {
             .outage_window(at, duration)
             .ok_or("the outage lies outside the measured period")?;
         Ok(SituationKind::Outage(OutageSpec {
-            part: OutageSubject::Scripted(scenario.component(Part::of(*part))),
+            part: OutageSubject::Scripted(scenario.component(*part)),
             at,
             duration,
             window,

@@ -5,6 +5,7 @@
 
 use super::fates::FateTracker;
 use super::source::{EntryKind, ReplayEntry};
+use crate::ids;
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::ordering::CompactSet;
 use crate::protocol::{
@@ -13,15 +14,14 @@ use crate::protocol::{
 };
 use crate::record::events::MessageFault;
 use crate::report::story::{JobEvent, NetworkEvent, Sentence};
-use crate::scenario::{self, Scenario};
+use crate::scenario::Scenario;
 use crate::simulation::{Departure, TraceEvent};
 use crate::trace::participants::node_name;
 use crate::trace::rows::MessageFate;
 use crate::units::{Octets, Span};
 use crate::verify::replay::ReplayObserver;
 use crate::verify::world::{
-    Action, ClientState, Envelope, FIRST_START, IncomingCall, JobProgress, PAUSE, Payload,
-    START_CLOCK, WAIT, World,
+    Action, ClientState, Envelope, IncomingCall, JobProgress, Payload, World,
 };
 
 /// The model's only remote fax machine.
@@ -185,15 +185,17 @@ impl<'s> ReplayRecorder<'s> {
                 let page = world.job(job).pages;
                 self.add_event(id, TraceEvent::Confirmed { server: id, job, page });
             }
-            FIRST_START => {
+            Action::FirstStart => {
                 self.add(EntryKind::ModelEvent(
                     server_node(ServerId(0)),
                     Sentence::Network(NetworkEvent::FirstStart),
                 ));
             }
-            START_CLOCK | WAIT => {
-                self.clock +=
-                    world.time_to_next_deadline().filter(|_| *action == WAIT).unwrap_or_default();
+            Action::StartClock | Action::Wait => {
+                self.clock += world
+                    .time_to_next_deadline()
+                    .filter(|_| *action == Action::Wait)
+                    .unwrap_or_default();
                 self.add(EntryKind::ModelEvent(
                     server_node(ServerId(0)),
                     Sentence::Network(NetworkEvent::Clock(self.clock)),
@@ -203,7 +205,7 @@ impl<'s> ReplayRecorder<'s> {
             Action::Stop(id) => self.add_crash(id),
             Action::StopWithin(id, _) => self.pending_crash = Some((self.step, id)),
             Action::Restart(id) => {
-                let part = scenario::Part::Server(id);
+                let part = ids::Part::Server(id);
                 self.add_event(id, TraceEvent::Repaired { part, line: None });
             }
             Action::Die(id) => {
@@ -212,8 +214,8 @@ impl<'s> ReplayRecorder<'s> {
                     NetworkEvent::StopsForGood(self.server_name(id)),
                 );
             }
-            Action::Fail(id, PAUSE) => self.add_event(id, TraceEvent::pause_started(id)),
-            Action::Repair(id, PAUSE) => self.add_event(id, TraceEvent::pause_ended(id)),
+            Action::Pause(id) => self.add_event(id, TraceEvent::Paused(id)),
+            Action::Resume(id) => self.add_event(id, TraceEvent::Resumed(id)),
             Action::Fail(id, component) => {
                 self.add_event(
                     id,
@@ -253,7 +255,7 @@ impl<'s> ReplayRecorder<'s> {
     }
 
     fn add_crash(&mut self, id: ServerId) {
-        let part = scenario::Part::Server(id);
+        let part = ids::Part::Server(id);
         self.add_event(id, TraceEvent::FaultBegins { part, line: None });
     }
 
@@ -492,11 +494,11 @@ impl ReplayObserver for ReplayRecorder<'_> {
 
 /// Converts a component of `server` from the protocol's type to the scenario's, which includes the
 /// server.
-fn to_scenario_part(server: ServerId, part: Part) -> scenario::Part {
+fn to_scenario_part(server: ServerId, part: Part) -> ids::Part {
     match part {
-        Part::Storage => scenario::Part::Storage(server),
-        Part::Line => scenario::Part::Line(server),
-        Part::Unit => scenario::Part::Unit(server),
-        Part::Imaging => scenario::Part::Imaging(server),
+        Part::Storage => ids::Part::Storage(server),
+        Part::Line => ids::Part::Line(server),
+        Part::Unit => ids::Part::Unit(server),
+        Part::Imaging => ids::Part::Imaging(server),
     }
 }

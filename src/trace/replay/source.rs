@@ -1,6 +1,7 @@
 //! A trace source for the recorded replay of a model checker's log. Nodes (servers, terminals and
 //! the remote fax machine) are named as in the log, and events have step numbers instead of times.
 
+use crate::ids;
 use std::fmt::Write as _;
 
 use crate::ids::JobId;
@@ -120,7 +121,7 @@ impl TraceSource for RecordedReplay<'_> {
                 EntryKind::ModelEvent(
                     Node::Server(id),
                     Sentence::Network(NetworkEvent::StopsForGood(_)),
-                ) => Some(TraceEvent::FaultBegins { part: scenario::Part::Server(id), line: None }),
+                ) => Some(TraceEvent::FaultBegins { part: ids::Part::Server(id), line: None }),
                 EntryKind::ModelEvent(..) => None,
             };
             if let Some(event) = &event {

@@ -4,7 +4,7 @@
 use crate::protocol::{Message, Part, Timer};
 use crate::systems::Rules;
 use crate::verify::exemptions::ExemptionCounts;
-use crate::verify::world::{Action, PAUSE, Payload, WAIT, World};
+use crate::verify::world::{Action, Payload, World};
 
 /// The patent's protocol, and the other built-in protocols except `hardened` and `shared-queue`.
 /// This constant and the following ones are bit flags, which say in [`KINDS`] which protocols use a
@@ -121,9 +121,7 @@ fn action_kind_index(action: &Action, world: &World) -> Option<u8> {
             // Session-level acknowledgements are not protocol messages.
             Payload::Told(_) | Payload::Shown(_) => return None,
         },
-        Action::Elapse(_, timer) if *action != WAIT => return timer_kind_index(*timer),
-        // Pauses are injected only on request, so they do not count towards coverage.
-        Action::Fail(_, PAUSE) => return None,
+        Action::Elapse(_, timer) => return timer_kind_index(*timer),
         Action::Stop(id) | Action::StopWithin(id, _) if world.is_queue(*id) => 45,
         Action::Fail(id, _) if world.is_queue(*id) => 46,
         Action::Stop(_) | Action::StopWithin(..) => 37,

@@ -34,7 +34,7 @@ use super::own_marks::OwnMarks;
 use super::plurals::format_job_ids;
 use super::replay::{Replayer, ViolationPoint};
 pub(crate) use super::world::TimerOrder;
-use super::world::{FIRST_START, START_CLOCK, Setting};
+use super::world::{Action, Setting};
 use crate::ids::JobId;
 use crate::ordering::StableSort as _;
 
@@ -92,7 +92,7 @@ impl CounterexampleTrace {
     /// Returns whether an untimed counterexample of a custom protocol fires a timer before one that is due earlier.
     pub(crate) fn breaks_order_of_timers(&self) -> bool {
         self.setting.rules.is_custom()
-            && self.steps.iter().all(|step| step.action != START_CLOCK)
+            && self.steps.iter().all(|step| step.action != Action::StartClock)
             && !Replayer::new(&self.start())
                 .can_follow_with_clock(self.steps.iter().flat_map(Step::actions))
     }
@@ -254,12 +254,12 @@ fn search(
         if space.is_timed() {
             steps.insert(
                 0,
-                Step { crash: None, action: START_CLOCK, then: None, choices: Vec::new() },
+                Step { crash: None, action: Action::StartClock, then: None, choices: Vec::new() },
             );
         }
         if !start.choices.is_empty() {
             let choices = start.choices.clone();
-            steps.insert(0, Step { crash: None, action: FIRST_START, then: None, choices });
+            steps.insert(0, Step { crash: None, action: Action::FirstStart, then: None, choices });
         }
         // A violation of `EVERY_JOB_COMPLETES` is found only after the whole search. Any other is
         // found when its state is discovered.

@@ -7,9 +7,7 @@ use super::starts::{self, Start};
 use super::system::{ExtraFaults, HashedState, Reductions, State, System};
 use crate::verify::invariants;
 use crate::verify::log::{ActionLine, LogStart};
-use crate::verify::world::{
-    Action, Budget, START_CLOCK, Setting, StartingWorld, TimerOrder, World,
-};
+use crate::verify::world::{Action, Budget, Setting, StartingWorld, TimerOrder, World};
 
 /// The number of states that [`SearchSpace::has_hidden_state`] expands twice.
 const AUDITED_STATES: usize = 5_000;
@@ -53,8 +51,9 @@ impl SearchSpace {
         let Budget { stops, deaths, failures, storages, .. } = budget;
         let faults = stops.max(deaths).max(failures).max(storages).max(faults);
         let losses = budget.losses.max(budget.doubles).max(losses);
-        let timer_order =
-            TimerOrder::timed_if(lines.iter().any(|line| line.action == START_CLOCK.to_string()));
+        let timer_order = TimerOrder::timed_if(
+            lines.iter().any(|line| line.action == Action::StartClock.to_string()),
+        );
         let system = System {
             rules: timer_order.prepare(rules),
             servers,

@@ -20,7 +20,7 @@ use crate::verify::invariants;
 use crate::verify::log::{ActionLine, ChosenAction};
 use crate::verify::world::{
     Action, ActionKind, Budget, ClientState, CrashPoint, Job, JobSpec, Payload, RunState, Setting,
-    Site, WAIT, World,
+    Site, World,
 };
 
 /// The size of the system to check, and its fault and loss budgets.
@@ -360,7 +360,7 @@ impl System {
         for &action in actions.iter() {
             let pending = before_timers
                 .as_ref()
-                .filter(|_| matches!(action, Action::Elapse(..)))
+                .filter(|_| matches!(action, Action::Elapse(..) | Action::Wait))
                 .unwrap_or(&pending);
             let Some((faults, losses)) = remaining_budgets(state, &action, pending) else {
                 continue;
@@ -375,13 +375,18 @@ impl System {
                     self.visit_step(&state.world, budgets, (None, action, then), visit);
                 }
                 // One loss pays for both the wait and the timer that comes before the delayed work.
-                WAIT if pending.has_fast_action => {
+                Action::Wait if pending.has_fast_action => {
                     let mut world = state.world.clone();
                     if let Some(delayed) = pending.only_fast_action {
                         world.delay(delayed);
                     }
                     for timeout in timeouts_after_wait(&world) {
-                        self.visit_step_and_crashes(&world, budgets, (WAIT, Some(timeout)), visit);
+                        self.visit_step_and_crashes(
+                            &world,
+                            budgets,
+                            (Action::Wait, Some(timeout)),
+                            visit,
+                        );
                     }
                 }
                 _ => self.visit_step_and_crashes(&state.world, budgets, (action, None), visit),
@@ -483,7 +488,7 @@ impl System {
 /// Returns the actions that fire the timers with the next deadline.
 fn timeouts_after_wait(world: &World) -> Vec<Action> {
     let mut later = world.clone();
-    later.apply(&WAIT);
+    later.apply(&Action::Wait);
     let mut actions = later.enabled();
     actions
         .retain(|action| matches!(*action, Action::Elapse(id, timer) if world.is_early(id, timer)));
@@ -608,7 +613,9 @@ const fn is_slow(action: &Action) -> bool {
         action,
         Action::Elapse(..)
             | Action::Restart(_)
+            | Action::Wait
             | Action::Repair(..)
+            | Action::Resume(_)
             | Action::Congest(_, false)
             | Action::Drain(_, false)
             | Action::Submit(..)

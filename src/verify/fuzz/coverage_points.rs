@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{Medium, Message, Node, Timer};
-use crate::scenario::{MessageFault, Part};
+use crate::scenario::MessageFault;
 use crate::simulation::{Departure, Direction, Outcome, Settlement, Takeover, TraceEvent};
 use crate::units::{Span, Time};
 use crate::verify::exemptions::ExemptionCounts;
@@ -175,10 +175,7 @@ impl CoverageTracker {
             TraceEvent::GivenUp(_) => CoveragePoint::ResultUnknown,
             TraceEvent::Drained(_) => CoveragePoint::Drained,
             TraceEvent::FaultBegins { part: Part::Storage(_), .. } => CoveragePoint::StorageFailed,
-            // With `line: Some(_)`, the server pauses instead of crashing.
-            TraceEvent::FaultBegins { part: Part::Server(_), line: None } => {
-                CoveragePoint::ServerStopped
-            }
+            TraceEvent::FaultBegins { part: Part::Server(_), .. } => CoveragePoint::ServerStopped,
             TraceEvent::Disturbed { effect, .. } => match effect {
                 MessageFault::Lost => CoveragePoint::MessageLost,
                 MessageFault::Doubled => CoveragePoint::MessageDoubled,

@@ -23,6 +23,7 @@ pub(super) struct FaultEvidence {
     congestion: Vec<Window>,
     is_congested: bool,
     down: Vec<(Part, Option<u32>)>,
+    paused: BTreeSet<ServerId>,
     draining: BTreeSet<ServerId>,
     last_faults: BTreeMap<ServerId, Time>,
     /// When each server last paused, or crashed if that can happen between two outputs.
@@ -89,6 +90,7 @@ impl FaultEvidence {
             congestion: congestion_windows(scenario),
             is_congested: false,
             down: Vec::new(),
+            paused: BTreeSet::new(),
             draining: BTreeSet::new(),
             last_faults: BTreeMap::new(),
             lost_dials: BTreeMap::new(),
@@ -129,7 +131,7 @@ impl FaultEvidence {
                 self.down.push((part, line));
                 self.on_part_changed(now, part, ledger);
                 if let Part::Server(server) = part
-                    && (line.is_some() || self.crashes_within_steps.contains(&part))
+                    && self.crashes_within_steps.contains(&part)
                 {
                     self.lost_dials.insert(server, now);
                 }
@@ -137,6 +139,15 @@ impl FaultEvidence {
             TraceEvent::Repaired { part, line } => {
                 self.down.retain(|&other| other != (part, line));
                 self.on_part_changed(now, part, ledger);
+            }
+            TraceEvent::Paused(server) => {
+                self.paused.insert(server);
+                self.on_server_fault(now, server, ledger);
+                self.lost_dials.insert(server, now);
+            }
+            TraceEvent::Resumed(server) => {
+                self.paused.remove(&server);
+                self.on_server_fault(now, server, ledger);
             }
             TraceEvent::DrainBegins(server) => {
                 self.draining.insert(server);
@@ -178,7 +189,9 @@ impl FaultEvidence {
         parts.any(|part| {
             part.server()
                 .map_or(self.network_parts.contains(&part), |server| holders.contains(&server))
-        }) || holders.iter().any(|holder| self.draining.contains(holder))
+        }) || holders
+            .iter()
+            .any(|holder| self.paused.contains(holder) || self.draining.contains(holder))
             || self.disturbances.iter().chain(&self.congestion).any(|window| window.contains(now))
     }
 
@@ -201,7 +214,8 @@ impl FaultEvidence {
     }
 
     fn was_impaired(&self, server: ServerId, since: Time) -> bool {
-        self.draining.contains(&server)
+        self.paused.contains(&server)
+            || self.draining.contains(&server)
             || self.down.iter().any(|(part, _)| part.server() == Some(server))
             || self.last_faults.get(&server).is_some_and(|&at| at + RECOVERY_TIME >= since)
     }

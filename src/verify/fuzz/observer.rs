@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::coverage_points::{CoverageCounts, CoveragePoint, CoverageTracker};
 use super::evidence::FaultEvidence;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::{self, CallEnd, Guarantees, Node};
-use crate::record::events::{Annotation, AnnotationKind, CallFact};
-use crate::scenario::{Part, Scenario};
+use crate::record::events::{Annotation, CallFact};
+use crate::scenario::Scenario;
 use crate::simulation::{Direction, FinishedCall, Observer, Outcome, Simulation, TraceEvent};
 use crate::systems::{RegisteredProtocol, Rules};
 use crate::units::{Span, Time};
@@ -85,10 +85,6 @@ pub struct InvariantObserver {
     pub(super) own_marks: OwnMarks,
 }
 
-// Released versions have these auto traits. `custom_protocol` hides them, but is never mutated.
-impl std::panic::UnwindSafe for InvariantObserver {}
-impl std::panic::RefUnwindSafe for InvariantObserver {}
-
 /// An outage longer than this counts as long.
 const LONG_OUTAGE: Span = Span::from_secs(3_600);
 
@@ -154,13 +150,12 @@ impl InvariantObserver {
 
     /// Records the start of a fault. For a fault of a whole server, `line` is `Some` if the server
     /// pauses and `None` if it crashes.
-    fn on_fault(&mut self, now: Time, part: Part, line: Option<u32>) {
+    fn on_fault(&mut self, now: Time, part: Part) {
         self.note_change(now);
         self.down_since.insert(part, now);
-        let point = match (part, line) {
-            (Part::Storage(_), _) => return self.storages_failed += 1,
-            (Part::Server(_), Some(_)) => CoveragePoint::Pause,
-            (Part::Server(server), None) => {
+        let point = match part {
+            Part::Storage(_) => return self.storages_failed += 1,
+            Part::Server(server) => {
                 let crash_count = self.crash_counts.entry(server).or_default();
                 *crash_count += 1;
                 if *crash_count != CRASH_LOOP_THRESHOLD {
@@ -168,11 +163,24 @@ impl InvariantObserver {
                 }
                 CoveragePoint::CrashLoop
             }
-            (Part::Line(_), _) if self.hanging_parts.contains(&part) => CoveragePoint::HangingLine,
-            (Part::Trunk(_), _) if self.trunk_count > 1 => CoveragePoint::TrunkOutage,
+            Part::Line(_) if self.hanging_parts.contains(&part) => CoveragePoint::HangingLine,
+            Part::Trunk(_) if self.trunk_count > 1 => CoveragePoint::TrunkOutage,
             _ => return,
         };
         self.coverage.counts.record(point);
+    }
+
+    fn on_pause(&mut self, now: Time, server: ServerId) {
+        self.note_change(now);
+        self.down_since.insert(Part::Server(server), now);
+        self.coverage.counts.record(CoveragePoint::Pause);
+    }
+
+    fn on_repair(&mut self, now: Time, part: Part) {
+        self.note_change(now);
+        if self.down_since.remove(&part).is_some_and(|since| now.since(since) > LONG_OUTAGE) {
+            self.coverage.counts.record(CoveragePoint::LongOutage);
+        }
     }
 
     /// Passes the events that concern calls and outages to the ledger.
@@ -180,14 +188,13 @@ impl InvariantObserver {
         let lines = |server: ServerId| self.lines.get(server.index()).copied().unwrap_or_default();
         let ledger = &mut self.ledger;
         match *event {
-            TraceEvent::FaultBegins { part: Part::Server(server), line: None } => {
+            TraceEvent::FaultBegins { part: Part::Server(server), .. } => {
                 self.crashed.insert(server);
                 ledger.on_crash(server, lines(server));
             }
-            TraceEvent::FaultBegins { part: Part::Server(server), .. } => {
-                ledger.on_outage(server, lines(server));
-            }
-            TraceEvent::Repaired { part: Part::Server(server), .. } => {
+            TraceEvent::Paused(server) => ledger.on_outage(server, lines(server)),
+            TraceEvent::Repaired { part: Part::Server(server), .. }
+            | TraceEvent::Resumed(server) => {
                 self.crashed.remove(&server);
                 ledger.on_return(server);
             }
@@ -234,14 +241,13 @@ impl Observer for InvariantObserver {
         self.evidence.on_event(now, event, &mut self.ledger);
         self.update_ledger(event);
         match event {
-            &TraceEvent::FaultBegins { part, line } => self.on_fault(now, part, line),
-            TraceEvent::Repaired { part, .. } => {
-                self.note_change(now);
-                if self.down_since.remove(part).is_some_and(|since| now.since(since) > LONG_OUTAGE)
-                {
-                    self.coverage.counts.record(CoveragePoint::LongOutage);
-                }
-            }
+            // The servers do not notice whether a client or load balancer is up.
+            TraceEvent::FaultBegins { part, .. } | TraceEvent::Repaired { part, .. }
+                if part.is_entry_point() => {}
+            &TraceEvent::FaultBegins { part, .. } => self.on_fault(now, part),
+            &TraceEvent::Repaired { part, .. } => self.on_repair(now, part),
+            &TraceEvent::Paused(server) => self.on_pause(now, server),
+            &TraceEvent::Resumed(server) => self.on_repair(now, Part::Server(server)),
             TraceEvent::DrainBegins(_) | TraceEvent::DrainEnds(_) => self.note_change(now),
             TraceEvent::Dialled(dial) if dial.direction == Direction::Outgoing => {
                 *self.calls.entry((dial.job, dial.server)).or_default() += 1;
@@ -287,12 +293,12 @@ impl Observer for InvariantObserver {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        match annotation.0 {
-            AnnotationKind::OneCopy(job) => {
+        match *annotation {
+            Annotation::OneCopy(job) => {
                 self.evidence.single_copies.insert(job);
                 self.coverage.counts.record(CoveragePoint::OneCopy);
             }
-            AnnotationKind::Call(job, fact) => match fact {
+            Annotation::Call(job, fact) => match fact {
                 CallFact::DialRequested(server) => {
                     let is_in_fault = self.evidence.is_in_fault(now, self.ledger.holders(job));
                     self.ledger.on_dial(job, server, is_in_fault);
@@ -306,7 +312,7 @@ impl Observer for InvariantObserver {
                 CallFact::Delivered(sender) => self.ledger.on_delivery(job, sender),
                 CallFact::Reported(result) => self.ledger.on_result(job, result),
             },
-            AnnotationKind::Referred(_) => {
+            Annotation::Referred(_) => {
                 self.coverage.counts.record(CoveragePoint::Referral);
             }
             _ => {}

@@ -5,7 +5,7 @@ use toml::{Table, Value};
 
 use super::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 use super::redundancy::{OFFICE, STANDBY};
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::scenario::{FaultClass, LoadedScenario, Scenario};
 
 #[derive(Clone, Debug, Default)]
@@ -92,7 +92,7 @@ fn class_of_key(path: &str) -> Option<FaultClass> {
 
 fn classes_of_fault(keys: &Table, scenario: &Scenario) -> Vec<FaultClass> {
     let name = keys.get("part").and_then(Value::as_str).unwrap_or_default();
-    let parts = match scenario.failure_domains().iter().find(|domain| domain.name == name) {
+    let parts = match scenario.failure_domains.iter().find(|domain| domain.name == name) {
         Some(domain) => domain.parts.clone(),
         None => scenario
             .active_faults()

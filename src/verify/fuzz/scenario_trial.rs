@@ -10,7 +10,7 @@ use super::monitor::LivenessMonitor;
 use super::trial::{self, MarkedTrial, Settling};
 use crate::protocol::PropertyKind;
 use crate::scenario::Scenario;
-use crate::simulation::Progress;
+use crate::simulation::{Progress, RunStopped};
 use crate::units::{Span, Time};
 use crate::verify::invariants::Violation;
 
@@ -34,17 +34,24 @@ pub(crate) struct ScenarioTrial {
     pub(crate) is_unsettled: bool,
 }
 
-/// Runs `scenario`. Returns `None` if `progress` cancels the run.
-pub(crate) fn run(scenario: &Scenario, scope: Scope, progress: Progress) -> Option<ScenarioTrial> {
-    let mut checker = Checker { scope, progress, is_cancelled: false, is_unsettled: false };
+/// Runs `scenario`. Fails if `progress` cancels the run, or if it exceeds a limit.
+pub(crate) fn run(
+    scenario: &Scenario,
+    scope: Scope,
+    progress: Progress,
+) -> Result<ScenarioTrial, RunStopped> {
+    let mut checker = Checker { scope, progress, stopped: None, is_unsettled: false };
     let trial = trial::run_checked(scenario, |run, monitor, _| checker.check(run, monitor));
-    (!checker.is_cancelled).then_some(ScenarioTrial { trial, is_unsettled: checker.is_unsettled })
+    match checker.stopped {
+        Some(reason) => Err(reason),
+        None => Ok(ScenarioTrial { trial, is_unsettled: checker.is_unsettled }),
+    }
 }
 
 struct Checker<'p> {
     scope: Scope,
     progress: Progress<'p>,
-    is_cancelled: bool,
+    stopped: Option<RunStopped>,
     is_unsettled: bool,
 }
 
@@ -95,13 +102,16 @@ impl Checker<'_> {
     ) -> Result<bool, Violation> {
         let events_before = run.events();
         while run.events() == events_before {
-            if self.is_cancelled || !run.advance(end) {
-                self.is_cancelled |= run.is_past_limit();
+            if self.stopped.is_some() {
+                return Ok(false);
+            }
+            if !run.advance(end) {
+                self.stopped = run.check_limits().err();
                 return Ok(false);
             }
         }
-        if run.events().is_multiple_of(EVENTS_PER_PROGRESS_CHECK) {
-            self.is_cancelled = !(self.progress)(run.now());
+        if run.events().is_multiple_of(EVENTS_PER_PROGRESS_CHECK) && !(self.progress)(run.now()) {
+            self.stopped = Some(RunStopped::Cancelled);
         }
         self.check_state(run, monitor).map(|()| true)
     }

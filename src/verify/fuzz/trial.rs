@@ -82,7 +82,7 @@ pub fn run_full_length(scenario: &Scenario) -> TrialResult {
         };
         let all_finite = scenario.traffic.iter().all(has_finite_arrivals)
             && !scenario
-                .site_faults()
+                .faults
                 .iter()
                 .any(|it| it.active && matches!(it.when, FaultSchedule::Random { .. }));
         if all_finite { run_to_quiescence(run, monitor, scenario) } else { Ok(()) }
@@ -185,7 +185,7 @@ fn advance(
     loop {
         let events_before = run.events();
         if !run.advance(end.min(monitor.next_sample_at)) {
-            if run.is_past_limit() {
+            if run.check_limits().is_err() {
                 let what = "too many faxes, pages or messages exist at once".to_owned();
                 return Err(Violation { law: "the run stays within the limits", what });
             }
@@ -244,7 +244,7 @@ pub(super) fn last_action_time(scenario: &Scenario) -> Time {
         Arrivals::Log(replay) => replay.rows.last().map(|row| row.at),
         Arrivals::Poisson { .. } | Arrivals::Renewal { .. } | Arrivals::Sources { .. } => None,
     });
-    let faults = scenario.site_faults().into_iter().filter_map(|fault| match &fault.when {
+    let faults = scenario.faults.iter().filter_map(|fault| match &fault.when {
         FaultSchedule::At { instants, repair_after } => {
             Some(*instants.last()? + repair_after.unwrap_or(Span::ZERO))
         }

@@ -96,22 +96,26 @@ pub enum Action {
     Restart(ServerId),
     /// A server fails permanently.
     Die(ServerId),
-    /// A part (a component of the server) fails. With [`Part::Line`], the whole server pauses
-    /// instead.
+    /// A part (a component of the server) fails.
     Fail(ServerId, Part),
-    /// A part is repaired. With [`Part::Line`], a paused server resumes instead.
+    /// A part is repaired.
     Repair(ServerId, Part),
     /// A server's LAN interface detects that congestion has started (`true`) or ended (`false`).
     Congest(ServerId, bool),
     /// A server starts draining (`true`) or returns to service (`false`).
     Drain(ServerId, bool),
+    /// A server freezes.
+    Pause(ServerId),
+    /// A frozen server continues.
+    Resume(ServerId),
+    /// Time passes until the next deadline.
+    Wait,
+    /// Opens a log whose world has a clock.
+    StartClock,
+    /// Opens a log that gives the random choices of the first start. Without it, each choice takes its
+    /// first option.
+    FirstStart,
 }
-
-/// The part that stands for a pause, in which a server freezes: [`Action::Fail`] pauses the server
-/// and [`Action::Repair`] resumes it. Pauses have no variants of their own, because downstream code
-/// matches on `Action` exhaustively. `Part::Line` is free for this use because lines never fail in
-/// a world.
-pub(crate) const PAUSE: Part = Part::Line;
 
 /// The point during the next action at which a server crashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -172,7 +176,9 @@ impl Action {
             | Self::Confirm(..)
             | Self::CallEnds(_, _, CallEnd::Complete)
             | Self::Probe(..) => ActionKind::Progress,
-            Self::Elapse(..) => ActionKind::Timer,
+            Self::Elapse(..) | Self::Wait | Self::StartClock | Self::FirstStart => {
+                ActionKind::Timer
+            }
             Self::Hang(_)
             | Self::GiveUp(_)
             | Self::Lose(_)
@@ -183,10 +189,12 @@ impl Action {
             | Self::StopWithin(..)
             | Self::Die(_)
             | Self::Fail(..)
+            | Self::Pause(_)
             | Self::Congest(_, true)
             | Self::Drain(_, true) => ActionKind::Fault,
             Self::Restart(_)
             | Self::Repair(..)
+            | Self::Resume(_)
             | Self::Congest(_, false)
             | Self::Drain(_, false) => ActionKind::Cure,
         }
@@ -366,9 +374,9 @@ impl fmt::Display for TimerName {
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
-            super::WAIT => f.write_str("wait"),
-            super::FIRST_START => f.write_str("start"),
-            super::START_CLOCK => f.write_str("start-clock"),
+            Self::Wait => f.write_str("wait"),
+            Self::FirstStart => f.write_str("start"),
+            Self::StartClock => f.write_str("start-clock"),
             Self::Submit(job, to) => write!(f, "submit job {} to {}", job.0, label(to)),
             Self::Arrive(job) => write!(f, "arrive job {}", job.0),
             Self::Call(job) => write!(f, "call job {}", job.0),
@@ -401,8 +409,8 @@ impl fmt::Display for Action {
             Self::StopWithin(id, point) => write!(f, "stop {} before {point}", label(id)),
             Self::Restart(id) => write!(f, "restart {}", label(id)),
             Self::Die(id) => write!(f, "die {}", label(id)),
-            Self::Fail(id, PAUSE) => write!(f, "pause {}", label(id)),
-            Self::Repair(id, PAUSE) => write!(f, "resume {}", label(id)),
+            Self::Pause(id) => write!(f, "pause {}", label(id)),
+            Self::Resume(id) => write!(f, "resume {}", label(id)),
             Self::Fail(id, part) => write!(f, "fail {} {}", label(id), part_name(part)),
             Self::Repair(id, part) => write!(f, "repair {} {}", label(id), part_name(part)),
             Self::Congest(id, true) => write!(f, "congest {}", label(id)),

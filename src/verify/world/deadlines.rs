@@ -1,6 +1,6 @@
 //! The optional clock of the model. Each timer has the time that is left to it, and fires only when that is zero.
 //!
-//! Time passes only in the action [`WAIT`], which leads to the next deadline. Everything else thus happens just
+//! Time passes only in the action [`Action::Wait`], which leads to the next deadline. Everything else thus happens just
 //! before or just after some deadline. A state has no absolute time, so periodic timers keep the search finite.
 
 use std::collections::BTreeMap;
@@ -10,13 +10,6 @@ use crate::ids::ServerId;
 use crate::protocol::{Node, Timer};
 use crate::systems::Rules;
 use crate::units::Span;
-
-/// Lets time pass until the next deadline. Like a pause, this has no variant of its own, because downstream
-/// code matches on [`Action`] exhaustively. No server has this number.
-pub(crate) const WAIT: Action = Action::Elapse(ServerId(u32::MAX), Timer::State);
-
-/// Opens a log whose world has a clock.
-pub(crate) const START_CLOCK: Action = Action::Elapse(ServerId(u32::MAX - 1), Timer::State);
 
 /// The order in which timers fire.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,7 +84,7 @@ impl World {
         self.deadlines.is_some()
     }
 
-    /// Returns the time that [`WAIT`] lets pass, if that is enabled.
+    /// Returns the time that [`Action::Wait`] lets pass, if that is enabled.
     pub(crate) fn time_to_next_deadline(&self) -> Option<Span> {
         self.deadlines.as_ref()?.next(&self.paused)
     }

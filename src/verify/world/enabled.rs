@@ -1,9 +1,8 @@
 //! Determines which actions are enabled in a world (a state of the model).
 
 use super::{
-    Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, FIRST_START, IncomingCall,
-    JobProgress, PAUSE, PageState, Payload, RunState, START_CLOCK, Transfer, TransferKey, WAIT,
-    World, pages_to_octets,
+    Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, JobProgress,
+    PageState, Payload, RunState, Transfer, TransferKey, World, pages_to_octets,
 };
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, RequestTopic};
@@ -36,11 +35,11 @@ impl World {
             actions.retain(
                 |action| !matches!(*action, Action::Elapse(id, timer) if self.is_early(id, timer)),
             );
-            self.push_enabled(actions, [WAIT]);
+            self.push_enabled(actions, [Action::Wait]);
         }
         if !self.paused.is_empty() {
             actions.retain(|action| !self.is_blocked_by_pause(action));
-            actions.extend(self.paused.iter().map(|&id| Action::Repair(id, PAUSE)));
+            actions.extend(self.paused.iter().map(|&id| Action::Resume(id)));
         }
     }
 
@@ -121,7 +120,7 @@ impl World {
             self.push_enabled(actions, [Action::Fail(id, part), Action::Repair(id, part)]);
         }
         if self.allows_pauses {
-            self.push_enabled(actions, [Action::Fail(id, PAUSE)]);
+            self.push_enabled(actions, [Action::Pause(id)]);
         }
         let (toggled_congestion, toggled_drain) = (!site.congested, !site.draining);
         self.push_enabled(
@@ -135,8 +134,8 @@ impl World {
     pub fn is_enabled(&self, action: &Action) -> bool {
         match *action {
             _ if self.is_blocked_by_pause(action) => false,
-            Action::Fail(id, PAUSE) => self.can_pause(id),
-            Action::Repair(id, PAUSE) => self.is_paused(id),
+            Action::Pause(id) => self.can_pause(id),
+            Action::Resume(id) => self.is_paused(id),
             Action::Submit(job, to) => {
                 let job = self.job(job);
                 job.sender() == Some(ClientState::Waits) && self.server_for(job) == Some(to)
@@ -200,9 +199,9 @@ impl World {
                 CallEnd::NotDialled | CallEnd::UnitFailed | CallEnd::Unconfirmed => false,
             },
             Action::Probe(id, peer) => self.site(id).probes.contains(&peer),
-            WAIT => self.time_to_next_deadline().is_some(),
+            Action::Wait => self.time_to_next_deadline().is_some(),
             // Only a replay can take these, by starting with another world.
-            FIRST_START | START_CLOCK => false,
+            Action::FirstStart | Action::StartClock => false,
             Action::Elapse(id, timer) => {
                 self.site(id).station.volatile.timers.contains_key(&timer)
                     && !self.is_early(id, timer)

@@ -1,6 +1,6 @@
 //! Tells the ledger which faxes each fault, loss or delay has touched.
 
-use super::{Action, Envelope, PAUSE, Payload, World};
+use super::{Action, Envelope, Payload, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, Node, Timer};
 
@@ -20,7 +20,7 @@ impl World {
             Action::Lose(envelope) | Action::Double(envelope) => {
                 self.record_message_fault(envelope);
             }
-            Action::Fail(server, PAUSE) => {
+            Action::Pause(server) => {
                 self.calls.on_outage(server, self.lines_per_server);
                 self.record_server_fault(server);
             }

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use super::{ClientState, PAUSE, RunState, Site, TransferKey, World};
+use super::{ClientState, RunState, Site, TransferKey, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Input, Node, Part};
 use crate::station::Event;
@@ -118,7 +118,7 @@ impl World {
                 let interrupted_jobs = Vec::from_iter(std::mem::take(&mut site.coding));
                 self.dispatch_event(id, Event::ImagingFailed(&interrupted_jobs));
             }
-            PAUSE => self.pause(id),
+            Part::Line => unreachable!("lines never fail in a world"),
         }
     }
 
@@ -144,7 +144,7 @@ impl World {
                 self.site_mut(id).imaging_works = true;
                 self.enqueue_input(id, Input::Usable(Part::Imaging));
             }
-            PAUSE => self.resume(id),
+            Part::Line => unreachable!("lines never fail in a world"),
         }
     }
 }

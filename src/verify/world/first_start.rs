@@ -2,13 +2,7 @@
 
 use smallvec::SmallVec;
 
-use super::{Action, Setting, TimerOrder, World};
-use crate::ids::ServerId;
-use crate::protocol::Timer;
-
-/// The first action of a log, if it gives the random choices of the first start. Without it, each
-/// choice takes its first option. No server has this number.
-pub(crate) const FIRST_START: Action = Action::Elapse(ServerId(u32::MAX - 2), Timer::State);
+use super::{Setting, TimerOrder, World};
 
 /// A world whose servers are starting. It advances one server at a time, so that a search can merge
 /// choices with the same effect before it combines them with those of the next server.

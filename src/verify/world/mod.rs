@@ -32,10 +32,8 @@ mod site;
 mod symmetry;
 mod transitions;
 
-pub(crate) use action::PAUSE;
 pub use action::{Action, ActionKind, CrashPoint, Envelope, Payload, TimerName};
-pub(crate) use deadlines::{START_CLOCK, TimerOrder, WAIT};
-pub(crate) use first_start::FIRST_START;
+pub(crate) use deadlines::TimerOrder;
 pub(in crate::verify) use first_start::StartingWorld;
 
 pub(in crate::verify) use dial_log::DialViolation;

@@ -6,7 +6,7 @@
 //! transfer is modelled as two actions: an abort, which counts against the budget for losses, and
 //! then the pause.
 
-use super::{Action, ClientState, Envelope, PAUSE, World};
+use super::{Action, ClientState, Envelope, World};
 use crate::ids::ServerId;
 use crate::protocol::Node;
 
@@ -20,8 +20,8 @@ impl Action {
         let (verb, server) = text.split_once(" s")?;
         let server = ServerId(server.parse().ok()?);
         match verb {
-            "pause" => Some(Self::Fail(server, PAUSE)),
-            "resume" => Some(Self::Repair(server, PAUSE)),
+            "pause" => Some(Self::Pause(server)),
+            "resume" => Some(Self::Resume(server)),
             _ => None,
         }
     }
@@ -79,7 +79,6 @@ impl World {
     pub(super) fn is_blocked_by_pause(&self, action: &Action) -> bool {
         let server = match *action {
             _ if self.paused.is_empty() => return false,
-            Action::Repair(_, PAUSE) => return false,
             Action::Elapse(id, timer)
                 if (timer.job().is_some() || timer.is_custom())
                     && !self.is_timed()
@@ -101,6 +100,7 @@ impl World {
             | Action::Stop(id)
             | Action::StopWithin(id, _)
             | Action::Die(id)
+            | Action::Pause(id)
             | Action::Fail(id, _)
             | Action::Repair(id, _)
             | Action::Congest(id, _)

@@ -84,7 +84,10 @@ impl World {
                 self.end_outgoing_call(server, job, end);
             }
             Action::Probe(server, peer) => self.finish_probe(server, peer),
-            super::WAIT => self.wait(),
+            Action::Wait => self.wait(),
+            Action::StartClock | Action::FirstStart => unreachable!("these only open a log"),
+            Action::Pause(server) => self.pause(server),
+            Action::Resume(server) => self.resume(server),
             Action::Elapse(server, timer) => self.fire_timer(server, timer),
             Action::Stop(server) => {
                 self.budget.stops -= 1;

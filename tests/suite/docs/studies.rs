@@ -6,8 +6,9 @@ use std::fmt::Write as _;
 use std::num::{NonZeroU32, NonZeroUsize};
 use std::{fs, thread};
 
+use crate::support::study::{Effort, Row, study};
 use crate::support::{doc_figures, repository};
-use faxsim::experiment::{Effort, Row, Source, Variation, study};
+use faxsim::experiment::{Source, Variation};
 use faxsim::report::format;
 use faxsim::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 

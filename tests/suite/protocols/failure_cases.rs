@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use std::num::{NonZeroU32, NonZeroUsize};
 use std::{fs, thread};
 
-use faxsim::experiment::{Effort, Row, Sample, Source, Variation, study};
+use faxsim::experiment::{Source, Variation};
 use faxsim::scenario::{self, Overrides, Scenario};
 use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
 
@@ -26,6 +26,7 @@ enum Impact {
     Harmless,
 }
 
+use crate::support::study::{Effort, Row, Sample, study};
 use crate::support::{doc_figures, repository};
 use Impact::{DestroysOnlyCopy, Harmless, HarmsPatent};
 

@@ -54,7 +54,7 @@ fn hardened(copies: u32, delivery: Delivery) -> Rules {
         delivery,
         give_up_after: span,
         keep_pages: span,
-        mutant: None,
+        ..HardenedSettings::default()
     })
 }
 

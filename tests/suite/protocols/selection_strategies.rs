@@ -135,7 +135,7 @@ fn queue_length_policies_matter_only_with_remote_queueing() {
         let scenario = loaded.unwrap_or_else(|error| panic!("{error}")).scenario;
         let run =
             simulation::run(&scenario, &mut (), &mut |_| true).expect("the run is not cancelled");
-        run.record(&scenario).wait.mean
+        run.results(&scenario).record.wait.mean
     };
     let mean_waits =
         |waits_at| ["hardened/shortest", "hardened/longest"].map(|it| mean_wait(it, waits_at));

@@ -8,9 +8,8 @@ use std::ops::RangeInclusive;
 
 use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides};
-use faxsim::simulation;
 use faxsim::statistics::erlang;
-use faxsim::systems;
+use faxsim::{simulation, systems};
 
 const OFFICE: &str = include_str!("../../../scenarios/office-1993.toml");
 
@@ -29,7 +28,7 @@ fn run(text: &str, seed: u64, set: &[&str]) -> Record {
         .unwrap_or_else(|error| panic!("{error}"));
     let scenario = &loaded.scenario;
     let run = simulation::run(scenario, &mut (), &mut |_| true);
-    run.expect("the run is not cancelled").record(scenario)
+    run.expect("the run is not cancelled").results(scenario).record
 }
 
 fn run_office(policy: &str, seed: u64, set: &[&str]) -> Record {
@@ -160,9 +159,9 @@ fn queue_faults_do_not_affect_policies_without_a_queue() {
         let policy = format!("rules={}", built_in.name);
         // Every fault draws from its own random stream, even a fault that has no effect. The hash
         // of the random draws, the last part of `digest`, therefore differs, and is ignored.
-        let without_draw_digest = |record: Record| {
-            let [outcome, messages, timing, _] = record.digest;
-            Record { digest: [outcome, messages, timing, 0], ..record }
+        let without_draw_digest = |mut record: Record| {
+            record.digest[3] = 0;
+            record
         };
         let with_faults = run(&format!("{OFFICE}{faults}"), 1, &[&policy]);
         let baseline = run(OFFICE, 1, &[&policy]);

@@ -63,7 +63,7 @@ fn run_network(network: &str, set: &[&str]) -> Record {
         .unwrap_or_else(|error| panic!("{error}"));
     let scenario = &loaded.scenario;
     let run = simulation::run(scenario, &mut (), &mut |_| true);
-    run.expect("the run is not cancelled").record(scenario)
+    run.expect("the run is not cancelled").results(scenario).record
 }
 
 /// Server 14 notifies the terminal of a fax and then crashes, and server 15 takes the fax over. The

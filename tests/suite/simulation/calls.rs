@@ -213,7 +213,7 @@ fn no_channel_stays_idle_while_faxes_are_waiting() {
         "server b sends its twelve faxes, four at a time, after server a crashes"
     );
     // `causes[0]` covers outgoing faxes.
-    assert!(results.run.causes[0].mean(Cause::Channel) > Some(60.0));
+    assert!(results.record.causes[0].mean(Cause::Channel) > Some(60.0));
 }
 
 #[test]
@@ -303,7 +303,7 @@ repair-after = "2 h"
         TRUNK_OUTAGE.replace("[trunks.spare]\nchannels = 1\nservers = [\"fax\"]\n", "");
     let (results, _) = simulate(&without_spare, &[]);
     // `causes[0]` covers outgoing faxes, and its `ends` counts the failures by reason.
-    let causes = &results.run.causes[0];
+    let causes = &results.record.causes[0];
     // A fax is abandoned after 12 attempts, 5 min apart. Faxes submitted in the first 64 of the
     // outage's 120 min therefore fail before the trunk is repaired.
     assert!(
@@ -412,8 +412,9 @@ hangs = true
     let (results, _) = simulate(HUNG_MODEM, &[]);
     let jobs = results.record.incoming;
     // `causes[1]` covers incoming faxes, and its `ends` counts the failures by reason.
-    let unanswered_fraction =
-        results.run.causes[1].ends[&FailureReason::CallerUnanswered] as f64 / jobs.offered as f64;
+    let unanswered_fraction = results.record.causes[1].ends[&FailureReason::CallerUnanswered]
+        as f64
+        / jobs.offered as f64;
     // A call that reaches the hung first line rings there for 64 s, unanswered. Calls that arrive
     // in the meantime are answered on the next line. So a call goes unanswered exactly if it finds
     // the first line idle. That probability is one minus the Erlang B blocking probability of a
@@ -592,7 +593,7 @@ batch = 1000
     let bottleneck_and_failures = |overrides: &[&str]| {
         let (results, _) = simulate(FLYERS, overrides);
         // `causes[0]` covers outgoing faxes.
-        let causes = &results.run.causes[0];
+        let causes = &results.record.causes[0];
         let mean = |cause| causes.mean(cause).unwrap();
         let waiting_causes = Cause::ALL.iter().copied().filter(|&cause| cause != Cause::Call);
         (waiting_causes.max_by(|&a, &b| mean(a).total_cmp(&mean(b))), causes.ends.clone())
@@ -623,5 +624,5 @@ batch = 1000
             "documents.flyer.count=9",
         ],
     );
-    assert_eq!(results.run.causes[0].ends[&FailureReason::TooLarge], 1000);
+    assert_eq!(results.record.causes[0].ends[&FailureReason::TooLarge], 1000);
 }

@@ -100,7 +100,7 @@ fn run(sections: &[&str], set: &[&str]) -> (Record, EventLog) {
     let scenario = &loaded.scenario;
     let mut log = EventLog::default();
     let finished = simulation::run(scenario, &mut log, &mut |_| true);
-    (finished.expect("the run is not cancelled").record(scenario), log)
+    (finished.expect("the run is not cancelled").results(scenario).record, log)
 }
 
 /// A permanent failure of server 14's fax unit (its modem), without which it can neither make nor

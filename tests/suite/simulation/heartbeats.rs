@@ -21,7 +21,7 @@ const FAULT_SCENARIO: &str = include_str!("../../../scenarios/study/holes.toml")
 
 fn simulate(scenario: &Scenario) -> Record {
     let run = simulation::run(scenario, &mut (), &mut |_| true).expect("the run is not cancelled");
-    run.record(scenario)
+    run.results(scenario).record
 }
 
 /// Returns the records of `plan` with batched heartbeats and with individual ones. Any disturbance
@@ -160,7 +160,7 @@ fn skipping_idle_periods_does_not_change_the_record() {
             .map(|in_order| {
                 let mut counter = HeartbeatCounter::new(in_order);
                 let run = simulation::run(&scenario, &mut counter, &mut |_| true);
-                (run.expect("the run is not cancelled").record(&scenario), counter)
+                (run.expect("the run is not cancelled").results(&scenario).record, counter)
             });
         // The observer has no effect on the record, not even on the event count or the digest.
         assert_eq!(skipped_record, full_record, "{seed}");

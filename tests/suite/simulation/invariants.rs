@@ -299,7 +299,7 @@ fn run_and_cross_check(text: &str) -> (Ledger, String) {
     let finished = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
     let finished = finished.expect("the run is not cancelled");
     let digest = finished.digest.to_string();
-    let record = finished.record(&loaded.scenario);
+    let record = finished.results(&loaded.scenario).record;
     let jobs = record.jobs();
     assert_eq!(jobs.offered, finished.ledger.offered, "the record and the ledger agree");
     assert_eq!(jobs.in_flight, finished.ledger.in_flight);
@@ -331,7 +331,7 @@ fn simulate(text: &str) -> Record {
     let loaded = scenario::parse("queue.toml", text, &Overrides::default()).unwrap();
     let run = simulation::run(&loaded.scenario, &mut (), &mut |_| true)
         .expect("the run is not cancelled");
-    run.record(&loaded.scenario)
+    run.results(&loaded.scenario).record
 }
 
 /// Faxes arrive about twice as fast as the lines can send them, so the queue grows without bound.

@@ -58,7 +58,7 @@ fn run(sections: &[&str], overrides: &[&str]) -> Record {
         .unwrap_or_else(|error| panic!("{error}"));
     let scenario = &loaded.scenario;
     let finished = simulation::run(scenario, &mut (), &mut |_| true);
-    finished.expect("the run is not cancelled").record(scenario)
+    finished.expect("the run is not cancelled").results(scenario).record
 }
 
 #[test]

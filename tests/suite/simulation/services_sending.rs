@@ -78,7 +78,7 @@ fn log_jobs(text: &str, policy: &str, set: &[&str]) -> JobLog {
 fn simulate(text: &str, policy: &str, set: &[&str]) -> Record {
     let scenario = load_scenario(text, policy, set);
     let run = simulation::run(&scenario, &mut (), &mut |_| true);
-    run.expect("the run is not cancelled").record(&scenario)
+    run.expect("the run is not cancelled").results(&scenario).record
 }
 
 fn seconds(seconds: u64) -> Time {

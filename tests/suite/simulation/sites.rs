@@ -52,7 +52,8 @@ fn run(text: &str, set: &[&str]) -> Record {
     let scenario = loaded.unwrap_or_else(|error| panic!("{error}")).scenario;
     simulation::run(&scenario, &mut (), &mut |_| true)
         .expect("the run is not cancelled")
-        .record(&scenario)
+        .results(&scenario)
+        .record
 }
 
 #[test]

@@ -159,7 +159,7 @@ fn load(text: &str, seed: Option<u64>, set: Vec<String>) -> LoadedScenario {
 
 fn simulate(loaded: &LoadedScenario) -> Record {
     let run = simulation::run(&loaded.scenario, &mut (), &mut |_| true);
-    run.expect("the run is not cancelled").record(&loaded.scenario)
+    run.expect("the run is not cancelled").results(&loaded.scenario).record
 }
 
 /// Runs a scenario under a built-in policy and under each wrapper of it, and asserts that the

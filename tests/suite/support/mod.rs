@@ -7,6 +7,7 @@ pub(super) mod recipes;
 pub(super) mod seeds;
 pub(super) mod showcase;
 pub(super) mod size;
+pub(super) mod study;
 pub(super) mod tiff;
 pub(super) mod tools;
 

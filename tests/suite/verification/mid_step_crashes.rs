@@ -57,7 +57,7 @@ fn run(faults: &str) -> (Record, usize) {
     let mut restarts = RestartCounter(0);
     let run =
         simulation::run(&scenario, &mut restarts, &mut |_| true).expect("the run is not cancelled");
-    (run.record(&scenario), restarts.0)
+    (run.results(&scenario).record, restarts.0)
 }
 
 /// Returns the TOML of a fault that crashes server `a` for 30 s before each of the given outputs.

@@ -17,14 +17,13 @@ use super::mutants;
 use crate::analysis::policies::resolve;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::options::policy_names::PolicyNameParser;
-use crate::cli::output::progress_lines;
 use crate::cli::output::reporting::ReportArguments;
-use crate::cli::output::{checker_findings, screen};
+use crate::cli::output::{checker_findings, progress_lines, screen};
 use crate::cli::{file_name, help_footer, option_args, runner};
 use crate::experiment::design::path_of;
 use crate::external;
 use crate::protocol::Delivery;
-use crate::protocol::hardened::AnyMutant;
+use crate::protocol::hardened::Mutant;
 use crate::report::format;
 use crate::report::origin::Command;
 use crate::scenario::{self, Overrides};
@@ -105,7 +104,7 @@ pub(in crate::cli) struct Check {
     /// Inject this bug into `hardened`, and stop at the first violation. Other options default to a system that
     /// exposes the bug. `faxsim mutants` lists the names
     #[arg(long, value_name = "NAME", value_parser = mutants::name_parser(), hide_possible_values = true)]
-    mutant: Option<AnyMutant>,
+    mutant: Option<Mutant>,
     /// Stop after this many states, whatever memory they take [default: 20 million, or fewer at about 2 GB]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..=4_000_000_000))]
     max_states: Option<u32>,
@@ -168,7 +167,7 @@ impl Check {
     /// Returns the system parameters that apply unless an option overrides them. With a mutant (an
     /// injected bug), they describe a system that exposes it.
     fn default_setup(&self) -> MutantSetup {
-        self.mutant.map_or(MutantSetup::DEFAULT, MutantSetup::for_any)
+        self.mutant.map_or(MutantSetup::DEFAULT, MutantSetup::for_mutant)
     }
 
     /// Returns the number of faxes: the value of `--faxes`, or else the default.
@@ -301,7 +300,7 @@ impl Check {
             .chain(option_args("--losses", self.losses))
             .chain(option_args("--copies", self.copies))
             .chain(option_args("--delivery", delivery))
-            .chain(option_args("--mutant", self.mutant.map(AnyMutant::name)))
+            .chain(option_args("--mutant", self.mutant.map(Mutant::name)))
             .chain(option_args("--max-states", self.max_states));
         Command::new(words, None)
     }

@@ -53,6 +53,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
     let end = end_time(&scenario, &checked_run);
     let mut simulation = Simulation::new(&scenario, &mut journals);
     while simulation.advance(end) {}
+    simulation.check_limits()?;
     drop(simulation);
     let steps_compared = journals.steps_compared;
     // A journal that matches as far as it goes was cut short, whichever revision wrote it.

@@ -100,8 +100,8 @@ impl Run {
             );
         }
         let text = if self.json {
-            crate::cli::output::scenario_notes::print_new(&results.run.findings.caveats);
-            results.run.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
+            crate::cli::output::scenario_notes::print_new(&results.record.findings.caveats);
+            results.record.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
             json::run::render(&results)
         } else if screen::is_brief(self.all) {
             screen::render_summary(run_summary::summary(&results), self.report.as_deref())
@@ -110,7 +110,7 @@ impl Run {
             let tables = tables::render_results(&results, extent);
             let location = self.report.as_deref().map(|it| format!("\n{}", report_location(it)));
             tables
-                + &tables::render_caveats(&results.run.findings.caveats)
+                + &tables::render_caveats(&results.record.findings.caveats)
                 + &location.unwrap_or_default()
         };
         screen::print(&text)?;
@@ -128,7 +128,7 @@ impl Run {
         let budget = match self.causes {
             CauseBudget::None => return Ok(results),
             CauseBudget::Auto if loaded.scenario.policy().program().is_some() => {
-                results.run.findings.causes.status = TestStatus::ExternalNodes;
+                results.record.findings.causes.status = TestStatus::ExternalNodes;
                 return Ok(results);
             }
             CauseBudget::Auto => causes::DEFAULT_BUDGET,
@@ -136,7 +136,7 @@ impl Run {
         };
         let store = RunStore::new(None, Box::<Console>::default());
         let tested = causes::test(loaded, &results, budget, &mut &store);
-        results.run.findings.causes = tested.map_err(|error| match error {
+        results.record.findings.causes = tested.map_err(|error| match error {
             AnalysisError::Cancelled(_) => Failure::interrupted(),
             error => error.into(),
         })?;
@@ -185,7 +185,7 @@ impl Run {
             let what_if_html = what_if::page(&self.scenario.file, loaded, page_options);
             let extra_page = what_if_html.map(|page| (page::WHAT_IF_FILE, page));
             let mut results = results.clone();
-            results.run.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
+            results.record.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
             files.extend(report::write(
                 &folder,
                 scenario,

@@ -58,9 +58,9 @@ pub(super) fn write(
         [run::TIME_SERIES_FILE, run::OUTAGES_FILE, run::DISTRIBUTIONS_FILE, run::DELIVERY_CDF_FILE]
             .map(str::to_owned)
             .into();
-    if !results.run.findings.causes.reruns.is_empty() {
+    if !results.record.findings.causes.reruns.is_empty() {
         folder.write(page::causes::FILE, &|out| {
-            page::causes::write_csv(&results.run.findings, out)
+            page::causes::write_csv(&results.record.findings, out)
         })?;
         files.push(page::causes::FILE.to_owned());
     }

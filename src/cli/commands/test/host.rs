@@ -17,9 +17,9 @@ use crate::cli::runner::{self, ConsoleDriver, CountProgress};
 use crate::experiment::workers::run_parallel;
 use crate::record::verdict::CheckRecord;
 use crate::scenario::{LoadedScenario, Overrides, Scenario, ScenarioError};
-use crate::simulation::Progress;
+use crate::simulation::{Progress, RunStopped};
 use crate::test_runner::{Host, RunConsumer, RunOutput, TestError};
-use crate::trace::{RunDriver, RunError};
+use crate::trace::{DrivenRun, RunDriver, RunError};
 
 pub(super) struct TestHost<'p> {
     pub(super) log_folder: &'p Path,
@@ -27,7 +27,7 @@ pub(super) struct TestHost<'p> {
 }
 
 impl RunDriver for TestHost<'_> {
-    fn drive(&self, scenario: &Scenario, run: &mut dyn FnMut(Progress)) -> Result<(), RunError> {
+    fn drive(&self, scenario: &Scenario, run: DrivenRun<'_>) -> Result<(), RunError> {
         ConsoleDriver.drive(scenario, run)
     }
 }
@@ -40,21 +40,21 @@ impl Host for TestHost<'_> {
     fn run_all(
         &self,
         count: usize,
-        run: &(dyn Fn(usize, Progress) -> Option<RunOutput> + Sync),
+        run: &(dyn Fn(usize, Progress) -> Result<RunOutput, RunStopped> + Sync),
         consumer: &mut dyn RunConsumer,
     ) -> Result<(), TestError> {
         runner::install_interrupt_handler()?;
         let bar = CountProgress::new(count, "runs");
         let is_abandoned = AtomicBool::new(false);
+        let limit_error = runner::FirstLimitError::default();
         let work = |&index: &usize| {
             let mut progress = |_| {
                 bar.show_if_due();
-                !runner::is_interrupted() && !is_abandoned.load(Ordering::Relaxed)
+                !limit_error.should_stop() && !is_abandoned.load(Ordering::Relaxed)
             };
             let output = run(index, &mut progress);
             bar.increment();
-            // This is called even without an output, so that an exceeded limit stops the other threads.
-            if runner::is_interrupted() { None } else { output }
+            limit_error.check(output)
         };
         let indices: Vec<_> = (0..count).collect();
         let (sender, outputs) = mpsc::channel();
@@ -71,7 +71,7 @@ impl Host for TestHost<'_> {
             is_abandoned.store(true, Ordering::Relaxed);
             let is_complete = workers.join().unwrap_or_else(|panic| resume_unwind(panic));
             evaluated?;
-            if is_complete { Ok(()) } else { Err(RunError::Interrupted.into()) }
+            if is_complete { Ok(()) } else { Err(limit_error.reason().into()) }
         });
         bar.clear();
         result

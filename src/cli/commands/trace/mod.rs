@@ -156,7 +156,7 @@ impl Trace {
             Some(_) => (Scope::All, Exit::CheckFailed),
         };
         let checked = scenario_trial::run(run.scenario(), scope, &mut |_| true);
-        let trial = checked.ok_or_else(Failure::interrupted)?.trial.result;
+        let trial = checked?.trial.result;
         let Some(violation) = &trial.broken else { return self.print(run, job) };
         self.print(&CheckedRun::as_written(run.scenario(), &trial), job)?;
         Err(Failure::new(exit, &violation.what))

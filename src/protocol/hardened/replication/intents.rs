@@ -13,7 +13,7 @@ use super::record::Phase;
 use crate::ids::JobId;
 use crate::protocol::hardened::job::SendPhase;
 use crate::protocol::hardened::peers::PeerState;
-use crate::protocol::hardened::{RecordMutant, StepContext};
+use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::line_queue::LineQueue;
 
@@ -87,8 +87,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(outbound) = self.outbound(id) else { return };
         outbound.has_intent = has_intent;
         self.record_progress(id);
-        let may_dial =
-            self.is_committed(id) || self.has_record_mutant(RecordMutant::DialBeforeCommit);
+        let may_dial = self.is_committed(id) || self.has_mutant(Mutant::DialBeforeCommit);
         if !(has_intent && may_dial) {
             if !self.can_commit_promptly(id) {
                 self.release_held_line(id);

@@ -5,14 +5,14 @@
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::super::Settings;
+use super::super::HardenedSettings;
 use super::super::peers::Reachability;
 use super::placement::CopySearch;
 use super::record::{Custody, Errand, Phase, Progress, RecordMessage, Release, Vote};
 use super::{Replica, Role};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::hardened::peers::{self, PeerState};
-use crate::protocol::hardened::{RecordMutant, StepContext};
+use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::Outbox;
 use crate::protocol::selection::Peers;
 use crate::units::{Octets, Span};
@@ -180,7 +180,7 @@ impl Ownership {
 
     /// Returns whether a live peer has voted for the last change, or none can. While the mirror
     /// responds, it has to be the mirror, which may be the only survivor of a failure domain.
-    fn has_witness_vote(&self, peers: &[PeerState], settings: &Settings) -> bool {
+    fn has_witness_vote(&self, peers: &[PeerState], settings: &HardenedSettings) -> bool {
         let counts = |member: &Member| {
             member.has_voted_for(self.changed_at)
                 && !member.is_leaving()
@@ -443,7 +443,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Chooses the witness and the members to release. Returns the witness. The `successor` is the
     /// peer to which the fax is being handed over.
     fn review_members(&mut self, id: JobId, successor: Option<ServerId>) -> Option<ServerId> {
-        let drops_tombstones = self.has_record_mutant(RecordMutant::TombstoneDroppedEarly);
+        let drops_tombstones = self.has_mutant(Mutant::TombstoneDroppedEarly);
         let (own_id, peers) = (self.server.setup.id, &self.server.peers);
         let keeps_arbiters =
             self.fenced_ownership(id).is_some_and(|owned| owned.may_have_rival(peers));

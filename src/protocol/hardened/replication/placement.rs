@@ -4,14 +4,13 @@
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use super::Replica;
-use super::acceptance_timer;
 use super::members::Ownership;
 use super::record::Custody;
+use super::{Replica, acceptance_timer};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::hardened::job::HandoverLink;
 use crate::protocol::hardened::peers::{self, PeerState};
-use crate::protocol::hardened::{Mutant, RecordMutant, StepContext};
+use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{HandoverPurpose, Message, Request};
 use crate::units::Span;
@@ -130,7 +129,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns the best untried peer that would be a better mirror than the present one, if any.
     fn next_candidate(&self, replica: &Replica, ownership: &Ownership) -> Option<&PeerState> {
         let peers = &self.server.peers;
-        let ignores_domains = self.has_record_mutant(RecordMutant::DomainsIgnored);
+        let ignores_domains = self.has_mutant(Mutant::DomainsIgnored);
         let shared_domains =
             |peer: &PeerState| if ignores_domains { 0 } else { peer.shared_domains };
         let mirror = ownership.live_mirror(peers);

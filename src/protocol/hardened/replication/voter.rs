@@ -5,7 +5,7 @@ use super::record::{Custody, Errand, Phase, Progress, Record, RecordMessage, Rel
 use super::takeover::FIRST_TERM;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::hardened::job::{HandoverLink, Job, ReceptionState};
-use crate::protocol::hardened::{Mutant, RecordMutant, StepContext};
+use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::{
     DiagnosisReason, DiagnosisResult, Outbox, Output, RequestTopic, Timer,
 };
@@ -61,7 +61,7 @@ impl<O: Outbox> StepContext<'_, O> {
         errand: Errand,
         is_verified: bool,
     ) {
-        let accepts_older_term = self.has_record_mutant(RecordMutant::OlderTermAccepted);
+        let accepts_older_term = self.has_mutant(Mutant::OlderTermAccepted);
         let replica = self.replica_or_new(id);
         if record.term < replica.promise {
             self.note_final_phase(id, record.progress.phase);

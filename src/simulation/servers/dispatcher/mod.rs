@@ -13,8 +13,7 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use super::Servers;
-use crate::ids::ServerId;
-use crate::ids::parts::Part as FailingPart;
+use crate::ids::{Part as FailingPart, ServerId};
 use crate::protocol::{Part, ideal_pool};
 use crate::simulation::Core;
 use crate::simulation::server_choice::ServerChoice;

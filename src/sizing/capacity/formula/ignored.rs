@@ -53,7 +53,7 @@ pub(super) fn ignored_effects(
             if counts_drops { "busy and unanswered calls" } else { "retries of failed calls" },
         ),
         (
-            scenario.traffic.iter().any(|traffic| has_extra_logged_calls(scenario, traffic)),
+            scenario.traffic.iter().any(has_extra_logged_calls),
             "the failed and shared calls in the log",
         ),
         (
@@ -85,9 +85,9 @@ fn splits_calls(scenario: &Scenario, routings: &[Routing]) -> bool {
         .any(|balancer| routings.contains(&balancer.routing))
 }
 
-fn has_extra_logged_calls(scenario: &Scenario, traffic: &Traffic) -> bool {
-    scenario
-        .logged_calls(traffic)
+fn has_extra_logged_calls(traffic: &Traffic) -> bool {
+    traffic
+        .logged_calls()
         .values()
         .any(|calls| !calls.failed.is_empty() || calls.preceding.is_some())
 }

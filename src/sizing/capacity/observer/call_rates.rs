@@ -3,8 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::ids::parts::Part;
-use crate::ids::{JobId, TrunkId};
+use crate::ids::{JobId, Part, TrunkId};
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::{DialAttempt, DialOutcome};
 use crate::scenario::Scenario;

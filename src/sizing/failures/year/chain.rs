@@ -7,9 +7,9 @@
 
 use std::collections::BinaryHeap;
 
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::ordering::CompactMap;
-use crate::scenario::{FaultSchedule, Scenario, SiteFault};
+use crate::scenario::{Fault, FaultSchedule, Scenario};
 use crate::simulation::ServiceModel;
 use crate::sizing::results::year::Obstacle;
 
@@ -29,7 +29,7 @@ pub(super) struct FaultProcess {
     /// The name of its part or failure domain.
     pub(super) name: String,
     /// Its entries in the scenario's faults.
-    pub(super) faults: Vec<SiteFault>,
+    pub(super) faults: Vec<Fault>,
     /// The parts that it takes out of service. None, for one that only slows a part.
     pub(super) parts: Vec<Part>,
     /// Those of them that hang, and so still get calls.
@@ -82,9 +82,9 @@ pub(super) struct FaultChain {
 
 impl FaultChain {
     pub(super) fn new(scenario: &Scenario, model: &ServiceModel) -> Self {
-        let all = scenario.site_faults();
+        let all = &scenario.faults;
         let process = |index: usize| {
-            let (fault, faults) = (&all[index], SiteFault::joint_range(&all, index));
+            let (fault, faults) = (&all[index], Fault::joint_range(&all, index));
             let FaultSchedule::Random { mean_time_to_failure, mean_time_to_repair } = fault.when
             else {
                 return None;
@@ -100,8 +100,8 @@ impl FaultChain {
                 _ => {}
             }
             let faults = all[faults].to_vec();
-            let hung: Vec<_> = faults.iter().filter_map(SiteFault::hung_part).collect();
-            let mut domains = scenario.failure_domains().iter();
+            let hung: Vec<_> = faults.iter().filter_map(Fault::hung_part).collect();
+            let mut domains = scenario.failure_domains.iter();
             let domain = domains.find(|it| listed.len() > 1 && it.parts == listed);
             Some(FaultProcess {
                 name: domain

@@ -8,7 +8,7 @@ use crate::experiment::run_source::{KeyedRun, Measured, ShouldContinue};
 use crate::record::service::is_unrecovered;
 use crate::scenario::calendar::{DAY, Moment, WEEK};
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
-use crate::scenario::{Arrivals, FaultSchedule, RateStage, Scenario, SiteFault};
+use crate::scenario::{Arrivals, Fault, FaultSchedule, RateStage, Scenario};
 use crate::simulation::{self, RunStopped, ServiceModel};
 use crate::sizing::results::year::{Obstacle, PartShare, YEAR, YearlyMissed};
 use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, Interval};
@@ -141,7 +141,7 @@ fn rotate(stages: &[RateStage], period: Span, offset: Span) -> Vec<RateStage> {
 }
 
 /// Returns the failures of `outage` as faults at fixed times, `lead` seconds into a run.
-fn scheduled_faults(chain: &FaultChain, outage: &Outage, lead: f64) -> Vec<SiteFault> {
+fn scheduled_faults(chain: &FaultChain, outage: &Outage, lead: f64) -> Vec<Fault> {
     let mut faults = Vec::new();
     for (number, failure) in outage.failures.iter().enumerate() {
         let when = FaultSchedule::At {
@@ -151,7 +151,7 @@ fn scheduled_faults(chain: &FaultChain, outage: &Outage, lead: f64) -> Vec<SiteF
             ),
         };
         for fault in &chain.processes[failure.process].faults {
-            faults.push(SiteFault {
+            faults.push(Fault {
                 name: format!("failure{number}"),
                 when: when.clone(),
                 ..fault.clone()
@@ -186,7 +186,7 @@ impl KeyedRun for YearRun<'_> {
         let jobs = results.record.jobs();
         Ok((
             (jobs.refused + jobs.abandoned + jobs.lost) as f64,
-            is_unrecovered(results.run.service.recovery_time),
+            is_unrecovered(results.record.service.recovery_time),
         ))
     }
 }

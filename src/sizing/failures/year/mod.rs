@@ -55,7 +55,7 @@ pub(crate) fn analyse<E>(scenario: &Scenario, source: YearRuns<'_, E>) -> Result
     };
     let faults = scenario.active_faults();
     let scheduled = faults.filter(|fault| !matches!(fault.when, FaultSchedule::Random { .. }));
-    let mut scheduled_faults: Vec<_> = scheduled.map(|fault| fault.name).collect();
+    let mut scheduled_faults: Vec<_> = scheduled.map(|fault| fault.name.clone()).collect();
     scheduled_faults.dedup();
     Ok(Some(Year {
         downtime,

@@ -7,7 +7,7 @@ use super::{
     RunClock, TargetLabels, advice, capacity_scope, costs, describe_condition, format_capacity,
     format_volume, name_parts, parts,
 };
-use crate::ids::parts::Part;
+use crate::ids::Part;
 use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;

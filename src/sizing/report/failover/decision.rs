@@ -135,7 +135,7 @@ fn describe_failover(scenario: &Scenario) -> String {
         ));
     }
     sentences.extend(scenario.reroute_time().map(|time| format!("Routes change {}.", after(time))));
-    let delays = scenario.load_balancers().iter().map(|(_, it)| it.health_check_delay);
+    let delays = scenario.load_balancers().map(|(_, it)| it.health_check_delay);
     let uses_balancers = scenario.rules_of(scenario.rules).is_some_and(|it| !it.are_ideal());
     sentences.extend(
         delays

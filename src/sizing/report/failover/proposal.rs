@@ -125,7 +125,7 @@ pub(crate) fn describe_unreachable(
     };
     if can_have_peer && failures.is_some() && misses.iter().any(is_held_up) {
         text.extend(
-            describe_held_faxes(findings.policy, site.design.allows_queue())
+            describe_held_faxes(findings.policy, site.scenario.design.allows_queue())
                 .map(|cause| format!(". {cause}")),
         );
     }

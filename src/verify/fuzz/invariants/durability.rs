@@ -5,8 +5,7 @@
 use std::cell::LazyCell;
 
 use super::ObservedRun;
-use crate::ids::JobId;
-use crate::ids::ServerId;
+use crate::ids::{JobId, ServerId};
 use crate::simulation::JobFacts;
 use crate::units::{Octets, Span};
 use crate::verify::exemptions::{Exemption, ExemptionUses};
@@ -114,6 +113,6 @@ pub(super) fn find_copies_in_one_domain(
             || observer.evidence.was_unavailable_for(job.id, peer);
         !uses.excuse(job.id, was_unavailable.then_some(Exemption::DisruptedCopy))
     })?;
-    let (domain, peer) = (&run.scenario().failure_domains()[index].name, run.name_of(peer));
+    let (domain, peer) = (&run.scenario().failure_domains[index].name, run.name_of(peer));
     Some(format!("job {} is stored only in {domain}, although {peer} had space", job.id.0))
 }

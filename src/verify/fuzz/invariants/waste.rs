@@ -17,8 +17,7 @@
 use std::collections::BTreeMap;
 
 use super::ObservedRun;
-use crate::ids::parts::Part;
-use crate::ids::{JobId, ServerId};
+use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::Timer;
 use crate::scenario::Name;
 use crate::simulation::WaitFacts;

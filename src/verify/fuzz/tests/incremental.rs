@@ -1,6 +1,6 @@
 //! Compares the checks of the touched jobs with those of all jobs, in generated runs of every mutant.
 
-use crate::protocol::hardened::AnyMutant;
+use crate::protocol::hardened::Mutant;
 use crate::scenario::{self, Overrides};
 use crate::simulation::Simulation;
 use crate::systems::crash::{self, Crash};
@@ -17,7 +17,7 @@ const MAX_EVENTS: u64 = 4_000;
 #[test]
 fn touched_jobs_show_each_violation_at_the_same_event() {
     let mut violation_count = 0;
-    for (index, mutant) in (0..).zip(AnyMutant::all()) {
+    for (index, mutant) in (0..).zip(Mutant::ALL.iter().copied()) {
         let set = vec![
             "rules=hardened".to_owned(),
             format!("settings.hardened.mutant={}", mutant.name()),

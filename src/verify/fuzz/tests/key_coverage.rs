@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use toml::{Table, Value};
 
-use crate::ids::parts::Part;
-use crate::scenario::{self, Overrides, SiteFault};
+use crate::ids::Part;
+use crate::scenario::{self, Fault, Overrides};
 use crate::verify::fuzz::generator;
 use crate::verify::fuzz::plan::BaseNetwork;
 
@@ -109,7 +109,7 @@ pub(super) fn add_keys(file: &Table, keys: &mut BTreeSet<(String, String)>) {
 /// The match is exhaustive, so a new variant of `Part` (a component that can fail) must be added
 /// here. Once the count in the test below is raised, the test fails until the generator produces
 /// that fault.
-const fn fault_kind_index(fault: &SiteFault, is_queue: bool) -> u32 {
+const fn fault_kind_index(fault: &Fault, is_queue: bool) -> u32 {
     match fault.part {
         Part::Server(_) if is_queue => 0,
         Part::Server(_) if fault.hangs => 1,
@@ -143,9 +143,9 @@ fn every_key_and_fault_is_generated_or_exempt() {
         for seed in 0..200 {
             let plan = generator::plan(&network, seed);
             let scenario = network.apply_plan(&plan).unwrap();
-            let is_queue = |fault: &SiteFault| fault.part.server() == Some(scenario.queue_id());
+            let is_queue = |fault: &Fault| fault.part.server() == Some(scenario.queue_id());
             generated_fault_kinds.extend(
-                scenario.site_faults().iter().map(|fault| fault_kind_index(fault, is_queue(fault))),
+                scenario.faults.iter().map(|fault| fault_kind_index(fault, is_queue(fault))),
             );
             add_keys(&plan.apply_to_table(Table::new(), ""), &mut generated_keys);
         }

@@ -4,10 +4,9 @@
 use std::collections::BTreeMap;
 
 use super::sites::Site;
-use crate::ids::parts::Part;
-use crate::ids::{JobId, LanId, TrunkId};
+use crate::ids::{JobId, LanId, Part, TrunkId};
 use crate::protocol::Node;
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::Annotation;
 use crate::scenario::{Arrivals, Route, Scenario};
 use crate::simulation::{self, Direction, FinishedCall, Observer, TraceEvent};
 use crate::tests::seeds::experiment_seeds;
@@ -47,8 +46,10 @@ impl Trace {
 impl Observer for Trace {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         match *event {
-            TraceEvent::FaultBegins { part, .. } => self.on_change(now, Part::of(part), false),
-            TraceEvent::Repaired { part, .. } => self.on_change(now, Part::of(part), true),
+            TraceEvent::FaultBegins { part, .. } => self.on_change(now, part, false),
+            TraceEvent::Repaired { part, .. } => self.on_change(now, part, true),
+            TraceEvent::Paused(server) => self.on_change(now, Part::Server(server), false),
+            TraceEvent::Resumed(server) => self.on_change(now, Part::Server(server), true),
             TraceEvent::CallOver(call) => self.calls.push((call, self.trunk.take(), now)),
             TraceEvent::Offered { job, source, .. } => _ = self.offered.insert(job, (source, now)),
             TraceEvent::Departure(departure) => {
@@ -61,10 +62,9 @@ impl Observer for Trace {
         }
     }
 
-    fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        match annotation.0 {
-            AnnotationKind::CallSummary { trunk, .. } => self.trunk = trunk,
-            AnnotationKind::PartChanged { part, is_up } => self.on_change(now, part, is_up),
+    fn annotate(&mut self, _: Time, annotation: &Annotation) {
+        match *annotation {
+            Annotation::CallSummary { trunk, .. } => self.trunk = trunk,
             _ => {}
         }
     }
@@ -180,11 +180,11 @@ fn failed_clients_change_no_other_traffic() {
         let results =
             simulation::run(&scenario, &mut actual, &mut |_| true).unwrap().results(&scenario);
         assert_eq!(
-            actual.offered.len() as u64 + results.run.not_submitted,
+            actual.offered.len() as u64 + results.record.not_submitted,
             usual.offered.len() as u64,
             "site {seed}"
         );
-        not_submitted += results.run.not_submitted;
+        not_submitted += results.record.not_submitted;
         for (job, &(source, time)) in &actual.offered {
             assert_eq!(source, usual.offered[job].0, "site {seed}");
             if time != usual.offered[job].1 {

@@ -4,7 +4,8 @@
 use toml::{Table, Value};
 
 use super::sites::{Site, value};
-use crate::scenario::{Part, Scenario};
+use crate::ids::Part;
+use crate::scenario::Scenario;
 use crate::verify::fuzz::random::Sampler;
 
 /// Returns two sites that must have the same outcomes.

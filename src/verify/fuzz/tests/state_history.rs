@@ -1,7 +1,7 @@
 //! Compares the history that the animation draws with the events and metrics of the same run, on generated sites.
 
 use super::sites::Site;
-use crate::record::events::{Annotation, AnnotationKind};
+use crate::record::events::Annotation;
 use crate::record::state_history::{LineUse, StateHistory, Track};
 use crate::scenario::Scenario;
 use crate::simulation::{self, FinishedCall, Observer, Simulation, TraceEvent};
@@ -25,7 +25,7 @@ impl Observer for Witness {
     }
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
-        if let AnnotationKind::Backlog(level) = annotation.0 {
+        if let Annotation::Backlog(level) = *annotation {
             self.backlog.set(now.ceil_millis(), level);
         }
     }

@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use faxsim::experiment::{self, Effort, Source, Variation};
+use faxsim::analysis::{Analysis, CompareRequest};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
 use faxsim::what_if::WhatIfSession;
@@ -74,21 +74,17 @@ fn library_and_what_if_page_name_the_limit() {
         let scenario = scenario::parse("a.toml", text, &Overrides::default()).unwrap().scenario;
         simulation::run(&scenario, &mut (), &mut |_| true).is_some()
     };
-    assert!(!run(&text));
-    assert!(simulation::take_limit_error().unwrap().to_string().contains(FAXES_ALIVE));
     assert!(!run(&text) && run(SMALL));
-    assert_eq!(simulation::take_limit_error(), None, "only the latest run counts");
     let scenario = scenario::parse("a.toml", &text, &Overrides::default()).unwrap().scenario;
     let stopped = simulation::try_run(&scenario, &mut (), &mut |_| true).err().unwrap();
-    assert!(stopped.to_string().contains(FAXES_ALIVE) && simulation::take_limit_error().is_none());
+    assert!(stopped.to_string().contains(FAXES_ALIVE));
 
-    let variations = [Variation { name: "as it is".to_owned(), set: Vec::new() }];
-    let effort = Effort { replications: 3.try_into().unwrap(), threads: 2.try_into().unwrap() };
     // A batch at time zero already stops the runs that look up the metrics.
     for text in [&text, &flood_at(0)] {
-        let source = Source { name: "a.toml", text };
-        let rows = experiment::study(source, &variations, &["conventional"], &["lost"], effort);
-        assert!(rows.unwrap_err().to_string().contains(FAXES_ALIVE));
+        let request =
+            CompareRequest::default().policy("conventional").metric("lost").replications(3);
+        let comparison = Analysis::parse("a.toml", text, &[]).unwrap().compare(&request);
+        assert!(comparison.err().unwrap().to_string().contains(FAXES_ALIVE));
     }
 
     let mut session = WhatIfSession::default();

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use faxsim::ids::JobId;
-use faxsim::scenario::{self, Part};
+use faxsim::ids::{JobId, Part};
+use faxsim::scenario;
 use faxsim::simulation::{Direction, Observer, TraceEvent};
 use faxsim::units::Time;
 

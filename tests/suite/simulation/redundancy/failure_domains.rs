@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use faxsim::scenario::Part;
+use faxsim::ids::Part;
 use faxsim::simulation::{Observer, TraceEvent};
 use faxsim::units::{Span, Time};
 use faxsim::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction};
@@ -102,8 +102,7 @@ fn all_keys_round_trip_through_explain() {
     );
     let loaded = parse(&text, &[]).unwrap();
     let explained = parse(&loaded.explain(), &[]).unwrap().scenario;
-    assert_eq!(explained.settings, loaded.scenario.settings);
-    assert_eq!(explained.faults, loaded.scenario.faults);
+    assert_eq!(explained, loaded.scenario);
 }
 
 #[test]

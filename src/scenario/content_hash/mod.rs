@@ -1,10 +1,16 @@
 //! Hashes what a run depends on: the values of a scenario and the rows of its logs, but no title,
 //! note, path or layout. Fields are listed exhaustively, so a new one does not compile until it is
 //! hashed or left out on purpose.
+//!
+//! Saved runs and answers are found by these hashes. They depend on the order of fields and on the
+//! literal tags of variants, but on no Rust name.
+
+mod site;
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+pub(crate) use self::site::{SimulatedSite, SiteWithoutProtocol};
 use super::calendar::{Clock, Moment};
 use super::{
     Arrivals, Direction, DocumentSpec, Endpoint, FailedCall, Fault, FaultSchedule, LogRow,
@@ -54,10 +60,12 @@ macro_rules! has_content {
             $($field.write_to(out);)*
         });
     };
-    (variants of $type:ty { $($variant:ident $(($($item:ident),*))? $({ $($field:ident),* })?),* }) => {
+    (variants of $type:ty {
+        $($tag:literal => $variant:ident $(($($item:ident),*))? $({ $($field:ident),* })?,)*
+    }) => {
         $crate::scenario::content_hash::has_content!(@impl $type, |value, out| match value {
             $(Self::$variant $(($($item),*))? $({ $($field),* })? => {
-                stringify!($variant).write_to(out);
+                $tag.write_to(out);
                 $($($item.write_to(out);)*)?
                 $($($field.write_to(out);)*)?
             })*
@@ -77,47 +85,13 @@ macro_rules! has_content {
 }
 pub(crate) use has_content;
 
-/// A scenario without its seed, and without what only describes or tests it.
-pub(crate) struct SimulatedSite<'s>(pub(crate) &'s Scenario);
-
-/// A [`SimulatedSite`] with the name of its policy, but without that policy's settings and program.
-pub(crate) struct SiteWithoutProtocol<'s>(pub(crate) &'s Scenario);
-
-impl HasContent for SimulatedSite<'_> {
-    fn write_to(&self, out: &mut Content) {
-        SiteWithoutProtocol(self.0).write_to(out);
-        let policy = self.0.policy();
-        (policy, policy.program().map(|program| &program.fingerprint)).hash(out);
-    }
-}
-
-impl HasContent for SiteWithoutProtocol<'_> {
-    fn write_to(&self, out: &mut Content) {
-        #[rustfmt::skip]
-        let Scenario {
-            rules, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
-            failover, setup_time, settings, lans, bridges, servers, queues, hunt_groups, trunks,
-            terminals, facsimiles, documents, traffic, faults, drains, disturbances,
-            // The seed is a part of the run. The policy and the documents hold what they use.
-            seed: _, policies: _, pages: _, title: _, study: _, expect: _, full: _,
-        } = self.0;
-        #[rustfmt::skip]
-        let values: &[&dyn HasContent] = &[
-            rules, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
-            failover, setup_time, &settings.extensions, lans, bridges, servers, queues, hunt_groups, trunks,
-            terminals, facsimiles, documents, traffic, faults, drains, disturbances,
-        ];
-        values.write_to(out);
-    }
-}
-
 impl Scenario {
     /// Returns the hash of the calls that the scenario replays, if there are any.
     pub(crate) fn log_hash(&self) -> Option<String> {
         let logs =
             self.traffic.iter().filter(|traffic| matches!(traffic.arrivals, Arrivals::Log(_)));
         let logs: Vec<_> =
-            logs.map(|traffic| (&traffic.arrivals, self.logged_calls(traffic))).collect();
+            logs.map(|traffic| (&traffic.arrivals, traffic.logged_calls())).collect();
         (!logs.is_empty()).then(|| hash_of(&[&logs]))
     }
 }
@@ -155,7 +129,7 @@ container!([] f64, |number| number.to_bits());
 container!([] Clock, |clock| clock.since_monday());
 
 has_content!(hashed bool, u8, u16, u32, u64, usize, str, String, Service, protocol::Node, protocol::CallResult);
-has_content!(hashed ids::Part, ids::parts::Part, ids::LanId, ids::ServerId, ids::TerminalId, ids::FacsimileId);
+has_content!(hashed ids::Part, ids::LanId, ids::ServerId, ids::TerminalId, ids::FacsimileId);
 has_content!(hashed units::Time, units::Span, units::Date, units::Octets, units::DotsPerInch);
 has_content!(hashed units::BitRate, units::EventRate, units::Erlangs, network::facsimile::V34Rate);
 has_content!(hashed network::page::Resolution, network::page::PageSizes, network::facsimile::Coding);
@@ -164,39 +138,71 @@ has_content!(hashed network::trunk_errors::Transport, network::trunk_errors::Con
 has_content!(struct Window { from, until });
 has_content!(struct WindowedMetric { metric, window });
 has_content!(struct Fault { name, part, active, when, lines, hangs, slows_to });
+// The module `site` hashes the ignored keys of a source, the details of a replay and the owner of a number.
 has_content!(struct Traffic {
     name, active, arrivals, batch, at_most, priority, send_at, hours, expires_after, redials, redial_chance,
     redial_after, channels, other_numbers
-});
+} ignoring batch_spacing, day_variation, deadline);
 has_content!(struct TrafficMix { route, documents });
 has_content!(struct RateStage { at, rate });
-has_content!(struct Replay { rows, start } ignoring left_out);
+has_content!(struct Replay { rows, start } ignoring left_out, details);
 has_content!(struct LogRow { at, direction, terminal, facsimile, document, pages, call_time });
 has_content!(struct LoggedCalls { failed, is_given_up, call_time, preceding, arrives_with_preceding, following });
 has_content!(struct FailedCall { result, duration, pages });
-has_content!(struct PhoneNumber { servers });
+has_content!(struct PhoneNumber { servers } ignoring owner);
 has_content!(struct DocumentSpec { pages, count, resolution, holding_time });
 has_content!(struct RetryIntervals { after_busy, after_no_answer, after_broken });
 has_content!(struct TerminalSpec { lan, servers, number, read_after, ask_again_after, search_every, resolution });
-has_content!(variants of Direction { Outgoing, Incoming });
-has_content!(variants of MessageFault { Lost, Doubled, Late });
-has_content!(variants of WhenFull { Wait, Busy, NoAnswer });
-has_content!(variants of Endpoint { Terminal(id), Facsimile(id) });
-has_content!(variants of Moment { Since(time), Daily(time), Weekly(time) });
+has_content!(variants of Direction {
+    "Outgoing" => Outgoing,
+    "Incoming" => Incoming,
+});
+has_content!(variants of MessageFault {
+    "Lost" => Lost,
+    "Doubled" => Doubled,
+    "Late" => Late,
+});
+has_content!(variants of WhenFull {
+    "Wait" => Wait,
+    "Busy" => Busy,
+    "NoAnswer" => NoAnswer,
+});
+has_content!(variants of Endpoint {
+    "Terminal" => Terminal(id),
+    "Facsimile" => Facsimile(id),
+});
+has_content!(variants of Moment {
+    "Since" => Since(time),
+    "Daily" => Daily(time),
+    "Weekly" => Weekly(time),
+});
 has_content!(variants of Route {
-    ToFacsimile(from, to), ToTerminal(from, to), BetweenTerminals(from, to),
-    ToAll(service, from, to)
+    "ToFacsimile" => ToFacsimile(from, to),
+    "ToTerminal" => ToTerminal(from, to),
+    "BetweenTerminals" => BetweenTerminals(from, to),
+    "ToAll" => ToAll(service, from, to),
 });
 has_content!(variants of Arrivals {
-    At { instants, mix }, Poisson { stages, period, mix }, Renewal { interval, mix },
-    Sources { sources, think_time, mix }, Log(replay)
+    "At" => At { instants, mix },
+    "Poisson" => Poisson { stages, period, mix },
+    "Renewal" => Renewal { interval, mix },
+    "Sources" => Sources { sources, think_time, mix },
+    "Log" => Log(replay),
 });
 has_content!(variants of FaultSchedule {
-    At { instants, repair_after }, Between { earliest, latest, repair_after },
-    Random { mean_time_to_failure, mean_time_to_repair }, Outputs { numbers, repair_after }
+    "At" => At { instants, repair_after },
+    "Between" => Between { earliest, latest, repair_after },
+    "Random" => Random { mean_time_to_failure, mean_time_to_repair },
+    "Outputs" => Outputs { numbers, repair_after },
 });
 has_content!(variants of Distribution {
-    Constant(value), Uniform { low, high }, Exponential { mean }, Erlang { stages, mean },
-    Hyperexponential { mean, cv }, Lognormal { mean, cv }, Weibull { shape, mean }, Geometric { mean },
-    Empirical { values }
+    "Constant" => Constant(value),
+    "Uniform" => Uniform { low, high },
+    "Exponential" => Exponential { mean },
+    "Erlang" => Erlang { stages, mean },
+    "Hyperexponential" => Hyperexponential { mean, cv },
+    "Lognormal" => Lognormal { mean, cv },
+    "Weibull" => Weibull { shape, mean },
+    "Geometric" => Geometric { mean },
+    "Empirical" => Empirical { values },
 });
