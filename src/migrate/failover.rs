@@ -164,7 +164,8 @@ impl FailoverResults {
         sections.extend(document.comparisons.iter().map(FileComparison::to_text));
         sections.extend(document.proposal.iter().map(Proposal::to_text));
         sections.extend(document.warnings.iter().map(|warning| format::warning(warning) + "\n"));
-        sections.push(format!("{FAILOVER_JSON_FILE} also has the intervals and each target.\n"));
+        sections
+            .push(format!("{FAILOVER_JSON_FILE} has all results, with intervals and targets.\n"));
         sections.join("\n")
     }
 }

@@ -141,7 +141,7 @@ impl Merge {
             &[],
             simulator.map(|design| design as _),
         )?;
-        if simulator.is_none() {
+        if simulator.is_none() && manifest.is_repeatable() {
             self.accept_without_sample(&manifest, &runs.journal)?;
         }
         runs.note_revision();

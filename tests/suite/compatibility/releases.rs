@@ -279,7 +279,9 @@ fn assert_journal_is_listed(files: &ReleaseFiles, folder: &str, exit_code: i32) 
     // The files that the study is compared with come first.
     assert!(!expected.is_empty() && listed.ends_with(&expected), "{}/{folder}", files.release);
     let printed = files.faxsim(&format!("merge {folder}"), exit_code);
-    assert!(printed.contains("mean of") && printed.contains("model revision"), "{printed}");
+    assert!(printed.contains("mean of"), "{printed}");
+    let is_current = files.json(&format!("{folder}/study.json"))["revision"] == REVISION;
+    assert!(is_current || printed.contains("model revision"), "{printed}");
     assert!(contents_of(&files.path(folder)) == before, "{folder} has changed");
 }
 
@@ -550,6 +552,16 @@ fn searches_made_with_survive_server_show_their_answers() {
         }
         assert!(contents_of(&files.path(folder)) == before, "{folder} has changed");
     }
+}
+
+#[test]
+fn search_that_cannot_be_repeated_lists_its_runs() {
+    let files = ReleaseFiles::new("e2e835d8");
+    remove_last_line(&files, "plan/journal-0-of-1.csv");
+    let manifest = files.read("plan/study.json");
+    let with_option = manifest.replace(" --replications", " --survive-server --replications");
+    fs::write(files.path("plan/study.json"), with_option).unwrap();
+    assert_journal_is_listed(&files, "plan", 0);
 }
 
 #[test]
