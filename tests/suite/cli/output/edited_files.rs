@@ -123,13 +123,10 @@ fn edited_page_outlasts_its_study() {
 #[test]
 fn results_of_earlier_releases_need_their_exact_form() {
     let run = "run office.toml --out old";
+    let failover = format!("{FAILOVER} --replications 2 --report old --force");
     for (source, command, names) in [
         ("bd33768/study", "merge old", ["runs.csv", "summary.csv", "summary.json"]),
-        (
-            "980094f6/decision",
-            "merge old --report",
-            ["failures.csv", "01-backlog.svg", "index.html"],
-        ),
+        ("980094f6/decision", &failover, ["failures.csv", "01-backlog.svg", "index.html"]),
         ("bd33768/run", run, ["jobs.csv", "servers.csv", "metrics.csv"]),
         ("69334d15/run", run, ["jobs.csv", "servers.csv", "takeovers.csv"]),
     ] {
