@@ -6,8 +6,9 @@ use std::num::NonZeroUsize;
 
 use cpu_time::CpuTime;
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
+use faxsim::internals::verify::check::timeless;
 use faxsim::protocol::{HardenedSettings, Rules};
-use faxsim::verify::check::{Limits, Reductions, System, check, timeless};
+use faxsim::verify::check::{Limits, Reductions, System, check};
 
 fn bench_model_checker(criterion: &mut Criterion<CpuTime>) {
     // The model checker has no clock, so `timeless` makes all durations in the settings equal.

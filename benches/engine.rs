@@ -11,7 +11,9 @@ use std::hint::black_box;
 
 use cpu_time::CpuTime;
 use criterion::{Criterion, Throughput};
-use faxsim::engine::{Digest, DigestLevel, Distribution, EventKey, EventQueue, RandomStreams};
+use faxsim::internals::engine::{
+    Digest, DigestLevel, Distribution, EventKey, EventQueue, RandomStreams,
+};
 use faxsim::units::{Span, Time};
 use mm10::{CallEvent, FutureEventList, HeapQueue, Mm10Model};
 

@@ -4,8 +4,9 @@
 use std::path::Path;
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
+use faxsim::internals::simulation::Simulation;
 use faxsim::scenario::{self, Overrides};
-use faxsim::simulation::{self, Simulation};
+use faxsim::simulation;
 
 fn bench_scenarios(criterion: &mut Criterion) {
     for name in ["office-1993", "hospital-2026"] {

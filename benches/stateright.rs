@@ -4,10 +4,11 @@
 
 use std::num::NonZeroUsize;
 
+use faxsim::internals::verify::check::{State, timeless};
+use faxsim::internals::verify::invariants;
 use faxsim::protocol::{self, HardenedSettings, PatentSettings};
 use faxsim::systems::{Rules, SharedQueueSettings};
-use faxsim::verify::check::{Limits, Reductions, State, System, check, timeless};
-use faxsim::verify::invariants;
+use faxsim::verify::check::{Limits, Reductions, System, check};
 use stateright::{Checker, Model, Property};
 
 #[derive(Clone)]

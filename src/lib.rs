@@ -155,16 +155,11 @@
 //! | [`simulation`] | Run one scenario and observe it |
 //! | [`analysis`] | Compare policies, size lines and test failover |
 //! | [`protocol`], [`systems`] | Implement a protocol, and register it under a policy name |
-//! | [`verify`] | Model checking, fuzzing, replay, expectations and golden records |
+//! | [`verify::check`] | Explore every behaviour of a small system |
 //! | `cli` | The `faxsim` command line, to embed in your own program |
 //!
 //! These work with the results and metrics in [`record`], the quantities in [`units`] and the
-//! identifiers in [`ids`]. [`report`] formats results, and [`statistics`] has the estimators.
-//!
-//! The other modules are low-level, and most programs do not need them: [`experiment`] (the values
-//! of single runs in a study), [`engine`] (event queue and
-//! random streams), [`network`] (models of LANs, lines, fax calls and disks), [`station`] (a
-//! protocol node with its server's resources) and [`what_if`] (the back end of the what-if page).
+//! identifiers in [`ids`].
 //!
 //! # Cargo features
 //!
@@ -180,34 +175,41 @@
 
 #![cfg_attr(
     not(feature = "cli"),
-    allow(dead_code, unused_imports, reason = "the command line uses what is left")
+    allow(
+        dead_code,
+        unreachable_pub,
+        unused_imports,
+        reason = "the command line uses what is left"
+    )
 )]
 
 pub mod analysis;
 mod call_logs;
 #[cfg(feature = "cli")]
 pub mod cli;
-pub mod engine;
-pub mod experiment;
+mod engine;
+mod experiment;
 #[cfg(feature = "cli")]
 mod external;
 mod fitting;
 pub mod ids;
 mod image;
+#[doc(hidden)]
+pub mod internals;
 #[cfg(feature = "cli")]
 mod live;
 mod migrate;
-pub mod network;
+mod network;
 mod ordering;
 pub mod protocol;
 pub mod record;
-pub mod report;
+mod report;
 pub mod scenario;
 mod settings;
 pub mod simulation;
 mod sizing;
-pub mod station;
-pub mod statistics;
+mod station;
+mod statistics;
 mod storage;
 mod study_store;
 pub mod systems;
@@ -221,8 +223,6 @@ pub mod units;
 mod user_files;
 pub mod verify;
 mod words;
-
-pub use crate::sizing::what_if;
 
 /// The allocator of the `faxsim` executable, with which the unit tests run faster.
 #[cfg(all(test, feature = "cli"))]

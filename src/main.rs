@@ -8,6 +8,5 @@ use std::process::ExitCode;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    // Windows shells do not expand globs such as `*.csv`, so the `wild` crate expands them.
-    ExitCode::from(faxsim::cli::main(wild::args_os()).code())
+    faxsim::cli::main_with(&[])
 }

@@ -17,7 +17,7 @@ use crate::units::Octets;
 
 /// How much free space a disk has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SpaceLevel {
+pub(crate) enum SpaceLevel {
     /// More than the low-water mark is free.
     Plenty,
     /// The low-water mark or less is free.
@@ -28,11 +28,11 @@ pub enum SpaceLevel {
 
 /// Identifies a document being received: its job, and the sending server (`None` if a terminal, a
 /// client PC, sends it).
-pub type IncomingKey = (JobId, Option<ServerId>);
+pub(crate) type IncomingKey = (JobId, Option<ServerId>);
 
 /// The space accounting of one server's disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Storage {
+pub(crate) struct Storage {
     capacity: Octets,
     low_water: Octets,
     documents: DocumentSizes,
@@ -84,7 +84,7 @@ struct SharedImage {
 impl Storage {
     /// Creates an empty disk of size `capacity`. Space counts as low when `low_water` or less is
     /// free.
-    pub fn new(capacity: Octets, low_water: Octets) -> Self {
+    pub(crate) fn new(capacity: Octets, low_water: Octets) -> Self {
         Self {
             capacity,
             low_water,
@@ -99,45 +99,45 @@ impl Storage {
     }
 
     /// Returns the size of the disk.
-    pub const fn capacity(&self) -> Octets {
+    pub(crate) const fn capacity(&self) -> Octets {
         self.capacity
     }
 
     /// Returns whether the disk is working.
-    pub const fn is_up(&self) -> bool {
+    pub(crate) const fn is_up(&self) -> bool {
         !self.failed
     }
 
     /// Returns the space that is neither used nor reserved, or zero if the disk has failed.
-    pub fn free(&self) -> Octets {
+    pub(crate) fn free(&self) -> Octets {
         if self.failed { Octets::ZERO } else { self.capacity - self.used - self.total_reserved }
     }
 
     /// Returns the bytes stored.
-    pub const fn used(&self) -> Octets {
+    pub(crate) const fn used(&self) -> Octets {
         self.used
     }
 
     /// Returns whether the unused space, ignoring reservations, is at or below the low-water mark.
-    pub fn is_low_on_space(&self) -> bool {
+    pub(crate) fn is_low_on_space(&self) -> bool {
         self.capacity - self.used <= self.low_water
     }
 
     /// Returns the bytes stored for `job`, or zero if it has no document here. A shared image
     /// counts only for the job that stores it; see also [`Self::size`].
-    pub fn stored_size(&self, job: JobId) -> Octets {
+    pub(crate) fn stored_size(&self, job: JobId) -> Octets {
         self.documents.0.get(&job).copied().unwrap_or_default()
     }
 
     /// Returns whether a document of `job`, or part of one, is stored.
-    pub fn has(&self, job: JobId) -> bool {
+    pub(crate) fn has(&self, job: JobId) -> bool {
         self.documents.0.contains_key(&job)
     }
 
     /// Returns whether a document of `job` is stored, even in part, or is being received.
     #[expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
     #[inline(always)]
-    pub fn has_or_is_receiving(&self, job: JobId) -> bool {
+    pub(crate) fn has_or_is_receiving(&self, job: JobId) -> bool {
         let is_receiving = || {
             let mut incoming = self.incoming.range((job, None)..=(job, Some(ServerId(u32::MAX))));
             incoming.next().is_some()
@@ -146,23 +146,23 @@ impl Storage {
     }
 
     /// Returns the jobs for which a document, or part of one, is stored, in ascending order.
-    pub fn jobs(&self) -> impl Iterator<Item = JobId> {
+    pub(crate) fn jobs(&self) -> impl Iterator<Item = JobId> {
         self.documents.sorted_jobs().into_iter()
     }
 
     /// Returns whether `octets` more bytes can be stored.
-    pub fn fits(&self, octets: Octets) -> bool {
+    pub(crate) fn fits(&self, octets: Octets) -> bool {
         !self.failed && octets <= self.free()
     }
 
     /// Returns whether the document of `job` can be [replaced](Self::replace) by one of size
     /// `octets`.
-    pub fn fits_in_place(&self, job: JobId, octets: Octets) -> bool {
+    pub(crate) fn fits_in_place(&self, job: JobId, octets: Octets) -> bool {
         !self.failed && octets <= self.free() + self.stored_size(job)
     }
 
     /// Returns the space level that would result from storing `octets` more bytes.
-    pub fn space_level_after(&self, octets: Octets) -> SpaceLevel {
+    pub(crate) fn space_level_after(&self, octets: Octets) -> SpaceLevel {
         let free = self.free();
         if octets > free || free == Octets::ZERO {
             SpaceLevel::None
@@ -176,14 +176,14 @@ impl Storage {
     /// Grows the document of `job` by `octets`, creating it if necessary. Panics if the bytes do
     /// not fit.
     #[inline]
-    pub fn add(&mut self, job: JobId, octets: Octets) {
+    pub(crate) fn add(&mut self, job: JobId, octets: Octets) {
         assert!(self.fits(octets), "no room for {octets:?} of {job:?}");
         *self.documents.0.entry(job).or_default() += octets;
         self.used += octets;
     }
 
     /// Sets the size of the document of `job` to `octets`. Panics if it does not fit.
-    pub fn replace(&mut self, job: JobId, octets: Octets) {
+    pub(crate) fn replace(&mut self, job: JobId, octets: Octets) {
         let size = self.documents.0.entry(job).or_default();
         self.used -= std::mem::replace(size, octets);
         let fits = !self.failed && octets + self.used + self.total_reserved <= self.capacity;
@@ -193,7 +193,7 @@ impl Storage {
 
     /// Deletes the document of `job` and returns its size, or zero if there is none.
     #[inline]
-    pub fn remove(&mut self, job: JobId) -> Octets {
+    pub(crate) fn remove(&mut self, job: JobId) -> Octets {
         let octets = self.documents.0.remove(&job).unwrap_or_default();
         self.used -= octets;
         octets
@@ -201,20 +201,20 @@ impl Storage {
 
     /// Reserves `octets` for the document of `job` that `from` may send, in addition to any
     /// existing reservation. Panics if the space is not available.
-    pub fn reserve(&mut self, job: JobId, from: ServerId, octets: Octets) {
+    pub(crate) fn reserve(&mut self, job: JobId, from: ServerId, octets: Octets) {
         assert!(self.fits(octets), "no space to reserve {octets:?} for {job:?}");
         *self.reservations.entry((job, from)).or_default() += octets;
         self.total_reserved += octets;
     }
 
     /// Returns the space reserved for the document of `job` that `from` may send.
-    pub fn reserved_for(&self, job: JobId, from: ServerId) -> Octets {
+    pub(crate) fn reserved_for(&self, job: JobId, from: ServerId) -> Octets {
         self.reservations.get(&(job, from)).copied().unwrap_or_default()
     }
 
     /// Releases the reservation for the document of `job` that `from` may send, and returns its
     /// size.
-    pub fn release_reservation(&mut self, job: JobId, from: ServerId) -> Octets {
+    pub(crate) fn release_reservation(&mut self, job: JobId, from: ServerId) -> Octets {
         let octets = self.reservations.remove(&(job, from)).unwrap_or_default();
         self.total_reserved -= octets;
         octets
@@ -225,20 +225,20 @@ impl Storage {
     }
 
     /// Returns the bytes of `document` received so far, or zero if it is not being received.
-    pub fn received_size(&self, document: IncomingKey) -> Octets {
+    pub(crate) fn received_size(&self, document: IncomingKey) -> Octets {
         self.incoming.get(&document).copied().unwrap_or_default()
     }
 
     /// Returns whether `octets` more bytes of an incoming document fit into its reservation plus
     /// the free space.
-    pub fn fits_incoming(&self, (job, from): IncomingKey, octets: Octets) -> bool {
+    pub(crate) fn fits_incoming(&self, (job, from): IncomingKey, octets: Octets) -> bool {
         let reserved = from.map_or(Octets::ZERO, |from| self.reserved_for(job, from));
         !self.failed && octets <= self.free() + reserved
     }
 
     /// Stores `octets` more bytes of an incoming document, using up its reservation first. Panics
     /// if they do not fit.
-    pub fn append_incoming(&mut self, document: IncomingKey, octets: Octets) {
+    pub(crate) fn append_incoming(&mut self, document: IncomingKey, octets: Octets) {
         assert!(self.fits_incoming(document, octets), "no room for {octets:?} of {document:?}");
         let (job, from) = document;
         if let Some(from) = from {
@@ -254,7 +254,7 @@ impl Storage {
 
     /// Completes an incoming document, which replaces anything stored for its job. Releases the
     /// rest of its reservation.
-    pub fn complete_incoming(&mut self, document: IncomingKey) {
+    pub(crate) fn complete_incoming(&mut self, document: IncomingKey) {
         let (job, from) = document;
         let octets = self.abort_incoming(document);
         if let Some(from) = from {
@@ -265,7 +265,7 @@ impl Storage {
 
     /// Discards a partly received document and returns the number of bytes that had arrived. The
     /// rest of its reservation is kept.
-    pub fn abort_incoming(&mut self, document: IncomingKey) -> Octets {
+    pub(crate) fn abort_incoming(&mut self, document: IncomingKey) -> Octets {
         let octets = self.incoming.remove(&document).unwrap_or_default();
         self.used -= octets;
         octets
@@ -273,7 +273,7 @@ impl Storage {
 
     /// Marks the disk as failed, losing all documents and reservations. Returns the jobs of the
     /// lost documents in ascending order. All incoming documents must have been aborted first.
-    pub fn fail(&mut self) -> Vec<JobId> {
+    pub(crate) fn fail(&mut self) -> Vec<JobId> {
         assert!(
             self.incoming.is_empty(),
             "incoming documents must be aborted before the disk fails"
@@ -283,13 +283,13 @@ impl Storage {
     }
 
     /// Marks the disk as working. A disk that had failed is empty.
-    pub const fn repair(&mut self) {
+    pub(crate) const fn repair(&mut self) {
         self.failed = false;
     }
 
     /// Returns a copy in which every server ID is mapped through `rename`.
     #[must_use]
-    pub fn renamed(&self, rename: &impl Fn(ServerId) -> ServerId) -> Self {
+    pub(crate) fn renamed(&self, rename: &impl Fn(ServerId) -> ServerId) -> Self {
         let incoming =
             self.incoming.iter().map(|(&(job, from), &size)| ((job, from.map(rename)), size));
         let reservations =
@@ -301,7 +301,7 @@ impl Storage {
 
     /// Checks the accounting. Panics unless the documents and reservations add up to their totals
     /// and fit on the disk.
-    pub fn audit(&self) {
+    pub(crate) fn audit(&self) {
         let documents: Octets = self.documents.0.values().copied().sum();
         let stored: Octets = self.incoming.values().copied().sum::<Octets>() + documents;
         assert_eq!(stored, self.used, "document sizes must add up to the used space");
@@ -317,7 +317,7 @@ impl Storage {
 impl Storage {
     /// Returns the job whose document stores `image`, or `job` itself if there is no such shared
     /// image here.
-    pub fn image_holder(&self, image: JobId, job: JobId) -> JobId {
+    pub(crate) fn image_holder(&self, image: JobId, job: JobId) -> JobId {
         self.images.get(&image).map_or(job, |shared| shared.holder)
     }
 
@@ -325,7 +325,7 @@ impl Storage {
     /// [`Self::stored_size`], this counts the shared `image` even if another job's document stores
     /// it.
     #[inline]
-    pub fn size(&self, image: JobId, job: JobId) -> Octets {
+    pub(crate) fn size(&self, image: JobId, job: JobId) -> Octets {
         if self.documents.0.contains_key(&job) {
             self.stored_size(self.image_holder(image, job))
         } else {
@@ -336,24 +336,24 @@ impl Storage {
     /// Returns whether another job's document stores `image`, so that only the header (the
     /// metadata) of `job` needs to be transferred. If `needs_encoded` is true, the stored image
     /// must be encoded; otherwise either form will do.
-    pub fn can_reuse_image(&self, image: JobId, job: JobId, needs_encoded: bool) -> bool {
+    pub(crate) fn can_reuse_image(&self, image: JobId, job: JobId, needs_encoded: bool) -> bool {
         let is_usable =
             |shared: &SharedImage| shared.holder != job && (shared.is_encoded || !needs_encoded);
         self.images.get(&image).is_some_and(is_usable)
     }
 
     /// Returns whether `image` is stored, as a bitmap or encoded.
-    pub fn has_image(&self, image: JobId) -> bool {
+    pub(crate) fn has_image(&self, image: JobId) -> bool {
         self.images.contains_key(&image)
     }
 
     /// Returns whether `image` is stored in encoded form.
-    pub fn is_encoded(&self, image: JobId) -> bool {
+    pub(crate) fn is_encoded(&self, image: JobId) -> bool {
         self.images.get(&image).is_some_and(|shared| shared.is_encoded)
     }
 
     /// Marks `image` as encoded, if it is stored.
-    pub fn mark_encoded(&mut self, image: JobId) {
+    pub(crate) fn mark_encoded(&mut self, image: JobId) {
         if let Some(shared) = self.images.get_mut(&image) {
             shared.is_encoded = true;
         }
@@ -363,7 +363,7 @@ impl Storage {
     /// this document's copy of the image is encoded. If another job already stores the image,
     /// shrinks this document to `header_size`, the size of its metadata alone. Returns whether the
     /// document was shrunk.
-    pub fn share_image(
+    pub(crate) fn share_image(
         &mut self,
         image: JobId,
         job: JobId,
@@ -394,7 +394,7 @@ impl Storage {
     /// Unregisters the document of `job` as a user of `image`, before the document is deleted. If
     /// that document stores the image and another document shares it, the image moves to the other
     /// document, and the document of `job` shrinks to `header_size`.
-    pub fn unshare_image(&mut self, image: JobId, job: JobId, header_size: Octets) {
+    pub(crate) fn unshare_image(&mut self, image: JobId, job: JobId, header_size: Octets) {
         let Some(shared) = self.images.get_mut(&image) else { return };
         if shared.holder != job {
             shared.sharers.remove(&job);

@@ -1,7 +1,7 @@
 //! Quantities with their unit in the type: simulated time, durations, sizes, bit rates, event
 //! rates, traffic intensities, resolutions and dates.
 //!
-//! All are integers, so sums are exact and identical on every machine. The [`text`] module parses
+//! All are integers, so sums are exact and identical on every machine. The `text` module parses
 //! and formats those that are written as a number and a unit ("30 s", "10 Mbit/s", "64 KiB").
 
 use std::ops::{Add, AddAssign, Mul, Sub, SubAssign};
@@ -9,10 +9,10 @@ use std::ops::{Add, AddAssign, Mul, Sub, SubAssign};
 mod date;
 mod dpi;
 pub(crate) mod spellings;
-pub mod text;
+pub(crate) mod text;
 
-pub use date::Date;
-pub use dpi::DotsPerInch;
+pub(crate) use date::Date;
+pub(crate) use dpi::DotsPerInch;
 
 /// An instant of simulated time: nanoseconds since the start of the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -33,15 +33,15 @@ pub struct BitRate(u64);
 /// A mean rate of events, in millionths of an event per day. This resolution represents rates such
 /// as `20 /h` and `0.5 /min` exactly.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct EventRate(u64);
+pub(crate) struct EventRate(u64);
 
 /// Traffic intensity: the mean number of simultaneous calls (ITU-T E.600), in millionths of an
 /// erlang.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Erlangs(u64);
+pub(crate) struct Erlangs(u64);
 
 /// The number of nanoseconds in a second.
-pub const NANOS_PER_SECOND: u64 = 1_000_000_000;
+pub(crate) const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
 impl Time {
     /// The start of a run.
@@ -142,13 +142,13 @@ impl Octets {
     }
 
     /// Returns the size in bits.
-    pub const fn bits(self) -> u64 {
+    pub(crate) const fn bits(self) -> u64 {
         self.0 * 8
     }
 
     /// Returns `self - other`, or zero if `other` is larger.
     #[must_use]
-    pub const fn saturating_sub(self, other: Self) -> Self {
+    pub(crate) const fn saturating_sub(self, other: Self) -> Self {
         Self(self.0.saturating_sub(other.0))
     }
 }
@@ -166,7 +166,7 @@ impl BitRate {
 
     /// Returns the time to transmit `octets` at this rate, rounded up to a nanosecond. Returns
     /// [`Span::MAX`] if the rate is 0.
-    pub const fn time_for(self, octets: Octets) -> Span {
+    pub(crate) const fn time_for(self, octets: Octets) -> Span {
         if self.0 == 0 {
             return Span::MAX;
         }
@@ -182,12 +182,7 @@ impl BitRate {
 
 impl EventRate {
     /// A rate of zero.
-    pub const ZERO: Self = Self(0);
-
-    /// Creates a rate from millionths of an event per day.
-    pub const fn from_millionths_per_day(millionths: u64) -> Self {
-        Self(millionths)
-    }
+    pub(crate) const ZERO: Self = Self(0);
 
     /// Returns the rate multiplied by `factor`.
     pub(crate) fn scaled(self, factor: f64) -> Self {
@@ -195,17 +190,17 @@ impl EventRate {
     }
 
     /// Returns the events per second, rounded to the nearest `f64`.
-    pub fn per_second(self) -> f64 {
+    pub(crate) fn per_second(self) -> f64 {
         self.0 as f64 / (86_400.0 * 1e6)
     }
 }
 
 impl Erlangs {
     /// No traffic.
-    pub const ZERO: Self = Self(0);
+    pub(crate) const ZERO: Self = Self(0);
 
     /// Returns the rate of calls that produces this traffic, given their mean `holding_time`.
-    pub fn call_rate(self, holding_time: Span) -> EventRate {
+    pub(crate) fn call_rate(self, holding_time: Span) -> EventRate {
         // The rate is the traffic divided by the holding time. Scaling by the nanoseconds in a day
         // gives millionths of a call per day.
         let scaled_traffic = u128::from(self.0) * u128::from(86_400 * NANOS_PER_SECOND);

@@ -5,7 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use faxsim::engine::{Distribution, EventQueue, RandomStream, RandomStreams};
+use faxsim::internals::engine::{Distribution, EventQueue, RandomStream, RandomStreams};
 use faxsim::units::{Span, Time};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

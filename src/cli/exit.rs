@@ -11,7 +11,7 @@ use crate::study_store::StoreError;
 
 /// A command's exit status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Exit {
+pub(crate) enum Exit {
     /// The command succeeded.
     Fine,
     /// A check that the user asked for failed.
@@ -32,7 +32,7 @@ pub enum Exit {
 
 impl Exit {
     /// All exit statuses, ordered by exit code.
-    pub const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 8] = [
         Self::Fine,
         Self::CheckFailed,
         Self::Usage,
@@ -44,7 +44,7 @@ impl Exit {
     ];
 
     /// Returns the process exit code.
-    pub const fn code(self) -> u8 {
+    pub(crate) const fn code(self) -> u8 {
         match self {
             Self::Fine => 0,
             Self::CheckFailed => 1,
@@ -71,7 +71,7 @@ impl Exit {
     }
 
     /// Formats the exit codes as a paragraph for `--help`.
-    pub fn help() -> String {
+    pub(crate) fn help() -> String {
         Self::ALL.into_iter().fold("Exit codes:".to_owned(), |mut text, exit| {
             let _ = write!(text, "\n  {:>3}  {}", exit.code(), exit.description());
             text
@@ -81,7 +81,7 @@ impl Exit {
 
 /// A command's error: an exit status and a message for standard error.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Failure {
+pub(crate) struct Failure {
     pub(super) exit: Exit,
     pub(super) message: String,
 }
@@ -93,7 +93,7 @@ pub(super) fn usage(message: impl std::fmt::Display) -> Failure {
 
 impl Failure {
     /// Creates a failure with the status `exit`. `message` is a sentence without a final full stop.
-    pub fn new(exit: Exit, message: impl std::fmt::Display) -> Self {
+    pub(crate) fn new(exit: Exit, message: impl std::fmt::Display) -> Self {
         Self { exit, message: shorten_message(format!("error: {message}")) }
     }
 
@@ -114,23 +114,23 @@ impl Failure {
     }
 
     /// Creates the failure for an interruption by the user.
-    pub fn interrupted() -> Self {
+    pub(crate) fn interrupted() -> Self {
         Self { exit: Exit::Interrupted, message: "interrupted".to_owned() }
     }
 
     /// Creates the failure for an interruption by the user, with a `message` that adds details,
     /// such as how far the command got.
-    pub fn interrupted_with(message: impl std::fmt::Display) -> Self {
+    pub(crate) fn interrupted_with(message: impl std::fmt::Display) -> Self {
         Self { exit: Exit::Interrupted, message: format!("interrupted; {message}") }
     }
 
     /// Creates a failure without a message, for an error that has already been reported.
-    pub fn silent(exit: Exit) -> Self {
+    pub(crate) fn silent(exit: Exit) -> Self {
         Self { exit, message: String::new() }
     }
 
     /// Creates the failure for an `error` in writing to `path`.
-    pub fn writing(path: &Path, error: impl std::error::Error) -> Self {
+    pub(crate) fn writing(path: &Path, error: impl std::error::Error) -> Self {
         let error = error.to_string();
         // Windows cannot replace a file that another program, such as a spreadsheet, has open.
         // Error 5 is `ERROR_ACCESS_DENIED`, and 32 is `ERROR_SHARING_VIOLATION`.
@@ -147,7 +147,7 @@ impl Failure {
 
     /// Creates the failure for an `error` in writing to standard output. A broken pipe ends the
     /// command silently and successfully.
-    pub fn printing(error: &io::Error) -> Self {
+    pub(crate) fn printing(error: &io::Error) -> Self {
         if error.kind() == ErrorKind::BrokenPipe {
             return Self { exit: Exit::Fine, message: String::new() };
         }
@@ -160,13 +160,13 @@ impl Failure {
     }
 
     /// Returns whether the only problem is that the reader of standard output closed the pipe.
-    pub fn is_broken_pipe(&self) -> bool {
+    pub(crate) fn is_broken_pipe(&self) -> bool {
         // Only a broken pipe produces a failure with the success status.
         self.exit == Exit::Fine
     }
 
     /// Prints the message to standard error, ignoring write errors, and returns the exit status.
-    pub fn report(self) -> Exit {
+    pub(crate) fn report(self) -> Exit {
         if !self.message.is_empty() {
             print_message(&with_program_name(&self.message));
         }

@@ -25,7 +25,7 @@ use commands::{
     check, compare, completions, explain, facts, failover, fuzz, keys, live, man, merge, metrics,
     mutants, new, plan, replay, run, schema, test, trace,
 };
-pub use exit::{Exit, Failure};
+pub(crate) use exit::{Exit, Failure};
 use options::arguments::{ScenarioArguments, load};
 use options::help::help_footer;
 use options::{help, nodes, policy_option, spelling};
@@ -116,14 +116,18 @@ pub fn main_with(protocols: &[Entry]) -> ExitCode {
     systems::register(protocols);
     let name =
         std::env::args_os().next().and_then(|it| Some(Path::new(&it).file_stem()?.to_owned()));
-    if let Some(name) = name.and_then(|name| name.into_string().ok()) {
+    // A program without protocols of its own is faxsim, whatever its file is called.
+    if let Some(name) = name.and_then(|name| name.into_string().ok())
+        && !protocols.is_empty()
+    {
         set_program_name(name);
     }
+    // Windows shells do not expand globs such as `*.csv`, so the `wild` crate expands them.
     ExitCode::from(main(wild::args_os()).code())
 }
 
 /// Parses `arguments` and runs the subcommand that they name.
-pub fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
+pub(crate) fn main(arguments: impl IntoIterator<Item = OsString>) -> Exit {
     run_command_line(arguments.into_iter().collect())
 }
 

@@ -145,7 +145,7 @@ fn total_weight<T>(values: &[(T, f64)]) -> f64 {
 
 /// Picks one of `values` with a probability proportional to its weight. At least one weight must be
 /// positive.
-pub fn choose_weighted<T: Copy>(values: &[(T, f64)], stream: &mut RandomStream) -> T {
+pub(crate) fn choose_weighted<T: Copy>(values: &[(T, f64)], stream: &mut RandomStream) -> T {
     weighted_quantile(values, stream.unit_open())
 }
 

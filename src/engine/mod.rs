@@ -16,9 +16,11 @@ mod queue;
 mod streams;
 
 pub use digest::{Digest, DigestLevel};
-pub use distribution::{Distribution, choose_weighted};
+pub use distribution::Distribution;
+pub(crate) use distribution::choose_weighted;
 pub(crate) use fast_map::FastMap;
 pub(crate) use fingerprint::FingerprintHasher;
 pub(crate) use normal::quantile as normal_quantile;
 pub use queue::{EventKey, EventQueue};
-pub use streams::{KeyedStreams, RandomStream, RandomStreams};
+pub(crate) use streams::KeyedStreams;
+pub use streams::{RandomStream, RandomStreams};

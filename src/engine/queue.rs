@@ -69,8 +69,8 @@ impl<E> Entry<E> {
 }
 
 /// The pending events and the current time, which is the time of the last event popped. Events are
-/// ordered by time and, at equal times, by insertion, except that [priority
-/// events](Self::push_first) precede all others at the same time.
+/// ordered by time and, at equal times, by insertion, except that priority
+/// events (`push_first`) precede all others at the same time.
 ///
 /// The `push` methods and `pop_until` take amortised constant time (an entry moves down at most 64
 /// buckets, in practice two or three); `cancel` takes constant time. Once the buckets have grown to
@@ -155,7 +155,7 @@ impl<E: Copy> EventQueue<E> {
 
     /// Like [`push_cancellable`](Self::push_cancellable), but schedules a priority event: it
     /// precedes all non-priority events at the same time, even those pushed earlier.
-    pub fn push_first(&mut self, at: Time, event: E) -> EventKey {
+    pub(crate) fn push_first(&mut self, at: Time, event: E) -> EventKey {
         let key = self.new_key();
         self.insert(at, key, true, event);
         key

@@ -151,7 +151,7 @@ impl RandomStream {
 
     /// Returns whether the stream has advanced past position zero. A keyed stream for an attempt
     /// other than 0 starts past zero, so it returns `true` even before its first draw.
-    pub fn has_drawn(&self) -> bool {
+    pub(crate) fn has_drawn(&self) -> bool {
         self.position > 0
     }
 
@@ -159,7 +159,7 @@ impl RandomStream {
     /// and the position determine every draw so far, so folding them once is enough and individual
     /// draws need not be folded. Call this at the end of the run, or after an item's last draw.
     #[inline]
-    pub fn fold_into(&self, digest: &mut Digest) {
+    pub(crate) fn fold_into(&self, digest: &mut Digest) {
         let key_prefix = self.key.first_chunk().expect("a key has 32 bytes");
         digest.fold(DigestLevel::Draws, u64::from_le_bytes(*key_prefix));
         digest.fold(DigestLevel::Draws, self.item);

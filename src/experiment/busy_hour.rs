@@ -8,7 +8,7 @@ use crate::units::Time;
 /// The hour with the most expected arrivals after the warm-up.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct BusyHour {
+pub(crate) struct BusyHour {
     /// The start of the hour. If several hours are equally busy, this is the earliest.
     pub begin: Time,
     /// The end of the hour, or the end of the run if that is earlier.
@@ -18,7 +18,7 @@ pub struct BusyHour {
 }
 
 /// Returns the busy hour of `scenario`.
-pub fn busy_hour(scenario: &Scenario) -> BusyHour {
+pub(crate) fn busy_hour(scenario: &Scenario) -> BusyHour {
     let profile = LoadProfile::of_arrivals(scenario);
     let (hour, _) = profile.hour_with_most_faxes();
     BusyHour { begin: hour.from, end: hour.until, ratio: profile.fax_peak_ratio() }

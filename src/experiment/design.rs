@@ -28,7 +28,7 @@ use crate::units::Span;
 #[derive(Clone, Debug)]
 pub struct Design {
     /// The variations, policies and metrics to compare.
-    pub plan: StudyPlan,
+    pub(crate) plan: StudyPlan,
     /// The names of all metrics that the runs produce, starting with those of the plan.
     pub(crate) metric_names: Vec<String>,
     /// How many entries at the start of `metric_names` were requested. These are the plan's
@@ -424,14 +424,14 @@ fn analytic_values(metric: &str, scenarios: &[Vec<Scenario>]) -> Option<ExactVal
 }
 
 /// Returns the key path of a `--set` option, which is the text before `=`.
-pub fn path_of(option: &str) -> &str {
+pub(crate) fn path_of(option: &str) -> &str {
     option.split_once('=').map_or(option, |(path, _)| path).trim()
 }
 
 /// Expands `axes`, each a scenario key with a list of values, into variations: one for each
 /// combination of values that satisfies all `constraints`. Without axes, the result is a single
 /// variation named `as it is`. Every variation applies the `--set` options in `set` first.
-pub fn variations(
+pub(crate) fn variations(
     axes: &[Axis],
     combine: Combine,
     constraints: &[Constraint],

@@ -13,7 +13,7 @@ use crate::statistics::significance;
 /// The running statistics of a study, from which each [`Finding`] (an estimate with its confidence
 /// interval) is computed.
 #[derive(Clone, Debug)]
-pub struct Findings {
+pub(crate) struct Findings {
     plan: StudyPlan,
     /// Indexed by variation, then policy, then metric.
     cells: Vec<Cell>,
@@ -36,7 +36,7 @@ struct Cell {
 
 impl Findings {
     /// Creates empty statistics for `plan`.
-    pub fn new(plan: StudyPlan) -> Self {
+    pub(crate) fn new(plan: StudyPlan) -> Self {
         let cell_count = plan.variations.len() * plan.rules.len() * plan.metrics.len();
         Self {
             exact_variations: vec![false; plan.variations.len()],
@@ -46,28 +46,19 @@ impl Findings {
     }
 
     /// Returns the variations, policies and metrics being compared.
-    pub const fn plan(&self) -> &StudyPlan {
+    pub(crate) const fn plan(&self) -> &StudyPlan {
         &self.plan
     }
 
     /// Adds one replication of `variation`. Because of rounding, the order in which replications
-    /// are added may affect the last bits of the results. All replications count equally; see
-    /// [`Self::add_weighted`] for fractions and means per fax or call.
+    /// are added may affect the last bits of the results. A value is pooled if it has an entry in
+    /// `weights`: the number of calls or faxes in its denominator, such as `calls.made` for
+    /// `calls.busy`.
     ///
     /// # Panics
     ///
     /// Panics if `replication` does not have the shape that the plan requires.
-    pub fn add(&mut self, variation: usize, replication: &ReplicationValues) {
-        self.add_weighted(variation, replication, &Vec::new());
-    }
-
-    /// Like [`Self::add`], but pools each value that has an entry in `weights`: the number of calls
-    /// or faxes in its denominator, such as `calls.made` for `calls.busy`.
-    ///
-    /// # Panics
-    ///
-    /// Panics if `replication` does not have the shape that the plan requires.
-    pub fn add_weighted(
+    pub(crate) fn add_weighted(
         &mut self,
         variation: usize,
         replication: &ReplicationValues,
@@ -107,7 +98,7 @@ impl Findings {
 
     /// Returns all findings, ordered by variation, then metric, then policy. The confidence `level`
     /// applies to each mean individually, and to all differences jointly.
-    pub fn all(&self, level: f64) -> impl Iterator<Item = Finding> {
+    pub(crate) fn all(&self, level: f64) -> impl Iterator<Item = Finding> {
         let StudyPlan { variations, rules, metrics, .. } = &self.plan;
         let (variation_count, policy_count, metric_count) =
             (variations.len(), rules.len(), metrics.len());
@@ -121,7 +112,7 @@ impl Findings {
 
     /// Returns the finding at the indices `[variation, policy, metric]`, with intervals at the
     /// confidence `level`.
-    pub fn finding_at(&self, at: [usize; 3], level: f64) -> Finding {
+    pub(crate) fn finding_at(&self, at: [usize; 3], level: f64) -> Finding {
         let StudyPlan { rules, metrics, baseline, .. } = &self.plan;
         let [variation, policy, metric] = at;
         let cell = &self.cells[(variation * rules.len() + policy) * metrics.len() + metric];
@@ -175,7 +166,7 @@ mod tests {
             (Some(3_000.0), Some(2_999.0)),
         ];
         for (value, baseline) in pairs {
-            findings.add(0, &vec![vec![value], vec![baseline]]);
+            findings.add_weighted(0, &vec![vec![value], vec![baseline]], &Vec::new());
         }
         let found: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
         // `at` is `[variation, policy, metric]`.

@@ -5,31 +5,29 @@
 
 pub(crate) mod backlog;
 pub(crate) mod batches;
-pub mod busy_hour;
+pub(crate) mod busy_hour;
 pub(crate) mod causes;
 pub(crate) mod default_targets;
-pub mod design;
+pub(crate) mod design;
 mod error;
-pub mod findings;
-pub mod in_order;
+pub(crate) mod findings;
+pub(crate) mod in_order;
 pub(crate) mod lan_load;
-pub mod offered;
+pub(crate) mod offered;
 pub(crate) mod outage;
 mod peak_hours;
 pub(crate) mod run_source;
 pub(crate) mod saved_version;
 mod source;
 pub(crate) mod steady_state;
-pub mod stopping;
+pub(crate) mod stopping;
 pub(crate) mod target_windows;
-pub mod theory;
+pub(crate) mod theory;
 pub(crate) mod verdict;
-pub mod warm_up;
-pub mod workers;
+pub(crate) mod warm_up;
+pub(crate) mod workers;
 
-pub use crate::sizing::capacity::search as sizing;
-
-pub use error::StudyError;
+pub(crate) use error::StudyError;
 pub use source::Source;
 
-pub use crate::record::study::Variation;
+pub use crate::record::variation::Variation;

@@ -11,7 +11,7 @@ use crate::simulation::{Observer, RunStopped, Simulation, TraceEvent};
 use crate::units::{Octets, Span, Time};
 
 /// A line count that is large enough for no server ever to run out of lines.
-pub const UNLIMITED_LINES: u32 = 10_000;
+pub(crate) const UNLIMITED_LINES: u32 = 10_000;
 /// A disk size that is large enough for no server ever to run out of space.
 pub(super) const UNLIMITED_STORAGE: Octets = Octets::new(1 << 50);
 /// Maximum time by which a run is extended past the measured period, so that calls in progress can
@@ -87,7 +87,7 @@ pub fn offered(
 }
 
 /// Returns the total load offered to all servers.
-pub fn sum(per_server: &[OfferedLoad]) -> OfferedLoad {
+pub(crate) fn sum(per_server: &[OfferedLoad]) -> OfferedLoad {
     per_server.iter().fold(OfferedLoad::default(), |mut sum, it| {
         sum += *it;
         sum

@@ -6,7 +6,7 @@ use crate::statistics::interval::MeanEstimate;
 
 /// The required relative precision of a metric's mean.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Precision {
+pub(crate) struct Precision {
     /// The index of the metric in the plan.
     pub metric: usize,
     /// The maximum half-width of the confidence interval, as a fraction of the mean's magnitude.
@@ -19,7 +19,7 @@ pub(crate) const MIN_REPLICATIONS: u32 = 10;
 
 /// Decides how many replications each variation gets.
 #[derive(Clone, Debug, PartialEq)]
-pub struct StoppingRule {
+pub(crate) struct StoppingRule {
     /// The maximum number of replications, or the exact number if `precision` is `None`.
     pub most: u32,
     /// If set, each variation stops once the mean of the chosen metric has this precision under
@@ -35,7 +35,7 @@ impl StoppingRule {
     /// Precision is checked only at a few fixed counts, each 1.5 times the previous one, because an
     /// interval that is checked after every replication sooner or later becomes narrow by luck (Law
     /// 2015, Simulation Modeling and Analysis, section 9.4.1).
-    pub fn target_replications(
+    pub(crate) fn target_replications(
         &self,
         findings: &Findings,
         variation: usize,
@@ -55,7 +55,7 @@ impl StoppingRule {
 
     /// Returns whether every variation has reached the required precision, or `true` if none is
     /// required.
-    pub fn is_met(&self, findings: &Findings, level: f64) -> bool {
+    pub(crate) fn is_met(&self, findings: &Findings, level: f64) -> bool {
         self.precision.as_ref().is_none_or(|precision| {
             let variation_count = findings.plan().variations.len();
             (0..variation_count).all(|it| is_precise(findings, it, precision, level))

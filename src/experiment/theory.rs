@@ -14,7 +14,7 @@ const NEGLIGIBLE_DELAY: Span = Span::from_millis(1);
 /// fail, explicit holding times and no other delays. For several servers without queues, the value
 /// treats all their lines as one pool. That is the best that servers could achieve by sharing load
 /// instantly.
-pub fn exact(scenario: &Scenario, metric: &str) -> Option<(&'static str, f64)> {
+pub(crate) fn exact(scenario: &Scenario, metric: &str) -> Option<(&'static str, f64)> {
     let lines: u32 = scenario.servers.iter().map(|server| server.lines).sum();
     let offered = analytic_load(scenario, lines)?;
     let queue_limits = || scenario.servers.iter().map(|server| server.waiting_room);

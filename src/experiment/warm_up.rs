@@ -22,7 +22,7 @@ pub enum WarmUp {
 /// Estimates a common warm-up for `scenarios`: the longest found in any pilot run, but never past
 /// the first scheduled change. Pilot runs use the largest seeds, which no replication uses.
 /// Fails if `should_continue` cancels them.
-pub fn warm_up(
+pub(crate) fn warm_up(
     scenarios: &[Scenario],
     should_continue: &mut dyn FnMut() -> bool,
 ) -> Result<WarmUp, RunStopped> {

@@ -9,7 +9,7 @@ use std::thread;
 /// Applies `work` to each item on at most `threads` threads, and passes the results to `on_result`,
 /// one at a time and in no particular order. No further item is started once `work` returns `None`
 /// or `on_result` returns `false`. Returns `true` unless the work was stopped in that way.
-pub fn run_parallel<T: Sync, R: Send>(
+pub(crate) fn run_parallel<T: Sync, R: Send>(
     items: &[T],
     threads: NonZeroUsize,
     work: impl Fn(&T) -> Option<R> + Sync,

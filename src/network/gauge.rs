@@ -5,7 +5,7 @@ use crate::units::Time;
 /// A level with its integral over time and its maximum, both since the last
 /// [`reset`](Self::reset).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct TimeWeighted {
+pub(crate) struct TimeWeighted {
     level: u64,
     peak: u64,
     changed_at: Time,
@@ -16,7 +16,7 @@ pub struct TimeWeighted {
 impl TimeWeighted {
     /// Sets the level from `now` on.
     #[inline]
-    pub fn set(&mut self, now: Time, level: u64) {
+    pub(crate) fn set(&mut self, now: Time, level: u64) {
         if level == self.level {
             return;
         }
@@ -27,23 +27,23 @@ impl TimeWeighted {
     }
 
     /// Returns the current level.
-    pub const fn level(&self) -> u64 {
+    pub(crate) const fn level(&self) -> u64 {
         self.level
     }
 
     /// Returns the highest level since the last reset.
-    pub const fn peak(&self) -> u64 {
+    pub(crate) const fn peak(&self) -> u64 {
         self.peak
     }
 
     /// Returns the integral from the last reset to `now`, in level times nanoseconds.
-    pub fn integral(&self, now: Time) -> u128 {
+    pub(crate) fn integral(&self, now: Time) -> u128 {
         let elapsed = now.since(self.changed_at).as_nanos();
         self.integral + u128::from(self.level) * u128::from(elapsed)
     }
 
     /// Restarts the integral and the peak at `now`, keeping the current level.
-    pub fn reset(&mut self, now: Time) {
+    pub(crate) fn reset(&mut self, now: Time) {
         self.integral = 0;
         self.changed_at = now;
         self.peak = self.level;

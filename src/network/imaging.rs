@@ -15,7 +15,7 @@ use crate::units::{BitRate, Octets, Span, Time};
 /// [`finish`](Self::finish) at that time, unless the processor [fails](Self::fail) first or a later
 /// call returns a new time.
 #[derive(Clone, Debug)]
-pub struct ImageProcessor {
+pub(crate) struct ImageProcessor {
     /// The rate when the processor is not degraded.
     nominal_rate: BitRate,
     rate: BitRate,
@@ -33,7 +33,7 @@ pub struct ImageProcessor {
 
 impl ImageProcessor {
     /// Creates an idle processor. `rate` is in bitmap bits (one per pel) per second.
-    pub fn new(rate: BitRate) -> Self {
+    pub(crate) fn new(rate: BitRate) -> Self {
         Self {
             nominal_rate: rate,
             rate,
@@ -45,15 +45,9 @@ impl ImageProcessor {
         }
     }
 
-    /// Queues the task `token`, whose bitmap has the size `octets`, with the lowest priority.
-    /// Returns the task's end time if it starts at once. While the processor is down, tasks wait
-    /// for the repair.
-    pub fn submit(&mut self, now: Time, token: u32, octets: Octets) -> Option<Time> {
-        self.submit_with_priority(now, token, octets, u8::MAX)
-    }
-
-    /// Like [`submit`](Self::submit), but queues the task ahead of all waiting tasks with a larger
-    /// (less urgent) priority number.
+    /// Queues the task `token`, whose bitmap has the size `octets`, ahead of all waiting tasks with
+    /// a larger (less urgent) priority number. Returns the task's end time if it starts at once.
+    /// While the processor is down, tasks wait for the repair.
     pub(crate) fn submit_with_priority(
         &mut self,
         now: Time,
@@ -75,7 +69,7 @@ impl ImageProcessor {
     /// Completes the current task. Returns its token and the end time of the next task, if any.
     ///
     /// Panics if no task is in progress.
-    pub fn finish(&mut self, now: Time) -> (u32, Option<Time>) {
+    pub(crate) fn finish(&mut self, now: Time) -> (u32, Option<Time>) {
         assert!(!self.failed, "a failed image processor cannot finish a task");
         let (token, octets, _) = self.queue.pop_front().expect("the imaging queue is not empty");
         self.queued_size -= octets;
@@ -83,7 +77,7 @@ impl ImageProcessor {
     }
 
     /// Marks the processor as failed and drops all tasks. Returns their tokens in queue order.
-    pub fn fail(&mut self, now: Time) -> Vec<u32> {
+    pub(crate) fn fail(&mut self, now: Time) -> Vec<u32> {
         self.failed = true;
         self.busy.set(now, 0);
         self.queued_size = Octets::ZERO;
@@ -92,7 +86,7 @@ impl ImageProcessor {
 
     /// Repairs the processor and returns the end time of the first waiting task, if any. Does
     /// nothing if the processor has not failed.
-    pub fn repair(&mut self, now: Time) -> Option<Time> {
+    pub(crate) fn repair(&mut self, now: Time) -> Option<Time> {
         if !self.failed {
             return None;
         }
@@ -102,7 +96,7 @@ impl ImageProcessor {
 
     /// Sets the rate to `fraction` (above 0, at most 1) of the nominal rate, so 1 restores full
     /// speed. Returns the new end time of the current task, if any.
-    pub fn slow_to(&mut self, now: Time, fraction: f64) -> Option<Time> {
+    pub(crate) fn slow_to(&mut self, now: Time, fraction: f64) -> Option<Time> {
         let old_rate = u128::from(self.rate.get());
         self.rate = BitRate::new(((self.nominal_rate.get() as f64 * fraction) as u64).max(1));
         if self.failed || self.queue.is_empty() {
@@ -116,12 +110,12 @@ impl ImageProcessor {
     }
 
     /// Returns whether the processor has failed.
-    pub const fn is_failed(&self) -> bool {
+    pub(crate) const fn is_failed(&self) -> bool {
         self.failed
     }
 
     /// Returns whether the processor is up and running at its full rate.
-    pub fn is_healthy(&self) -> bool {
+    pub(crate) fn is_healthy(&self) -> bool {
         !self.failed && self.rate == self.nominal_rate
     }
 
@@ -143,12 +137,12 @@ impl ImageProcessor {
     }
 
     /// Returns the busy time in nanoseconds since the metrics were last reset.
-    pub fn busy_integral(&self, now: Time) -> u128 {
+    pub(crate) fn busy_integral(&self, now: Time) -> u128 {
         self.busy.integral(now)
     }
 
     /// Restarts the metrics at `now`.
-    pub fn reset_measures(&mut self, now: Time) {
+    pub(crate) fn reset_measures(&mut self, now: Time) {
         self.busy.reset(now);
     }
 
@@ -180,13 +174,13 @@ mod tests {
     #[test]
     fn tasks_run_in_submission_order() {
         let mut imaging = imaging();
-        assert_eq!(imaging.submit(at(5), 1, Octets::new(10)), Some(at(15)));
-        assert_eq!(imaging.submit(at(6), 2, Octets::new(20)), None);
-        assert_eq!(imaging.submit(at(7), 3, Octets::ZERO), None);
+        assert_eq!(imaging.submit_with_priority(at(5), 1, Octets::new(10), u8::MAX), Some(at(15)));
+        assert_eq!(imaging.submit_with_priority(at(6), 2, Octets::new(20), u8::MAX), None);
+        assert_eq!(imaging.submit_with_priority(at(7), 3, Octets::ZERO, u8::MAX), None);
         assert_eq!(imaging.finish(at(15)), (1, Some(at(35))));
         assert_eq!(imaging.finish(at(35)), (2, Some(at(35))));
         assert_eq!(imaging.finish(at(35)), (3, None));
-        assert_eq!(imaging.submit(at(40), 4, Octets::new(1)), Some(at(41)));
+        assert_eq!(imaging.submit_with_priority(at(40), 4, Octets::new(1), u8::MAX), Some(at(41)));
         // The processor was busy from 5 to 35, and is busy from 40 on because task 4 was never
         // finished.
         assert_eq!(imaging.busy_integral(at(50)), 30 + 10);
@@ -195,11 +189,11 @@ mod tests {
     #[test]
     fn failure_drops_queue_and_new_tasks_wait_for_repair() {
         let mut imaging = imaging();
-        imaging.submit(at(0), 1, Octets::new(10));
-        imaging.submit(at(0), 2, Octets::new(10));
+        imaging.submit_with_priority(at(0), 1, Octets::new(10), u8::MAX);
+        imaging.submit_with_priority(at(0), 2, Octets::new(10), u8::MAX);
         assert_eq!(imaging.fail(at(4)), [1, 2]);
         assert!(imaging.is_failed());
-        assert_eq!(imaging.submit(at(5), 3, Octets::new(10)), None);
+        assert_eq!(imaging.submit_with_priority(at(5), 3, Octets::new(10), u8::MAX), None);
         assert_eq!(imaging.busy_integral(at(20)), 4);
         assert_eq!(imaging.repair(at(20)), Some(at(30)));
         assert_eq!(imaging.repair(at(21)), None);
@@ -212,17 +206,17 @@ mod tests {
         let mut imaging = imaging();
         assert!(imaging.fail(at(1)).is_empty());
         assert_eq!(imaging.repair(at(2)), None);
-        assert_eq!(imaging.submit(at(3), 1, Octets::new(1)), Some(at(4)));
+        assert_eq!(imaging.submit_with_priority(at(3), 1, Octets::new(1), u8::MAX), Some(at(4)));
     }
 
     #[test]
     fn current_task_continues_at_the_new_rate() {
         let mut imaging = imaging();
         assert_eq!(imaging.slow_to(at(0), 0.5), None, "no task is in progress");
-        assert_eq!(imaging.submit(at(0), 1, Octets::new(10)), Some(at(20)));
+        assert_eq!(imaging.submit_with_priority(at(0), 1, Octets::new(10), u8::MAX), Some(at(20)));
         assert_eq!(imaging.slow_to(at(10), 0.25), Some(at(30)), "half of the task remains");
         assert!(!imaging.is_healthy() && !imaging.is_failed());
-        assert_eq!(imaging.submit(at(11), 2, Octets::new(10)), None);
+        assert_eq!(imaging.submit_with_priority(at(11), 2, Octets::new(10), u8::MAX), None);
         assert_eq!(imaging.slow_to(at(22), 1.0), Some(at(24)));
         assert!(imaging.is_healthy());
         assert_eq!(imaging.finish(at(24)), (1, Some(at(34))));
@@ -232,11 +226,11 @@ mod tests {
     #[test]
     fn slowdown_persists_across_failure_and_repair() {
         let mut imaging = imaging();
-        imaging.submit(at(0), 1, Octets::new(10));
+        imaging.submit_with_priority(at(0), 1, Octets::new(10), u8::MAX);
         imaging.slow_to(at(0), 0.5);
         assert_eq!(imaging.fail(at(4)), [1]);
         assert_eq!(imaging.slow_to(at(5), 0.1), None);
-        assert_eq!(imaging.submit(at(6), 2, Octets::new(1)), None);
+        assert_eq!(imaging.submit_with_priority(at(6), 2, Octets::new(1), u8::MAX), None);
         assert_eq!(imaging.repair(at(8)), Some(at(18)));
         assert!(!imaging.is_healthy());
     }
@@ -244,16 +238,16 @@ mod tests {
     #[test]
     fn predicted_time_is_that_at_which_a_further_task_ends() {
         let mut imaging = imaging();
-        imaging.submit(at(0), 1, Octets::new(99));
+        imaging.submit_with_priority(at(0), 1, Octets::new(99), u8::MAX);
         imaging.fail(at(1));
         imaging.repair(at(2));
         for (token, size) in [(2, 10), (3, 20), (4, 30)] {
-            imaging.submit(at(2), token, Octets::new(size));
+            imaging.submit_with_priority(at(2), token, Octets::new(size), u8::MAX);
         }
         imaging.finish(at(12));
         let mut task_end = imaging.slow_to(at(17), 0.5).expect("a task is in progress");
         let predicted_end = at(20) + imaging.time_with_queue(at(20), Octets::new(5));
-        imaging.submit(at(20), 5, Octets::new(5));
+        imaging.submit_with_priority(at(20), 5, Octets::new(5), u8::MAX);
         while let (_, Some(next_end)) = imaging.finish(task_end) {
             task_end = next_end;
         }
@@ -264,14 +258,14 @@ mod tests {
     fn rate_never_drops_to_zero() {
         let mut imaging = ImageProcessor::new(BitRate::new(1_000));
         imaging.slow_to(at(0), 1e-300);
-        assert!(imaging.submit(at(0), 1, Octets::new(1)).is_some());
+        assert!(imaging.submit_with_priority(at(0), 1, Octets::new(1), u8::MAX).is_some());
         assert_eq!(imaging.slow_to(at(0), 1.0), Some(at(8_000_000)));
     }
 
     #[test]
     fn reset_clears_busy_time() {
         let mut imaging = imaging();
-        imaging.submit(at(0), 1, Octets::new(10));
+        imaging.submit_with_priority(at(0), 1, Octets::new(10), u8::MAX);
         imaging.reset_measures(at(6));
         imaging.finish(at(10));
         assert_eq!(imaging.busy_integral(at(20)), 4);

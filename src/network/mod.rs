@@ -7,12 +7,12 @@
 //! identifies it.
 
 pub(crate) mod call_timing;
-pub mod facsimile;
-pub mod gauge;
-pub mod imaging;
-pub mod lan;
-pub mod page;
-pub mod pstn;
-pub mod storage;
-pub mod transport;
+pub(crate) mod facsimile;
+pub(crate) mod gauge;
+pub(crate) mod imaging;
+pub(crate) mod lan;
+pub(crate) mod page;
+pub(crate) mod pstn;
+pub(crate) mod storage;
+pub(crate) mod transport;
 pub(crate) mod trunk_errors;

@@ -10,7 +10,7 @@ use crate::units::Time;
 
 /// The state of one line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LineState {
+pub(crate) enum LineState {
     /// Free for a call.
     Idle,
     /// Carries the call with this token.
@@ -25,7 +25,7 @@ pub enum LineState {
 
 /// A group of lines with linear hunting: a call takes the lowest-numbered idle line.
 #[derive(Clone, Debug)]
-pub struct TrunkGroup {
+pub(crate) struct TrunkGroup {
     lines: Vec<LineState>,
     /// One bit per line, set while the line is idle.
     idle_mask: Vec<u64>,
@@ -69,7 +69,7 @@ struct LineUsage {
 
 impl TrunkGroup {
     /// Creates a group of `lines` idle lines, numbered from 0.
-    pub fn new(lines: u32) -> Self {
+    pub(crate) fn new(lines: u32) -> Self {
         let mut group = Self {
             lines: vec![LineState::Idle; lines as usize],
             idle_mask: vec![0; lines.div_ceil(u64::BITS) as usize],
@@ -90,7 +90,7 @@ impl TrunkGroup {
 
     /// Assigns the lowest-numbered idle line to the call `token` and returns the line's number.
     /// Returns `None` if there is no spare line: none is idle, or all idle lines are reserved.
-    pub fn seize(&mut self, now: Time, token: u32) -> Option<u32> {
+    pub(crate) fn seize(&mut self, now: Time, token: u32) -> Option<u32> {
         if self.spare() > 0 { self.seize_idle(now, token) } else { None }
     }
 
@@ -185,12 +185,6 @@ impl TrunkGroup {
         self.lines[line as usize] = LineState::Hangs;
     }
 
-    /// Like [`seize`](Self::seize), but for a call that holds a reservation, which this uses up.
-    pub fn seize_reserved(&mut self, now: Time, token: u32) -> Option<u32> {
-        self.release_reservation();
-        self.seize_idle(now, token)
-    }
-
     /// Like [`seize`](Self::seize), but ignores reservations. If lines are kept for callers, it
     /// starts at the other end.
     pub(crate) fn seize_idle(&mut self, now: Time, token: u32) -> Option<u32> {
@@ -217,26 +211,13 @@ impl TrunkGroup {
         Some(word_index as u32 * u64::BITS + self.idle_mask[word_index].trailing_zeros())
     }
 
-    /// Reserves a line if an unreserved idle line exists. Returns whether it did.
-    pub const fn reserve(&mut self) -> bool {
-        let has_spare = self.spare() > 0;
-        self.reserved += has_spare as u32;
-        has_spare
-    }
-
     /// Sets the number of reserved lines.
     pub(crate) const fn set_reserved(&mut self, lines: u32) {
         self.reserved = lines;
     }
 
-    /// Releases one reservation. Panics if there is none.
-    pub fn release_reservation(&mut self) {
-        assert!(self.reserved > 0, "no line is reserved");
-        self.reserved -= 1;
-    }
-
     /// Ends the call `token` on `line`. Panics if the line does not carry that call.
-    pub fn release(&mut self, now: Time, line: u32, token: u32) {
+    pub(crate) fn release(&mut self, now: Time, line: u32, token: u32) {
         if let Some(index) = self.ringing_hung_lines.iter().position(|&it| it == line) {
             self.record_usage(now);
             self.ringing_hung_lines.swap_remove(index);
@@ -248,13 +229,13 @@ impl TrunkGroup {
 
     /// Ends the call `token` on `line`, but leaves the line stuck off-hook. Panics if the line does
     /// not carry that call.
-    pub fn stick(&mut self, now: Time, line: u32, token: u32) {
+    pub(crate) fn stick(&mut self, now: Time, line: u32, token: u32) {
         self.end_call(now, line, token, LineState::Stuck);
         self.stuck_count += 1;
     }
 
     /// Makes a stuck `line` idle. Does nothing if the line is not stuck.
-    pub fn unstick(&mut self, line: u32) {
+    pub(crate) fn unstick(&mut self, line: u32) {
         if self.line(line) == LineState::Stuck {
             self.lines[line as usize] = LineState::Idle;
             self.stuck_count -= 1;
@@ -305,7 +286,7 @@ impl TrunkGroup {
 
     /// Takes `line` out of service and returns the token of the dropped call, if any. Does nothing
     /// if the line is already out of service.
-    pub fn fail_line(&mut self, now: Time, line: u32) -> Option<u32> {
+    pub(crate) fn fail_line(&mut self, now: Time, line: u32) -> Option<u32> {
         let old_state = self.line(line);
         if old_state == LineState::OutOfService {
             return None;
@@ -329,7 +310,7 @@ impl TrunkGroup {
     }
 
     /// Returns a failed or hung `line` to service. Does nothing if the line is in service.
-    pub fn repair_line(&mut self, line: u32) {
+    pub(crate) fn repair_line(&mut self, line: u32) {
         if let Some(index) = self.ringing_hung_lines.iter().position(|&it| it == line) {
             // The line is hung and has a call ringing on it. It becomes idle when that call ends.
             self.ringing_hung_lines.swap_remove(index);
@@ -342,12 +323,12 @@ impl TrunkGroup {
     }
 
     /// Returns the state of `line`. A hung line on which a call is ringing is reported as busy.
-    pub fn line(&self, line: u32) -> LineState {
+    pub(crate) fn line(&self, line: u32) -> LineState {
         self.lines[line as usize]
     }
 
     /// Returns the lowest line that is neither out of service nor hung.
-    pub fn lowest_in_service(&self) -> Option<u32> {
+    pub(crate) fn lowest_in_service(&self) -> Option<u32> {
         let is_in_service = |&line: &u32| {
             !matches!(self.line(line), LineState::OutOfService | LineState::Hangs)
                 && !self.is_ringing_unanswered(line)
@@ -361,7 +342,7 @@ impl TrunkGroup {
     }
 
     /// Returns the number of idle lines.
-    pub const fn idle(&self) -> u32 {
+    pub(crate) const fn idle(&self) -> u32 {
         // A ringing hung line is not counted in `in_service`, yet is subtracted as busy. Adding
         // those lines cancels that subtraction.
         self.in_service + self.ringing_hung_lines.len() as u32 - self.stuck_count - self.busy()
@@ -387,55 +368,55 @@ impl TrunkGroup {
     }
 
     /// Returns the number of idle lines that are not reserved.
-    pub const fn spare(&self) -> u32 {
+    pub(crate) const fn spare(&self) -> u32 {
         self.idle_for_dials().saturating_sub(self.reserved)
     }
 
     /// Returns the number of reserved lines.
-    pub const fn reserved(&self) -> u32 {
+    pub(crate) const fn reserved(&self) -> u32 {
         self.reserved
     }
 
     /// Returns the number of lines that carry a call, including hung lines on which a call is
     /// ringing.
-    pub const fn busy(&self) -> u32 {
+    pub(crate) const fn busy(&self) -> u32 {
         self.busy_count
     }
 
     /// Returns the number of lines in service: those that are neither out of service nor hung.
-    pub const fn in_service(&self) -> u32 {
+    pub(crate) const fn in_service(&self) -> u32 {
         self.in_service
     }
 
     /// Returns the time integral of the number of busy lines since the metrics were last reset, in
     /// line-nanoseconds.
-    pub fn busy_integral(&self, now: Time) -> u128 {
+    pub(crate) fn busy_integral(&self, now: Time) -> u128 {
         self.usage_until(now).integral
     }
 
     /// Returns the time integral of the squared number of busy lines since the metrics were last
     /// reset.
-    pub fn busy_squared_integral(&self, now: Time) -> u128 {
+    pub(crate) fn busy_squared_integral(&self, now: Time) -> u128 {
         self.usage_until(now).squared_integral
     }
 
     /// Returns the nanoseconds during which no line was busy, since the metrics were last reset.
-    pub fn none_busy_integral(&self, now: Time) -> u128 {
+    pub(crate) fn none_busy_integral(&self, now: Time) -> u128 {
         self.usage_until(now).none_busy_nanos.into()
     }
 
     /// Returns the nanoseconds during which no line was idle, since the metrics were last reset.
-    pub fn all_busy_integral(&self, now: Time) -> u128 {
+    pub(crate) fn all_busy_integral(&self, now: Time) -> u128 {
         self.usage_until(now).all_busy_nanos.into()
     }
 
     /// Returns the largest number of lines busy at once since the metrics were last reset.
-    pub const fn peak_busy(&self) -> u32 {
+    pub(crate) const fn peak_busy(&self) -> u32 {
         self.usage.peak
     }
 
     /// Restarts the metrics at `now`.
-    pub fn reset_measures(&mut self, now: Time) {
+    pub(crate) fn reset_measures(&mut self, now: Time) {
         self.usage = LineUsage { peak: self.busy_count, changed_at: now, ..LineUsage::default() };
     }
 

@@ -13,11 +13,11 @@ use crate::engine::FastMap;
 use crate::units::Time;
 
 /// One direction of a session, as (sender, receiver). The simulation assigns the endpoint numbers.
-pub type Direction = (u32, u32);
+pub(crate) type Direction = (u32, u32);
 
 /// The send queues of all sessions in the network.
 #[derive(Debug, Default)]
-pub struct Transport {
+pub(crate) struct Transport {
     /// Holds only the non-empty queues. With many servers, only a few of the many thousands of
     /// sessions have anything queued.
     queues: FastMap<Direction, SendQueue>,
@@ -52,11 +52,6 @@ impl SendQueue {
 }
 
 impl Transport {
-    /// Appends `token` to the queue.
-    pub fn put(&mut self, direction: Direction, token: u32) {
-        self.queues.entry(direction).or_default().tokens.push(token);
-    }
-
     /// Inserts `token` at the back of the queue, and moves it forward until it meets a token for
     /// which `can_overtake` is false. It overtakes neither the first token nor one in flight.
     /// Returns whether the queue held other tokens. If not, `token` is in flight from `now`.
@@ -83,14 +78,8 @@ impl Transport {
     }
 
     /// Returns the queued tokens in order.
-    pub fn tokens(&self, direction: Direction) -> &[u32] {
+    pub(crate) fn tokens(&self, direction: Direction) -> &[u32] {
         self.queues.get(&direction).map_or(&[], SendQueue::pending)
-    }
-
-    /// Returns the token that can be sent next: the first one, unless it is already in flight.
-    pub fn ready(&self, direction: Direction) -> Option<u32> {
-        let queue = self.queues.get(&direction)?;
-        if queue.sent > 0 { None } else { queue.pending().first().copied() }
     }
 
     /// Returns the tokens in flight, and those that wait behind them.
@@ -98,12 +87,7 @@ impl Transport {
         self.queues.get(&direction).map_or((&[], &[]), |queue| queue.pending().split_at(queue.sent))
     }
 
-    /// Marks the first waiting token as in flight.
-    pub fn mark_sent(&mut self, direction: Direction) {
-        self.mark_sent_at(direction, Time::ZERO);
-    }
-
-    /// Like [`Self::mark_sent`], and records the time.
+    /// Marks the first waiting token as in flight, and records the time.
     pub(crate) fn mark_sent_at(&mut self, direction: Direction, now: Time) {
         let queue = self.queues.get_mut(&direction).expect("the session has a queued token");
         assert!(queue.sent < queue.pending().len(), "a token must be waiting");
@@ -116,13 +100,7 @@ impl Transport {
         self.queues[&direction].last_sent_at
     }
 
-    /// Removes the first token, which has arrived.
-    #[inline]
-    pub fn mark_arrived(&mut self, direction: Direction) {
-        self.pop_arrived(direction);
-    }
-
-    /// Like [`Self::mark_arrived`], and returns whether the queue holds other tokens.
+    /// Removes the first token, which has arrived. Returns whether the queue holds other tokens.
     #[inline]
     pub(crate) fn pop_arrived(&mut self, direction: Direction) -> bool {
         let Entry::Occupied(mut entry) = self.queues.entry(direction) else {
@@ -140,7 +118,7 @@ impl Transport {
     }
 
     /// Removes `token` from anywhere in the queue. Returns whether it was in flight.
-    pub fn remove(&mut self, direction: Direction, token: u32) -> bool {
+    pub(crate) fn remove(&mut self, direction: Direction, token: u32) -> bool {
         let Some(queue) = self.queues.get_mut(&direction) else { return false };
         let Some(index) = queue.pending().iter().position(|&other| other == token) else {
             return false;
@@ -163,45 +141,42 @@ impl Transport {
 mod tests {
     use super::*;
 
-    #[test]
-    fn tokens_leave_in_order_one_at_a_time() {
+    const DIRECTION: Direction = (1, 2);
+
+    /// Returns a transport with the tokens 10, 11 and 12, of which the first is in flight.
+    fn three_tokens() -> Transport {
         let mut transport = Transport::default();
-        let direction = (1, 2);
-        transport.put(direction, 10);
-        transport.put(direction, 11);
-        assert_eq!(transport.ready(direction), Some(10));
-        transport.mark_sent(direction);
-        assert_eq!(transport.ready(direction), None);
-        transport.mark_arrived(direction);
-        assert_eq!(transport.ready(direction), Some(11));
-        assert_eq!(transport.ready((2, 1)), None, "each direction has its own queue");
+        for token in [10, 11, 12] {
+            transport.put_ahead_of(DIRECTION, token, Time::ZERO, |_| false);
+        }
+        transport
+    }
+
+    #[test]
+    fn tokens_leave_in_order() {
+        let mut transport = three_tokens();
+        assert_eq!(transport.sent_and_waiting(DIRECTION), (&[10][..], &[11, 12][..]));
+        transport.pop_arrived(DIRECTION);
+        assert_eq!(transport.sent_and_waiting(DIRECTION), (&[][..], &[11, 12][..]));
+        let is_behind_others = transport.put_ahead_of((2, 1), 13, Time::ZERO, |_| false);
+        assert!(!is_behind_others, "each direction has its own queue");
     }
 
     #[test]
     fn urgent_token_overtakes_none_that_is_in_flight() {
-        let mut transport = Transport::default();
-        let direction = (1, 2);
-        for token in [10, 11, 12] {
-            transport.put(direction, token);
-        }
-        transport.mark_sent(direction);
-        transport.mark_sent(direction);
-        transport.put_ahead_of(direction, 13, Time::ZERO, |_| true);
-        assert_eq!(transport.sent_and_waiting(direction), (&[10, 11][..], &[13, 12][..]));
-        assert!(transport.remove(direction, 11), "token 11 was in flight");
-        assert_eq!(transport.sent_and_waiting(direction), (&[10][..], &[13, 12][..]));
+        let mut transport = three_tokens();
+        transport.mark_sent_at(DIRECTION, Time::ZERO);
+        transport.put_ahead_of(DIRECTION, 13, Time::ZERO, |_| true);
+        assert_eq!(transport.sent_and_waiting(DIRECTION), (&[10, 11][..], &[13, 12][..]));
+        assert!(transport.remove(DIRECTION, 11), "token 11 was in flight");
+        assert_eq!(transport.sent_and_waiting(DIRECTION), (&[10][..], &[13, 12][..]));
     }
 
     #[test]
     fn removing_the_in_flight_token_frees_the_session() {
-        let mut transport = Transport::default();
-        let direction = (1, 2);
-        for token in [10, 11, 12] {
-            transport.put(direction, token);
-        }
-        transport.mark_sent(direction);
-        assert!(!transport.remove(direction, 11), "token 11 was not in flight");
-        assert!(transport.remove(direction, 10), "token 10 was in flight");
-        assert_eq!(transport.ready(direction), Some(12));
+        let mut transport = three_tokens();
+        assert!(!transport.remove(DIRECTION, 11), "token 11 was not in flight");
+        assert!(transport.remove(DIRECTION, 10), "token 10 was in flight");
+        assert_eq!(transport.sent_and_waiting(DIRECTION), (&[][..], &[12][..]));
     }
 }

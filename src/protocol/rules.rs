@@ -10,6 +10,7 @@ use crate::units::Span;
 
 /// The policy that the servers follow (the scenario key `rules`), with its settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[non_exhaustive]
 pub enum Rules {
     /// Standalone servers without peers (figures 6 and 7 of the patent).
     Conventional,

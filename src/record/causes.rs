@@ -222,7 +222,7 @@ impl TimeByCause {
     }
 
     /// Returns the causes with non-zero time, longest first.
-    pub fn by_size(&self) -> Vec<(Cause, Span)> {
+    pub(crate) fn by_size(&self) -> Vec<(Cause, Span)> {
         let causes = Cause::ALL.iter().map(|&cause| (cause, self.on(cause)));
         let mut causes: Vec<_> = causes.filter(|&(_, span)| span > Span::ZERO).collect();
         causes.stable_sort_by_key(|&(_, span)| std::cmp::Reverse(span));

@@ -108,10 +108,6 @@ pub(crate) struct FindingsTable<'a> {
 }
 
 impl<'a> FindingsTable<'a> {
-    pub(crate) const fn new(plan: &'a StudyPlan, findings: &'a [Finding]) -> Self {
-        Self { plan, findings, targets: &[], limits: &[], partial: &[] }
-    }
-
     /// Returns the fraction of its faxes that a finding leaves out, if that needs a mark.
     pub(crate) fn left_out(&self, index: FindingIndex) -> Option<f64> {
         let position = self.partial.binary_search_by_key(&index, |(at, _)| *at).ok()?;
@@ -416,7 +412,7 @@ pub(crate) fn is_significant(finding: &Finding) -> bool {
 }
 
 /// Returns the metric's value if it is the same in every run of all `findings`.
-pub fn constant_value(findings: &[&Finding]) -> Option<f64> {
+pub(crate) fn constant_value(findings: &[&Finding]) -> Option<f64> {
     // A confidence interval of zero width means that all runs had the same value.
     let single_value = |finding: &&Finding| {
         let mean = finding.mean?;

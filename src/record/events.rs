@@ -70,6 +70,7 @@ pub enum MessageFault {
 /// after the warm-up, except for [`TraceEvent::Offered`] and [`TraceEvent::Departure`]. Heartbeats
 /// are reported as [`TraceEvent::Heartbeat`] rather than as departures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum TraceEvent {
     /// A message is sent. For a fax call whose length is fixed in advance, the event may be
     /// reported only once that time has passed.
@@ -370,7 +371,8 @@ pub enum TraceEvent {
 /// A detail that accompanies the [trace events](TraceEvent), for faxsim's own analyses, such as why faxes
 /// failed or were late.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Annotation {
+#[expect(private_interfaces, reason = "only the observers of this crate can name it")]
+pub enum Annotation {
     /// An inbound call did not get through.
     Unanswered(UnansweredCall),
     /// A fax call begins whose length is fixed in advance, rather than simulated page by page.
@@ -608,6 +610,7 @@ pub struct FinishedCall {
     /// The time at which the call was answered, if it was.
     pub answered: Option<Time>,
     /// The session parameters negotiated when the call was answered.
+    #[doc(hidden)]
     pub session: Session,
     /// The way in which the call ended.
     pub end: CallEnd,

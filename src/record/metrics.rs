@@ -31,7 +31,7 @@ pub struct Metric {
 
 /// Whether lower or higher values of a metric are better: its preferred direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Better {
+pub(crate) enum Better {
     /// Lower is better.
     Less,
     /// Higher is better.
@@ -146,7 +146,7 @@ pub fn all() -> impl Iterator<Item = Metric> {
 
 /// Returns the preferred direction of the metric `name`, or `None` if it has none, like
 /// `takeovers`.
-pub fn better(name: &str) -> Option<Better> {
+pub(crate) fn better(name: &str) -> Option<Better> {
     MetricSpec::find(name)?.better
 }
 
@@ -257,7 +257,7 @@ pub(crate) fn coverage_counts(name: &str) -> Option<[String; 2]> {
 
 /// Returns whether the metric is meaningful only if jobs were offered. This holds for all metrics
 /// except those of availability, repairs and recovery.
-pub fn is_about_jobs(name: &str) -> bool {
+pub(crate) fn is_about_jobs(name: &str) -> bool {
     MetricSpec::find(name).is_none_or(|spec| spec.needs_jobs)
 }
 
@@ -352,13 +352,13 @@ pub(crate) fn split_argument(name: &str) -> Option<(&str, &str)> {
 }
 
 /// Returns the duration in a metric name such as `within(5 min)`, if there is one.
-pub fn span(name: &str) -> Option<Span> {
+pub(crate) fn span(name: &str) -> Option<Span> {
     split_argument(name)?.1.trim().parse().ok()
 }
 
 /// Returns a metric's name as [`Results::values`] reports it, with the duration in its shortest
 /// form: `within(60 min)` becomes `within(1 h)`. A synonym such as `rejected` becomes `refused`.
-pub fn canonical_name(name: &str) -> String {
+pub(crate) fn canonical_name(name: &str) -> String {
     match (split_argument(name), span(name)) {
         (Some((prefix, _)), Some(span)) => format!("{prefix}({span})"),
         _ => older_name(name),
@@ -393,7 +393,7 @@ pub(crate) fn with_preferred_names(text: &str) -> String {
 }
 
 /// The delivery time limits that every run reports. A scenario can name further limits.
-pub const DEFAULT_LIMITS: [Span; 4] =
+pub(crate) const DEFAULT_LIMITS: [Span; 4] =
     [Span::from_secs(60), Span::from_secs(300), Span::from_secs(900), Span::from_secs(3_600)];
 
 /// The fraction of the offered faxes that a run delivers.

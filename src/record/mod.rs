@@ -7,17 +7,17 @@
 //! the helper.
 
 pub(crate) mod alternatives;
-pub mod causes;
+pub(crate) mod causes;
 pub(crate) mod conclusion;
 pub(crate) mod events;
 pub(crate) mod file_changes;
 pub(crate) mod findings;
 pub(crate) mod lateness;
 pub(crate) mod load_balance;
-pub mod metrics;
+pub(crate) mod metrics;
 pub(crate) mod ranking;
 pub(crate) mod reruns;
-pub mod revision;
+pub(crate) mod revision;
 pub(crate) mod run_details;
 pub(crate) mod service;
 pub mod sizing;
@@ -29,13 +29,15 @@ pub(crate) mod study_targets;
 pub(crate) mod sweep_ranges;
 pub(crate) mod synonyms;
 pub(crate) mod takeovers;
-pub mod time_series;
+pub(crate) mod time_series;
 pub(crate) mod timeline;
-pub mod verdict;
+pub(crate) mod variation;
+pub(crate) mod verdict;
 pub(crate) mod window;
 
 use self::causes::CauseTotals;
 use self::findings::RunFindings;
+pub use self::metrics::MetricValue;
 use self::service::ServiceRecord;
 use self::takeovers::TakenFaxes;
 use crate::units::{Octets, Span};
@@ -50,6 +52,7 @@ pub struct Results {
 
 /// The metrics of one run.
 #[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
 pub struct Record {
     /// The scenario's title.
     pub title: String,
@@ -152,6 +155,7 @@ pub struct Record {
     pub digest: [u64; 4],
     /// How the faxes' time divides among causes, such as calls or waits for a line. The entries are
     /// for outbound, inbound and internal faxes, in that order.
+    #[doc(hidden)]
     pub causes: [CauseTotals; 3],
     /// The time from the first call of an inbound fax until a server has stored all of it.
     pub stored_time: TimeStats,
@@ -220,6 +224,7 @@ pub(crate) struct FaxStats {
 
 /// The fractions of the time in which a given number of servers were up.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[non_exhaustive]
 pub struct ServersUp {
     /// No server was up.
     pub none: f64,
@@ -330,6 +335,7 @@ pub struct TimeStats {
 
 /// The number of takeovers with the same requester, helper, cause and medium.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct TakeoverCount {
     /// The requesting server.
     pub asker: String,
@@ -346,6 +352,7 @@ pub struct TakeoverCount {
 
 /// The metrics of one server.
 #[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
 pub struct ServerRecord {
     /// The server's name.
     pub name: String,
@@ -406,6 +413,7 @@ pub struct ServerRecord {
 
 /// The metrics of one traffic source.
 #[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
 pub struct TrafficRecord {
     /// The source's name.
     pub name: String,
@@ -430,6 +438,7 @@ pub struct TrafficRecord {
 
 /// The metrics of one LAN.
 #[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
 pub struct LanRecord {
     /// The LAN's name.
     pub name: String,
@@ -443,6 +452,7 @@ pub struct LanRecord {
 
 /// The metrics of one bridge.
 #[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
 pub struct BridgeRecord {
     /// The bridge's name.
     pub name: String,

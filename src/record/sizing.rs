@@ -6,7 +6,7 @@ use crate::statistics::interval::MeanEstimate;
 
 /// The result of a sizing search.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Sizing {
+pub(crate) struct Sizing {
     /// The target for the mean over many runs; several targets are joined by "and".
     pub target: String,
     /// The unit of the target's metric; `1` if there are several targets.
@@ -27,7 +27,7 @@ pub struct Sizing {
 
 /// The result of trying one value against one target.
 #[derive(Clone, Debug, PartialEq)]
-pub struct SizingTrial {
+pub(crate) struct SizingTrial {
     /// The value.
     pub value: String,
     /// The target.
@@ -74,7 +74,7 @@ pub(crate) const POOLED_SUFFIX: &str = "all servers pooled";
 /// The numbers of lines that formulas and rules of thumb recommend for the traffic offered after
 /// the warm-up.
 #[derive(Clone, Debug, PartialEq)]
-pub struct AnalyticEstimates {
+pub(crate) struct AnalyticEstimates {
     /// The name of the server whose lines are sized, called "this server" below. For a group of
     /// servers, the name is preceded by "each server of", and all figures are per server.
     pub server: String,
@@ -90,7 +90,7 @@ pub struct AnalyticEstimates {
     /// The mean holding time of a call, in seconds.
     pub holding: f64,
     /// The mean number of pages per minute on this server's lines.
-    pub pages_a_minute: f64,
+    pub(crate) pages_a_minute: f64,
     /// Each method's name, and the number of lines that it recommends for this server.
     pub answers: Vec<(String, Option<u32>)>,
     /// Effects that the simulation models and these methods ignore.

@@ -3,9 +3,10 @@
 //! variation under one policy. This module does not depend on how runs are executed.
 
 use super::metrics::Better;
+pub(crate) use super::variation::Variation;
 use crate::statistics::autocorrelation::Correlation;
-use crate::statistics::interval::MeanEstimate;
-use crate::statistics::significance::Difference;
+pub use crate::statistics::interval::{Interval, MeanEstimate};
+pub use crate::statistics::significance::{Difference, PairedVerdict};
 use crate::units::Span;
 
 /// Starts the name and the first override of each variation in a study of several files.
@@ -14,39 +15,9 @@ pub(crate) const FILE_PREFIX: &str = "file=";
 /// Ends the name of a policy whose runs another version has saved.
 pub(crate) const SAVED_SUFFIX: &str = " (saved)";
 
-/// A set of overrides that some runs apply to the scenario file.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Variation {
-    /// The variation's name.
-    pub name: String,
-    /// The overrides, each `path=value` as for the option `--set`.
-    pub set: Vec<String>,
-}
-
-impl Variation {
-    /// Returns the variation's scenario file, if the study compares several.
-    pub(crate) fn file(&self) -> Option<&str> {
-        // A table replaces a part that is called `file`.
-        self.set.first()?.strip_prefix(FILE_PREFIX).filter(|name| !name.ends_with('}'))
-    }
-
-    /// Returns the overrides that the study varies, as `(path, value)`. These are the ones that
-    /// also appear in the variation's name, which has the form `path=value, path=value`.
-    pub fn varied(&self) -> impl Iterator<Item = (&str, &str)> {
-        let overrides = self.set.iter().filter_map(|assignment| assignment.split_once('='));
-        overrides.map(|(path, value)| (path.trim(), value.trim().trim_matches('"'))).filter(
-            |(path, value)| {
-                let pair = format!("{path}={value}");
-                let mut matches = self.name.match_indices(&pair);
-                matches.any(|(at, _)| at == 0 || self.name[..at].ends_with(", "))
-            },
-        )
-    }
-}
-
 /// The variations, policies and metrics that a study compares.
 #[derive(Clone, Debug, PartialEq)]
-pub struct StudyPlan {
+pub(crate) struct StudyPlan {
     /// The variations.
     pub variations: Vec<Variation>,
     /// The names of the policies.
@@ -62,7 +33,7 @@ pub struct StudyPlan {
 
 /// A metric that a study compares.
 #[derive(Clone, Debug, PartialEq)]
-pub struct StudyMetric {
+pub(crate) struct StudyMetric {
     /// The metric's name.
     pub name: String,
     /// The metric's unit.
@@ -75,7 +46,7 @@ pub struct StudyMetric {
 
 /// The exact values of a metric according to theory.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ExactValues {
+pub(crate) struct ExactValues {
     /// The formula that gives the values.
     pub formula: String,
     /// The value in each variation, where the formula applies.
@@ -85,7 +56,7 @@ pub struct ExactValues {
 impl StudyPlan {
     /// Returns the key paths of the parameters that the study varies, or an empty list if the
     /// variations do not all vary the same ones.
-    pub fn varied(&self) -> Vec<&str> {
+    pub(crate) fn varied(&self) -> Vec<&str> {
         let paths = |variation: &'_ Variation| {
             variation.varied().map(|(path, _)| path.to_owned()).collect::<Vec<_>>()
         };
@@ -131,20 +102,20 @@ impl StudyPlan {
     }
 
     /// Returns the name of the baseline policy.
-    pub fn baseline(&self) -> &str {
+    pub(crate) fn baseline(&self) -> &str {
         &self.rules[self.baseline]
     }
 
     /// Returns the number of comparisons with the baseline: one for each combination of a metric, a
     /// variation and a policy other than the baseline.
-    pub fn comparisons(&self) -> usize {
+    pub(crate) fn comparisons(&self) -> usize {
         self.variations.len() * (self.rules.len() - 1) * self.metrics.len()
     }
 }
 
 /// A single numeric quantity that a study sweeps.
 #[derive(Clone, Debug, PartialEq)]
-pub struct SweepAxis {
+pub(crate) struct SweepAxis {
     /// The quantity's path, as in `--set`.
     pub path: String,
     /// The suffix of the values: a space and a unit, or empty.
@@ -170,31 +141,18 @@ impl SweepAxis {
     }
 }
 
-impl StudyPlan {
-    /// Returns the swept quantity, if the variations are ascending values of one quantity in one
-    /// unit.
-    pub fn scale(&self) -> Option<SweepAxis> {
-        let (path, _) = self.variations.first()?.name.split_once('=')?;
-        let values = self
-            .variations
-            .iter()
-            .map(|variation| variation.name.strip_prefix(path)?.strip_prefix('='));
-        let axis = SweepAxis::parse(path, &values.collect::<Option<Vec<_>>>()?)?;
-        (axis.values.len() > 1 && axis.values.is_sorted_by(|first, second| first < second))
-            .then_some(axis)
-    }
-}
+impl StudyPlan {}
 
 /// The results of one replication of a variation. There is one row per batch and policy, with the
 /// policy varying fastest, and one value per metric in each row. A value is `None` if there were no
 /// observations.
-pub type ReplicationValues = Vec<Vec<Option<f64>>>;
+pub(crate) type ReplicationValues = Vec<Vec<Option<f64>>>;
 
 /// The result for one metric in one variation under one policy.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Finding {
     /// The position in the plan, as the indices `[variation, policy, metric]`.
-    pub at: [usize; 3],
+    pub(crate) at: [usize; 3],
     /// The mean over the replications in which the metric has a value.
     pub mean: Option<MeanEstimate>,
     /// The mean difference from the baseline, over the replications that have a value under both
@@ -202,5 +160,5 @@ pub struct Finding {
     pub difference: Option<Difference>,
     /// The autocorrelation of consecutive batch means, or `None` if runs are not divided into
     /// enough batches.
-    pub correlation: Option<Correlation>,
+    pub(crate) correlation: Option<Correlation>,
 }

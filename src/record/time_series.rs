@@ -5,11 +5,11 @@ use super::Record;
 
 /// The time series of a run after its warm-up, divided into intervals of equal length.
 #[derive(Clone, Debug, PartialEq)]
-pub struct TimeSeries {
+pub(crate) struct TimeSeries {
     /// The start of the first interval, in seconds since the start of the run.
     pub from: f64,
     /// The interval length, in seconds.
-    pub stretch: f64,
+    pub(crate) stretch: f64,
     /// The servers, in the scenario's order.
     pub servers: Vec<ServerSeries>,
     /// The LANs, in the scenario's order.
@@ -21,18 +21,18 @@ pub struct TimeSeries {
     /// The earliest outages, up to a fixed number, in chronological order.
     pub outages: Vec<OutagePeriod>,
     /// The number of further outages omitted from `outages`.
-    pub more_outages: u64,
+    pub(crate) more_outages: u64,
     /// The distribution of delivery times, for each direction that had deliveries.
     pub delivery_times: Vec<DeliveryTimeCdf>,
     /// Notable jobs: failed ones, and the slowest.
-    pub remarkable: Vec<NotableJob>,
+    pub(crate) remarkable: Vec<NotableJob>,
     /// The topology of servers, LANs and bridges.
     pub network: NetworkLayout,
 }
 
 /// The time series of a server.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ServerSeries {
+pub(crate) struct ServerSeries {
     /// The server's name.
     pub name: String,
     /// The mean number of busy lines in each interval.
@@ -49,7 +49,7 @@ pub struct ServerSeries {
 
 /// The time series of a LAN.
 #[derive(Clone, Debug, PartialEq)]
-pub struct LanSeries {
+pub(crate) struct LanSeries {
     /// The LAN's name.
     pub name: String,
     /// The fax system's mean payload in each interval, as a fraction of the LAN's bandwidth.
@@ -59,7 +59,7 @@ pub struct LanSeries {
 /// The time series of a trunk.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct TrunkSeries {
+pub(crate) struct TrunkSeries {
     /// The trunk's name.
     pub name: String,
     /// The number of channels.
@@ -70,12 +70,12 @@ pub struct TrunkSeries {
     pub full: Vec<f64>,
     /// Calls in each interval that could not be connected because the trunk was full or out of
     /// service.
-    pub turned_away: Vec<u32>,
+    pub(crate) turned_away: Vec<u32>,
 }
 
 /// A period in which a component was down or slow, or a server was drained for a planned stop.
 #[derive(Clone, Debug, PartialEq)]
-pub struct OutagePeriod {
+pub(crate) struct OutagePeriod {
     /// The name of the affected server, LAN, bridge, trunk or remote fax machine.
     pub of: String,
     /// The kind of outage: `drain`, `slow imaging`, or the failed component, such as `server`,
@@ -90,7 +90,7 @@ pub struct OutagePeriod {
 
 /// The cumulative distribution of delivery times in one direction.
 #[derive(Clone, Debug, PartialEq)]
-pub struct DeliveryTimeCdf {
+pub(crate) struct DeliveryTimeCdf {
     /// The direction: `outgoing`, `incoming` or `internal`.
     pub direction: &'static str,
     /// Pairs of a time in seconds and the fraction of deliveries that took at most that long, in
@@ -100,7 +100,7 @@ pub struct DeliveryTimeCdf {
 
 /// A job that failed or was among the slowest.
 #[derive(Clone, Debug, PartialEq)]
-pub struct NotableJob {
+pub(crate) struct NotableJob {
     /// The job's ID.
     pub job: u32,
     /// The outcome: `delivered`, `refused`, `abandoned`, `lost` or `in flight`.
@@ -115,7 +115,7 @@ pub struct NotableJob {
 
 /// The network's topology, by name.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct NetworkLayout {
+pub(crate) struct NetworkLayout {
     /// For each LAN: its name, its servers, and its number of terminals (client PCs).
     pub lans: Vec<(String, Vec<String>, usize)>,
     /// For each bridge: its name and the LANs that it joins.
@@ -126,19 +126,19 @@ pub struct NetworkLayout {
 
 impl TimeSeries {
     /// Returns the number of intervals.
-    pub const fn interval_count(&self) -> usize {
+    pub(crate) const fn interval_count(&self) -> usize {
         self.in_system.len()
     }
 
     /// Returns the end of the run, in seconds since its start.
-    pub fn until(&self) -> f64 {
+    pub(crate) fn until(&self) -> f64 {
         self.from + self.stretch * self.interval_count() as f64
     }
 }
 
 /// A run's summary together with its time series.
 #[derive(Clone, Copy, Debug)]
-pub struct RunData<'a> {
+pub(crate) struct RunData<'a> {
     /// The summary metrics.
     pub record: &'a Record,
     /// The time series.

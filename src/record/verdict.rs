@@ -4,7 +4,7 @@
 
 /// The verdict of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum CheckVerdict {
+pub(crate) enum CheckVerdict {
     /// The expectation holds.
     Passed,
     /// There were no observations by which to evaluate the expectation.
@@ -19,7 +19,7 @@ pub enum CheckVerdict {
 
 impl CheckVerdict {
     /// Returns the label shown in reports.
-    pub const fn word(self) -> &'static str {
+    pub(crate) const fn word(self) -> &'static str {
         match self {
             Self::Passed => "ok",
             Self::Vacuous => "VACUOUS",
@@ -32,7 +32,7 @@ impl CheckVerdict {
 
 /// The result of one check.
 #[derive(Clone, Debug, PartialEq)]
-pub struct CheckRecord {
+pub(crate) struct CheckRecord {
     /// The scenario's file.
     pub file: String,
     /// The one-based number of the line in `file` that requests the check, if there is one.
@@ -51,7 +51,7 @@ pub struct CheckRecord {
 
 /// An exact value from theory, and the simulated mean that should agree with it.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct ExactComparison {
+pub(crate) struct ExactComparison {
     /// The exact value.
     pub value: f64,
     /// The simulated mean.
@@ -68,7 +68,7 @@ impl ExactComparison {
     /// Returns the signed deviation of the mean from the exact value, after reducing its magnitude
     /// by the allowance (to no less than zero). The unit is the half-width of the confidence
     /// interval. Returns `None` if the interval has zero width.
-    pub fn distance(self) -> Option<f64> {
+    pub(crate) fn distance(self) -> Option<f64> {
         let half_width = (self.high - self.low) / 2.0;
         let deviation = self.mean - self.value;
         let deviation = (deviation.abs() - self.allowance).max(0.0).copysign(deviation);
@@ -78,17 +78,17 @@ impl ExactComparison {
 
 impl CheckRecord {
     /// Returns a name that is unique across all files.
-    pub fn full_name(&self) -> String {
+    pub(crate) fn full_name(&self) -> String {
         full_name(&self.file, &self.name)
     }
 }
 
 /// Returns the name of check `name` in `file`, made unique across all files.
-pub fn full_name(file: &str, name: &str) -> String {
+pub(crate) fn full_name(file: &str, name: &str) -> String {
     format!("{file}: {name}")
 }
 
 /// Returns whether `full_name` names a check in `file`.
-pub fn belongs_to_file(file: &str, full_name: &str) -> bool {
+pub(crate) fn belongs_to_file(file: &str, full_name: &str) -> bool {
     full_name.strip_prefix(file).is_some_and(|rest| rest.starts_with(": "))
 }

@@ -14,18 +14,18 @@ use super::csv::text_cell;
 use super::format;
 use super::format::policy_name;
 use super::json::round_portably;
-pub use super::json::verdict_name;
+pub(crate) use super::json::verdict_name;
 use super::metric_labels::direction_hint;
 use super::tables::render_table;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::alternatives::{Alternative, Dimension};
-pub use crate::record::conclusion::constant_value;
+pub(crate) use crate::record::conclusion::constant_value;
 use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::file_changes::FileChanges;
-use crate::record::metrics::with_preferred_names;
-use crate::record::metrics::{Better, MAX_LEFT_OUT, is_time_of_faxes, population_suffix};
+use crate::record::metrics::{
+    Better, MAX_LEFT_OUT, is_time_of_faxes, population_suffix, with_preferred_names,
+};
 use crate::record::ranking::RankedStudy;
-use crate::record::revision::REVISION;
 use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 use crate::statistics::significance::PairedVerdict;
@@ -51,7 +51,7 @@ fn table_verdict_label(verdict: PairedVerdict, better: Option<Better>) -> &'stat
 
 /// The names of all verdicts on a difference, as written in CSV and JSON. "more" and "less" are for
 /// metrics without a preferred direction, and "not told apart" means not significant.
-pub const VERDICT_NAMES: [&str; 5] = ["better", "worse", "more", "less", "not told apart"];
+pub(crate) const VERDICT_NAMES: [&str; 5] = ["better", "worse", "more", "less", "not told apart"];
 
 /// Renders the study's conclusion, its ranking and the `changes` between its files.
 pub(crate) fn headline(study: &RankedStudy<'_>, changes: &[FileChanges]) -> String {
@@ -75,12 +75,8 @@ pub(crate) fn headline(study: &RankedStudy<'_>, changes: &[FileChanges]) -> Stri
     text
 }
 
-/// Renders one table per metric. Ends with a warning if consecutive batch means are correlated.
-pub fn tables(plan: &StudyPlan, findings: &[Finding]) -> String {
-    render_tables(&RankedStudy::without_runs(FindingsTable::new(plan, findings)), false)
-}
-
-/// Like [`tables`], with the paired differences between variations if `pairs_variations` is set.
+/// Renders one table per metric, with the paired differences between variations if
+/// `pairs_variations` is set. Ends with a warning if consecutive batch means are correlated.
 pub(crate) fn render_tables(study: &RankedStudy<'_>, pairs_variations: bool) -> String {
     let FindingsTable { plan, findings, .. } = study.table;
     let pairs_variations = pairs_variations && study.subject == Dimension::Variation;
@@ -234,7 +230,7 @@ fn legend() -> String {
 /// Formats `value` and the ± half-width of its interval as two texts, with enough decimals for two
 /// significant digits of the half-width. The second text is empty without an interval. `sign` is
 /// only a flag: if it is not empty, a positive value gets a plus sign.
-pub fn format_estimate(value: f64, interval: Option<&Interval>, sign: &str) -> [String; 2] {
+pub(crate) fn format_estimate(value: f64, interval: Option<&Interval>, sign: &str) -> [String; 2] {
     /// A half-width below this fraction of the value is only floating-point error.
     const NOISE: f64 = 1e-5;
     let half_width = interval.map(|interval| interval.margin_around(value));
@@ -266,12 +262,8 @@ fn varied_values(plan: &StudyPlan, variation: usize, columns: usize) -> impl Ite
     plan.variations[variation].varied().map(|(_, value)| value).take(columns)
 }
 
-/// Writes the findings as CSV, one row per variation, policy and metric.
-pub fn csv(plan: &StudyPlan, findings: &[Finding], out: impl io::Write) -> csv::Result<()> {
-    write_findings(plan, findings, &|[.., metric]| plan.metrics[metric].better, out)
-}
-
-/// Like [`csv()`], but a time is not better for an alternative that leaves out more faxes.
+/// Writes the findings as CSV, one row per variation, policy and metric. A time is not better for
+/// an alternative that leaves out more faxes.
 pub(crate) fn summary_csv(study: &RankedStudy<'_>, out: impl io::Write) -> csv::Result<()> {
     write_findings(study.table.plan, study.table.findings, &|at| study.better(at), out)
 }
@@ -367,30 +359,20 @@ pub(crate) fn differences_csv(study: &RankedStudy<'_>, out: impl io::Write) -> c
     Ok(out.flush()?)
 }
 
-/// Renders the findings as JSON, with the same rows as the CSV.
-pub fn json(plan: &StudyPlan, findings: &[Finding]) -> String {
-    super::json::study::render_findings(REVISION, plan, findings)
-}
-
 fn cell(value: Option<f64>) -> String {
     value.map_or_else(String::new, |value| round_portably(value).to_string())
 }
 
 /// Writes every metric of every run as CSV, in long format: one row per value.
-pub struct RunsWriter<W: io::Write> {
+pub(crate) struct RunsWriter<W: io::Write> {
     out: csv::Writer<W>,
     /// The number of columns for varied parameters.
     varied_columns: usize,
 }
 
 impl<W: io::Write> RunsWriter<W> {
-    /// Writes the header, without columns for varied parameters.
-    pub fn new(out: W) -> csv::Result<Self> {
-        Self::with_columns(&[], out)
-    }
-
     /// Writes the header, with a column for each parameter that `plan` varies.
-    pub fn for_plan(plan: &StudyPlan, out: W) -> csv::Result<Self> {
+    pub(crate) fn for_plan(plan: &StudyPlan, out: W) -> csv::Result<Self> {
         Self::with_columns(&plan.varied(), out)
     }
 
@@ -403,7 +385,7 @@ impl<W: io::Write> RunsWriter<W> {
 
     /// Writes the rows for one replication of a variation. `replication` counts from 1. If runs are
     /// divided into batches, each batch is numbered as a separate replication.
-    pub fn write(
+    pub(crate) fn write(
         &mut self,
         plan: &StudyPlan,
         variation: usize,
@@ -429,7 +411,7 @@ impl<W: io::Write> RunsWriter<W> {
     }
 
     /// Flushes the output.
-    pub fn finish(mut self) -> csv::Result<()> {
+    pub(crate) fn finish(mut self) -> csv::Result<()> {
         Ok(self.out.flush()?)
     }
 }

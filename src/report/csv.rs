@@ -11,11 +11,6 @@ use crate::record::Record;
 use crate::record::metrics::{self, MetricValue};
 use crate::record::time_series::{DeliveryTimeCdf, OutagePeriod, TimeSeries};
 
-/// Writes the name, value and unit of every metric in `record`.
-pub fn metrics(record: &Record, out: impl Write) -> Result<()> {
-    write_values(record.values(), out)
-}
-
 /// Writes the name, value and unit of each of `values`.
 pub(crate) fn write_values(values: Vec<MetricValue>, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
@@ -26,12 +21,7 @@ pub(crate) fn write_values(values: Vec<MetricValue>, out: impl Write) -> Result<
     Ok(out.flush()?)
 }
 
-/// Writes one row per server, with one column per server metric.
-pub fn servers(record: &Record, out: impl Write) -> Result<()> {
-    servers_with_values(record, record.values(), out)
-}
-
-/// Like [`servers`], but takes the metrics from `values`.
+/// Writes one row per server, with one column for each server metric in `values`.
 pub(crate) fn servers_with_values(
     record: &Record,
     values: Vec<MetricValue>,
@@ -54,7 +44,7 @@ pub(crate) fn servers_with_values(
 
 /// Writes the takeover counts by requester (`asker`), helper, cause and medium (`way`). In a
 /// takeover, the requester hands a fax over to a peer, the helper.
-pub fn takeovers(record: &Record, out: impl Write) -> Result<()> {
+pub(crate) fn takeovers(record: &Record, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["asker", "helper", "cause", "way", "count"])?;
     for group in &record.takeovers {
@@ -66,7 +56,7 @@ pub fn takeovers(record: &Record, out: impl Write) -> Result<()> {
 
 /// A row of the message log.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-pub struct MessageRow<'a> {
+pub(crate) struct MessageRow<'a> {
     /// The send time, in seconds since the start of the run.
     pub at_s: f64,
     /// The number of the job (fax) that the message concerns, if any.
@@ -84,14 +74,14 @@ pub struct MessageRow<'a> {
 }
 
 /// Writes one row per message, in the order given.
-pub fn messages(messages: &[MessageRow<'_>], out: impl Write) -> Result<()> {
+pub(crate) fn messages(messages: &[MessageRow<'_>], out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     messages.iter().try_for_each(|message| out.serialize(message))?;
     Ok(out.flush()?)
 }
 
 /// Writes the time series of a run, one row per series and time interval.
-pub fn time_series(series: &TimeSeries, out: impl Write) -> Result<()> {
+pub(crate) fn time_series(series: &TimeSeries, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["name", "from_s", "until_s", "value"])?;
     let mut write = |name: &str, values: &[f64]| -> Result<()> {
@@ -136,7 +126,7 @@ pub fn time_series(series: &TimeSeries, out: impl Write) -> Result<()> {
 }
 
 /// Writes the outages in chronological order.
-pub fn outages(series: &TimeSeries, out: impl Write) -> Result<()> {
+pub(crate) fn outages(series: &TimeSeries, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["of", "what", "from_s", "until_s"])?;
     for OutagePeriod { of: component, what: kind, from, until } in &series.outages {
@@ -146,7 +136,7 @@ pub fn outages(series: &TimeSeries, out: impl Write) -> Result<()> {
 }
 
 /// Writes the cumulative distributions of delivery time, by direction.
-pub fn delivery_times(series: &TimeSeries, out: impl Write) -> Result<()> {
+pub(crate) fn delivery_times(series: &TimeSeries, out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(["direction", "seconds", "share"])?;
     for DeliveryTimeCdf { direction, points } in &series.delivery_times {
@@ -160,7 +150,7 @@ pub fn delivery_times(series: &TimeSeries, out: impl Write) -> Result<()> {
 /// A row of the job log. A job is one fax; it has either settled (reached its final outcome) or is
 /// still in flight at the end of the run.
 #[derive(Clone, Copy, Debug, Serialize)]
-pub struct JobRow<'a> {
+pub(crate) struct JobRow<'a> {
     /// The job number.
     pub job: u32,
     /// `outgoing`, `incoming` or `internal`.
@@ -183,7 +173,7 @@ pub struct JobRow<'a> {
 
 /// Additional columns of the job log that explain a job's delay or failure. All times are in
 /// seconds.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub(crate) struct JobCauses<'a> {
     /// The earliest time at which the job was allowed to be sent.
     pub(crate) due_s: f64,
@@ -209,29 +199,15 @@ pub(crate) const SOURCE_COLUMN: &str = "source";
 
 /// Writes the job log row by row.
 #[derive(Debug)]
-pub struct JobWriter<W: Write>(Writer<W>);
+pub(crate) struct JobWriter<W: Write>(Writer<W>);
 
 impl<W: Write> JobWriter<W> {
-    /// Creates a writer and writes the header row.
-    pub fn new(out: W) -> Result<Self> {
-        Self::with_columns(out, &[])
-    }
-
     /// Creates a writer and writes the header row, with the columns of [`JobCauses`] and the source
     /// appended.
     pub(crate) fn with_causes(out: W) -> Result<Self> {
-        Self::with_columns(out, &[&CAUSE_COLUMNS[..], &[SOURCE_COLUMN]].concat())
-    }
-
-    fn with_columns(out: W, extra_columns: &[&str]) -> Result<Self> {
         let mut out = csv::WriterBuilder::new().has_headers(false).from_writer(out);
-        out.write_record(JOB_COLUMNS.iter().chain(extra_columns))?;
+        out.write_record(JOB_COLUMNS.iter().chain(&CAUSE_COLUMNS).chain(&[SOURCE_COLUMN]))?;
         Ok(Self(out))
-    }
-
-    /// Writes one row.
-    pub fn write(&mut self, job: &JobRow<'_>) -> Result<()> {
-        self.0.serialize(job)
     }
 
     /// Writes one row to a log that was created by [`Self::with_causes`].
@@ -245,7 +221,7 @@ impl<W: Write> JobWriter<W> {
     }
 
     /// Flushes the output.
-    pub fn finish(mut self) -> Result<()> {
+    pub(crate) fn finish(mut self) -> Result<()> {
         Ok(self.0.flush()?)
     }
 }
@@ -277,7 +253,7 @@ mod tests {
 
     #[test]
     fn metrics_are_exact_and_empty_without_samples() {
-        let text = render_sample(|record, out| metrics(record, out));
+        let text = render_sample(|record, out| write_values(record.values(), out));
         assert!(text.starts_with("name,value,unit\noffered,3,1\n"), "{text}");
         assert!(text.contains("\ndelivery_time.p95,60,s\nd"), "{text}");
         assert!(text.contains("\nresult_time.mean,,s\n"), "{text}");
@@ -287,7 +263,7 @@ mod tests {
 
     #[test]
     fn servers_have_a_row_each_with_every_metric() {
-        let text = render_sample(|record, out| servers(record, out));
+        let text = render_sample(|record, out| servers_with_values(record, record.values(), out));
         let rows: Vec<_> = text.lines().collect();
         assert_eq!(
             rows,
@@ -325,7 +301,7 @@ mod tests {
     #[test]
     fn job_in_flight_has_no_end_time() {
         let mut out = Vec::new();
-        let mut jobs = JobWriter::new(&mut out).unwrap();
+        let mut jobs = JobWriter::with_causes(&mut out).unwrap();
         let job = JobRow {
             job: 7,
             direction: "incoming",
@@ -337,9 +313,12 @@ mod tests {
             outcome: "in_flight",
             dials: 2,
         };
-        jobs.write(&job).unwrap();
+        jobs.write_with_causes(&job, &JobCauses::default(), "in").unwrap();
         jobs.finish().unwrap();
         let text = String::from_utf8(out).unwrap();
-        assert!(text.ends_with("\n7,incoming,pc52,server14,3,1.5,,in_flight,2\n"), "{text}");
+        assert!(
+            text.ends_with("\n7,incoming,pc52,server14,3,1.5,,in_flight,2,,,,,,,in\n"),
+            "{text}"
+        );
     }
 }

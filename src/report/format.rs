@@ -15,7 +15,7 @@ use crate::words::format_count;
 
 /// The position of an event in a trace: a simulated time or a step number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Timestamp {
+pub(crate) enum Timestamp {
     /// A simulated time.
     Instant(Time),
     /// A step number, for traces that have no clock.
@@ -104,7 +104,7 @@ pub(crate) fn path_argument(path: impl AsRef<Path>) -> String {
 }
 
 /// Quotes a command-line argument for the platform's shells, if it needs quoting.
-pub fn shell_quote(text: &str) -> String {
+pub(crate) fn shell_quote(text: &str) -> String {
     shell_quote_for(text, cfg!(windows))
 }
 
@@ -156,7 +156,7 @@ pub fn span(seconds: f64) -> String {
 }
 
 /// Formats the time since the start of the run as `hh:mm:ss.mmm`.
-pub fn instant(at: Time) -> String {
+pub(crate) fn instant(at: Time) -> String {
     let millis = at.as_nanos() / 1_000_000;
     let (seconds, millis) = (millis / 1_000, millis % 1_000);
     let (minutes, seconds) = (seconds / 60, seconds % 60);
@@ -166,7 +166,7 @@ pub fn instant(at: Time) -> String {
 
 /// Formats the weekday and time of day at `seconds` into a run. `start` is the run's offset from
 /// Monday 00:00.
-pub fn time_of_week(start: Span, seconds: f64) -> String {
+pub(crate) fn time_of_week(start: Span, seconds: f64) -> String {
     (Date::MONDAY + start + Span::from_secs(seconds as u64)).time_of_week()
 }
 
@@ -193,7 +193,7 @@ pub(crate) fn availability(fraction: f64) -> String {
 }
 
 /// Formats a size in octets to three significant digits, with a binary unit.
-pub fn octets(octets: f64) -> String {
+pub(crate) fn octets(octets: f64) -> String {
     const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
     let (mut size, mut unit_index) = (octets, 0);
     while size >= 999.5 && unit_index + 1 < UNITS.len() {
@@ -205,7 +205,7 @@ pub fn octets(octets: f64) -> String {
 }
 
 /// Formats `fraction` as a percentage with one decimal.
-pub fn percentage(fraction: f64) -> String {
+pub(crate) fn percentage(fraction: f64) -> String {
     format!("{:.1} %", fraction * 100.0)
 }
 
@@ -241,7 +241,7 @@ pub(crate) fn per_run_note(metric: &str) -> &'static str {
 }
 
 /// Formats a count without decimals.
-pub fn count(count: f64) -> String {
+pub(crate) fn count(count: f64) -> String {
     format!("{count:.0}")
 }
 
@@ -258,7 +258,7 @@ pub fn index(index: f64) -> String {
 
 /// Formats `value` with its `unit`, to at most four decimals. The unit is `s`, `B`, `erlang`, or
 /// `1` for a dimensionless value.
-pub fn value_with_unit(value: f64, unit: &str) -> String {
+pub(crate) fn value_with_unit(value: f64, unit: &str) -> String {
     let decimals = match unit {
         "s" => 3,
         "B" => 0,
@@ -317,7 +317,7 @@ pub(crate) fn sanitise_xml(text: &str) -> String {
 }
 
 /// Escapes `text` for XML and HTML, and replaces the characters that XML forbids.
-pub fn escape_xml(text: &str) -> String {
+pub(crate) fn escape_xml(text: &str) -> String {
     maud::html! { (sanitise_xml(text)) }.into_string()
 }
 

@@ -19,7 +19,7 @@ fn failing_checks(checks: &[CheckRecord]) -> Vec<&CheckRecord> {
 
 /// Returns one annotation line per check that did not pass. If there are more than GitHub shows,
 /// the last annotation counts the rest.
-pub fn annotations(checks: &[CheckRecord]) -> String {
+pub(crate) fn annotations(checks: &[CheckRecord]) -> String {
     let failing = failing_checks(checks);
     if failing.len() <= MAX_ANNOTATIONS {
         return failing.into_iter().map(annotation).collect();
@@ -41,7 +41,7 @@ fn annotation(check: &CheckRecord) -> String {
 
 /// Returns the summary of the GitHub Actions job: `totals` as its heading, then the reports of the
 /// first 50 checks that did not pass.
-pub fn summary(checks: &[CheckRecord], totals: &str) -> String {
+pub(crate) fn summary(checks: &[CheckRecord], totals: &str) -> String {
     let failing = failing_checks(checks);
     let mut text = format!("### faxsim test: {totals}\n\n");
     for CheckRecord { file, line, name, verdict, seen: observed, report, .. } in

@@ -9,13 +9,11 @@ use std::time::Duration;
 use super::format;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 
-/// Renders the report without timings.
-pub fn xml(checks: &[CheckRecord]) -> Result<String, fmt::Error> {
-    xml_with_times(checks, &[])
-}
-
 /// Renders the report, with `times` as the duration of each check.
-pub fn xml_with_times(checks: &[CheckRecord], times: &[Duration]) -> Result<String, fmt::Error> {
+pub(crate) fn xml_with_times(
+    checks: &[CheckRecord],
+    times: &[Duration],
+) -> Result<String, fmt::Error> {
     let mut out = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n".to_owned();
     writeln!(
         out,
@@ -130,7 +128,7 @@ mod tests {
             check("a.toml", "late < 3", CheckVerdict::Failed),
             check("b.toml", "golden", CheckVerdict::Vacuous),
         ];
-        let text = xml(&checks).unwrap();
+        let text = xml_with_times(&checks, &[]).unwrap();
         for piece in [
             "<testsuites name=\"faxsim test\" tests=\"3\" failures=\"1\" errors=\"1\">",
             "<testsuite name=\"a.toml\" file=\"a.toml\" skipped=\"0\" tests=\"2\" failures=\"1\" errors=\"0\">",
@@ -167,7 +165,9 @@ mod tests {
 
     #[test]
     fn special_characters_are_escaped() {
-        let text = xml(&[check("a.toml", "\"&\u{1b}\n'\u{ffff}é", CheckVerdict::Passed)]).unwrap();
+        let text =
+            xml_with_times(&[check("a.toml", "\"&\u{1b}\n'\u{ffff}é", CheckVerdict::Passed)], &[])
+                .unwrap();
         assert!(text.contains("name=\"&quot;&amp;\u{fffd}&#10;'\u{fffd}é\""), "{text}");
     }
 }

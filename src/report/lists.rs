@@ -11,7 +11,7 @@ use crate::scenario::CallEstimates;
 
 /// Renders the name, unit and definition of each metric. Definitions are wrapped to fit a line of
 /// `width` characters.
-pub fn metrics(metrics: impl Iterator<Item = Metric>, width: Option<u16>) -> String {
+pub(crate) fn metrics(metrics: impl Iterator<Item = Metric>, width: Option<u16>) -> String {
     let rows = metrics.map(|metric| {
         [&metric.preferred_name(), metric.unit, metric.definition].map(str::to_owned).to_vec()
     });
@@ -64,13 +64,13 @@ pub(crate) fn facts(rows: impl Iterator<Item = [&'static str; 3]>, width: Option
 
 /// The column headings of the table of mutants, which are deliberately faulty variants of the
 /// protocol. "The law it breaks" is the invariant that a mutant violates.
-pub const MUTANT_COLUMNS: [&str; 7] =
+pub(crate) const MUTANT_COLUMNS: [&str; 7] =
     ["Mutant", "what it does wrong", "the law it breaks", "steps", "states", "runs", "time"];
 
 /// Renders the results of mutation testing in the columns of [`MUTANT_COLUMNS`], with plainer
 /// headings for the second and third. Those two columns are wrapped to fit a line of `width`
 /// characters.
-pub fn mutants(rows: impl IntoIterator<Item = Vec<String>>, width: Option<u16>) -> String {
+pub(crate) fn mutants(rows: impl IntoIterator<Item = Vec<String>>, width: Option<u16>) -> String {
     let mut headings = MUTANT_COLUMNS;
     headings[1..3].copy_from_slice(&["bug", "violated invariant"]);
     render_table(headings, |column| column >= 3, rows, width.map(|width| (width, &[1, 2][..])))

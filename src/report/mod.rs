@@ -5,43 +5,41 @@
 pub(crate) mod animation;
 pub(crate) mod busy_calls;
 pub(crate) mod chart;
-pub mod comparison;
+pub(crate) mod comparison;
 pub(crate) mod conclusion;
-pub mod csv;
+pub(crate) mod csv;
 pub(crate) mod diagram;
-pub mod figure;
+pub(crate) mod figure;
 pub(crate) mod file_changes;
 pub(crate) mod file_names;
 pub(crate) mod film;
-pub mod format;
-pub mod github;
+pub(crate) mod format;
+pub(crate) mod github;
 pub(crate) mod headline;
 pub(crate) mod invariants;
 pub(crate) mod json;
-pub mod junit;
+pub(crate) mod junit;
 pub(crate) mod lists;
 pub(crate) mod metric_labels;
 mod observations;
-pub mod origin;
-pub mod page;
+pub(crate) mod origin;
+pub(crate) mod page;
 pub(crate) mod regressions;
 mod reruns;
 pub(crate) mod run_summary;
 mod scoreboard;
 pub(crate) mod screen;
-pub mod sequence;
-pub mod sequence_mermaid;
-pub mod sequence_svg;
-pub mod story;
+pub(crate) mod sequence;
+pub(crate) mod sequence_mermaid;
+pub(crate) mod sequence_svg;
+pub(crate) mod story;
 mod study_causes;
 mod study_summary;
 mod sweep_verdict;
-pub mod tables;
+pub(crate) mod tables;
 mod takeovers;
 pub(crate) mod text_table;
-pub mod xferfaxlog;
-
-pub use crate::sizing::report::sizing;
+pub(crate) mod xferfaxlog;
 
 /// Returns a server's results for tests. Its name contains a comma, which CSV must quote.
 #[cfg(test)]

@@ -13,14 +13,14 @@ use crate::record::Record;
 use crate::record::revision::REVISION;
 
 /// The name of the provenance file.
-pub const FILE: &str = "origin.json";
+pub(crate) const FILE: &str = "origin.json";
 
 /// The value of [`Origin::program`].
 const PROGRAM: &str = "faxsim";
 
 /// The provenance of an output folder.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Origin {
+pub(crate) struct Origin {
     /// Always `faxsim`.
     program: String,
     /// The command that produced the folder.
@@ -119,7 +119,7 @@ struct HexDigest {
 impl Origin {
     /// Creates the provenance of a folder containing `files`. Pass `record` if the folder holds a
     /// single run.
-    pub fn new(command: Command, record: Option<&Record>, files: Vec<String>) -> Self {
+    pub(crate) fn new(command: Command, record: Option<&Record>, files: Vec<String>) -> Self {
         let run = record.map(|record| {
             let [outcome, messages, timing, draws] =
                 record.digest.map(|hash| format!("{hash:016x}"));
@@ -142,13 +142,13 @@ impl Origin {
     }
 
     /// Serialises the contents of `origin.json`.
-    pub fn to_json(&self) -> String {
+    pub(crate) fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).expect("an Origin always serialises") + "\n"
     }
 
     /// Parses the contents of `origin.json`. Returns `None` if they are malformed or were not
     /// written by faxsim.
-    pub fn from_json(text: &str) -> Option<Self> {
+    pub(crate) fn from_json(text: &str) -> Option<Self> {
         serde_json::from_str(text).ok().filter(|origin: &Self| origin.program == PROGRAM)
     }
 }

@@ -5,7 +5,7 @@ use super::format::Timestamp;
 
 /// A message in a chart.
 #[derive(Clone, Copy, Debug)]
-pub struct Arrow<'a> {
+pub(crate) struct Arrow<'a> {
     /// The send time.
     pub at: Timestamp,
     /// The single letter that abbreviates the message type in traces.
@@ -21,7 +21,7 @@ pub struct Arrow<'a> {
 
 /// The kind of marker for an event other than a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MarkKind {
+pub(crate) enum MarkKind {
     /// Any event other than a timer expiry.
     News,
     /// A timer expiry.
@@ -54,7 +54,7 @@ const MAX_NAME_GAP: usize = 6;
 
 /// The horizontal layout of a text sequence chart.
 #[derive(Clone, Debug)]
-pub struct TextChart {
+pub(crate) struct TextChart {
     names: Vec<String>,
     /// The column of each lifeline.
     lifeline_columns: Vec<usize>,
@@ -65,7 +65,7 @@ pub struct TextChart {
 impl TextChart {
     /// Creates the widest chart that fits into `width` columns, leaving `note_width` columns for
     /// notes. `names` labels the lifelines from left to right. Returns `None` if no layout fits.
-    pub fn fitting(names: &[String], note_width: usize, width: usize) -> Option<Self> {
+    pub(crate) fn fitting(names: &[String], note_width: usize, width: usize) -> Option<Self> {
         let charts = (1..=MAX_NAME_GAP).rev().map(|gap| Self::new(names.to_vec(), gap));
         charts.into_iter().find(|chart| chart.note_column + note_width <= width)
     }
@@ -87,7 +87,7 @@ impl TextChart {
     }
 
     /// Renders the header, with each name above its lifeline.
-    pub fn head(&self) -> String {
+    pub(crate) fn head(&self) -> String {
         let mut header = String::new();
         for (name, lifeline) in self.names.iter().zip(&self.lifeline_columns) {
             let start = lifeline - name.chars().count() / 2;
@@ -98,7 +98,7 @@ impl TextChart {
     }
 
     /// Renders an arrow between the lifelines with indices `from` and `to`.
-    pub fn row(&self, from: usize, to: usize, arrow: &Arrow<'_>) -> String {
+    pub(crate) fn row(&self, from: usize, to: usize, arrow: &Arrow<'_>) -> String {
         let mut row = self.blank_row(arrow.at);
         let (from_column, to_column) = (self.lifeline_columns[from], self.lifeline_columns[to]);
         let (left, right) = (from_column.min(to_column), from_column.max(to_column));
@@ -128,7 +128,7 @@ impl TextChart {
     }
 
     /// Renders an event, with a marker on the lifeline with index `lifeline`, if any.
-    pub fn mark(
+    pub(crate) fn mark(
         &self,
         lifeline: Option<usize>,
         kind: MarkKind,
@@ -156,7 +156,7 @@ impl TextChart {
 
 /// Renders a message without lifelines, for traces with too many participants for a chart. Names
 /// are padded to `name_width` columns.
-pub fn arrow_line(from: &str, to: &str, name_width: usize, arrow: &Arrow<'_>) -> String {
+pub(crate) fn arrow_line(from: &str, to: &str, name_width: usize, arrow: &Arrow<'_>) -> String {
     let Arrow { at, letter, double: is_pstn, lost, note } = *arrow;
     let half_shaft = String::from_iter([stroke(is_pstn); 2]);
     let arrowhead = if lost { 'x' } else { '>' };
@@ -167,7 +167,7 @@ pub fn arrow_line(from: &str, to: &str, name_width: usize, arrow: &Arrow<'_>) ->
 
 /// Renders an event without lifelines, with a marker next to its `participant`, if any. Names are
 /// padded to `name_width` columns.
-pub fn mark_line(
+pub(crate) fn mark_line(
     participant: Option<&str>,
     kind: MarkKind,
     name_width: usize,

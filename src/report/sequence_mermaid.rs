@@ -10,12 +10,7 @@ const MAX_TEXT_SIZE: usize = 50_000;
 
 /// Renders a chart, leaving out its state bars (the periods of calls and outages) and time gaps.
 /// PSTN messages are dashed, and lost messages end in a cross. Rows beyond Mermaid's size limit are
-/// omitted, and the last line counts them.
-pub fn write(chart: &SequenceChart<'_>) -> String {
-    write_truncated(chart, 0)
-}
-
-/// Like [`write()`], for a chart from which `omitted_rows` rows have already been cut.
+/// omitted. The last line counts them, together with the `omitted_rows` that have already been cut.
 pub(crate) fn write_truncated(
     &SequenceChart { names, rows, .. }: &SequenceChart<'_>,
     omitted_rows: u64,
@@ -99,7 +94,10 @@ mod tests {
             Row::Closing("A law is broken.".to_owned()),
         ];
         let names = ["one".to_owned(), "two".to_owned()];
-        let text = write(&SequenceChart { title: "Two", names: &names, rows: &rows, bars: &[] });
+        let text = write_truncated(
+            &SequenceChart { title: "Two", names: &names, rows: &rows, bars: &[] },
+            0,
+        );
         let expected = "sequenceDiagram\n  participant p0 as one\n  participant p1 as two\n  \
                         p0->>p1: step 1 i a, b\n  p0-->>p1: step 1 i a, b\n  p0-xp1: step 1 i a, b\n  \
                         Note over p1: step 2 stops\n  Note over p0,p1: step 2 \
@@ -115,7 +113,10 @@ mod tests {
         // 1,700 of these rows just fit into the size limit, and 1,730 just exceed it.
         for count in [1_700, 1_730, 5_000] {
             let rows = vec![row.clone(); count];
-            let text = write(&SequenceChart { title: "", names: &names, rows: &rows, bars: &[] });
+            let text = write_truncated(
+                &SequenceChart { title: "", names: &names, rows: &rows, bars: &[] },
+                0,
+            );
             let shown = text.matches("stops").count();
             assert!(text.len() <= 50_000, "{count}: {}", text.len());
             if shown < count {

@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use super::headline::{self, SentenceLimits};
-pub use super::lists::{MUTANT_COLUMNS, metrics, mutants};
+pub(crate) use super::lists::{MUTANT_COLUMNS, metrics, mutants};
 pub(crate) use super::text_table::render_table;
 use super::{format, takeovers};
 use crate::ids::Part;
@@ -22,21 +22,9 @@ use crate::record::{
 use crate::units::Span;
 use crate::words::pluralise;
 
-/// Renders the tables of a run, with ANSI bold headings. Names and numbers are never wrapped. A
-/// long table, such as that of many servers or LANs, shows only its most notable rows.
-pub fn run(record: &Record) -> String {
-    render_tables(record, &MetricTables::new(record.values(), false))
-}
-
 /// Renders a scenario's caveats as paragraphs that follow the results of a run.
 pub(crate) fn render_caveats(caveats: &[String]) -> String {
     caveats.iter().map(|it| ["\n", &format::warning(it), "\n"].concat()).collect()
-}
-
-/// Like [`run`], but shows every server, LAN, bridge and trunk, and every traffic source that made
-/// calls.
-pub fn run_with_all_parts(record: &Record) -> String {
-    render_tables(record, &MetricTables::new(record.values(), true))
 }
 
 /// How much of a run's results to show.
@@ -582,7 +570,8 @@ mod tests {
     use crate::report::sample_record;
 
     fn plain_text(record: &Record) -> String {
-        anstream::adapter::strip_str(&run(record)).to_string()
+        let tables = render_tables(record, &MetricTables::new(record.values(), false));
+        anstream::adapter::strip_str(&tables).to_string()
     }
 
     #[test]
@@ -669,7 +658,7 @@ mod tests {
         assert!(busiest[0].starts_with("s999 ") && busiest[1].starts_with("s1999 "), "{text}");
         assert!(text.contains("\nshowing 3 of 2000: the busiest (`--all` shows all)\n"), "{text}");
         assert!(text.lines().count() <= 60, "the report should fit on a screen: {text}");
-        let full_text = run_with_all_parts(&record);
+        let full_text = render_tables(&record, &MetricTables::new(record.values(), true));
         assert!((1..=2_000).all(|number| full_text.contains(&format!("\ns{number} "))));
     }
 

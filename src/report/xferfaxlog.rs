@@ -8,7 +8,7 @@ use crate::units::{Date, NANOS_PER_SECOND, Span};
 
 /// A call between a server and a facsimile (a remote fax machine).
 #[derive(Clone, Copy, Debug)]
-pub struct CallRecord<'a> {
+pub(crate) struct CallRecord<'a> {
     /// The start of the call.
     pub date: Date,
     /// Whether the server sent the document rather than received it.
@@ -25,22 +25,22 @@ pub struct CallRecord<'a> {
     /// The facsimile that was dialled, or that called.
     pub facsimile: &'a str,
     /// The negotiated session parameters in HylaFAX's encoding, or 0 if none were negotiated.
-    pub params: u32,
+    pub(crate) params: u32,
     /// The number of pages transferred successfully.
     pub pages: u32,
     /// The total duration of the call.
-    pub job_time: Span,
+    pub(crate) job_time: Span,
     /// The part of `job_time` during which the call was connected.
-    pub connection_time: Span,
+    pub(crate) connection_time: Span,
     /// The reason for failure; empty on success.
     pub reason: &'a str,
     /// The octets of the T.30 DCS frame; empty if none was sent.
-    pub dcs: &'a str,
+    pub(crate) dcs: &'a str,
 }
 
 /// Writes the log row by row.
 #[derive(Debug)]
-pub struct LogWriter<W: Write> {
+pub(crate) struct LogWriter<W: Write> {
     out: W,
     /// The number of rows written.
     row_count: u32,
@@ -48,13 +48,8 @@ pub struct LogWriter<W: Write> {
 
 impl<W: Write> LogWriter<W> {
     /// Creates a writer for an empty log.
-    pub const fn new(out: W) -> Self {
+    pub(crate) const fn new(out: W) -> Self {
         Self { out, row_count: 0 }
-    }
-
-    /// Writes one row.
-    pub fn write(&mut self, call: &CallRecord<'_>) -> Result<()> {
-        self.write_in_call(call, None).map(drop)
     }
 
     /// Writes one row, and returns its communication ID. `open_call` is the ID of an earlier row
@@ -92,7 +87,7 @@ impl<W: Write> LogWriter<W> {
     }
 
     /// Flushes the output.
-    pub fn finish(mut self) -> Result<()> {
+    pub(crate) fn finish(mut self) -> Result<()> {
         self.out.flush()
     }
 }
@@ -131,7 +126,7 @@ mod tests {
         let mut out = Vec::new();
         let mut writer = LogWriter::new(&mut out);
         for call in [&sent, &busy, &received] {
-            writer.write(call).unwrap();
+            writer.write_in_call(call, None).unwrap();
         }
         writer.finish().unwrap();
         assert_eq!(

@@ -80,7 +80,7 @@ pub struct LogHeader {
     /// checking.
     pub tidied: bool,
     /// The maximum numbers of faults when a random walk continues from the end of the log.
-    pub budget: LogBudget,
+    pub(crate) budget: LogBudget,
 }
 
 section! {
@@ -112,7 +112,7 @@ section! {
 
 section! {
     /// The header of an action log of the timed network model.
-    pub struct NetworkHeader {
+    pub(crate) struct NetworkHeader {
         /// The scenario file of the network. Its traffic and faults are ignored.
         scenario: String = text(), required;
         /// Overrides of the scenario, as for `--set`.
@@ -126,7 +126,7 @@ section! {
 
 section! {
     /// Maximum number of faults of each kind.
-    pub struct LogBudget {
+    pub(crate) struct LogBudget {
         /// Lost messages, lost faxes and dropped calls.
         losses: u32 = integer(0, u32::MAX), default "0";
         /// Duplicated messages.
@@ -270,13 +270,17 @@ impl ActionLog {
 
     /// Parses the header as that of a log of the timed network model. Returns `None` if it has no
     /// `scenario` key.
-    pub fn network(&self) -> Result<Option<NetworkHeader>, ScenarioError> {
+    pub(crate) fn network(&self) -> Result<Option<NetworkHeader>, ScenarioError> {
         self.header.get("scenario").map(|_| self.read_header::<NetworkHeader>()).transpose()
     }
 
     /// Creates an error that points at an entry of the header's `jobs` list. `number` is the
     /// zero-based index of that entry.
-    pub fn problem_of_job(&self, number: usize, message: impl Into<String>) -> ScenarioError {
+    pub(crate) fn problem_of_job(
+        &self,
+        number: usize,
+        message: impl Into<String>,
+    ) -> ScenarioError {
         let job = match self.header.get("jobs") {
             Some(Node { value: Value::List(jobs), .. }) => jobs.get(number),
             _ => None,
@@ -285,13 +289,13 @@ impl ActionLog {
     }
 
     /// Creates an error that points at the value of `key` in the header.
-    pub fn problem_of_key(&self, key: &str, message: impl Into<String>) -> ScenarioError {
+    pub(crate) fn problem_of_key(&self, key: &str, message: impl Into<String>) -> ScenarioError {
         let node = self.header.get(key);
         self.source.error_at(node.map_or(&self.header.location, |node| &node.location), message)
     }
 
     /// Creates an error that points at the byte range `octets` within the text of `line`.
-    pub fn problem_of_line(
+    pub(crate) fn problem_of_line(
         &self,
         line: &LogLine,
         octets: Range<usize>,

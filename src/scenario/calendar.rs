@@ -15,13 +15,13 @@ use crate::units::{Span, Time};
 const WEEKDAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
 /// Twenty-four hours.
-pub const DAY: Span = Span::from_secs(24 * 3_600);
+pub(crate) const DAY: Span = Span::from_secs(24 * 3_600);
 /// Seven days.
-pub const WEEK: Span = Span::from_secs(7 * 24 * 3_600);
+pub(crate) const WEEK: Span = Span::from_secs(7 * 24 * 3_600);
 
 /// A weekday and time of day, stored as the time since Monday 00:00 (less than a week).
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Clock {
+pub(crate) struct Clock {
     since_monday: Span,
     /// Whether the user specified the time. If not, the time is an arbitrary default, and times of
     /// day derived from it would mean nothing to the user. Comparisons and hashing ignore this
@@ -35,7 +35,7 @@ impl Clock {
     }
 
     /// Returns the time since Monday 00:00.
-    pub const fn since_monday(self) -> Span {
+    pub(crate) const fn since_monday(self) -> Span {
         self.since_monday
     }
 
@@ -52,7 +52,7 @@ impl Clock {
     /// Returns the wall-clock time at the simulation time `since_start`, in a run that starts at
     /// `self`.
     #[must_use]
-    pub fn after(self, since_start: Time) -> Self {
+    pub(crate) fn after(self, since_start: Time) -> Self {
         let nanos = (self.since_monday + since_start.since(Time::ZERO)).as_nanos();
         Self { since_monday: Span::from_nanos(nanos % WEEK.as_nanos()), ..self }
     }
@@ -97,7 +97,7 @@ impl fmt::Display for Clock {
 
 /// A point in time as a scenario file writes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Moment {
+pub(crate) enum Moment {
     /// A duration since the start of the run.
     Since(Span),
     /// A time of day on any day, as the time since midnight.
@@ -113,7 +113,7 @@ impl Moment {
 
     /// Returns the first occurrence at or after `now`, in a run that starts at wall-clock time
     /// `start`. A [`Self::Since`] time that has already passed yields `now`.
-    pub fn next(self, start: Clock, now: Time) -> Time {
+    pub(crate) fn next(self, start: Clock, now: Time) -> Time {
         match self {
             Self::Since(span) => now.max(Time::ZERO + span),
             Self::Daily(_) | Self::Weekly(_) => {

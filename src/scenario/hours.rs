@@ -19,7 +19,7 @@ use crate::units::{Span, Time};
 /// In all methods, `start` is the wall-clock time at which the run starts, and `Time` values are
 /// measured from then.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct WeeklyHours {
+pub(crate) struct WeeklyHours {
     /// The start and end of each window, measured from Monday 00:00. The windows are sorted and
     /// neither overlap nor touch.
     windows: Vec<(Span, Span)>,
@@ -29,7 +29,7 @@ has_content!(struct WeeklyHours { windows });
 
 impl WeeklyHours {
     /// Returns whether `at` lies within a window.
-    pub fn include(&self, start: Clock, at: Time) -> bool {
+    pub(crate) fn include(&self, start: Clock, at: Time) -> bool {
         self.remaining(start, at).is_some()
     }
 
@@ -53,7 +53,7 @@ impl WeeklyHours {
     }
 
     /// Returns the first time at or after `now` that lies within a window.
-    pub fn next(&self, start: Clock, now: Time) -> Time {
+    pub(crate) fn next(&self, start: Clock, now: Time) -> Time {
         if self.include(start, now) {
             return now;
         }
@@ -66,7 +66,7 @@ impl WeeklyHours {
 
     /// Returns the end of the window that contains `now`. Returns `None` if `now` is outside all
     /// windows or the window never ends.
-    pub fn end(&self, start: Clock, now: Time) -> Option<Time> {
+    pub(crate) fn end(&self, start: Clock, now: Time) -> Option<Time> {
         self.remaining(start, now)
             .filter(|&remaining| remaining < Span::MAX)
             .map(|remaining| now + remaining)
@@ -74,7 +74,7 @@ impl WeeklyHours {
 
     /// Returns the time at which `span` has elapsed since `now`, counting only time within the
     /// windows.
-    pub fn after(&self, start: Clock, now: Time, span: Span) -> Time {
+    pub(crate) fn after(&self, start: Clock, now: Time, span: Span) -> Time {
         let time_per_week: Span =
             self.windows.iter().fold(Span::ZERO, |sum, &(from, to)| sum + difference(from, to));
         // Skip whole weeks. If `span` is an exact multiple of `time_per_week`, subtracting 1 ns

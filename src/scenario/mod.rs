@@ -20,14 +20,14 @@ pub(crate) mod equipment;
 #[cfg(test)]
 mod tests;
 
-mod action_log;
+pub(crate) mod action_log;
 pub(crate) mod alignment;
-pub mod calendar;
+pub(crate) mod calendar;
 mod changes;
 mod checks;
 pub(crate) mod content_hash;
-pub mod hours;
-pub mod limits;
+pub(crate) mod hours;
+pub(crate) mod limits;
 pub(crate) mod logs;
 mod peers;
 pub(crate) mod sections;
@@ -36,7 +36,7 @@ pub(crate) mod syntax;
 pub(crate) mod traffic_load;
 mod variants;
 
-pub use action_log::{ActionLog, LogBudget, LogHeader, LogLine, NetworkHeader};
+pub(crate) use action_log::{ActionLog, LogBudget, LogHeader, LogLine, NetworkHeader};
 pub(crate) use checks::caveats::short_list;
 pub(crate) use checks::notes::{notes, warnings};
 pub(crate) use logs::logged_calls::{CallsByRow, FailedCall, LoggedCalls};
@@ -44,41 +44,44 @@ pub(crate) use peers::PeerTopology;
 pub(crate) use sections::call_paths::FaxNumber;
 pub(crate) use sections::day_variation::day_factor;
 pub(crate) use sections::design::{DesignOptions, MAX_PRICE};
-pub use sections::disturbances::{Disturbance, MessageFault};
-pub use sections::documents::{DocumentSpec, PageSpec};
-pub use sections::drains::Drain;
-pub use sections::expect::{Comparison, Expectation, FullTestOverrides, MetricClaim};
+pub(crate) use sections::disturbances::{Disturbance, MessageFault};
+pub(crate) use sections::documents::DocumentSpec;
+pub(crate) use sections::drains::Drain;
+pub(crate) use sections::expect::{Comparison, Expectation, MetricClaim};
 pub(crate) use sections::fault_classes::FaultClass;
-pub use sections::faults::{Fault, FaultSchedule};
+pub use sections::faults::Fault;
+pub(crate) use sections::faults::FaultSchedule;
 pub(crate) use sections::load_balancers::{LoadBalancer, Routing};
 pub(crate) use sections::page_files::{CallEstimates, estimate_calls};
+pub(crate) use sections::phone_numbers::PhoneNumber;
 pub(crate) use sections::phone_numbers::dialled_number_index;
-pub use sections::phone_numbers::{HuntGroupSpec, PhoneNumber};
-pub use sections::policy_names::{SelectionSettings, rule_names};
+pub(crate) use sections::policy_names::rule_names;
 pub(crate) use sections::policy_names::{
     canonical_policy_name, display_policy_name, is_protocol_name, with_node_hint,
 };
 pub(crate) use sections::protocol_checks::{FuzzCampaign, SearchBounds};
-pub use sections::queues::QueueSpec;
 pub use sections::root::Scenario;
 pub(crate) use sections::server_behaviour::{CrashRecovery, ServerBehaviour};
-pub use sections::study::{Axis, Combine, Constraint, Study, unquote};
-pub use sections::topology::{
-    BridgeSpec, FacsimileSpec, LanSpec, OtherTraffic, RetryIntervals, ServerSpec, TerminalSpec,
+pub(crate) use sections::study::{Axis, Combine, Constraint, Study, unquote};
+pub use sections::topology::ServerSpec;
+pub(crate) use sections::topology::{
+    BridgeSpec, FacsimileSpec, LanSpec, RetryIntervals, TerminalSpec,
 };
-pub use sections::traffic::{
-    Arrivals, Direction, LogRow, RateStage, Replay, Route, Service, Traffic, TrafficMix,
+pub use sections::traffic::Traffic;
+pub(crate) use sections::traffic::{
+    Arrivals, Direction, LogRow, RateStage, Replay, Route, Service, TrafficMix,
 };
 pub(crate) use sections::trunk_quality::CallLimits;
-pub use sections::trunks::{OtherCalls, TrunkSpec, WhenFull};
+pub(crate) use sections::trunks::{TrunkSpec, WhenFull};
 pub(crate) use symmetry::NetworkGraph;
 pub use syntax::error::ScenarioError;
 pub(crate) use syntax::file::is_device;
 pub(crate) use syntax::hints::{hint, quoted_list, search_term};
-pub use syntax::keys::{ScenarioKey, keys};
-pub use syntax::names::{Name, Named};
+pub(crate) use syntax::keys::{ScenarioKey, keys};
+pub(crate) use syntax::names::Name;
+pub use syntax::names::Named;
 pub use syntax::overrides::Overrides;
-pub use syntax::parsers::Endpoint;
+pub(crate) use syntax::parsers::Endpoint;
 pub(crate) use syntax::relocation::Relocation;
 pub(crate) use syntax::shorten::shorten_message;
 pub(crate) use syntax::writer::ScenarioWriter;
@@ -121,6 +124,7 @@ pub struct LoadedScenario {
 impl LoadedScenario {
     /// Returns the scenario as TOML with every key, each annotated with the origin of its value
     /// (file and line, default or option). The output parses back to the same scenario.
+    #[doc(hidden)]
     pub fn explain(&self) -> String {
         explain::explain(&self.root, &DESCRIPTION, &self.source)
     }
@@ -128,13 +132,13 @@ impl LoadedScenario {
     /// Returns the text of the file, without the overrides. The path of each image file that a page
     /// type refers to is replaced by the sizes of its pages, so that the text can be parsed without
     /// those files.
-    pub fn text(&self) -> &str {
+    pub(crate) fn text(&self) -> &str {
         self.inlined.as_ref().map_or(&self.source.text, |(text, _)| text)
     }
 
     /// Returns sentences for the user about image files that were not read exactly as they are,
     /// such as a greyscale scan or a fax with damaged lines. Each starts with the file's path.
-    pub fn page_notes(&self) -> &[String] {
+    pub(crate) fn page_notes(&self) -> &[String] {
         &self.page_notes
     }
 
@@ -146,7 +150,7 @@ impl LoadedScenario {
 
     /// Returns the file as TOML with the overrides applied. Comments are dropped, and keys that
     /// simply keep their fixed default are not listed.
-    pub fn to_toml(&self) -> String {
+    pub(crate) fn to_toml(&self) -> String {
         let format_entry =
             |entry: &tree::Entry| format!("{} = {}\n", entry.key, entry.node.to_toml());
         self.root().entries.iter().map(format_entry).collect()
@@ -171,7 +175,7 @@ impl LoadedScenario {
 
     /// Parses a claim: an assertion about the scenario's metrics, such as `lost == 0`. Returns an
     /// error message if the claim is invalid or trivially true or false.
-    pub fn claim(&self, text: &str) -> Result<MetricClaim, String> {
+    pub(crate) fn claim(&self, text: &str) -> Result<MetricClaim, String> {
         let Self { source, root, .. } = self;
         let (expanded, groups) = groups::expand(root);
         let logs = LogCache::new(&self.logs);
@@ -184,7 +188,7 @@ impl LoadedScenario {
     /// Returns the one-based line number of a claim (a condition under the `that` key).
     /// `expectation` is the zero-based index of its `[[expect]]` table, and `claim` its zero-based
     /// index in that table.
-    pub fn line_of_claim(&self, expectation: usize, claim: usize) -> Option<usize> {
+    pub(crate) fn line_of_claim(&self, expectation: usize, claim: usize) -> Option<usize> {
         let that_value = self.root.tables("expect").nth(expectation)?.get("that")?;
         let claim_node = match &that_value.value {
             tree::Value::List(claims) => claims.get(claim)?,
@@ -315,7 +319,7 @@ fn build_reader<'a>(
 }
 
 /// Returns the JSON Schema (draft 2020-12) of scenario files, for editors.
-pub fn schema() -> Json {
+pub(crate) fn schema() -> Json {
     let mut schema = Scenario::description().schema();
     let settings = &mut schema["properties"]["settings"]["properties"];
     // `seed` is the older name of the policy `patent`; both are accepted.

@@ -1,13 +1,12 @@
 //! The state that all subsystems of a run share: its settings, its clock and its pending work.
 
 use std::collections::VecDeque;
-use std::sync::Arc;
 
 use super::{FollowUp, SimEvent};
 use crate::engine::{Digest, EventQueue};
 use crate::ids::ServerId;
 use crate::protocol::{Assumptions, Input};
-use crate::scenario::{Fault, Scenario};
+use crate::scenario::Scenario;
 use crate::units::{Span, Time};
 
 /// Lets a subsystem schedule work without access to the other subsystems.
@@ -16,8 +15,6 @@ use crate::units::{Span, Time};
 /// fields dynamic.
 pub(crate) struct Context<'s> {
     pub(super) scenario: &'s Scenario,
-    /// See [`Scenario::site_faults`].
-    pub(super) faults: Arc<[Fault]>,
     /// The protocol's assumptions about its environment.
     pub(super) assumptions: Assumptions,
     pub(super) now: Time,
@@ -33,7 +30,6 @@ impl<'s> Context<'s> {
         Self {
             scenario,
             assumptions,
-            faults: scenario.faults.as_slice().into(),
             now: Time::ZERO,
             queue: EventQueue::new(),
             follow_ups: VecDeque::new(),

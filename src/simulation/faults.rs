@@ -8,7 +8,6 @@
 //! actions. A fault can also crash a server in the middle of a step, between two of those actions.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::Arc;
 
 use super::availability::Availability;
 use super::faxes::client_outages;
@@ -95,7 +94,7 @@ impl Faults {
     /// Returns the repair time for a new occurrence of fault `index`, or `None` if the failure is
     /// permanent.
     fn sample_repair_time(&mut self, context: &Context<'_>, index: u32) -> Option<Span> {
-        match context.faults[index as usize].when {
+        match context.scenario.faults[index as usize].when {
             FaultSchedule::At { repair_after, .. }
             | FaultSchedule::Between { repair_after, .. }
             | FaultSchedule::Outputs { repair_after, .. } => repair_after,
@@ -118,7 +117,7 @@ impl Faults {
 
     /// Schedules the next occurrence of fault `index` if it is a random fault.
     fn schedule_next_failure(&mut self, context: &mut Context<'_>, index: u32) {
-        let fault = &context.faults[index as usize];
+        let fault = &context.scenario.faults[index as usize];
         if let FaultSchedule::Random { mean_time_to_failure, .. } = fault.when {
             let stream = &mut self.states[index as usize].stream;
             let delay = sample_exponential(mean_time_to_failure, stream);
@@ -181,12 +180,12 @@ fn sample_exponential(mean: Span, stream: &mut RandomStream) -> Span {
 
 impl Core<'_, '_> {
     pub(super) fn schedule_faults(&mut self) {
-        for (index, fault) in Arc::clone(&self.context.faults).iter().enumerate() {
+        for (index, fault) in self.context.scenario.faults.iter().enumerate() {
             // The first of several joint faults stands for them all.
-            let mut joint = Fault::joint_range(&self.context.faults, index);
+            let mut joint = Fault::joint_range(&self.context.scenario.faults, index);
             if !fault.active
                 || joint.start != index
-                || !joint.any(|it| self.servers.has_part(self.context.faults[it].part))
+                || !joint.any(|it| self.servers.has_part(self.context.scenario.faults[it].part))
             {
                 continue;
             }
@@ -223,7 +222,7 @@ impl Core<'_, '_> {
     /// Returns the number of faults that are still waiting for an output or for the end of a call.
     pub(super) fn untriggered_faults(&self) -> u64 {
         let mut count = 0;
-        for (index, fault) in (0_u32..).zip(&*self.context.faults) {
+        for (index, fault) in (0_u32..).zip(&self.context.scenario.faults) {
             if !fault.needs_trigger() || !self.servers.has_part(fault.part) {
                 continue;
             }
@@ -242,7 +241,7 @@ impl Core<'_, '_> {
     /// hook fault (a line stuck off-hook) is only noted here; it takes effect when a call next
     /// ends.
     pub(super) fn on_fault(&mut self, index: u32) {
-        let faults = Arc::clone(&self.context.faults);
+        let faults = &self.context.scenario.faults;
         let fault = &faults[index as usize];
         if let Part::Hook(server) = fault.part {
             return self.servers[server].pending_stuck_lines.push_back(index);
@@ -284,7 +283,7 @@ impl Core<'_, '_> {
             }
             _ => {
                 for (position, fault) in
-                    self.servers.joint_faults(&faults, index).into_iter().enumerate()
+                    self.servers.joint_faults(faults, index).into_iter().enumerate()
                 {
                     // The effects of one failure must be complete before the next, as if the faults
                     // were separate.
@@ -299,7 +298,7 @@ impl Core<'_, '_> {
         if let Some(repair_time) = repair_after {
             return self.faults.request_repair(&mut self.context, index, repair_time);
         }
-        for fault in self.servers.joint_faults(&faults, index) {
+        for fault in self.servers.joint_faults(faults, index) {
             if let Part::Server(server) = fault.part {
                 self.servers[server].is_permanently_down = true;
                 self.unpin_journal_jobs(server);
@@ -309,7 +308,7 @@ impl Core<'_, '_> {
 
     /// Ends the pause caused by fault `index`. A pause needs no repair crew.
     pub(super) fn on_pause_end(&mut self, index: u32) {
-        if let Some(server) = self.context.faults[index as usize].paused_server() {
+        if let Some(server) = self.context.scenario.faults[index as usize].paused_server() {
             self.resume_server(server);
         }
         self.faults.schedule_next_failure(&mut self.context, index);
@@ -324,7 +323,7 @@ impl Core<'_, '_> {
         if let Some((next_fault, repair_time)) = self.faults.crews.waiting.pop_front() {
             self.faults.request_repair(&mut self.context, next_fault, repair_time);
         }
-        let faults = Arc::clone(&self.context.faults);
+        let faults = &self.context.scenario.faults;
         let fault = &faults[index as usize];
         match (fault.part, fault.slows_to) {
             (Part::Line(server) | Part::Hook(server), _) => {
@@ -345,7 +344,7 @@ impl Core<'_, '_> {
             }
             _ => {
                 for (position, fault) in
-                    self.servers.joint_faults(&faults, index).into_iter().enumerate()
+                    self.servers.joint_faults(faults, index).into_iter().enumerate()
                 {
                     // Otherwise a repaired trunk could offer a server a channel before that server
                     // has handled its restart.
@@ -507,7 +506,7 @@ impl Core<'_, '_> {
     /// Repairs the lines taken out by the oldest unrepaired occurrence of fault `index`.
     fn repair_lines(&mut self, server: ServerId, index: u32) {
         let lines = self.faults.states[index as usize].failed_lines.pop_front().unwrap_or_default();
-        let part = self.context.faults[index as usize].part;
+        let part = self.context.scenario.faults[index as usize].part;
         for line in lines {
             self.emit_repair(part, Some(line));
             let site = &mut self.servers[server];

@@ -1,9 +1,9 @@
 //! One simulation run: connects the protocol nodes (the state machine on each server), the network
 //! models and the event engine.
 //!
-//! A [`Simulation`] has five subsystems that own their state: `telephony` (the PSTN and its calls),
+//! A run has five subsystems that own their state: `telephony` (the PSTN and its calls),
 //! `lans` (LAN transfers), `faxes` (jobs and their outcomes), `faults` and `servers`. Each server
-//! is a [`crate::station`] (a node plus its resources), whose effects update the other subsystems.
+//! is a `station` (a node plus its resources), whose effects update the other subsystems.
 //! The cost of handling an event does not depend on the size of the rest of the network.
 //!
 //! Work within one subsystem is a method of that subsystem, which gets the clock and the event
@@ -28,7 +28,8 @@ mod context;
 mod detection;
 mod drain;
 mod faults;
-mod faxes;
+pub(crate) mod faxes;
+pub(crate) mod handle;
 mod health_check;
 mod lans;
 mod limits;
@@ -47,14 +48,16 @@ mod telephony;
 #[cfg(test)]
 mod tests;
 
+pub use crate::record::events::MessageFault;
 pub(crate) use access::{Access, TrunkAccess};
 pub use faxes::jobs::{Direction, Outcome};
-pub use faxes::ledger::Ledger;
+pub(crate) use faxes::ledger::Ledger;
+pub(crate) use handle::Simulation;
 pub use limits::RunStopped;
 pub use metrics::MetricsCollector;
 pub(crate) use metrics::batches::results_in_batches;
 pub(crate) use metrics::harm::classify_harm;
-pub use metrics::inspection::{JobFacts, ServerFacts, ServerLoad};
+pub(crate) use metrics::inspection::{JobFacts, ServerLoad};
 pub(crate) use metrics::state_recorder::MAX_DRAWN_SERVERS;
 pub(crate) use metrics::time_series::{results_with_state_history, results_with_time_series};
 pub(crate) use metrics::timeline::TimelineRecorder;
@@ -66,9 +69,10 @@ pub(crate) use reachability::{Served, ServiceModel, is_service_down};
 pub(crate) use reactions::{ReactionReplay, Reactions};
 pub(crate) use state_summary::StateSummary;
 
+pub(crate) use observer::Step;
 pub use observer::{
-    CallParties, Departure, DialAttempt, DialOutcome, FinishedCall, Observer, Settlement, Step,
-    Takeover, TraceEvent,
+    CallParties, Departure, DialAttempt, DialOutcome, FinishedCall, Observer, Settlement, Takeover,
+    TraceEvent,
 };
 
 use self::faxes::client_outages;
@@ -214,17 +218,12 @@ enum FollowUp {
     ReviewRedundancy,
 }
 
-/// One run of a scenario, with an observer of type `O`.
-pub struct Simulation<'s, O> {
-    state: RunState<'s, O>,
-}
-
 /// A run with the type of its observer erased. The simulator's logic is written on this type, so
 /// that it is compiled once for all observers.
 type Core<'s, 'o> = RunState<'s, dyn Observer + 'o>;
 
 /// The state of a run. A reference to it coerces to a reference to a [`Core`].
-struct RunState<'s, O: ?Sized> {
+pub(crate) struct RunState<'s, O: ?Sized> {
     context: Context<'s>,
     /// The time limit passed to the latest [`Simulation::advance`].
     time_limit: Time,
@@ -258,15 +257,18 @@ struct RunState<'s, O: ?Sized> {
 /// The result of a completed run.
 pub struct FinishedRun<O> {
     /// The run's observer.
-    pub observer: O,
+    pub(crate) observer: O,
     /// Job counts by outcome.
+    #[doc(hidden)]
     pub ledger: Ledger,
     /// The run's digest, a fingerprint for comparing runs.
+    #[doc(hidden)]
     pub digest: Digest,
     /// The number of events handled, excluding those that only send heartbeats.
+    #[doc(hidden)]
     pub events: u64,
     /// The utilisation and availability of the servers, LANs, bridges and trunks.
-    pub parts: metrics::ResourceMetrics,
+    pub(crate) parts: metrics::ResourceMetrics,
 }
 
 impl FinishedRun<()> {
@@ -370,7 +372,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
     }
 
     /// Handles the next event and all the work it triggers at the same instant. Returns `false` if
-    /// no event is due by `end`, or if the run has exceeded a limit (see [`Self::check_limits`]).
+    /// no event is due by `end`, or if the run has exceeded a limit (see `check_limits`).
     pub fn advance(&mut self, end: Time) -> bool {
         self.core_mut().step(end)
     }
@@ -397,7 +399,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
     /// # Panics
     ///
     /// Panics if an invariant is violated.
-    pub fn audit(&self) {
+    pub(crate) fn audit(&self) {
         self.core().audit();
     }
 }

@@ -60,6 +60,7 @@ pub trait Observer {
 
     /// Called when `from` sends a heartbeat over the LAN to each of `peers`. By default, reports
     /// each one as a [`TraceEvent::Heartbeat`].
+    #[doc(hidden)]
     fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
         for &to in peers {
             self.see(now, &TraceEvent::Heartbeat { from, to, way: Medium::Lan });
@@ -67,11 +68,13 @@ pub trait Observer {
     }
 
     /// Whether the observer wants to see each step of a node, through [`Observer::step`].
+    #[doc(hidden)]
     fn follows_steps(&self) -> bool {
         false
     }
 
     /// Called after a node has handled an input and before its actions are executed.
+    #[doc(hidden)]
     fn step(&mut self, _now: Time, _step: &Step<'_>) {}
 
     /// Whether each heartbeat must be reported at the time it is sent. If not, all heartbeats of an
@@ -82,16 +85,17 @@ pub trait Observer {
 
     /// Called with a job's latency breakdown when the job settles (reaches its outcome), or at the
     /// end of the run if it is still in flight.
+    #[doc(hidden)]
     fn reckon(&mut self, _now: Time, _job: &Settlement, _breakdown: &LatencyBreakdown) {}
 
     /// Called with internal details from which faxsim derives its findings, the report of what went
     /// wrong in a run and why.
     #[doc(hidden)]
-    #[expect(private_interfaces, reason = "only the observers of this crate get annotations")]
     fn annotate(&mut self, _now: Time, _annotation: &Annotation) {}
 
     /// Called after an event and all the work it triggers at the same instant, with the number of
     /// events so far and the run's digest (its fingerprint) so far.
+    #[doc(hidden)]
     fn after_event(&mut self, _now: Time, _events: u64, _digest: &Digest) {}
 
     /// Whether the simulation may leave out all notifications. Asked once, when a run starts.

@@ -172,8 +172,7 @@ impl<'s> ServiceModel<'s> {
     pub(crate) fn served_in_own_faults(&self, age: Span) -> Served {
         let failures: Vec<_> =
             self.scenario.active_faults().map(|fault| (fault.part, age)).collect();
-        let hung: Vec<_> =
-            self.scenario.active_faults().filter_map(|fault| fault.hung_part()).collect();
+        let hung: Vec<_> = self.scenario.active_faults().filter_map(Fault::hung_part).collect();
         self.served_after(&failures, &hung)
     }
 

@@ -9,4 +9,4 @@ pub(crate) mod failures;
 pub(crate) mod plan;
 pub(crate) mod report;
 pub(crate) mod results;
-pub mod what_if;
+pub(crate) mod what_if;

@@ -12,7 +12,7 @@ use crate::ids::{FacsimileId, JobId, ServerId};
 ///
 /// `W` is the value stored with each waiting document, usually the server that will dial it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct DestinationQueues<W = ServerId> {
+pub(crate) struct DestinationQueues<W = ServerId> {
     /// The number of calls in progress to each destination.
     active_calls: SortedMap<FacsimileId, u32>,
     /// Waiting documents, keyed by destination, priority (lower goes first) and job. Older jobs
@@ -31,13 +31,13 @@ impl<W> Default for DestinationQueues<W> {
 
 impl<W> DestinationQueues<W> {
     /// Records the start of a call to `to`.
-    pub fn start_call(&mut self, to: FacsimileId) {
+    pub(crate) fn start_call(&mut self, to: FacsimileId) {
         self.active_calls.insert(to, self.calls(to) + 1);
     }
 
     /// Records the end of a call to `to`. Returns whether a document is waiting for that
     /// destination. Panics if no such call is in progress.
-    pub fn end_call(&mut self, to: FacsimileId) -> bool {
+    pub(crate) fn end_call(&mut self, to: FacsimileId) -> bool {
         let calls =
             self.active_calls.get_mut(to).expect("a call to this destination is in progress");
         *calls -= 1;
@@ -48,30 +48,30 @@ impl<W> DestinationQueues<W> {
     }
 
     /// Returns the number of calls in progress to `to`.
-    pub fn calls(&self, to: FacsimileId) -> u32 {
+    pub(crate) fn calls(&self, to: FacsimileId) -> u32 {
         self.active_calls.get(to).copied().unwrap_or_default()
     }
 
     /// Queues a document until a call to its destination ends, and stores the value `waiter` with
     /// it. A lower `priority` goes first.
-    pub fn enqueue(&mut self, (to, priority, job): (FacsimileId, u8, JobId), waiter: W) {
+    pub(crate) fn enqueue(&mut self, (to, priority, job): (FacsimileId, u8, JobId), waiter: W) {
         self.waiting.insert((to, priority, job), waiter);
     }
 
     /// Removes the document with the given destination, priority and job from its queue. Returns
     /// the value stored with it, if it was queued.
-    pub fn remove(&mut self, key: (FacsimileId, u8, JobId)) -> Option<W> {
+    pub(crate) fn remove(&mut self, key: (FacsimileId, u8, JobId)) -> Option<W> {
         self.waiting.remove(&key)
     }
 
     /// Removes the next document for `to`, and returns its job and its stored value.
-    pub fn next(&mut self, to: FacsimileId) -> Option<(JobId, W)> {
+    pub(crate) fn next(&mut self, to: FacsimileId) -> Option<(JobId, W)> {
         let key = self.waiting_for(to).next()?;
         self.waiting.remove(&key).map(|waiter| (key.2, waiter))
     }
 
     /// Returns the job of the next document for `to`, without removing it.
-    pub fn first(&self, to: FacsimileId) -> Option<JobId> {
+    pub(crate) fn first(&self, to: FacsimileId) -> Option<JobId> {
         self.waiting_for(to).next().map(|(.., job)| job)
     }
 
@@ -96,39 +96,34 @@ impl<W> DestinationQueues<W> {
     }
 
     /// Returns whether `job` is queued.
-    pub fn has(&self, job: JobId) -> bool {
+    pub(crate) fn has(&self, job: JobId) -> bool {
         self.waiting.keys().any(|&(.., queued_job)| queued_job == job)
     }
 
     /// Returns the queued jobs whose stored value satisfies `predicate`.
-    pub fn jobs_where(&self, predicate: impl Fn(&W) -> bool) -> Vec<JobId> {
+    pub(crate) fn jobs_where(&self, predicate: impl Fn(&W) -> bool) -> Vec<JobId> {
         let matching = self.waiting.iter().filter(|(_, waiter)| predicate(waiter));
         matching.map(|(&(.., job), _)| job).collect()
     }
 
     /// Clears the mark that [`Self::mark_awaiting_line`] set for destination `to`. Call this before
     /// trying to dial `to` again.
-    pub fn clear_awaiting_line(&mut self, to: FacsimileId) {
+    pub(crate) fn clear_awaiting_line(&mut self, to: FacsimileId) {
         self.awaiting_line.remove(&to);
     }
 
     /// Records that the next document for `to` found no idle line.
-    pub fn mark_awaiting_line(&mut self, to: FacsimileId) {
+    pub(crate) fn mark_awaiting_line(&mut self, to: FacsimileId) {
         self.awaiting_line.insert(to);
     }
 
     /// Returns a destination whose next document is waiting for an idle line.
-    pub fn first_awaiting_line(&self) -> Option<FacsimileId> {
+    pub(crate) fn first_awaiting_line(&self) -> Option<FacsimileId> {
         self.awaiting_line.first().copied()
     }
 }
 
-impl DestinationQueues {
-    /// Returns the queued jobs that `server` will dial.
-    pub fn jobs_of(&self, server: ServerId) -> Vec<JobId> {
-        self.jobs_where(|&dialler| dialler == server)
-    }
-}
+impl DestinationQueues {}
 
 #[cfg(test)]
 mod tests {
@@ -144,7 +139,10 @@ mod tests {
             queues.enqueue((TO, priority, JobId(job)), server);
         }
         queues.enqueue((FacsimileId(5), 0, JobId(1)), server_a);
-        assert_eq!(queues.jobs_of(server_a), [JobId(5), JobId(3), JobId(1)]);
+        assert_eq!(
+            queues.jobs_where(|&dialler| dialler == server_a),
+            [JobId(5), JobId(3), JobId(1)]
+        );
         assert!(queues.calls(TO) == 1 && queues.end_call(TO) && queues.calls(TO) == 0);
         assert_eq!(queues.next(TO), Some((JobId(5), server_a)));
         assert_eq!(queues.remove((TO, 100, JobId(2))), Some(server_b));

@@ -15,28 +15,28 @@ use crate::units::Octets;
 /// A snapshot of a server's parts, taken for a diagnosis.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
-pub struct ResourceStatus {
+pub(crate) struct ResourceStatus {
     /// Whether free disk space would be at or below the low-water mark after storing the pending
     /// page or making the requested reservation.
-    pub storage_is_short: bool,
+    pub(crate) storage_is_short: bool,
     /// Whether the pending page (received in a call, but not stored yet) or the requested
     /// reservation fits on the disk.
     pub fits: bool,
     /// Whether the fax modem works ("FAX communication control", reference numeral 63 in the
     /// patent).
-    pub unit_works: bool,
+    pub(crate) unit_works: bool,
     /// Whether image processing works (reference numeral 62 in the patent).
-    pub imaging_works: bool,
+    pub(crate) imaging_works: bool,
     /// Lines that are idle and not reserved.
     pub idle_lines: u32,
     /// The number of idle lines that the server keeps for its own clients.
-    pub own_lines: u32,
+    pub(crate) own_lines: u32,
     /// Total lines in service.
-    pub lines_in_all: u32,
+    pub(crate) lines_in_all: u32,
     /// Free disk space.
-    pub memory: Octets,
+    pub(crate) memory: Octets,
     /// Total disk capacity.
-    pub memory_in_all: Octets,
+    pub(crate) memory_in_all: Octets,
     /// The size of the job's document received so far, including the pending page.
     pub size: Octets,
 }
@@ -45,7 +45,7 @@ impl ResourceStatus {
     /// Returns the result of a diagnosis of `parts`: which of them are unusable, and the free
     /// capacity. `subject` is the reason for the diagnosis. If a peer asks for help because it
     /// lacks a part, the lines that this server keeps for its own clients count as unavailable.
-    pub fn findings(&self, parts: Parts, subject: &DiagnosisReason) -> DiagnosisResult {
+    pub(crate) fn findings(&self, parts: Parts, subject: &DiagnosisReason) -> DiagnosisResult {
         let available_lines = match subject {
             DiagnosisReason::Peer { about: RequestTopic::Trouble(_), .. } => {
                 self.idle_lines.saturating_sub(self.own_lines)

@@ -15,7 +15,7 @@ use crate::units::Octets;
 /// that started the encoding. Cleared when the server crashes. `J` is the value stored for each
 /// waiting job, usually just its ID.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct PendingEncodings<J = JobId>(BTreeMap<JobId, SmallVec<[J; 4]>>);
+pub(crate) struct PendingEncodings<J = JobId>(BTreeMap<JobId, SmallVec<[J; 4]>>);
 
 impl<J> Default for PendingEncodings<J> {
     fn default() -> Self {
@@ -26,7 +26,7 @@ impl<J> Default for PendingEncodings<J> {
 impl<J> PendingEncodings<J> {
     /// Registers that `job` needs `image` encoded. Returns `true` if the caller must start the
     /// encoding, and `false` if `job` was queued behind an encoding in progress.
-    pub fn request(&mut self, image: JobId, job: J) -> bool {
+    pub(crate) fn request(&mut self, image: JobId, job: J) -> bool {
         match self.0.get_mut(&image) {
             Some(waiting) => waiting.push(job),
             None => return self.0.insert(image, SmallVec::new()).is_none(),
@@ -36,17 +36,12 @@ impl<J> PendingEncodings<J> {
 
     /// Ends the encoding of `image`, whether it succeeded or failed. Returns the jobs that were
     /// waiting for it.
-    pub fn finish(&mut self, image: JobId) -> SmallVec<[J; 4]> {
+    pub(crate) fn finish(&mut self, image: JobId) -> SmallVec<[J; 4]> {
         self.0.remove(&image).unwrap_or_default()
     }
 }
 
-impl PendingEncodings {
-    /// Returns whether `job` is waiting for an image that is being encoded for another job.
-    pub fn has(&self, job: JobId) -> bool {
-        self.0.values().any(|waiting| waiting.contains(&job))
-    }
-}
+impl PendingEncodings {}
 
 impl<K, H> ServerState<K, H> {
     /// Returns whether `job` is waiting for an image that is being encoded for another job.

@@ -16,12 +16,12 @@ pub struct TransferKey {
     /// The number that the sender assigned to this attempt to hand the document over.
     pub round: HandoverId,
     /// The reason for the transfer.
-    pub purpose: HandoverPurpose,
+    pub(crate) purpose: HandoverPurpose,
 }
 
 impl TransferKey {
     /// Returns the input for the receiver when the document starts to arrive.
-    pub const fn start_input(&self) -> Input {
+    pub(crate) const fn start_input(&self) -> Input {
         let Self { from, job, round, .. } = *self;
         Input::Arriving { from, job, round }
     }
@@ -29,7 +29,7 @@ impl TransferKey {
     /// Returns the inputs that report the end of the transfer, each with the server to notify. The
     /// sender is always notified. The receiver is notified only if the transfer had `started` but
     /// is not `complete`; a complete document arrives as a message instead.
-    pub fn end_inputs(
+    pub(crate) fn end_inputs(
         &self,
         started: bool,
         complete: bool,

@@ -11,7 +11,7 @@
 //! | `addressing` | Checking the servers, jobs, clients and numbers that a custom protocol names |
 //! | `documents` | Adding documents from terminals and peers to the [storage](Storage), and deleting them |
 //! | `page` | Storing or relaying each [page](PageState) of an inbound call, and confirming it |
-//! | `diagnosis` | Checking the [status](ResourceStatus) of parts, and [reserving](Reservations) them for peers |
+//! | `diagnosis` | Checking the [status](diagnosis::ResourceStatus) of parts, and [reserving](Reservations) them for peers |
 //! | `encoding` | [Encoding](PendingEncodings) an image once for all jobs that share it |
 //! | `dialling` | [Queueing](DestinationQueues) for a destination number, and seizing a line |
 //! | `handover` | [Transfers](TransferKey) of documents to peers |
@@ -40,20 +40,18 @@ mod volatile;
 
 use std::ops::Deref;
 
-pub use crate::storage::{IncomingKey, SpaceLevel, Storage};
+pub(crate) use crate::storage::{IncomingKey, SpaceLevel, Storage};
 pub(crate) use addressing::{JobAddresses, find_wrong_address};
-pub use destinations::DestinationQueues;
-pub use diagnosis::ResourceStatus;
-pub use encoding::PendingEncodings;
-pub use handover::TransferKey;
+pub(crate) use destinations::DestinationQueues;
+pub(crate) use encoding::PendingEncodings;
+pub(crate) use handover::TransferKey;
 pub(crate) use interface::{
     DiagnosisRequest, DocumentInfo, Environment, Event, ImagingState, ResourceReadings,
     StationEffect,
 };
-pub use outages::restart_inputs;
-pub use page::PageState;
-pub use reservations::{Reservation, Reservations};
-pub use volatile::VolatileState;
+pub(crate) use page::PageState;
+pub(crate) use reservations::{Reservation, Reservations};
+pub(crate) use volatile::VolatileState;
 
 use crate::ids::{JobId, ServerId};
 use crate::ordering::CollectByInsertion as _;

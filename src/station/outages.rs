@@ -10,7 +10,7 @@ use crate::protocol::{CallEnd, Input, Timer};
 ///
 /// If the disk failed while the server was down, the node must be notified of the failure before
 /// these inputs. Otherwise it would resume work on documents that are lost.
-pub const fn restart_inputs(congested: bool, draining: bool) -> [Input; 3] {
+pub(crate) const fn restart_inputs(congested: bool, draining: bool) -> [Input; 3] {
     [Input::Restarted, Input::Congestion(congested), Input::Drain(draining)]
 }
 

@@ -9,7 +9,7 @@ use crate::units::Octets;
 
 /// The location of a page that has not been confirmed yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum PageState {
+pub(crate) enum PageState {
     /// Received in the call, but neither stored nor relayed.
     #[default]
     Waits,
@@ -28,13 +28,13 @@ pub enum PageState {
 impl PageState {
     /// Returns whether the page is not in this server's own storage. This includes a page that is
     /// being relayed or that a helper has stored.
-    pub const fn is_unstored(self) -> bool {
+    pub(crate) const fn is_unstored(self) -> bool {
         !matches!(self, Self::Stored)
     }
 
     /// Marks the page as being relayed to a helper, unless it is stored locally. If `confirm` is
     /// true, the page is to be confirmed as soon as its transfer starts.
-    pub const fn relay(&mut self, confirm: bool) {
+    pub(crate) const fn relay(&mut self, confirm: bool) {
         if self.is_unstored() {
             *self = Self::Relaying { confirm };
         }
@@ -43,7 +43,7 @@ impl PageState {
     /// Records that the helper has stored the page. Returns whether the protocol node must be
     /// notified, which is the case if the node has been waiting for this before confirming the
     /// page.
-    pub const fn complete_relay(&mut self) -> bool {
+    pub(crate) const fn complete_relay(&mut self) -> bool {
         let is_awaited = matches!(self, Self::Relaying { confirm: false });
         if is_awaited {
             *self = Self::Relayed;
@@ -53,7 +53,7 @@ impl PageState {
 
     /// Records that the transfer to the helper was aborted. The helper discards what it received,
     /// so the page returns to [`Self::Waits`] unless it is stored locally.
-    pub const fn abort_relay(&mut self) {
+    pub(crate) const fn abort_relay(&mut self) {
         if self.is_unstored() {
             *self = Self::Waits;
         }
@@ -61,7 +61,7 @@ impl PageState {
 
     /// Returns whether the page may be confirmed: a server has it, or will get it without the
     /// facsimile resending it.
-    pub const fn is_safe(self) -> bool {
+    pub(crate) const fn is_safe(self) -> bool {
         !matches!(self, Self::Waits | Self::Relaying { confirm: false })
     }
 }

@@ -14,18 +14,18 @@ use crate::units::Octets;
 /// The resources reserved for one job of a peer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub struct Reservation {
+pub(crate) struct Reservation {
     /// Reserved storage space.
     pub room: Octets,
     /// Whether an outbound line is reserved for sending the document.
-    pub to_dial: bool,
+    pub(crate) to_dial: bool,
     /// Whether an inbound line is reserved for the call that hands the document over.
-    pub to_be_called: bool,
+    pub(crate) to_be_called: bool,
 }
 
 impl Reservation {
     /// Returns the number of reserved lines.
-    pub fn lines(self) -> u32 {
+    pub(crate) fn lines(self) -> u32 {
         u32::from(self.to_dial) + u32::from(self.to_be_called)
     }
 
@@ -37,7 +37,7 @@ impl Reservation {
     /// line. For [`RequestTopic::Trouble`] (the peer asks for help), it is the space and the
     /// outbound line.
     #[must_use]
-    pub fn renew(&mut self, topic: RequestTopic) -> Self {
+    pub(crate) fn renew(&mut self, topic: RequestTopic) -> Self {
         let remaining = match topic {
             RequestTopic::LineUse => Self { to_be_called: false, ..*self },
             RequestTopic::Trouble(_) => Self { to_be_called: self.to_be_called, ..Self::default() },
@@ -54,7 +54,7 @@ impl Reservation {
     /// Adds `space` to the reservation. If `line` is true, also adds a line: an inbound one for
     /// [`RequestTopic::LineUse`], and an outbound one for a request for help
     /// ([`RequestTopic::Trouble`]).
-    pub fn add(&mut self, topic: RequestTopic, space: Octets, line: bool) {
+    pub(crate) fn add(&mut self, topic: RequestTopic, space: Octets, line: bool) {
         self.room += space;
         match topic {
             RequestTopic::LineUse => self.to_be_called |= line,
@@ -65,7 +65,7 @@ impl Reservation {
 
 /// All reservations of a server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Reservations {
+pub(crate) struct Reservations {
     /// The non-empty reservations, keyed by job and requester.
     by_job: BTreeMap<(JobId, ServerId), Reservation>,
     /// The total number of reserved lines.
@@ -75,7 +75,7 @@ pub struct Reservations {
 impl Reservations {
     /// Applies `change` to the reservation for `job` of `requester`. An empty reservation is
     /// removed.
-    pub fn change<R>(
+    pub(crate) fn change<R>(
         &mut self,
         requester: ServerId,
         job: JobId,
@@ -95,7 +95,7 @@ impl Reservations {
 
     /// Drops all reserved space after a storage failure. Returns the job of each reservation that
     /// became empty.
-    pub fn drop_space(&mut self) -> Vec<JobId> {
+    pub(crate) fn drop_space(&mut self) -> Vec<JobId> {
         let mut emptied = Vec::new();
         self.by_job.retain(|&(job, _), reservation| {
             reservation.room = Octets::ZERO;
@@ -108,14 +108,14 @@ impl Reservations {
     }
 
     /// Releases the space of all these reservations in `storage`.
-    pub fn release_space(&self, storage: &mut Storage) {
+    pub(crate) fn release_space(&self, storage: &mut Storage) {
         for &(job, requester) in self.by_job.keys() {
             storage.release_reservation(job, requester);
         }
     }
 
     /// Returns the reservation for `job` of `requester`, which is empty if there is none.
-    pub fn get(&self, requester: ServerId, job: JobId) -> Reservation {
+    pub(crate) fn get(&self, requester: ServerId, job: JobId) -> Reservation {
         self.by_job.get(&(job, requester)).copied().unwrap_or_default()
     }
 
@@ -124,20 +124,20 @@ impl Reservations {
     }
 
     /// Returns whether anything is reserved for `job`.
-    pub fn contains_job(&self, job: JobId) -> bool {
+    pub(crate) fn contains_job(&self, job: JobId) -> bool {
         !self.by_job.is_empty() && self.for_job(job).next().is_some()
     }
 
     /// Returns the ID of the peer whose reservation includes an outbound line for sending `job`, or
     /// `None` if no such line is reserved.
-    pub fn line_to_dial(&self, job: JobId) -> Option<ServerId> {
+    pub(crate) fn line_to_dial(&self, job: JobId) -> Option<ServerId> {
         self.for_job(job)
             .find(|(_, reservation)| reservation.to_dial)
             .map(|(&(_, requester), _)| requester)
     }
 
     /// Consumes the outbound line reserved for sending `job`. Returns whether there was one.
-    pub fn use_line_to_dial(&mut self, job: JobId) -> bool {
+    pub(crate) fn use_line_to_dial(&mut self, job: JobId) -> bool {
         let requester = self.line_to_dial(job);
         requester.is_some_and(|requester| {
             self.change(requester, job, |reservation| std::mem::take(&mut reservation.to_dial))
@@ -146,38 +146,33 @@ impl Reservations {
 
     /// Consumes the inbound line reserved for the call in which `requester` hands `job` over.
     /// Returns whether there was one.
-    pub fn use_line_to_be_called(&mut self, requester: ServerId, job: JobId) -> bool {
+    pub(crate) fn use_line_to_be_called(&mut self, requester: ServerId, job: JobId) -> bool {
         self.change(requester, job, |reservation| std::mem::take(&mut reservation.to_be_called))
     }
 
     /// Returns the total number of reserved lines.
-    pub fn lines(&self) -> u32 {
+    pub(crate) fn lines(&self) -> u32 {
         self.lines
     }
 
-    /// Returns the total reserved space.
-    pub fn reserved_space(&self) -> Octets {
-        self.by_job.values().map(|reservation| reservation.room).sum()
-    }
-
     /// Iterates over all reservations, each with its requester and job.
-    pub fn all(&self) -> impl Iterator<Item = (ServerId, JobId, Reservation)> {
+    pub(crate) fn all(&self) -> impl Iterator<Item = (ServerId, JobId, Reservation)> {
         self.by_job.iter().map(|(&(job, requester), &reservation)| (requester, job, reservation))
     }
 
     /// Returns the number of reservations.
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.by_job.len()
     }
 
     /// Returns whether there are no reservations.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.by_job.is_empty()
     }
 
     /// Returns a copy in which every server ID is replaced according to `map_id`.
     #[must_use]
-    pub fn renamed(&self, map_id: &impl Fn(ServerId) -> ServerId) -> Self {
+    pub(crate) fn renamed(&self, map_id: &impl Fn(ServerId) -> ServerId) -> Self {
         let entries =
             self.all().map(|(requester, job, reservation)| ((job, map_id(requester)), reservation));
         Self { by_job: entries.collect_by_insertion(), lines: self.lines }
@@ -195,6 +190,10 @@ mod tests {
     /// line.
     const SHORTAGE: RequestTopic = RequestTopic::Trouble(Part::Line);
 
+    fn reserved_space(reservations: &Reservations) -> Octets {
+        reservations.all().map(|(.., reservation)| reservation.room).sum()
+    }
+
     #[test]
     fn renew_releases_only_the_resources_of_the_same_topic() {
         let mut reservations = Reservations::default();
@@ -203,7 +202,7 @@ mod tests {
         reservations.change(REQUESTER, JOB, |reservation| {
             reservation.add(RequestTopic::LineUse, Octets::ZERO, true);
         });
-        assert_eq!((reservations.lines(), reservations.reserved_space()), (2, space));
+        assert_eq!((reservations.lines(), reserved_space(&reservations)), (2, space));
         let released_for_call = reservations
             .change(REQUESTER, JOB, |reservation| reservation.renew(RequestTopic::LineUse));
         assert_eq!((released_for_call.lines(), released_for_call.room), (1, Octets::ZERO));
@@ -221,7 +220,7 @@ mod tests {
         reservations
             .change(REQUESTER, JobId(8), |reservation| reservation.add(SHORTAGE, space, false));
         assert_eq!(reservations.drop_space(), [JobId(8)]);
-        assert_eq!((reservations.lines(), reservations.reserved_space()), (1, Octets::ZERO));
+        assert_eq!((reservations.lines(), reserved_space(&reservations)), (1, Octets::ZERO));
     }
 
     #[test]

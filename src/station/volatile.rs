@@ -11,7 +11,7 @@ use crate::units::Octets;
 /// value stored with each armed timer, such as the key for cancelling it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub struct VolatileState<K = ()> {
+pub(crate) struct VolatileState<K = ()> {
     /// Reservations for peers.
     pub promises: Reservations,
     /// Armed timers.
@@ -39,7 +39,7 @@ impl<K> VolatileState<K> {
     /// Clears the state, as a crash does, and returns the previous contents. An injected bug may
     /// keep the reservations, or cause a later timer to be dropped.
     #[must_use]
-    pub fn crash(&mut self) -> Self {
+    pub(crate) fn crash(&mut self) -> Self {
         let mut before = std::mem::replace(self, Self::with_mutant(self.mutant));
         match self.mutant {
             Some(Mutant::PromiseOutlivesStop) => {
@@ -54,7 +54,7 @@ impl<K> VolatileState<K> {
     /// Releases the part of a job's reservation that concerns `topic`, and returns that part. This
     /// is only the first step of a renewal: a repeated request of `requester` (the peer that holds
     /// the reservation) can then reserve the same resources again.
-    pub fn renew(
+    pub(crate) fn renew(
         &mut self,
         storage: &mut Storage,
         (requester, job): (ServerId, JobId),
@@ -69,7 +69,7 @@ impl<K> VolatileState<K> {
 
     /// Reserves `space` and, if `line` is true, a line for a job of `requester`. `topic` determines
     /// whether the line is inbound or outbound; see [`Reservation::add`].
-    pub fn reserve(
+    pub(crate) fn reserve(
         &mut self,
         storage: &mut Storage,
         (requester, job): (ServerId, JobId),
@@ -83,7 +83,7 @@ impl<K> VolatileState<K> {
     }
 
     /// Releases the whole reservation for a job of `requester`, and returns it.
-    pub fn free(
+    pub(crate) fn free(
         &mut self,
         storage: &mut Storage,
         (requester, job): (ServerId, JobId),
@@ -94,13 +94,18 @@ impl<K> VolatileState<K> {
 
     /// Records that another `octets` of `document` have arrived. The data uses up the document's
     /// reserved space first.
-    pub fn receive_chunk(&mut self, storage: &mut Storage, document: IncomingKey, octets: Octets) {
+    pub(crate) fn receive_chunk(
+        &mut self,
+        storage: &mut Storage,
+        document: IncomingKey,
+        octets: Octets,
+    ) {
         storage.append_incoming(document, octets);
         self.sync_reserved_space(storage, document);
     }
 
     /// Records that `document` has arrived completely and needs no more space.
-    pub fn complete_transfer(&mut self, storage: &mut Storage, document: IncomingKey) {
+    pub(crate) fn complete_transfer(&mut self, storage: &mut Storage, document: IncomingKey) {
         storage.complete_incoming(document);
         self.sync_reserved_space(storage, document);
     }

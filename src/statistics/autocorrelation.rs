@@ -36,7 +36,7 @@ impl SuccessiveDifferences {
     }
 
     /// Ends the current sequence, so that the next value starts a new one.
-    pub const fn end_sequence(&mut self) {
+    pub(crate) const fn end_sequence(&mut self) {
         self.last = None;
     }
 

@@ -5,7 +5,7 @@ use statrs::distribution::{Binomial, DiscreteCDF};
 /// Returns how many of `checks` independent checks may fail by chance alone, if each fails with
 /// `failure_probability`. This is the upper quantile of the binomial distribution: the smallest
 /// count that is exceeded with a probability of at most `risk`.
-pub fn max_chance_failures(checks: usize, failure_probability: f64, risk: f64) -> usize {
+pub(crate) fn max_chance_failures(checks: usize, failure_probability: f64, risk: f64) -> usize {
     let distribution = Binomial::new(failure_probability, checks as u64)
         .expect("the probability is between 0 and 1");
     // The tolerance keeps a tail probability that equals `risk` from being rounded above it.

@@ -36,7 +36,7 @@ pub(crate) fn occupancy(channels: u32, classes: &[(u32, f64)]) -> Vec<f64> {
 
 /// Erlang C: returns the probability that a call finds all `lines` busy and has to wait, for
 /// exponential holding times. Returns 1 if the lines cannot carry the `offered` traffic.
-pub fn delay(lines: u32, offered: f64) -> f64 {
+pub(crate) fn delay(lines: u32, offered: f64) -> f64 {
     let n = f64::from(lines);
     if offered >= n {
         return 1.0;
@@ -47,7 +47,7 @@ pub fn delay(lines: u32, offered: f64) -> f64 {
 
 /// Erlang C: returns the fraction of calls that wait longer than `wait`, which is measured in units
 /// of the mean holding time.
-pub fn delay_beyond(lines: u32, offered: f64, wait: f64) -> f64 {
+pub(crate) fn delay_beyond(lines: u32, offered: f64, wait: f64) -> f64 {
     let spare_erlangs = f64::from(lines) - offered;
     if spare_erlangs <= 0.0 {
         1.0
@@ -58,14 +58,14 @@ pub fn delay_beyond(lines: u32, offered: f64, wait: f64) -> f64 {
 
 /// Erlang C: returns the mean wait over all calls, in units of the mean holding time, or `None` if
 /// the lines cannot carry the traffic.
-pub fn mean_wait(lines: u32, offered: f64) -> Option<f64> {
+pub(crate) fn mean_wait(lines: u32, offered: f64) -> Option<f64> {
     let spare_erlangs = f64::from(lines) - offered;
     (spare_erlangs > 0.0).then(|| delay(lines, offered) / spare_erlangs)
 }
 
 /// Returns the smallest number of lines in `1..=max_lines` that satisfies `is_enough`, or `None` if
 /// there is none. The predicate must be monotonic: once true, it is true for all larger numbers.
-pub fn min_lines(max_lines: u32, is_enough: impl Fn(u32) -> bool) -> Option<u32> {
+pub(crate) fn min_lines(max_lines: u32, is_enough: impl Fn(u32) -> bool) -> Option<u32> {
     let (mut too_few, mut enough) = (0, 1);
     while !is_enough(enough) {
         if enough == max_lines {

@@ -3,7 +3,7 @@
 /// Returns Jain's fairness index (Jain, Chiu and Hawe, DEC-TR-301, 1984): the squared sum divided
 /// by n times the sum of squares. The index is 1 if all loads are equal, and 1/n if only one is
 /// non-zero. Returns `None` if there is no load.
-pub fn jain(loads: &[f64]) -> Option<f64> {
+pub(crate) fn jain(loads: &[f64]) -> Option<f64> {
     let sum: f64 = loads.iter().sum();
     let sum_of_squares: f64 = loads.iter().map(|load| load * load).sum();
     (sum_of_squares > 0.0).then(|| sum * sum / (loads.len() as f64 * sum_of_squares))
@@ -11,14 +11,14 @@ pub fn jain(loads: &[f64]) -> Option<f64> {
 
 /// Returns the standard deviation of the loads divided by their mean: 0 if all are equal, and
 /// sqrt(n - 1) if only one is non-zero. Returns `None` if there is no load.
-pub fn coefficient_of_variation(loads: &[f64]) -> Option<f64> {
+pub(crate) fn coefficient_of_variation(loads: &[f64]) -> Option<f64> {
     // Jain's index equals 1 / (1 + cv^2).
     jain(loads).map(|index| (1.0 / index - 1.0).max(0.0).sqrt())
 }
 
 /// Returns the peak-to-mean ratio: 1 if all loads are equal, and n if only one is non-zero. Returns
 /// `None` if there is no load.
-pub fn largest_to_mean(loads: &[f64]) -> Option<f64> {
+pub(crate) fn largest_to_mean(loads: &[f64]) -> Option<f64> {
     let sum: f64 = loads.iter().sum();
     let largest = loads.iter().copied().fold(0.0, f64::max);
     (sum > 0.0).then(|| largest * loads.len() as f64 / sum)

@@ -56,7 +56,7 @@ pub fn mean(sample: &[f64], confidence: f64) -> Option<MeanEstimate> {
 }
 
 /// Like [`mean`], but for a sample given by its moments.
-pub fn mean_from_moments(sample: &Moments, confidence: f64) -> Option<MeanEstimate> {
+pub(crate) fn mean_from_moments(sample: &Moments, confidence: f64) -> Option<MeanEstimate> {
     let value = sample.mean()?;
     let interval = sample.standard_error().map(|std_error| {
         let half_width = t_quantile((sample.count() - 1) as f64, confidence) * std_error;

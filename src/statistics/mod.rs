@@ -1,12 +1,12 @@
 //! Statistical estimators, tests and queueing formulas. Independent of the simulation.
 
-pub mod autocorrelation;
-pub mod binomial;
-pub mod erlang;
+pub(crate) mod autocorrelation;
+pub(crate) mod binomial;
+pub(crate) mod erlang;
 pub(crate) mod estimate;
-pub mod fairness;
-pub mod interval;
-pub mod moments;
-pub mod quantiles;
-pub mod significance;
-pub mod warm_up;
+pub(crate) mod fairness;
+pub(crate) mod interval;
+pub(crate) mod moments;
+pub(crate) mod quantiles;
+pub(crate) mod significance;
+pub(crate) mod warm_up;

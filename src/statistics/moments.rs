@@ -52,7 +52,7 @@ impl Moments {
     }
 
     /// Returns the standard error of the mean, or `None` for fewer than two values.
-    pub fn standard_error(&self) -> Option<f64> {
+    pub(crate) fn standard_error(&self) -> Option<f64> {
         self.variance().map(|variance| (variance / self.count as f64).sqrt())
     }
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 /// The maximum number of values that are stored individually. When another value is added, the
 /// stored ones are moved into buckets.
-pub const MAX_EXACT_VALUES: usize = 1 << 17;
+pub(crate) const MAX_EXACT_VALUES: usize = 1 << 17;
 
 /// The number of quantiles up to which selecting each is faster than sorting all values.
 const MAX_SELECTIONS: usize = 4;
@@ -16,11 +16,11 @@ const SIGNIFICANT_BITS: u32 = 13;
 
 /// The maximum width of a bucket relative to its values. This bounds the relative error of a
 /// quantile when there are more than [`MAX_EXACT_VALUES`] values.
-pub const MAX_RELATIVE_ERROR: f64 = 1.0 / (1 << (SIGNIFICANT_BITS - 1)) as f64;
+pub(crate) const MAX_RELATIVE_ERROR: f64 = 1.0 / (1 << (SIGNIFICANT_BITS - 1)) as f64;
 
 /// Collects integer values and estimates their quantiles.
 #[derive(Clone, Debug, Default)]
-pub struct QuantileSketch {
+pub(crate) struct QuantileSketch {
     exact_values: Vec<u64>,
     buckets: BTreeMap<u64, Bucket>,
 }
@@ -35,13 +35,13 @@ struct Bucket {
 
 impl QuantileSketch {
     /// Returns the number of values.
-    pub fn count(&self) -> u64 {
+    pub(crate) fn count(&self) -> u64 {
         self.exact_values.len() as u64
             + self.buckets.values().map(|bucket| bucket.count).sum::<u64>()
     }
 
     /// Adds a value.
-    pub fn add(&mut self, value: u64) {
+    pub(crate) fn add(&mut self, value: u64) {
         if self.exact_values.len() == MAX_EXACT_VALUES {
             self.flush_to_buckets();
         }
@@ -49,7 +49,7 @@ impl QuantileSketch {
     }
 
     /// Adds all values of `other`.
-    pub fn add_all(&mut self, other: &Self) {
+    pub(crate) fn add_all(&mut self, other: &Self) {
         for (&key, bucket) in &other.buckets {
             self.merge_bucket(key, *bucket);
         }
@@ -83,7 +83,7 @@ impl QuantileSketch {
     /// Returns the quantile at each level in `basis_points` (hundredths of a percent): the smallest
     /// value such that at least that fraction of all values is less than or equal to it. Returns
     /// zeros for an empty sample.
-    pub fn quantiles<const N: usize>(&self, basis_points: [u32; N]) -> [u64; N] {
+    pub(crate) fn quantiles<const N: usize>(&self, basis_points: [u32; N]) -> [u64; N] {
         let count = self.count();
         let rank = |level: u32| (u128::from(count) * u128::from(level)).div_ceil(10_000) as u64;
         let mut sketch = self.clone();

@@ -16,7 +16,7 @@ const MIN_BATCHES: usize = 10;
 ///
 /// Returns `None` if the minimum lies at that limit, which suggests that the warm-up lasts longer,
 /// or if there are fewer than ten batches.
-pub fn mser5(observations: &[f64]) -> Option<usize> {
+pub(crate) fn mser5(observations: &[f64]) -> Option<usize> {
     let means: Vec<f64> = observations
         .chunks_exact(BATCH_SIZE)
         .map(|batch| batch.iter().sum::<f64>() / BATCH_SIZE as f64)

@@ -10,71 +10,26 @@
 //! has no access to a clock, a random number generator or document sizes. This module must not
 //! depend on the network model.
 
+pub(crate) mod built_in;
 pub(crate) mod crash;
 mod node;
 mod registered;
-mod registry;
+pub(crate) mod registry;
 pub(crate) mod step_log;
 
-pub use crate::protocol::DispatcherAction;
+pub(crate) use crate::protocol::DispatcherAction;
 pub use crate::protocol::shared_queue::SharedQueueSettings;
-pub use node::DynNode;
+pub(crate) use built_in::{BUILT_IN_POLICIES, PolicyInfo};
+pub(crate) use node::DynNode;
 pub use registered::RegisteredProtocol;
 pub(crate) use registered::{BrokenInvariant, ProgramIdentity};
-pub use registry::{Entry, added, entries, register};
+pub use registry::{Entry, register};
+pub(crate) use registry::{added, entries};
 pub(crate) use registry::{generic_entries, has_programs, register_programs};
 
 use crate::protocol::{
     self, Assumptions, HardenedSettings, Mutant, PropertyKind, ideal_pool, shared_queue,
 };
-
-/// The name and description of a policy.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct PolicyInfo {
-    /// The name used in scenarios.
-    pub name: &'static str,
-    /// A one-line description.
-    pub about: &'static str,
-}
-
-/// The built-in policies. [`entries`] also includes those that downstream code registers.
-///
-/// "The patent" is the fax server patent that this crate simulates. Its invention is the policy
-/// named `seed`, or `patent`; the name has nothing to do with random seeds.
-pub const BUILT_IN_POLICIES: [PolicyInfo; 8] = [
-    PolicyInfo {
-        name: "conventional",
-        about: "standalone servers with no load sharing (figures 6 and 7 of the patent)",
-    },
-    PolicyInfo {
-        name: "seed",
-        about: "the patent as written: servers ask their peers to take over faxes",
-    },
-    PolicyInfo {
-        name: "hardened",
-        about: "a fault-tolerant version of the patent: takeovers lose no faxes",
-    },
-    PolicyInfo {
-        name: "static-proxy",
-        about: "faxes that a server cannot send overflow to one fixed peer",
-    },
-    PolicyInfo {
-        name: "ordered-list",
-        about: "faxes that a server cannot send overflow to the first listed peer that accepts",
-    },
-    PolicyInfo {
-        name: "ranked",
-        about: "load balancing by lowest cost, based on the state that servers report",
-    },
-    PolicyInfo {
-        name: "shared-queue",
-        about: "servers share one central queue and store, which can fail",
-    },
-    PolicyInfo {
-        name: "ideal-pool",
-        about: "an idealised dispatcher with full knowledge and no delay, as a reference",
-    },
-];
 
 /// What each of the [`BUILT_IN_POLICIES`] does, in few enough words for a row of a table.
 const SUMMARIES: [&str; BUILT_IN_POLICIES.len()] = [
@@ -95,6 +50,7 @@ pub(crate) fn summary_of(name: &str) -> Option<&'static str> {
 
 /// A policy with its settings: the value of a scenario's `rules` key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[non_exhaustive]
 pub enum Rules {
     /// Fax servers with no central node, which follow the given protocol.
     Servers(protocol::Rules),
@@ -114,6 +70,7 @@ impl From<protocol::Rules> for Rules {
 
 impl Rules {
     /// Returns the settings if this is the `hardened` policy.
+    #[doc(hidden)]
     pub const fn hardened(&self) -> Option<&HardenedSettings> {
         match self {
             Self::Servers(rules) => rules.hardened(),
@@ -127,14 +84,8 @@ impl Rules {
         self.hardened().and_then(|settings| settings.mutant)
     }
 
-    /// Returns whether the policy follows the patent's text literally. These policies are
-    /// `conventional`, the patent's prior art, and `seed`, its invention.
-    pub const fn are_literal(&self) -> bool {
-        use protocol::Rules::{Conventional, Seed};
-        matches!(self, Self::Servers(Conventional | Seed(_)))
-    }
-
     /// Returns the policy's assumptions about its environment.
+    #[doc(hidden)]
     pub const fn assumptions(&self) -> Assumptions {
         match self {
             Self::Servers(rules) => rules.assumptions(),
@@ -173,7 +124,7 @@ impl Rules {
     }
 
     /// Returns whether the policy has a queue node in addition to the servers.
-    pub const fn have_queue(&self) -> bool {
+    pub(crate) const fn have_queue(&self) -> bool {
         match self {
             Self::Servers(_) | Self::IdealPool => false,
             Self::SharedQueue(_) => true,
@@ -183,6 +134,7 @@ impl Rules {
 
     /// Returns whether the policy is an ideal pool: a single dispatcher sees all servers and moves
     /// documents between them without delay.
+    #[doc(hidden)]
     pub const fn are_ideal(&self) -> bool {
         match self {
             Self::Servers(_) | Self::SharedQueue(_) => false,

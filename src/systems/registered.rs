@@ -120,12 +120,12 @@ impl RegisteredProtocol {
     }
 
     /// Returns the name used in scenarios.
-    pub const fn name(&self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         self.0.key.0
     }
 
     /// Returns the settings as a JSON object.
-    pub const fn settings(&self) -> &'static Json {
+    pub(crate) const fn settings(self) -> &'static Json {
         &self.0.settings
     }
 

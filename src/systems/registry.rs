@@ -109,13 +109,8 @@ impl Entry {
         self.info.name
     }
 
-    /// Returns the one-line description.
-    pub const fn about(&self) -> &'static str {
-        self.info.about
-    }
-
     /// Returns the description of the setting `key`, if it has one.
-    pub fn about_key(&self, key: &str) -> Option<&'static str> {
+    pub(crate) fn about_key(&self, key: &str) -> Option<&'static str> {
         self.key_descriptions
             .iter()
             .find(|(known, _)| *known == key)
@@ -147,7 +142,7 @@ pub(crate) fn generic_entries() -> impl Iterator<Item = &'static Entry> {
 }
 
 /// Returns the protocols registered by downstream code.
-pub fn added() -> &'static [Entry] {
+pub(crate) fn added() -> &'static [Entry] {
     REGISTERED.get_or_init(Vec::new)
 }
 
@@ -224,8 +219,8 @@ impl Rules {
         }
     }
 
-    /// Returns the name used in scenarios. A scenario may qualify that name with a [selection
-    /// strategy](Self::choose), which is not included.
+    /// Returns the name used in scenarios. A scenario may qualify that name with a selection
+    /// strategy, which is not included.
     pub const fn name(&self) -> &'static str {
         // The index into `BUILT_IN_POLICIES`.
         let index = match self {
@@ -244,7 +239,7 @@ impl Rules {
 
     /// Returns the strategy for selecting a helper (the peer that takes over a fax), or `None` if
     /// the policy has no such setting.
-    pub const fn choose(&self) -> Option<SelectionStrategy> {
+    pub(crate) const fn choose(&self) -> Option<SelectionStrategy> {
         match self {
             Self::Servers(ServerRules::Seed(settings)) => Some(settings.choose),
             Self::Servers(ServerRules::Hardened(settings)) => Some(settings.choose),
@@ -254,7 +249,7 @@ impl Rules {
 
     /// Returns the same policy with its default settings.
     #[must_use]
-    pub fn with_default_settings(&self) -> Self {
+    pub(crate) fn with_default_settings(&self) -> Self {
         match self {
             Self::Registered(protocol) => Self::Registered(protocol.with_default_settings()),
             _ => entries()
@@ -284,7 +279,7 @@ impl Rules {
 
     /// Returns the settings as a JSON object. The selection strategy is omitted, because a scenario
     /// gives it together with the policy's name instead of in the settings table.
-    pub fn settings(&self) -> Json {
+    pub(crate) fn settings(&self) -> Json {
         if let Some(settings) = self.hardened() {
             return to_json(&settings);
         }

@@ -19,7 +19,7 @@ const FORMAT: &str = "%m/%d/%y %H:%M";
 
 impl Date {
     /// Monday, 1 January 2001, 00:00: the reference date when only the weekday is known.
-    pub const MONDAY: Self =
+    pub(crate) const MONDAY: Self =
         Self(NaiveDate::from_ymd_opt(2001, 1, 1).unwrap().and_hms_opt(0, 0, 0).unwrap());
 
     /// Returns midnight at the start of the given day, or `None` if the date is invalid.
@@ -43,14 +43,14 @@ impl Date {
     }
 
     /// Returns the time since the most recent Monday 00:00.
-    pub fn since_monday(self) -> Span {
+    pub(crate) fn since_monday(self) -> Span {
         let days = u64::from(self.0.weekday().num_days_from_monday());
         Span::from_secs(days * 86_400 + u64::from(self.0.num_seconds_from_midnight()))
     }
 
     /// Formats the weekday and time of day, as in "Tue 09:30". Seconds are included only if they
     /// are not zero.
-    pub fn time_of_week(self) -> String {
+    pub(crate) fn time_of_week(self) -> String {
         let format = if self.0.second() == 0 { "%a %H:%M" } else { "%a %H:%M:%S" };
         self.0.format(format).to_string()
     }

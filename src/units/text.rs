@@ -192,7 +192,7 @@ impl fmt::Display for QuantityError {
 impl std::error::Error for QuantityError {}
 
 /// Returns a regular expression that matches the text form of `Q`.
-pub fn pattern<Q: Quantity>() -> String {
+pub(crate) fn pattern<Q: Quantity>() -> String {
     let part = format!(r"([0-9]*\.)?[0-9]+{SEPARATOR_PATTERN}?{}", unit_pattern::<Q>());
     if Q::IN_PARTS { format!("^({part}{SEPARATOR_PATTERN}?)+$") } else { format!("^{part}$") }
 }
@@ -205,7 +205,7 @@ fn units_by_size<Q: Quantity>() -> Vec<&'static str> {
 }
 
 /// Formats `range` for messages, as in "from 1 s to 365 d".
-pub fn format_range<Q: Quantity>(range: &RangeInclusive<Q>) -> String {
+pub(crate) fn format_range<Q: Quantity>(range: &RangeInclusive<Q>) -> String {
     format!("from {} to {}", range.start(), range.end())
 }
 

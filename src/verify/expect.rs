@@ -6,7 +6,6 @@
 //! that value.
 
 use crate::experiment::verdict::single_test;
-use crate::record::Record;
 use crate::record::metrics::{self, MetricValue};
 use crate::record::sizing::TargetVerdict;
 use crate::record::verdict::CheckVerdict;
@@ -18,7 +17,7 @@ use crate::statistics::quantiles::{MAX_EXACT_VALUES, MAX_RELATIVE_ERROR};
 
 /// The result of evaluating a [`MetricClaim`].
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Evaluation {
+pub(crate) struct Evaluation {
     /// Whether the claim is met.
     pub verdict: CheckVerdict,
     /// The mean over the runs that have a value, or the value of a single run.
@@ -32,7 +31,7 @@ pub struct Evaluation {
 
 /// How a mean compares with an exact value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Agreement {
+pub(crate) enum Agreement {
     /// The exact value lies in the mean's confidence interval at [`AGREEMENT_LEVEL`].
     Inside,
     /// The exact value lies outside that interval, but not `Far` outside. This happens by chance
@@ -44,7 +43,7 @@ pub enum Agreement {
 }
 
 /// The confidence level of the interval in which an exact value must lie.
-pub const AGREEMENT_LEVEL: f64 = 0.99;
+pub(crate) const AGREEMENT_LEVEL: f64 = 0.99;
 
 /// The confidence level beyond which sampling error cannot explain a deviation: about 5 standard
 /// errors.
@@ -56,30 +55,17 @@ const FALSE_ALARM_RATE: f64 = 0.01;
 /// Returns how many of `count` agreement claims may [miss](Agreement::Missed) their exact value. If
 /// all the claims are true and independent, there are more misses than this with a probability of
 /// at most 0.01.
-pub fn misses_allowed(count: usize) -> usize {
+pub(crate) fn misses_allowed(count: usize) -> usize {
     max_chance_failures(count, 1.0 - AGREEMENT_LEVEL, FALSE_ALARM_RATE)
 }
 
 /// Returns how narrow a mean's confidence interval must be for an agreement claim, as its maximum
 /// half-width. `within` is that half-width as a fraction of the exact value. Its default is 1 %, or
 /// 5 % if the exact value is a probability below 0.01.
-pub fn max_half_width(claim: &MetricClaim, within: Option<f64>) -> f64 {
+pub(crate) fn max_half_width(claim: &MetricClaim, within: Option<f64>) -> f64 {
     // The unit "1" means dimensionless.
     let is_small_probability = claim.unit == "1" && claim.limit < 0.01;
     claim.limit * within.unwrap_or(if is_small_probability { 0.05 } else { 0.01 })
-}
-
-/// Evaluates whether the mean of `values`, which holds each run's seed and value, agrees with the
-/// claim's exact value. `allowance` is the tolerated error of the theory, as a fraction of the
-/// exact value. If the half-width of the mean's interval exceeds `half_width_limit`, a pass becomes
-/// undecided.
-pub fn evaluate_agreement(
-    claim: &MetricClaim,
-    allowance: f64,
-    half_width_limit: Option<f64>,
-    values: &[(u64, Option<f64>)],
-) -> Evaluation {
-    evaluate_pooled_agreement(claim, allowance, half_width_limit, &unweighted(values))
 }
 
 /// A run's seed and its observation of a claim's metric.
@@ -97,7 +83,9 @@ fn estimate(claim: &MetricClaim, runs: &[SeededObservation]) -> Estimate {
     sample.estimate(metrics::is_fraction(&claim.measure))
 }
 
-/// Like [`evaluate_agreement`], for runs that may have weights.
+/// Evaluates whether the mean of the runs' values, which may have weights, agrees with the claim's
+/// exact value. `allowance` is the tolerated error of the theory, as a fraction of the exact value.
+/// If the half-width of the mean's interval exceeds `half_width_limit`, a pass becomes undecided.
 pub(crate) fn evaluate_pooled_agreement(
     claim: &MetricClaim,
     allowance: f64,
@@ -133,13 +121,8 @@ pub(crate) fn evaluate_pooled_agreement(
     Evaluation { verdict, mean, worst: None, agreement }
 }
 
-/// Returns the value of the claim's metric in a run, or `None` if it is undefined. For example, a
-/// metric about incoming faxes is undefined in a run that has none.
-pub fn metric_value(claim: &MetricClaim, record: &Record) -> Option<f64> {
-    find_metric_value(claim, &record.values())
-}
-
-/// Like [`metric_value`], but takes the run's metric values.
+/// Returns the value of the claim's metric among those of a run, or `None` if it is undefined. For
+/// example, a metric about incoming faxes is undefined in a run that has none.
 pub(crate) fn find_metric_value(claim: &MetricClaim, values: &[MetricValue]) -> Option<f64> {
     let value_of = |name: &str| values.iter().find(|metric| metric.name == name)?.value;
     let offered_faxes = value_of(&metrics::offered_metric(&claim.measure));
@@ -157,7 +140,7 @@ pub(crate) fn find_metric_value(claim: &MetricClaim, values: &[MetricValue]) -> 
 
 /// Evaluates a claim about one run, or about the mean of several. `values` holds each run's seed
 /// and value.
-pub fn evaluate(
+pub(crate) fn evaluate(
     claim: &MetricClaim,
     is_about_mean: bool,
     values: &[(u64, Option<f64>)],
@@ -268,11 +251,11 @@ mod tests {
         // The mean is 3 and its standard error 0.707. Student's t is 4.604 at 99 %, so that
         // interval is 3 ± 3.256. The 99.9999 % interval is about ten times as wide.
         let values: Vec<_> = (1..).zip([1.0, 2.0, 3.0, 4.0, 5.0].map(Some)).collect();
-        let evaluation = evaluate_agreement(
+        let evaluation = evaluate_pooled_agreement(
             &claim(Comparison::Agrees, limit),
             allowance,
             half_width_limit,
-            &values,
+            &unweighted(&values),
         );
         (evaluation.verdict, evaluation.agreement)
     }
@@ -288,7 +271,12 @@ mod tests {
             agreement(6.2, 0.0, Some(3.2)),
             (CheckVerdict::Undecided, Some(Agreement::Inside))
         );
-        let empty = evaluate_agreement(&claim(Comparison::Agrees, 1.0), 0.0, None, &[(1, None)]);
+        let empty = evaluate_pooled_agreement(
+            &claim(Comparison::Agrees, 1.0),
+            0.0,
+            None,
+            &unweighted(&[(1, None)]),
+        );
         assert_eq!((empty.verdict, empty.agreement), (CheckVerdict::Vacuous, None));
     }
 

@@ -30,7 +30,7 @@ const CHECKPOINTS_PER_LINE: usize = 16;
 /// number of checkpoints reaches the limit, the interval doubles and every other checkpoint is
 /// dropped.
 #[derive(Clone, Debug)]
-pub struct Checkpoints {
+pub(crate) struct Checkpoints {
     /// The number of events between checkpoints: a power of two.
     interval: u64,
     entries: Vec<Checkpoint>,
@@ -73,7 +73,7 @@ impl Observer for Checkpoints {
 
 /// The digests and checkpoints of a transcript's lines.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GoldenRecord {
+pub(crate) struct GoldenRecord {
     /// One digest per level, in the order of `DIGEST_LEVELS`.
     level_digests: [u64; 4],
     events: u64,
@@ -85,11 +85,11 @@ pub struct GoldenRecord {
 
 /// The point at which a run diverges from its golden record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Divergence {
+pub(crate) struct Divergence {
     /// The event count at the last matching checkpoint.
     pub same: u64,
     /// The time of the last matching checkpoint, or `None` if none matches.
-    pub same_at: Option<Time>,
+    pub(crate) same_at: Option<Time>,
     /// The event count and time at the first checkpoint that differs, or `None` if the runs diverge
     /// only after the last checkpoint.
     pub differs: Option<(u64, Time)>,
@@ -97,7 +97,7 @@ pub struct Divergence {
 
 impl GoldenRecord {
     /// Creates the record of a run.
-    pub fn new(digest: &Digest, events: u64, checkpoints: &Checkpoints) -> Self {
+    pub(crate) fn new(digest: &Digest, events: u64, checkpoints: &Checkpoints) -> Self {
         Self {
             level_digests: DIGEST_LEVELS.map(|(_, level)| digest.get(level)),
             events,
@@ -141,18 +141,18 @@ impl GoldenRecord {
     }
 
     /// Returns the names of the digest levels at which the two records differ, from coarse to fine.
-    pub fn differing(&self, other: &Self) -> Vec<&'static str> {
+    pub(crate) fn differing(&self, other: &Self) -> Vec<&'static str> {
         let pairs = DIGEST_LEVELS.iter().zip(self.level_digests.iter().zip(other.level_digests));
         pairs.filter(|(_, (digest, other))| *digest != other).map(|((name, _), _)| *name).collect()
     }
 
     /// Returns the number of events in the run.
-    pub const fn events(&self) -> u64 {
+    pub(crate) const fn events(&self) -> u64 {
         self.events
     }
 
     /// Compares checkpoints to find where `run` diverges from this record.
-    pub fn first_difference(&self, run: &Checkpoints) -> Divergence {
+    pub(crate) fn first_difference(&self, run: &Checkpoints) -> Divergence {
         // The intervals may differ. Both are powers of two, so compare at the coarser one.
         let interval = self.interval.max(run.interval);
         let [golden_stride, run_stride] = [self.interval, run.interval]

@@ -14,7 +14,7 @@ use crate::simulation::Departure;
 
 /// One message in an expected sequence.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ExpectedMessage {
+pub(crate) struct ExpectedMessage {
     /// The line number in the file, starting at 1.
     pub line: usize,
     /// The sender's name.
@@ -48,7 +48,7 @@ impl fmt::Display for ExpectedMessage {
 }
 
 /// Formats a sent message as a line of a sequence.
-pub fn format_line(scenario: &Scenario, departure: &Departure) -> String {
+pub(crate) fn format_line(scenario: &Scenario, departure: &Departure) -> String {
     format_named_line(scenario, departure, &departure.message.letter())
 }
 
@@ -68,7 +68,7 @@ pub(super) fn format_named_line(
 const GAP: &str = "...";
 
 /// Parses a sequence file, skipping blank lines, gaps and comment lines.
-pub fn parse(text: &str) -> Result<Vec<ExpectedMessage>, String> {
+pub(crate) fn parse(text: &str) -> Result<Vec<ExpectedMessage>, String> {
     Ok(parse_segments(text)?.concat())
 }
 
@@ -161,7 +161,7 @@ fn parse_message(content: &str, comment: &str) -> Option<ExpectedMessage> {
 }
 
 /// Returns whether a file has comments or gaps, which regenerating it would lose.
-pub fn has_comments(text: &str) -> bool {
+pub(crate) fn has_comments(text: &str) -> bool {
     text.contains('#') || text.lines().any(|line| line.trim() == GAP)
 }
 

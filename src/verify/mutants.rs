@@ -37,7 +37,7 @@ impl MutantSetup {
     pub const DEFAULT: Self = Self::new(2, 1, 1);
 
     /// Disk capacity in pages per fax. It is small so that servers need help from their peers.
-    pub const PAGES_PER_FAX: u32 = 1;
+    pub(crate) const PAGES_PER_FAX: u32 = 1;
 
     const fn new(servers: u32, faults: u8, losses: u8) -> Self {
         let (faxes, copies, delivery) = (1, 1, Delivery::AtLeastOnce);
@@ -148,7 +148,7 @@ impl fmt::Display for MutantSetup {
 }
 
 /// Returns the `--set` options that a scenario needs for fuzzing to detect `mutant`.
-pub fn scenario_overrides(mutant: Mutant) -> Vec<String> {
+pub(crate) fn scenario_overrides(mutant: Mutant) -> Vec<String> {
     let setup = MutantSetup::for_mutant(mutant);
     let mut overrides = vec!["rules=hardened".to_owned()];
     overrides.push(format!("settings.hardened.mutant={}", mutant.name()));
@@ -179,18 +179,9 @@ const SCENARIO_TEXT: &str = include_str!("../../scenarios/office-1993.toml");
 /// The number of runs within which fuzzing must detect a mutant.
 pub(crate) const MAX_RUNS: u64 = 20_000;
 
-/// Fuzzes `mutant` on `threads` threads until an invariant is violated, the run limit is reached,
-/// or `should_continue` returns false.
-pub fn find_by_fuzzing(
-    mutant: Mutant,
-    threads: NonZeroUsize,
-    should_continue: impl FnMut() -> bool,
-) -> CampaignResult {
-    find_in_runs(mutant, 1..=MAX_RUNS, threads, should_continue)
-}
-
-/// Like [`find_by_fuzzing`], but uses only the given `seeds`.
-pub fn find_in_runs(
+/// Fuzzes `mutant` on `threads` threads until an invariant is violated, the `seeds` are used up, or
+/// `should_continue` returns false.
+pub(crate) fn find_in_runs(
     mutant: Mutant,
     seeds: RangeInclusive<u64>,
     threads: NonZeroUsize,

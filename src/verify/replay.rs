@@ -82,7 +82,7 @@ pub struct ReplayResult {
 
 /// A state of the untimed model to which a log's actions are applied one by one.
 #[derive(Clone, Debug)]
-pub struct Replayer {
+pub(crate) struct Replayer {
     world: World,
     /// Kept during the opening actions, which may start the world in another way.
     setting: Option<Setting>,
@@ -99,7 +99,7 @@ const CHARS_PER_EDIT: usize = 4;
 
 impl Replayer {
     /// Creates a replayer in the initial state described by `start`.
-    pub fn new(start: &LogStart) -> Self {
+    pub(crate) fn new(start: &LogStart) -> Self {
         let mut replayer = Self {
             world: World::new(&start.setting),
             setting: Some(start.setting.clone()),
@@ -117,7 +117,7 @@ impl Replayer {
     }
 
     /// Returns the log line for an enabled action.
-    pub fn line(&self, chosen: &ChosenAction) -> ActionLine {
+    pub(crate) fn line(&self, chosen: &ChosenAction) -> ActionLine {
         let line = ActionLine::from_action(chosen);
         let candidates = self.actions_with_text(&line.action);
         let position = candidates.iter().position(|action| *action == chosen.action);
@@ -157,7 +157,7 @@ impl Replayer {
 
     /// Returns the action that `line` denotes, or `None` if it is not enabled or its random choices
     /// are invalid.
-    pub fn find(&self, line: &ActionLine) -> Option<ChosenAction> {
+    pub(crate) fn find(&self, line: &ActionLine) -> Option<ChosenAction> {
         let index = line.which.map_or(0, |(ordinal, _)| ordinal - 1);
         let action = self.actions_with_text(&line.action).into_iter().nth(index)?;
         let chosen = ChosenAction { action, choices: line.choices.clone() };
@@ -184,7 +184,7 @@ impl Replayer {
     }
 
     /// Applies an enabled action.
-    pub fn take(&mut self, chosen: &ChosenAction, observer: &mut impl ReplayObserver) {
+    pub(crate) fn take(&mut self, chosen: &ChosenAction, observer: &mut impl ReplayObserver) {
         // Skip reduction after duplicating a message, or after sending a heartbeat that must arrive
         // immediately or not at all. The next action is to deliver that message, and reduction
         // would remove it first.

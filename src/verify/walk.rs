@@ -18,7 +18,7 @@ use crate::units::Span;
 /// are ignored.
 #[derive(Clone, Copy, Debug)]
 pub struct ActionWeights {
-    /// One weight per [`ActionKind`], in declaration order: progress, timer, transient failure,
+    /// One weight per `ActionKind`, in declaration order: progress, timer, transient failure,
     /// fault and recovery.
     pub weights: [u32; 5],
 }

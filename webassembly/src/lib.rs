@@ -1,11 +1,11 @@
 //! The WebAssembly entry points for `what-if.html`, a page that reruns a scenario in the browser.
 //! The page calls [`room`] to allocate a buffer, writes a request into it, and calls [`ask`], which
 //! returns a length-prefixed response. Request and response are UTF-8 text, in the format defined
-//! by `faxsim::what_if`.
+//! by `faxsim::internals::what_if`.
 
 use std::cell::RefCell;
 
-use faxsim::what_if::WhatIfSession;
+use faxsim::internals::what_if::WhatIfSession;
 
 thread_local! {
     /// The page's session, which persists between requests.

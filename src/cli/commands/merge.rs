@@ -16,8 +16,7 @@ use crate::analysis::store::study::{StudyRuns, check_replications, units_between
 use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::help_footer;
 use crate::cli::options::spelling;
-use crate::cli::output::scenario_notes;
-use crate::cli::output::screen;
+use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::console::Console;
 use crate::cli::study::figure_options::FigureArguments;
@@ -28,7 +27,7 @@ use crate::record::ranking::RankedStudy;
 use crate::record::revision::REVISION;
 use crate::report::{comparison, format, page};
 use crate::study_store::journal::Journal;
-use crate::study_store::manifest::StudyManifest;
+use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::{self, Outputs};
 use crate::study_store::pooling::StoredFindings;
 use crate::study_store::run_log;
@@ -69,64 +68,31 @@ impl Merge {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         let chart_options = self.figures.resolve()?;
         let folder = &self.folder;
-        let refuse =
-            |reason: &str| Failure::new(Exit::Usage, format_args!("{} {reason}", folder.display()));
         let Some(mut manifest) = StudyManifest::read(folder)? else {
-            return Err(refuse(if folder.join(run_log::FILE).exists() {
+            return Err(self.refusal(if folder.join(run_log::FILE).exists() {
                 HOLDS_SEARCH
             } else {
                 "holds no study; give the folder of `faxsim compare --out`"
             }));
         };
         if let Some(entry) = &manifest.failover {
-            if self.report
-                && !folder.join(page::FILE).exists()
-                && manifest.other_revision(folder).is_some()
-            {
-                scenario_notes::print_new(&[
-                    "no page can be made from the runs of another model revision",
-                ]);
-            }
-            let saved = AnswerFile::of_study(folder, manifest.request.as_ref());
-            if self.format != OutputFormat::Csv
-                && let Some(answer) = saved.final_answer(None)
-            {
-                return answers::print(answer, self.format == OutputFormat::Json);
-            }
-            if let Some(revision) = manifest.other_revision(folder) {
-                return failover::saved::show_folder(folder, &manifest, revision, self.format);
-            }
-            if let Some(node) = manifest.missing_node() {
-                let node = format::shell_quote(&node);
-                return Err(refuse(&format!(
-                    "needs further runs of a program; to allow that, add --node {node}"
-                )));
-            }
-            spelling::adopt_from_study(&manifest, folder);
-            let files = (&**folder, manifest.scenario_path(folder));
-            return Failover::merge(
-                files,
-                entry,
-                self.report,
-                &self.figures,
-                self.format,
-                self.jobs,
-            );
+            return self.merge_failure_analysis(&manifest, entry);
         }
         if manifest.precision.is_some() {
-            return Err(refuse(
+            return Err(self.refusal(
                 "holds a study with --precision, which has no shards; continue it with `faxsim compare`",
             ));
         }
         spelling::adopt_from_study(&manifest, folder);
-        let plan =
-            manifest.plan().ok_or_else(|| refuse("holds a study of another version of faxsim"))?;
+        let plan = manifest
+            .plan()
+            .ok_or_else(|| self.refusal("holds a study of another version of faxsim"))?;
         let outputs =
             if self.report { output::report_outputs(chart_options) } else { Outputs::Tables };
         ownership::check_results(folder, &manifest, outputs)?;
         let design = manifest.design(folder, &plan);
         if design.as_ref().is_some_and(|design| manifest.differs_from(design)) {
-            return Err(refuse(
+            return Err(self.refusal(
                 "has runs of a scenario, log, image or node that has changed since; restore it, or \
                  repeat the study's commands with --force",
             ));
@@ -178,6 +144,46 @@ impl Merge {
             .then_some(ReportRequest { design: design.as_ref(), figures: chart_options });
         output::write_results(&mut runs, &results, &study, report, &Ok(()))?;
         self.print(&results, &study)
+    }
+
+    /// Finishes or shows the failure analysis `entry` of the folder.
+    fn merge_failure_analysis(
+        &self,
+        manifest: &StudyManifest,
+        entry: &FailoverEntry,
+    ) -> Result<(), Failure> {
+        let folder = self.folder.as_path();
+        if self.report
+            && !folder.join(page::FILE).exists()
+            && manifest.other_revision(folder).is_some()
+        {
+            scenario_notes::print_new(&[
+                "no page can be made from the runs of another model revision",
+            ]);
+        }
+        let saved = AnswerFile::of_study(folder, manifest.request.as_ref());
+        if self.format != OutputFormat::Csv
+            && let Some(answer) = saved.final_answer(None)
+        {
+            return answers::print(answer, self.format == OutputFormat::Json);
+        }
+        if let Some(revision) = manifest.other_revision(folder) {
+            return failover::saved::show_folder(folder, manifest, revision, self.format);
+        }
+        if let Some(node) = manifest.missing_node() {
+            let node = format::shell_quote(&node);
+            return Err(self.refusal(&format!(
+                "needs further runs of a program; to allow that, add --node {node}"
+            )));
+        }
+        spelling::adopt_from_study(manifest, folder);
+        let files = (folder, manifest.scenario_path(folder));
+        Failover::merge(files, entry, self.report, &self.figures, self.format, self.jobs)
+    }
+
+    /// Returns the failure for a folder that cannot be merged. `reason` continues its name.
+    fn refusal(&self, reason: &str) -> Failure {
+        Failure::new(Exit::Usage, format_args!("{} {reason}", self.folder.display()))
     }
 
     fn print(&self, results: &StudyResults<'_>, study: &RankedStudy<'_>) -> Result<(), Failure> {

@@ -1,12 +1,12 @@
 //! Capabilities of Group 3 fax machines, and their negotiation at the start of a call.
 
 mod session;
-pub mod t30;
+pub(crate) mod t30;
 mod v34;
 
 use std::fmt;
 
-pub use session::Session;
+pub(crate) use session::Session;
 pub(crate) use v34::V34Rate;
 
 use crate::units::BitRate;
@@ -124,7 +124,7 @@ impl Coding {
 /// Returns the settings of a call between two fax machines: the fastest common modem, error
 /// correction if both support it, and the most compact common encoding (MMR only with error
 /// correction).
-pub fn negotiate(first: Capabilities, second: Capabilities) -> Capabilities {
+pub(crate) fn negotiate(first: Capabilities, second: Capabilities) -> Capabilities {
     let is_common = |modem: &Modem| first.modem.supports(*modem) && second.modem.supports(*modem);
     let modem = Modem::ALL
         .into_iter()

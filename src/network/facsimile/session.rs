@@ -17,12 +17,8 @@ pub struct Session {
 
 impl Session {
     /// Returns the DCS octets in hexadecimal, separated by spaces: three, or four with error
-    /// correction. Bit 1 of T.30's table 2 is the most significant bit of the first octet.
-    pub fn dcs(self) -> String {
-        self.dcs_with(None)
-    }
-
-    /// Like [`Self::dcs`], for a call that uses V.34 if `v34` is given.
+    /// correction. Bit 1 of T.30's table 2 is the most significant bit of the first octet. The call
+    /// uses V.34 if `v34` is given.
     pub(crate) fn dcs_with(self, v34: Option<V34Rate>) -> String {
         let Capabilities { modem, ecm, coding } = self.capabilities;
         // Bits 11 to 14.
@@ -50,16 +46,12 @@ impl Session {
         if ecm { format!("{basic_octets} {fourth_octet:02X}") } else { basic_octets }
     }
 
-    /// Returns the session parameters as HylaFAX packs them. From the lowest bit up: three bits for
-    /// the vertical resolution, six for the signalling rate (two of them unused), three for the
-    /// page width, two for the page length, two for the data format, one for error correction, one
-    /// for binary file transfer, three for the minimum scan line time, and then the version, 1. See
-    /// `Class2Params::encode` in HylaFAX 4.3 and later; `xferfaxstats` decodes this layout.
-    pub fn params(self) -> u32 {
-        self.params_with(None)
-    }
-
-    /// Like [`Self::params`], for a call that uses V.34 if `v34` is given.
+    /// Returns the session parameters as HylaFAX packs them, for a call that uses V.34 if `v34` is
+    /// given. From the lowest bit up: three bits for the vertical resolution, six for the
+    /// signalling rate (two of them unused), three for the page width, two for the page length, two
+    /// for the data format, one for error correction, one for binary file transfer, three for the
+    /// minimum scan line time, and then the version, 1. See `Class2Params::encode` in HylaFAX 4.3
+    /// and later; `xferfaxstats` decodes this layout.
     pub(crate) fn params_with(self, v34: Option<V34Rate>) -> u32 {
         let Capabilities { modem, ecm, coding } = self.capabilities;
         // From `BR_2400` = 0 to `BR_33600` = 13.
@@ -86,11 +78,11 @@ mod tests {
     #[test]
     fn dcs_matches_t30_table_2() {
         let old = session(Modem::V29At9600, false, Coding::Mh, Resolution::Standard);
-        assert_eq!(old.dcs(), "00 60 0E");
+        assert_eq!(old.dcs_with(None), "00 60 0E");
         let new = session(Modem::V17At14400, true, Coding::Mmr, Resolution::Fine);
-        assert_eq!(new.dcs(), "00 46 0F 22");
+        assert_eq!(new.dcs_with(None), "00 46 0F 22");
         let intermediate = session(Modem::V17At7200, true, Coding::Mr, Resolution::Standard);
-        assert_eq!(intermediate.dcs(), "00 75 0F 20");
+        assert_eq!(intermediate.dcs_with(None), "00 75 0F 20");
     }
 
     /// Both values come from the log in `tests/fixtures/`. 2211880 is 14,400 bit/s, MMR and error
@@ -99,11 +91,11 @@ mod tests {
     #[test]
     fn params_match_hylafax_encoding() {
         let new = session(Modem::V17At14400, true, Coding::Mmr, Resolution::Standard);
-        assert_eq!(new.params(), 2_211_880);
+        assert_eq!(new.params_with(None), 2_211_880);
         let fine = session(Modem::V17At14400, false, Coding::Mh, Resolution::Fine);
         // Add the page length and scan line time, which `params` always leaves at zero.
-        assert_eq!(fine.params() | 2 << 12 | 5 << 18, 3_416_105);
+        assert_eq!(fine.params_with(None) | 2 << 12 | 5 << 18, 3_416_105);
         let slow = session(Modem::V27terAt4800, false, Coding::Mr, Resolution::Standard);
-        assert_eq!(slow.params(), 1 << 21 | 1 << 14 | 1 << 3);
+        assert_eq!(slow.params_with(None), 1 << 21 | 1 << 14 | 1 << 3);
     }
 }

@@ -47,7 +47,7 @@ const FRAME_BITS: u64 = 2_104;
 
 /// The durations of a call's phases, for its negotiated settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct CallTimes {
+pub(crate) struct CallTimes {
     capabilities: Capabilities,
     /// The rate of the call if it uses V.34, which then replaces the modem in `capabilities`.
     v34: Option<V34Rate>,
@@ -61,7 +61,7 @@ pub struct CallTimes {
 impl CallTimes {
     /// Creates the timing of a call with the negotiated `capabilities`. Panics on MMR without error
     /// correction, which T.30 does not allow and [`negotiate`](super::negotiate) never returns.
-    pub fn new(capabilities: Capabilities) -> Self {
+    pub(crate) fn new(capabilities: Capabilities) -> Self {
         assert!(
             capabilities.ecm || capabilities.coding != Coding::Mmr,
             "MMR needs error correction mode"
@@ -85,7 +85,7 @@ impl CallTimes {
     /// duration elapses before the first page, and the later phases take no time. The call takes
     /// longer only if the receiver delays a confirmation (see [`Self::longest_hold`]).
     #[must_use]
-    pub fn with_fixed_duration(self, fixed_duration: Span) -> Self {
+    pub(crate) fn with_fixed_duration(self, fixed_duration: Span) -> Self {
         Self { fixed_duration: Some(fixed_duration), ..self }
     }
 
@@ -102,7 +102,7 @@ impl CallTimes {
     }
 
     /// Returns whether the call has a [fixed duration](Self::with_fixed_duration).
-    pub const fn has_fixed_duration(self) -> bool {
+    pub(crate) const fn has_fixed_duration(self) -> bool {
         self.fixed_duration.is_some()
     }
 
@@ -112,13 +112,13 @@ impl CallTimes {
     }
 
     /// Returns the negotiated settings.
-    pub const fn capabilities(self) -> Capabilities {
+    pub(crate) const fn capabilities(self) -> Capabilities {
         self.capabilities
     }
 
     /// Returns the time from the answer to the start of the first page: CED, CSI, DIS; TSI, DCS;
     /// training and TCF; CFR.
-    pub fn before_first_page(self) -> Span {
+    pub(crate) fn before_first_page(self) -> Span {
         if let Some(fixed_duration) = self.fixed_duration {
             return if self.page_count == 0 { fixed_duration } else { Span::ZERO };
         }
@@ -135,7 +135,7 @@ impl CallTimes {
     /// With error correction, a page of more than 65,536 octets is sent in several blocks. The time
     /// includes the confirmations of all blocks but the last.
     #[inline]
-    pub fn page(self, octets: Octets) -> Span {
+    pub(crate) fn page(self, octets: Octets) -> Span {
         if let Some(fixed_duration) = self.fixed_duration {
             return Span::from_nanos(
                 fixed_duration.as_nanos().checked_div(self.page_count.into()).unwrap_or(0),
@@ -156,7 +156,7 @@ impl CallTimes {
 
     /// Returns the time from receiving the post-message command until its confirmation (MCF) has
     /// been received.
-    pub fn confirmation(self) -> Span {
+    pub(crate) fn confirmation(self) -> Span {
         match (self.fixed_duration, self.v34) {
             (Some(_), _) => Span::ZERO,
             (None, Some(_)) => v34::CONFIRMATION,
@@ -165,7 +165,7 @@ impl CallTimes {
     }
 
     /// Returns the time from the last confirmation until the called side has received DCN.
-    pub fn disconnect(self) -> Span {
+    pub(crate) fn disconnect(self) -> Span {
         match (self.fixed_duration, self.v34) {
             (Some(_), _) => Span::ZERO,
             (None, Some(_)) => v34::DISCONNECT,
@@ -181,7 +181,7 @@ impl CallTimes {
 
     /// Returns the time from the answer to the end of a server-to-server call that carries a
     /// control message and no page: CED, CSI, DIS; TSI and the message in place of DCS; CFR; DCN.
-    pub fn setup_only() -> Span {
+    pub(crate) fn setup_only() -> Span {
         ANSWER + SELECT_MODE + CONFIRM_TO_RECEIVE + DISCONNECT
     }
 
@@ -191,7 +191,7 @@ impl CallTimes {
     /// With error correction, the receiver answers RNR until T5 expires: 60 s (T.30 §A.5.4.1).
     /// Without it, the receiver can only stay silent. The sender then sends its command three times
     /// and waits T4 = 3 s after each (T.30 §5.4); three waits and two repetitions take 11.23 s.
-    pub fn longest_hold(self) -> Span {
+    pub(crate) fn longest_hold(self) -> Span {
         longest_hold(self.capabilities.ecm)
     }
 

@@ -43,13 +43,13 @@ use crate::units::{BitRate, Octets, Span, Time};
 
 /// The longest message that fits in one TCP segment on Ethernet: an MTU of 1,500 bytes minus the IP
 /// (RFC 791 §3.1) and TCP (RFC 793 §3.1) headers.
-pub const MAX_SEGMENT_SIZE: Octets = Octets::new(1_460);
+pub(crate) const MAX_SEGMENT_SIZE: Octets = Octets::new(1_460);
 
 /// The LANs and bridges of a network. `K` is the simulation's handle for a scheduled event.
 ///
 /// The times passed to its methods must not decrease. A token identifies one transfer at a time.
 #[derive(Clone, Debug)]
-pub struct FluidNetwork<K> {
+pub(crate) struct FluidNetwork<K> {
     lan_rates: Vec<LanRates>,
     monitors: Vec<CongestionMonitor<K>>,
     /// The bandwidth sharing state of all LANs, followed by that of all bridges. A *resource* or
@@ -142,7 +142,7 @@ impl<K: Copy> FluidNetwork<K> {
     ///
     /// Panics if an efficiency is not in (0, 1], if a LAN's `congested_below` exceeds its
     /// `clear_above`, or if a bridge joins a LAN that does not exist.
-    pub fn new(lans: &[LanConfig], bridges: &[BridgeConfig]) -> Self {
+    pub(crate) fn new(lans: &[LanConfig], bridges: &[BridgeConfig]) -> Self {
         let lan_rates: Vec<LanRates> = lans.iter().map(LanRates::new).collect();
         let new_monitor = |(index, config)| CongestionMonitor::new(LanId::from(index), config);
         let capacities = lan_rates.iter().map(|rates| rates.payload);
@@ -170,7 +170,7 @@ impl<K: Copy> FluidNetwork<K> {
     }
 
     /// Starts sending `octets` from a host on `from` to a host on `to`. Panics if there is no path.
-    pub fn start(
+    pub(crate) fn start(
         &mut self,
         now: Time,
         token: u32,
@@ -208,7 +208,7 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Sends `count` identical single-segment messages from a host on `from` to `count` hosts on
     /// `to`, which may be the same LAN. They arrive together, under one `token`.
-    pub fn start_batch(
+    pub(crate) fn start_batch(
         &mut self,
         now: Time,
         token: u32,
@@ -229,7 +229,7 @@ impl<K: Copy> FluidNetwork<K> {
     /// Like [`Self::start_batch`], but returns the arrival time instead of scheduling the arrival.
     /// Returns `None`, and sends nothing, if the path is down.
     #[inline(always)]
-    pub fn transmit_batch(
+    pub(crate) fn transmit_batch(
         &mut self,
         now: Time,
         [from, to]: [LanId; 2],
@@ -327,7 +327,12 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Cancels the transfer or short message `token`, whether it is running, waiting for its path
     /// or already propagating. Returns whether it existed.
-    pub fn cancel(&mut self, now: Time, token: u32, sink: &mut impl LanEventSink<Key = K>) -> bool {
+    pub(crate) fn cancel(
+        &mut self,
+        now: Time,
+        token: u32,
+        sink: &mut impl LanEventSink<Key = K>,
+    ) -> bool {
         self.complete_due_transfers(now, sink);
         self.watched.remove(&token);
         let dropped = self.drop_transfer(now, token)
@@ -339,7 +344,7 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Sets the background traffic on `lan` to `fraction` of its rate. Transfers share the payload
     /// of the rest, which is at least 1 bit/s. Has no effect on an ideal LAN.
-    pub fn set_other_traffic(
+    pub(crate) fn set_other_traffic(
         &mut self,
         now: Time,
         lan: LanId,
@@ -357,7 +362,7 @@ impl<K: Copy> FluidNetwork<K> {
     }
 
     /// Marks a LAN as up or down.
-    pub fn set_lan_up(
+    pub(crate) fn set_lan_up(
         &mut self,
         now: Time,
         lan: LanId,
@@ -368,7 +373,7 @@ impl<K: Copy> FluidNetwork<K> {
     }
 
     /// Marks a bridge as up or down.
-    pub fn set_bridge_up(
+    pub(crate) fn set_bridge_up(
         &mut self,
         now: Time,
         bridge: BridgeId,
@@ -410,7 +415,12 @@ impl<K: Copy> FluidNetwork<K> {
     }
 
     /// Handles an event that the model scheduled earlier.
-    pub fn handle(&mut self, now: Time, event: LanEvent, sink: &mut impl LanEventSink<Key = K>) {
+    pub(crate) fn handle(
+        &mut self,
+        now: Time,
+        event: LanEvent,
+        sink: &mut impl LanEventSink<Key = K>,
+    ) {
         match event {
             LanEvent::Completion => {
                 self.completion = None;
@@ -426,7 +436,7 @@ impl<K: Copy> FluidNetwork<K> {
     }
 
     /// Returns whether the LAN interfaces on `lan` consider it congested.
-    pub fn is_congested(&self, lan: LanId) -> bool {
+    pub(crate) fn is_congested(&self, lan: LanId) -> bool {
         self.monitors[lan.index()].is_congested()
     }
 
@@ -443,23 +453,23 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Returns the total time for which `lan` has been congested, from the last reset of the
     /// metrics to `now`.
-    pub fn time_congested(&self, lan: LanId, now: Time) -> Span {
+    pub(crate) fn time_congested(&self, lan: LanId, now: Time) -> Span {
         self.monitors[lan.index()].time_congested(now)
     }
 
     /// Returns the payload bytes that `lan` has carried from the last reset of the metrics to
     /// `now`, rounded down. A short message counts in full as soon as it is sent.
-    pub fn octets_carried(&self, lan: LanId, now: Time) -> Octets {
+    pub(crate) fn octets_carried(&self, lan: LanId, now: Time) -> Octets {
         self.carried(lan.index(), now)
     }
 
     /// Like [`octets_carried`](Self::octets_carried), but for `bridge`.
-    pub fn octets_carried_by_bridge(&self, bridge: BridgeId, now: Time) -> Octets {
+    pub(crate) fn octets_carried_by_bridge(&self, bridge: BridgeId, now: Time) -> Octets {
         self.carried(self.lan_rates.len() + bridge.index(), now)
     }
 
     /// Restarts the metrics at `now`.
-    pub fn reset_measures(&mut self, now: Time) {
+    pub(crate) fn reset_measures(&mut self, now: Time) {
         for group in 0..self.groups.len() as u32 {
             self.advance_group(group, now);
         }

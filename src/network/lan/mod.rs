@@ -8,12 +8,12 @@
 
 mod congestion;
 mod flow_group;
-pub mod fluid;
+pub(crate) mod fluid;
 mod group_ends;
 mod paths;
 mod sharing;
 
-pub use paths::LanPath;
+pub(crate) use paths::LanPath;
 pub(crate) use paths::PathTable;
 
 use crate::ids::LanId;
@@ -21,7 +21,7 @@ use crate::units::{BitRate, Span, Time};
 
 /// The configuration of a LAN.
 #[derive(Clone, Debug, PartialEq)]
-pub struct LanConfig {
+pub(crate) struct LanConfig {
     /// Whether all messages arrive instantly. If so, the other fields are ignored.
     pub ideal: bool,
     /// The bit rate on the wire.
@@ -31,21 +31,21 @@ pub struct LanConfig {
     /// The one-way delay between any two hosts on this LAN.
     pub delay: Span,
     /// The LAN becomes congested when a new transfer would get less than this fraction of `rate`.
-    pub congested_below: f64,
+    pub(crate) congested_below: f64,
     /// Congestion clears when a new transfer would get more than this fraction of `rate`. Must be
     /// at least `congested_below`.
-    pub clear_above: f64,
+    pub(crate) clear_above: f64,
     /// How long the bandwidth that a new transfer would get must stay below `congested_below`
     /// before the LAN counts as congested.
-    pub congested_after: Span,
+    pub(crate) congested_after: Span,
     /// How long the bandwidth that a new transfer would get must stay above `clear_above` before
     /// the congestion counts as cleared.
-    pub clear_after: Span,
+    pub(crate) clear_after: Span,
 }
 
 /// The configuration of a bridge or router.
 #[derive(Clone, Debug, PartialEq)]
-pub struct BridgeConfig {
+pub(crate) struct BridgeConfig {
     /// The LANs that the bridge connects, two or more.
     pub joins: Vec<LanId>,
     /// The forwarding capacity, in payload bits per second.
@@ -56,7 +56,7 @@ pub struct BridgeConfig {
 
 /// An event that the LAN model schedules for itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LanEvent {
+pub(crate) enum LanEvent {
     /// One of the running transfers, the earliest to finish, has put its last bit on the wire.
     Completion,
     /// The transfer or message in this slot of the model's in-flight list reaches its receiver.
@@ -67,7 +67,7 @@ pub enum LanEvent {
 }
 
 /// Receives the output of the LAN model: events to schedule, arrivals and congestion changes.
-pub trait LanEventSink {
+pub(crate) trait LanEventSink {
     /// A handle for cancelling a scheduled event.
     type Key: Copy;
 

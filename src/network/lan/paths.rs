@@ -8,7 +8,7 @@ use crate::units::Span;
 
 /// The path from one LAN to another: alternating LANs and bridges, including both ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LanPath {
+pub(crate) struct LanPath {
     /// The LANs and bridges on the path, in order. Both share one numbering: a LAN is given by its
     /// index, and a bridge by its index plus the number of LANs.
     pub(super) hops: Box<[u32]>,
@@ -17,7 +17,7 @@ pub struct LanPath {
 
 impl LanPath {
     /// Returns the one-way delay: the sum of the delays of all LANs and bridges on the path.
-    pub const fn delay(&self) -> Span {
+    pub(crate) const fn delay(&self) -> Span {
         self.delay
     }
 }

@@ -9,10 +9,11 @@ use super::{PageSizes, Resolution};
 use crate::units::Octets;
 
 /// The names of the charts.
-pub const NAMES: [&str; 8] = ["itu1", "itu2", "itu3", "itu4", "itu5", "itu6", "itu7", "itu8"];
+pub(crate) const NAMES: [&str; 8] =
+    ["itu1", "itu2", "itu3", "itu4", "itu5", "itu6", "itu7", "itu8"];
 
 /// Returns the sizes of the chart called `name`, or `None` if there is no such chart.
-pub fn lookup(name: &str, resolution: Resolution) -> Option<PageSizes> {
+pub(crate) fn lookup(name: &str, resolution: Resolution) -> Option<PageSizes> {
     let index = NAMES.iter().position(|&chart| chart == name)?;
     let (scan_lines, [mh, mr, mmr]) = match resolution {
         Resolution::Standard => (FINE_SCAN_LINES / 2, ENCODED_SIZES[index].0),

@@ -1,6 +1,6 @@
 //! Page sizes: the number of bytes in a page as a bitmap and under each encoding.
 
-pub mod charts;
+pub(crate) mod charts;
 mod scaling;
 
 use super::facsimile::Coding;
@@ -18,7 +18,7 @@ pub enum Resolution {
 
 /// The size of one page, as a bitmap and as sent under each encoding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct PageSizes {
+pub(crate) struct PageSizes {
     /// The uncompressed bitmap, with one bit per pel.
     pub raw: Octets,
     /// Modified Huffman, including EOL codes and RTC (return to control).
@@ -31,7 +31,7 @@ pub struct PageSizes {
 
 impl PageSizes {
     /// Returns the size of the page under the encoding `coding`.
-    pub const fn encoded(&self, coding: Coding) -> Octets {
+    pub(crate) const fn encoded(&self, coding: Coding) -> Octets {
         match coding {
             Coding::Mh => self.mh,
             Coding::Mr => self.mr,

@@ -65,39 +65,34 @@ fn line_failure_drops_its_call() {
 #[test]
 fn reserved_line_is_unavailable_to_other_calls() {
     let mut group = TrunkGroup::new(2);
-    assert!(group.reserve());
+    group.set_reserved(1);
     assert_eq!((group.idle(), group.spare(), group.reserved()), (2, 1, 1));
     assert_eq!(group.seize(NOW, 1), Some(0));
-    assert_eq!((group.seize(NOW, 2), group.reserve()), (None, false));
-    assert_eq!(group.seize_reserved(NOW, 3), Some(1));
+    assert_eq!(group.seize(NOW, 2), None);
+    group.set_reserved(0);
+    assert_eq!(group.seize_idle(NOW, 3), Some(1));
     assert_eq!((group.idle(), group.reserved()), (0, 0));
 }
 
 #[test]
 fn released_reservation_frees_the_line() {
     let mut group = TrunkGroup::new(1);
-    assert!(group.reserve());
-    group.release_reservation();
+    group.set_reserved(1);
+    group.set_reserved(0);
     assert_eq!(group.seize(NOW, 1), Some(0));
 }
 
 #[test]
 fn reservations_survive_line_failures() {
     let mut group = TrunkGroup::new(2);
-    assert!(group.reserve() && group.reserve());
+    group.set_reserved(2);
     group.fail_line(NOW, 0);
     assert_eq!((group.idle(), group.spare()), (1, 0));
-    assert_eq!(group.seize_reserved(NOW, 1), Some(1));
-    assert_eq!(group.seize_reserved(NOW, 2), None, "no line is left for the second reservation");
-    assert_eq!(group.reserved(), 0);
+    assert_eq!(group.seize_idle(NOW, 1), Some(1));
+    assert_eq!(group.seize_idle(NOW, 2), None, "no line is left for the second reservation");
+    group.set_reserved(0);
     group.repair_line(0);
     assert_eq!(group.spare(), 1);
-}
-
-#[test]
-#[should_panic(expected = "no line is reserved")]
-fn releasing_without_a_reservation_panics() {
-    TrunkGroup::new(1).release_reservation();
 }
 
 #[test]

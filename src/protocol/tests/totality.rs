@@ -52,7 +52,7 @@ fn rules() -> impl Strategy<Value = Rules> {
         6 => (1..3_u32, prop::sample::select(vec![Delivery::AtLeastOnce, Delivery::AtMostOnce]), selection_strategy())
             .prop_map(|(copies, delivery, choose)| {
                 Rules::Hardened(HardenedSettings {
-                    choose, copies, delivery, ..HardenedSettings::default()
+                    copies, delivery, choose, ..HardenedSettings::default()
                 })
             }),
         4 => (prop::sample::select(vec![WhenCongested::Image, WhenCongested::Everything]), selection_strategy())

@@ -131,7 +131,13 @@ fn rank(policies: &[&AlternativeRuns]) -> Ranking {
         limit: TARGET_LIMIT,
         peak_hours: 1,
     };
-    let table = FindingsTable { limits: &[target], ..FindingsTable::new(&plan, &findings) };
+    let table = FindingsTable {
+        plan: &plan,
+        findings: &findings,
+        targets: &[],
+        limits: &[target],
+        partial: &[],
+    };
     let study = RankedStudy::new(table, &Focus::default(), &mut |members| {
         Some(members.iter().map(|member| policies[member.policy].clone()).collect())
     });

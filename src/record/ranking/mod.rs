@@ -103,11 +103,6 @@ impl<'a> RankedStudy<'a> {
         }
     }
 
-    /// Ranks by the findings alone, which have paired differences only from the baseline policy.
-    pub(crate) fn without_runs(table: FindingsTable<'a>) -> Self {
-        Self::new(table, &Focus::default(), &mut |_| None)
-    }
-
     const fn of_dimension(&self, dimension: Dimension) -> &RankedDimension {
         match dimension {
             Dimension::Policy => &self.of_policies,

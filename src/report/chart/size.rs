@@ -9,7 +9,7 @@ const MM_PER_POINT: f64 = 25.4 / 72.0;
 /// The size of a figure.
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct Size {
+pub(crate) struct Size {
     /// The width and height in drawing units.
     pub(in crate::report) units: [u32; 2],
     /// The printed length of a drawing unit, in millimetres. `None` on screen, where a unit is a
@@ -19,7 +19,7 @@ pub struct Size {
 
 impl Size {
     /// The size used in HTML reports.
-    pub const SCREEN: Self = Self { units: [760, 320], mm_per_unit: None };
+    pub(crate) const SCREEN: Self = Self { units: [760, 320], mm_per_unit: None };
 
     /// The size of a chart within a page, on a phone.
     pub(in crate::report) const PHONE: Self = Self { units: [360, 270], mm_per_unit: None };
@@ -36,7 +36,7 @@ impl Size {
     /// # Errors
     ///
     /// Returns a message if the figure is too small for that text.
-    pub fn on_paper([width, height]: [f64; 2], font_size: f64) -> Result<Self, String> {
+    pub(crate) fn on_paper([width, height]: [f64; 2], font_size: f64) -> Result<Self, String> {
         let mm_per_unit = font_size * MM_PER_POINT / FONT_SIZE;
         let units = [width, height].map(|length| libm::round(length / mm_per_unit));
         // A smaller figure leaves no space for the plot itself.

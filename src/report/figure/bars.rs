@@ -9,20 +9,15 @@ use crate::words::pluralise;
 
 /// One bar of the chart.
 #[derive(Clone, Copy, Debug)]
-pub struct Bar<'a> {
+pub(crate) struct Bar<'a> {
     /// The bar's label.
     pub name: &'a str,
     /// The count, or `None` if it is unknown.
     pub count: Option<u64>,
 }
 
-/// Draws `bars` as SVG. `unit` names the things counted. If a count is zero or unknown, the text
-/// `placeholder` is shown instead of the bar.
-pub fn draw(title: &str, unit: &str, placeholder: &str, bars: &[Bar<'_>]) -> String {
-    draw_counts(title, [unit, unit], placeholder, bars)
-}
-
-/// Like [`draw`], but takes both the singular and the plural of the unit.
+/// Draws `bars` as SVG. The unit names the things counted, in the singular and the plural. If a
+/// count is zero or unknown, the text `placeholder` is shown instead of the bar.
 pub(crate) fn draw_counts(
     title: &str,
     [singular, plural]: [&str; 2],

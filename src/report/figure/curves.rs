@@ -8,7 +8,7 @@ use crate::report::chart::series::{REFERENCE_STYLE, nth_style};
 
 /// One curve of the chart.
 #[derive(Clone, Debug)]
-pub struct Curve<'a> {
+pub(crate) struct Curve<'a> {
     /// The curve's name.
     pub name: &'a str,
     /// The mean and its confidence interval at each x value, as `[mean, low, high]`; `None` where
@@ -18,7 +18,7 @@ pub struct Curve<'a> {
 
 /// The axis titles and the x values.
 #[derive(Clone, Debug)]
-pub struct Axes<'a> {
+pub(crate) struct Axes<'a> {
     /// The x-axis title: the varied parameter, with its unit.
     pub across: String,
     /// The x values.
@@ -29,7 +29,7 @@ pub struct Axes<'a> {
 
 /// Exact values from theory, to compare with the simulated means.
 #[derive(Clone, Debug)]
-pub struct ExactValues<'a> {
+pub(crate) struct ExactValues<'a> {
     /// The name of the formula.
     pub name: &'a str,
     /// The exact value at each x value, or `None` where the formula does not apply.
@@ -37,7 +37,7 @@ pub struct ExactValues<'a> {
 }
 
 /// Draws `curves` as SVG at screen size, with the `exact` values as crosses on top.
-pub fn draw(
+pub(crate) fn draw(
     title: &str,
     axes: &Axes<'_>,
     curves: &[Curve<'_>],
@@ -47,7 +47,7 @@ pub fn draw(
 }
 
 /// Like [`draw`], with the given `size`.
-pub fn draw_sized(
+pub(crate) fn draw_sized(
     size: Size,
     title: &str,
     axes: &Axes<'_>,

@@ -11,7 +11,7 @@ const HALF_HEIGHT: f64 = 90.0;
 
 /// Draws `deviations` as SVG. Each is in half-widths of its confidence interval, so a deviation
 /// between -1 and 1 means that the interval contains the exact value.
-pub fn draw(title: &str, x_title: &str, deviations: &[f64]) -> String {
+pub(crate) fn draw(title: &str, x_title: &str, deviations: &[f64]) -> String {
     let mut sorted = deviations.to_vec();
     sorted.stable_sort_by(f64::total_cmp);
     let y_limit = sorted.iter().fold(1.3, |limit: f64, it| limit.max(it.abs() * 1.08));

@@ -2,9 +2,8 @@
 
 use maud::Markup;
 
-use crate::record::time_series::DeliveryTimeCdf;
-use crate::report::chart::lines::{HEIGHT, Line, LineChart, Stroke};
-use crate::report::chart::svg::{FILE_WIDTH, LegendEntry, standalone_svg};
+use crate::report::chart::lines::{Line, LineChart, Stroke};
+use crate::report::chart::svg::LegendEntry;
 use crate::report::format;
 
 /// Candidate ticks for the time axis, in seconds: from a millisecond to a year.
@@ -12,13 +11,6 @@ pub(in crate::report) const TIME_TICKS: [f64; 19] = [
     0.001, 0.01, 0.1, 1.0, 5.0, 10.0, 30.0, 60.0, 120.0, 300.0, 600.0, 1_200.0, 3_600.0, 7_200.0,
     18_000.0, 43_200.0, 86_400.0, 604_800.0, 3.1536e7,
 ];
-
-/// Draws `distributions` as SVG, with one curve for each direction of traffic.
-pub fn draw(title: &str, distributions: &[DeliveryTimeCdf]) -> String {
-    let curves: Vec<_> = distributions.iter().map(|it| (it.direction, &*it.points)).collect();
-    let (body, legend) = render_cdfs(&curves);
-    standalone_svg(title, title, &legend, [FILE_WIDTH, HEIGHT], false, &body)
-}
 
 /// Renders named distribution functions and returns the plot and its legend. Each point is a
 /// duration in seconds and the fraction of faxes that took no longer.

@@ -5,21 +5,18 @@
 
 #[cfg(feature = "figures")]
 pub(crate) mod backlog_cells;
-pub mod bars;
+pub(crate) mod bars;
 #[cfg(feature = "figures")]
 mod curve_labels;
 #[cfg(feature = "figures")]
 mod curve_plot;
 #[cfg(feature = "figures")]
-pub mod curves;
-pub mod deviations;
-pub mod distributions;
+pub(crate) mod curves;
+pub(crate) mod deviations;
+pub(crate) mod distributions;
 #[cfg(feature = "figures")]
 pub(crate) mod grid;
-#[cfg(feature = "figures")]
-pub mod intervals;
-pub mod outages;
-pub mod over_time;
+pub(crate) mod over_time;
 #[cfg(feature = "figures")]
 mod row_plot;
 #[cfg(feature = "figures")]
@@ -28,9 +25,9 @@ pub(super) mod stacked_bars;
 mod strips;
 #[cfg(feature = "figures")]
 pub(crate) mod study;
-pub mod topology;
+pub(crate) mod topology;
 
-pub use super::chart::size::Size;
+pub(crate) use super::chart::size::Size;
 
 /// A rendered figure with its title, caption and data file.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -12,7 +12,7 @@ use crate::units::Span;
 
 /// One time series.
 #[derive(Clone, Debug)]
-pub struct Panel<'a> {
+pub(crate) struct Panel<'a> {
     /// The panel's title.
     pub title: String,
     /// The mean in each time interval.
@@ -30,7 +30,7 @@ pub struct Panel<'a> {
 
 /// The time range that the panels cover, in seconds since the start of the run.
 #[derive(Clone, Copy, Debug)]
-pub struct TimeAxis {
+pub(crate) struct TimeAxis {
     /// The start of the first time interval.
     pub from: f64,
     /// The end of the last time interval.
@@ -43,7 +43,7 @@ pub struct TimeAxis {
 const PANEL_HEIGHT: i32 = 44;
 
 /// Draws `panels` as SVG. `title` also serves as the text alternative.
-pub fn draw(title: &str, axis: TimeAxis, panels: &[Panel<'_>]) -> String {
+pub(crate) fn draw(title: &str, axis: TimeAxis, panels: &[Panel<'_>]) -> String {
     let mut body = String::new();
     for (index, panel) in panels.iter().enumerate() {
         // Each panel takes 84 pixels, including its title and the gap below it.

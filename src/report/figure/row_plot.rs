@@ -105,11 +105,6 @@ impl RowPlot<'_> {
         (if has_notes { fitting.min(2) } else { fitting }) as usize
     }
 
-    /// Draws all rows in one column, however high that is.
-    pub(super) fn draw_whole(&self) -> String {
-        Layout::new(self, 1).draw(&[&[self.rows]])
-    }
-
     fn name_width(&self) -> i32 {
         16 + self.rows.iter().map(|row| text_width(&row.name, 12)).max().unwrap_or(0)
     }

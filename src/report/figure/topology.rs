@@ -6,6 +6,6 @@ use crate::report::diagram::{Wiring, utilisation};
 
 /// Draws the diagram as SVG. It has no trunks, load balancers or failure domains, because a record
 /// does not say how they are wired.
-pub fn draw(title: &str, record: &Record, network: &NetworkLayout) -> String {
+pub(crate) fn draw(title: &str, record: &Record, network: &NetworkLayout) -> String {
     utilisation::draw(&Wiring::of_record(record, network), title, record).svg
 }

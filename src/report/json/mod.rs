@@ -40,7 +40,7 @@ pub(crate) fn interval_json(interval: Option<Interval>) -> Json {
 /// Returns the name that CSV and JSON use for the verdict of a comparison. If the metric has a
 /// preferred direction (`better`), a significant difference is "better" or "worse" rather than
 /// "more" or "less". Identical values and insignificant differences are both "not told apart".
-pub fn verdict_name(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
+pub(crate) fn verdict_name(verdict: PairedVerdict, better: Option<Better>) -> &'static str {
     match (verdict, better) {
         (PairedVerdict::NotToldApart | PairedVerdict::Same, _) => "not told apart",
         (PairedVerdict::More, Some(Better::More)) | (PairedVerdict::Less, Some(Better::Less)) => {

@@ -19,14 +19,8 @@ use crate::report::comparison::partial_values_warning;
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::statistics::significance::Difference;
 
-/// Renders every mean and every difference from the baseline policy. `revision` is the model
-/// revision that produced the runs.
-pub(crate) fn render_findings(revision: u32, plan: &StudyPlan, findings: &[Finding]) -> String {
-    let table = FindingsTable::new(plan, findings);
-    pretty_print(&build_document(revision, table, &|[.., metric]| plan.metrics[metric].better, &[]))
-}
-
-/// Like [`render_findings`], with the differences between variations.
+/// Renders every mean, every difference from the baseline policy, and the differences between
+/// variations. `revision` is the model revision that produced the runs.
 pub(crate) fn render(revision: u32, study: &RankedStudy<'_>, warnings: &[String]) -> String {
     pretty_print(&with_variation_differences(revision, study, warnings))
 }

@@ -14,11 +14,11 @@ use crate::report::origin::Command;
 use crate::words::{by_count, format_thousands, pluralise};
 
 /// The name of the CSV file with the coverage counts.
-pub const COVERAGE_FILE: &str = "marks.csv";
+pub(crate) const COVERAGE_FILE: &str = "marks.csv";
 
 /// The summary of a fuzzing campaign: many random runs of one network.
 #[derive(Clone, Debug)]
-pub struct Campaign<'a> {
+pub(crate) struct Campaign<'a> {
     /// The scenario's title.
     pub title: &'a str,
     /// The seed of the first run. Later runs use consecutive seeds.
@@ -36,7 +36,7 @@ pub struct Campaign<'a> {
 }
 
 /// Writes a CSV table with each coverage point and the number of runs that reached it.
-pub fn write_coverage_csv(campaign: &Campaign<'_>, out: impl Write) -> csv::Result<()> {
+pub(crate) fn write_coverage_csv(campaign: &Campaign<'_>, out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["mark", "runs"])?;
     for (point, runs) in &campaign.marks {
@@ -46,7 +46,7 @@ pub fn write_coverage_csv(campaign: &Campaign<'_>, out: impl Write) -> csv::Resu
 }
 
 /// Returns a list with one figure, a bar chart of the coverage.
-pub fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
+pub(crate) fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
     let bar = |&(name, runs): &(&'static str, u32)| bars::Bar {
         name: invariants::coverage_point_name(name),
         count: Some(runs.into()),
@@ -66,17 +66,8 @@ pub fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
     }]
 }
 
-/// Renders the page. `files` are the names of the files written beside it.
-pub fn html(
-    campaign: &Campaign<'_>,
-    violations: &[ViolationReport],
-    figures: &[Figure],
-    origin: (&Command, &[&str]),
-) -> String {
-    html_with_diagram(campaign, violations, figures, None, origin)
-}
-
-/// Like [`html()`], with the `diagram` of the site.
+/// Renders the page, with the `diagram` of the site. `files` are the names of the files written
+/// beside it.
 pub(crate) fn html_with_diagram(
     campaign: &Campaign<'_>,
     violations: &[ViolationReport],

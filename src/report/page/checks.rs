@@ -17,16 +17,16 @@ use crate::report::origin::Command;
 use crate::words::{by_count, pluralise};
 
 /// The name of the CSV file with all checks.
-pub const CHECKS_FILE: &str = "checks.csv";
+pub(crate) const CHECKS_FILE: &str = "checks.csv";
 
 /// The name of the CSV file with the exact values.
-pub const EXACT_VALUES_FILE: &str = "exact-values.csv";
+pub(crate) const EXACT_VALUES_FILE: &str = "exact-values.csv";
 
 /// A sequence chart that explains a failed check. It shows either a run that differs from its
 /// golden record (the stored result of an earlier run), or a fax that violates an expectation (an
 /// assertion in the scenario file).
 #[derive(Clone, Debug)]
-pub struct FailureChart {
+pub(crate) struct FailureChart {
     /// The full name of the first check that the run did not pass.
     pub check: String,
     /// The chart as SVG.
@@ -36,7 +36,7 @@ pub struct FailureChart {
 }
 
 /// Writes all `checks` as CSV.
-pub fn csv(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
+pub(crate) fn csv(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["file", "line", "check", "verdict", "seen"])?;
     for CheckRecord { file, line, name, verdict, seen, .. } in checks {
@@ -52,7 +52,7 @@ fn with_exact(checks: &[CheckRecord]) -> impl Iterator<Item = (&CheckRecord, Exa
 }
 
 /// Writes each exact value, with the observed mean and its confidence interval, as CSV.
-pub fn write_exact_values_csv(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
+pub(crate) fn write_exact_values_csv(checks: &[CheckRecord], out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["file", "check", "exact", "seen", "low", "high"])?;
     for (CheckRecord { file, name, .. }, exact) in with_exact(checks) {
@@ -66,7 +66,7 @@ pub fn write_exact_values_csv(checks: &[CheckRecord], out: impl Write) -> csv::R
 /// Returns a figure of how far the simulated means deviate from their exact values, measured in
 /// half-widths of the confidence interval. The list is empty if no check has both an exact value
 /// and an interval of non-zero width.
-pub fn figures(checks: &[CheckRecord]) -> Vec<Figure> {
+pub(crate) fn figures(checks: &[CheckRecord]) -> Vec<Figure> {
     let deviations: Vec<_> = with_exact(checks).filter_map(|(_, it)| it.distance()).collect();
     if deviations.is_empty() {
         return Vec::new();
@@ -93,7 +93,7 @@ const MAX_EXPANDED: usize = 3;
 
 /// Renders the page. `summary` is a line of totals, and `files` are the names of the files written
 /// beside the page.
-pub fn html(
+pub(crate) fn html(
     checks: &[CheckRecord],
     summary: &str,
     (charts, figures): (&[FailureChart], &[Figure]),

@@ -8,22 +8,22 @@
 //! numeric table cell, and `get` marks a `<div>` of download links.
 
 pub(crate) mod animation;
-pub mod campaign;
+pub(crate) mod campaign;
 pub(crate) mod causes;
 #[cfg(feature = "figures")]
 pub(crate) mod charts;
-pub mod checks;
+pub(crate) mod checks;
 mod delivery_times;
 pub(crate) mod load_balance;
-pub mod mutants;
-pub mod run;
+pub(crate) mod mutants;
+pub(crate) mod run;
 #[cfg(feature = "figures")]
-pub mod search;
-pub mod sequence;
+pub(crate) mod search;
+pub(crate) mod sequence;
 #[cfg(feature = "figures")]
-pub mod study;
+pub(crate) mod study;
 mod timeline;
-pub mod violation;
+pub(crate) mod violation;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
@@ -37,7 +37,7 @@ use crate::record::revision::REVISION;
 use crate::words::pluralise;
 
 /// The file name of a report's main page.
-pub const FILE: &str = "index.html";
+pub(crate) const FILE: &str = "index.html";
 
 /// The file name of the what-if page.
 pub(crate) const WHAT_IF_FILE: &str = "what-if.html";

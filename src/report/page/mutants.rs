@@ -14,11 +14,11 @@ use crate::report::origin::Command;
 use crate::words::format_thousands;
 
 /// The name of the CSV file with the results for all mutants.
-pub const MUTANTS_FILE: &str = "mutants.csv";
+pub(crate) const MUTANTS_FILE: &str = "mutants.csv";
 
 /// The result of testing one mutant by exhaustive search (model checking) and by random runs.
 #[derive(Clone, Copy, Debug)]
-pub struct MutantResult {
+pub(crate) struct MutantResult {
     /// The mutant's name.
     pub mutant: &'static str,
     /// A description of the injected bug.
@@ -35,13 +35,13 @@ pub struct MutantResult {
 
 impl MutantResult {
     /// Whether both the exhaustive search and the random runs detected the mutant.
-    pub const fn is_found(&self) -> bool {
+    pub(crate) const fn is_found(&self) -> bool {
         self.law.is_some() && self.runs.is_some()
     }
 }
 
 /// Writes `results` as CSV.
-pub fn csv(results: &[MutantResult], out: impl Write) -> csv::Result<()> {
+pub(crate) fn csv(results: &[MutantResult], out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["mutant", "fault", "law", "steps", "states", "runs"])?;
     let cell = |value: Option<u64>| value.map_or(String::new(), |value| value.to_string());
@@ -55,7 +55,7 @@ pub fn csv(results: &[MutantResult], out: impl Write) -> csv::Result<()> {
 
 /// Returns two charts: the number of states, and the number of random runs, needed to detect each
 /// mutant.
-pub fn figures(results: &[MutantResult]) -> Vec<Figure> {
+pub(crate) fn figures(results: &[MutantResult]) -> Vec<Figure> {
     let bars = |count: fn(&MutantResult) -> Option<u64>| -> Vec<_> {
         results.iter().map(|it| bars::Bar { name: it.mutant, count: count(it) }).collect()
     };
@@ -91,7 +91,7 @@ pub fn figures(results: &[MutantResult]) -> Vec<Figure> {
 }
 
 /// Renders the page. `files` are the names of the files written beside it.
-pub fn html(
+pub(crate) fn html(
     results: &[MutantResult],
     figures: &[Figure],
     (command, files): (&Command, &[&str]),

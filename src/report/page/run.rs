@@ -30,11 +30,11 @@ use crate::units::Span;
 use crate::words::{by_count, format_thousands};
 
 /// The name of the CSV file with the time series.
-pub const TIME_SERIES_FILE: &str = "over-time.csv";
+pub(crate) const TIME_SERIES_FILE: &str = "over-time.csv";
 /// The name of the CSV file with the outages.
-pub const OUTAGES_FILE: &str = "outages.csv";
+pub(crate) const OUTAGES_FILE: &str = "outages.csv";
 /// The name of the CSV file with the distributions of delivery times.
-pub const DISTRIBUTIONS_FILE: &str = "delivery-times.csv";
+pub(crate) const DISTRIBUTIONS_FILE: &str = "delivery-times.csv";
 /// The name of the CSV file with each server's metrics.
 const SERVERS_FILE: &str = "servers.csv";
 
@@ -49,7 +49,7 @@ const MAX_PANELS: usize = 6;
 
 /// One of the scenario's expectations (assertions about the results), checked against the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ExpectationResult {
+pub(crate) struct ExpectationResult {
     /// The text of the expectation.
     pub claim: String,
     /// The observed value.
@@ -60,7 +60,7 @@ pub struct ExpectationResult {
 
 /// Returns the three figures of `run`: the network map, the disk usage over time, and the queue
 /// lengths and LAN utilisation over time.
-pub fn figures(run: RunData<'_>) -> Vec<Figure> {
+pub(crate) fn figures(run: RunData<'_>) -> Vec<Figure> {
     let RunData { record, course: series } = run;
     let mut figures = vec![Figure {
         name: DIAGRAM_NAME.to_owned(),

@@ -11,7 +11,7 @@ use crate::report::origin::Command;
 use crate::words::format_thousands;
 
 /// The name of the CSV file with the number of states by depth.
-pub const DEPTHS_FILE: &str = "depths.csv";
+pub(crate) const DEPTHS_FILE: &str = "depths.csv";
 
 /// The statistics of a model checker's search through the state space.
 #[derive(Clone, Debug)]
@@ -33,7 +33,7 @@ pub struct SearchSummary<'a> {
 }
 
 /// Writes `depths` as CSV. `depths[n]` is the number of states reachable in at most `n` steps.
-pub fn write_depths_csv(depths: &[u32], out: impl Write) -> csv::Result<()> {
+pub(crate) fn write_depths_csv(depths: &[u32], out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["steps", "states"])?;
     for (depth, states) in depths.iter().enumerate() {
@@ -44,7 +44,7 @@ pub fn write_depths_csv(depths: &[u32], out: impl Write) -> csv::Result<()> {
 
 /// Returns the figure of states by depth, or an empty list if there are fewer than two depths.
 /// `depths` is as for [`write_depths_csv`].
-pub fn figures(depths: &[u32]) -> Vec<Figure> {
+pub(crate) fn figures(depths: &[u32]) -> Vec<Figure> {
     if depths.len() < 2 {
         return Vec::new();
     }

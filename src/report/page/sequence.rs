@@ -10,15 +10,15 @@ use crate::report::headline::Headline;
 use crate::report::origin::Command;
 
 /// The name of the SVG file with the sequence chart.
-pub const CHART_FILE: &str = "chart.svg";
+pub(crate) const CHART_FILE: &str = "chart.svg";
 /// The name of the CSV file with the messages.
-pub const MESSAGES_FILE: &str = "messages.csv";
+pub(crate) const MESSAGES_FILE: &str = "messages.csv";
 /// The name of the text file with the story (the event log in sentences).
-pub const STORY_FILE: &str = "story.txt";
+pub(crate) const STORY_FILE: &str = "story.txt";
 
 /// The contents of the page.
 #[derive(Clone, Copy, Debug)]
-pub struct SequenceReport<'a> {
+pub(crate) struct SequenceReport<'a> {
     /// The scenario's title.
     pub title: &'a str,
     /// The name of the policy that the servers follow.
@@ -28,14 +28,14 @@ pub struct SequenceReport<'a> {
     /// The run's sequence chart as SVG.
     pub chart: &'a str,
     /// The expected sequence, if the user supplied one.
-    pub described: Option<&'a ExpectedChart>,
+    pub(crate) described: Option<&'a ExpectedChart>,
     /// The event log, one sentence per line.
     pub story: &'a [String],
 }
 
 /// An expected message sequence, read from a file.
 #[derive(Clone, Debug)]
-pub struct ExpectedChart {
+pub(crate) struct ExpectedChart {
     /// The expected sequence as an SVG chart.
     pub chart: String,
     /// The name of the file that defines the sequence.
@@ -45,19 +45,8 @@ pub struct ExpectedChart {
     pub same: bool,
 }
 
-/// Renders the page. `origin` is the command that produced it and the names of the files written
-/// beside it.
-pub fn html(report: &SequenceReport<'_>, origin: (&Command, &[&str])) -> String {
-    html_with_headline(
-        report,
-        &Headline { result: "Message sequence".to_owned(), cause: String::new() },
-        None,
-        origin,
-    )
-}
-
-/// Like [`html()`], but with the run's result and its cause in place of the generic headline, and
-/// with the `diagram` of its site.
+/// Renders the page, with the run's result and its cause as the headline, and with the `diagram` of
+/// its site. `origin` is the command that produced it and the names of the files written beside it.
 pub(crate) fn html_with_headline(
     report: &SequenceReport<'_>,
     Headline { result, cause }: &Headline,
@@ -113,7 +102,8 @@ mod tests {
         };
         let command = Command::new(["trace".to_owned()], None);
         let origin: (&Command, &[&str]) = (&command, &[CHART_FILE]);
-        let run_only = html(&report, origin);
+        let headline = Headline { result: "Message sequence".to_owned(), cause: String::new() };
+        let run_only = html_with_headline(&report, &headline, None, origin);
         assert!(
             run_only.contains("<svg>run</svg>") && run_only.contains(", job 7 only"),
             "{run_only}"
@@ -123,7 +113,12 @@ mod tests {
         let (chart, file) = ("<svg>text</svg>".to_owned(), "two.letters".to_owned());
         let expected = ExpectedChart { chart, file, same: true };
         let page = |expected: &ExpectedChart| {
-            html(&SequenceReport { described: Some(expected), ..report }, origin)
+            html_with_headline(
+                &SequenceReport { described: Some(expected), ..report },
+                &headline,
+                None,
+                origin,
+            )
         };
         let matching = page(&expected);
         assert!(!matching.contains("<svg>text</svg>"), "{matching}");

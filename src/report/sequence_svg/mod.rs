@@ -18,7 +18,7 @@ use super::sequence::MarkKind;
 
 /// The contents of a sequence chart.
 #[derive(Clone, Copy, Debug)]
-pub struct SequenceChart<'a> {
+pub(crate) struct SequenceChart<'a> {
     /// The title above the chart.
     pub title: &'a str,
     /// The names of the lifelines, from left to right.
@@ -31,7 +31,7 @@ pub struct SequenceChart<'a> {
 
 /// A row of a chart.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Row {
+pub(crate) enum Row {
     /// A message is sent.
     Arrow(Arrow),
     /// A message from an earlier row arrives or is lost at this time. That message's [`Arrow::end`]
@@ -56,7 +56,7 @@ pub enum Row {
 
 /// A message in a chart.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Arrow {
+pub(crate) struct Arrow {
     /// The send time, if known.
     pub at: Option<Timestamp>,
     /// The index of the sender's lifeline.
@@ -83,7 +83,7 @@ impl Arrow {
 
 /// Where and how the arrow of a message ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ArrowEnd {
+pub(crate) enum ArrowEnd {
     /// The arrow is horizontal, regardless of when the message arrives.
     Level,
     /// The message arrives in the row with this index.
@@ -96,7 +96,7 @@ pub enum ArrowEnd {
 
 /// The state of a participant that a bar shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum BarState {
+pub(crate) enum BarState {
     /// The participant is in a call.
     Call,
     /// The participant is down, or one of its components has failed.
@@ -105,7 +105,7 @@ pub enum BarState {
 
 /// A period during which a participant is in some state.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct StateBar {
+pub(crate) struct StateBar {
     /// The index of the participant's lifeline.
     pub on: usize,
     /// The state shown.
@@ -242,12 +242,7 @@ fn text_width(text: &str) -> usize {
     display_width(text) * MAX_CHAR_WIDTH + PADDING
 }
 
-/// Renders a chart as an SVG document.
-pub fn draw(chart: &SequenceChart<'_>) -> String {
-    draw_labelled(chart, &ChartLabels::default())
-}
-
-/// Like [`draw`], with `labels`.
+/// Renders a chart with its `labels` as an SVG document.
 pub(crate) fn draw_labelled(chart: &SequenceChart<'_>, labels: &ChartLabels) -> String {
     let layout = Layout::new(chart, labels);
     let mut svg = String::new();
@@ -260,7 +255,7 @@ pub(crate) fn draw_labelled(chart: &SequenceChart<'_>, labels: &ChartLabels) -> 
     standalone_svg(&alt_text, chart.title, &legend(&svg), size, true, &PreEscaped(svg))
 }
 
-/// Returns whether a page must shrink `chart`, a document from [`draw`].
+/// Returns whether a page must shrink `chart`, a document from [`draw_labelled`].
 pub(super) fn is_wider_than_page(chart: &str) -> bool {
     let view_box = chart.split_once("viewBox=\"0 0 ").unwrap_or_default().1;
     view_box.split(' ').next().and_then(|width| width.parse().ok()) > Some(PAGE_WIDTH)
@@ -308,7 +303,7 @@ mod tests {
 
     fn render(title: &str, rows: &[Row], bars: &[StateBar]) -> String {
         let names: Vec<_> = ["server14", "server15"].map(str::to_owned).into();
-        draw(&SequenceChart { title, names: &names, rows, bars })
+        draw_labelled(&SequenceChart { title, names: &names, rows, bars }, &ChartLabels::default())
     }
 
     /// Returns the values of `attribute` for all elements of `class`.

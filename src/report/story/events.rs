@@ -27,35 +27,11 @@ pub(crate) fn sentence_for_event<'s>(
 ) -> Option<Sentence<'s>> {
     let scenario = context.scenario;
     let name = |id: ServerId| scenario.name_of(Node::Server(id));
-    let network_sentence = |story_event| Some(Sentence::Network(story_event));
+    if let Some(network_event) = to_network_event(scenario, event) {
+        return Some(Sentence::Network(network_event));
+    }
     let (job, job_event) = match *event {
         TraceEvent::Departure(ref departure) => return sentence_for_message(context, departure),
-        TraceEvent::FaultBegins { part, line } => {
-            return network_sentence(NetworkEvent::Fails(to_component(scenario, part, line)?));
-        }
-        TraceEvent::Repaired { part, line } => {
-            return network_sentence(NetworkEvent::Works(to_component(scenario, part, line)?));
-        }
-        TraceEvent::Paused(id) => return network_sentence(NetworkEvent::Pauses(name(id))),
-        TraceEvent::Resumed(id) => return network_sentence(NetworkEvent::Resumes(name(id))),
-        TraceEvent::GoesSlow(id) => return network_sentence(NetworkEvent::GoesSlow(name(id))),
-        TraceEvent::SlowNoMore(id) => return network_sentence(NetworkEvent::SlowNoMore(name(id))),
-        TraceEvent::DrainBegins(id) => {
-            return network_sentence(NetworkEvent::DrainBegins(name(id)));
-        }
-        TraceEvent::DrainEnds(id) => return network_sentence(NetworkEvent::DrainEnds(name(id))),
-        TraceEvent::Drained(id) => return network_sentence(NetworkEvent::Drained(name(id))),
-        TraceEvent::Reach { server: id, peer, way: medium, .. } => {
-            return network_sentence(NetworkEvent::Reach(
-                name(id),
-                name(peer),
-                to_reachability(medium),
-            ));
-        }
-        TraceEvent::Heartbeat { from, to, way: Medium::Pstn } => {
-            return network_sentence(NetworkEvent::Calls(name(from), name(to)));
-        }
-        TraceEvent::WarmUpOver => return network_sentence(NetworkEvent::WarmUpOver),
         // The trunk blocked this call, which the sentence for `TurnedAway` has already reported.
         TraceEvent::NotAnswered { job, .. } if context.was_blocked_by_trunk(job) => return None,
         TraceEvent::NotAnswered { server: id, job } => (job, JobEvent::NotAnswered(name(id))),
@@ -129,7 +105,19 @@ pub(crate) fn sentence_for_event<'s>(
         | TraceEvent::CallComplete { .. }
         | TraceEvent::Mirrored { .. }
         | TraceEvent::GivenUp(_)
-        | TraceEvent::Heartbeat { way: Medium::Lan, .. } => return None,
+        // The story mentions these only as events of the network, if at all.
+        | TraceEvent::Heartbeat { .. }
+        | TraceEvent::FaultBegins { .. }
+        | TraceEvent::Repaired { .. }
+        | TraceEvent::Paused(_)
+        | TraceEvent::Resumed(_)
+        | TraceEvent::GoesSlow(_)
+        | TraceEvent::SlowNoMore(_)
+        | TraceEvent::DrainBegins(_)
+        | TraceEvent::DrainEnds(_)
+        | TraceEvent::Drained(_)
+        | TraceEvent::Reach { .. }
+        | TraceEvent::WarmUpOver => return None,
     };
     Some(Sentence::Job(job.0, job_event))
 }
@@ -144,6 +132,34 @@ fn settlement_event(now: Time, settlement: &Settlement) -> JobEvent<'static> {
         None => JobEnd::InFlight,
     };
     JobEvent::Settled(outcome, now.since(settlement.arrived).as_secs_f64())
+}
+
+/// Converts an event that concerns the network rather than one job, if the story mentions it.
+fn to_network_event<'s>(scenario: &'s Scenario, event: &TraceEvent) -> Option<NetworkEvent<'s>> {
+    let name = |id: ServerId| scenario.name_of(Node::Server(id));
+    Some(match *event {
+        TraceEvent::FaultBegins { part, line } => {
+            NetworkEvent::Fails(to_component(scenario, part, line)?)
+        }
+        TraceEvent::Repaired { part, line } => {
+            NetworkEvent::Works(to_component(scenario, part, line)?)
+        }
+        TraceEvent::Paused(id) => NetworkEvent::Pauses(name(id)),
+        TraceEvent::Resumed(id) => NetworkEvent::Resumes(name(id)),
+        TraceEvent::GoesSlow(id) => NetworkEvent::GoesSlow(name(id)),
+        TraceEvent::SlowNoMore(id) => NetworkEvent::SlowNoMore(name(id)),
+        TraceEvent::DrainBegins(id) => NetworkEvent::DrainBegins(name(id)),
+        TraceEvent::DrainEnds(id) => NetworkEvent::DrainEnds(name(id)),
+        TraceEvent::Drained(id) => NetworkEvent::Drained(name(id)),
+        TraceEvent::Reach { server, peer, way, .. } => {
+            NetworkEvent::Reach(name(server), name(peer), to_reachability(way))
+        }
+        TraceEvent::Heartbeat { from, to, way: Medium::Pstn } => {
+            NetworkEvent::Calls(name(from), name(to))
+        }
+        TraceEvent::WarmUpOver => NetworkEvent::WarmUpOver,
+        _ => return None,
+    })
 }
 
 /// Converts a failed or repaired `part` to a component with a name. `line` is zero-based. Stories

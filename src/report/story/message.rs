@@ -7,13 +7,13 @@
 
 use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{CallResult, Message};
-pub use crate::protocol::{HandoverPurpose, Part};
+pub(crate) use crate::protocol::{HandoverPurpose, Part};
 use crate::report::format;
 use crate::units::{DotsPerInch, Octets};
 
 /// The reason why a server asks its peer to continue a handover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ContinueReason {
+pub(crate) enum ContinueReason {
     /// The receiver of the message should keep working on the job.
     Work,
     /// The receiver of the message should keep its second copy.
@@ -25,7 +25,7 @@ pub enum ContinueReason {
 /// The reason why a handover is cancelled or does not exist. "Sender" and "receiver" refer to the
 /// cancellation message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CancelReason {
+pub(crate) enum CancelReason {
     /// The sender no longer needs the receiver's second copy.
     CopyNotNeeded,
     /// The sender takes back the job that it handed over.
@@ -46,7 +46,7 @@ pub enum CancelReason {
 
 /// The meaning of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MessageKind<'a> {
+pub(crate) enum MessageKind<'a> {
     /// A terminal submits a document for the named facsimile or terminal.
     Submission(&'a str),
     /// A server hands a document over to another server.
@@ -117,7 +117,7 @@ pub enum MessageKind<'a> {
 
 /// A message in a story, without its receivers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct StoryMessage<'a> {
+pub(crate) struct StoryMessage<'a> {
     /// The sender's name.
     pub from: &'a str,
     /// The number of the job that the message concerns, or 0 if a custom message concerns none.
@@ -131,9 +131,9 @@ pub struct StoryMessage<'a> {
     pub round: Option<u32>,
     /// Whether only the job's metadata (its header) is sent, because the receiver already has the
     /// pages.
-    pub header_only: bool,
+    pub(crate) header_only: bool,
     /// Whether the message is sent over the PSTN rather than the LAN.
-    pub public_line: bool,
+    pub(crate) public_line: bool,
 }
 
 impl StoryMessage<'_> {

@@ -15,8 +15,10 @@ mod news;
 use std::fmt;
 
 pub(crate) use events::sentence_for_event;
-pub use message::{CancelReason, ContinueReason, HandoverPurpose, MessageKind, Part, StoryMessage};
-pub use news::{
+pub(crate) use message::{
+    CancelReason, ContinueReason, HandoverPurpose, MessageKind, StoryMessage,
+};
+pub(crate) use news::{
     BlockedCallOutcome, CallFailure, JobEnd, JobEvent, NetworkComponent, NetworkEvent, Reachability,
 };
 
@@ -35,7 +37,7 @@ const TIMESTAMP_WIDTH: usize = 12;
 
 /// One sentence of a story.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Sentence<'a> {
+pub(crate) enum Sentence<'a> {
     /// A message is sent to the named receivers.
     Message(StoryMessage<'a>, Vec<&'a str>),
     /// An event concerning the job with this number. The number is 0 for a message or timer that
@@ -92,7 +94,7 @@ impl<'a> Sentence<'a> {
     }
 
     /// Returns the number of the job that the sentence concerns, if any.
-    pub const fn job(&self) -> Option<u32> {
+    pub(crate) const fn job(&self) -> Option<u32> {
         match self {
             Self::Message(StoryMessage { job: 0, .. }, _) | Self::Job(0, _) | Self::Network(_) => {
                 None
@@ -104,7 +106,7 @@ impl<'a> Sentence<'a> {
     /// Returns whether the sentence is a routine message about jobs in general: a server's capacity
     /// for the shared queue, a terminal's poll for received faxes, or a custom message without a job. Such sentences would clutter
     /// the story of a single job.
-    pub const fn concerns_all_jobs(&self) -> bool {
+    pub(crate) const fn concerns_all_jobs(&self) -> bool {
         matches!(
             self,
             Self::Network(
@@ -119,7 +121,7 @@ impl<'a> Sentence<'a> {
     ///
     /// `same_instant` says whether both were sent at the same time, which is normally required.
     /// Queries to peers are merged regardless, because they go to one peer after another.
-    pub fn try_merge(&mut self, other: &Sentence<'a>, same_instant: bool) -> bool {
+    pub(crate) fn try_merge(&mut self, other: &Sentence<'a>, same_instant: bool) -> bool {
         match (self, other) {
             (Self::Message(message, receivers), Self::Message(other, new_receivers))
                 if message == other && (same_instant || message.is_peer_query()) =>
@@ -151,7 +153,7 @@ impl Sentence<'_> {
     /// Returns whether this sentence ends a wait that `earlier` started, in which a server makes a
     /// sending fax machine wait. If little time separates the two sentences, neither is worth
     /// showing.
-    pub fn undoes(&self, earlier: &Sentence<'_>) -> bool {
+    pub(crate) fn undoes(&self, earlier: &Sentence<'_>) -> bool {
         match (earlier, self) {
             (
                 Sentence::Job(earlier_job, JobEvent::Held(earlier_server, _)),
@@ -163,7 +165,7 @@ impl Sentence<'_> {
 
     /// Returns whether this sentence supersedes the network state that `earlier` reported, as a
     /// repair supersedes a failure.
-    pub fn outdates(&self, earlier: &Sentence<'_>) -> bool {
+    pub(crate) fn outdates(&self, earlier: &Sentence<'_>) -> bool {
         match (earlier, self) {
             (Sentence::Network(earlier), Self::Network(later)) => later.supersedes(earlier),
             _ => false,
@@ -171,19 +173,19 @@ impl Sentence<'_> {
     }
 
     /// Returns whether the sentence reports an abnormal network state that persists afterwards.
-    pub fn lasts(&self) -> bool {
+    pub(crate) fn lasts(&self) -> bool {
         matches!(self, Self::Network(event) if event.starts_abnormal_state())
     }
 
     /// Returns whether the sentence reports an invariant violation, which ends the story.
-    pub fn is_end(&self) -> bool {
+    pub(crate) fn is_end(&self) -> bool {
         matches!(self, Self::Network(NetworkEvent::LawBroken(_)))
     }
 
     /// Returns whether `other`, at the same instant, is a consequence of this sentence. That is the
     /// case if this sentence confirms a page, and `other` reports the same job's final outcome or
     /// duplicate delivery.
-    pub fn leads_to(&self, other: &Sentence<'_>) -> bool {
+    pub(crate) fn leads_to(&self, other: &Sentence<'_>) -> bool {
         match (self, other) {
             (
                 Self::Job(job, JobEvent::PageConfirmed(..)),
@@ -212,8 +214,9 @@ fn shown_label(message: &Message) -> Option<&'static str> {
     if RecordMessage::decode(message).is_some() { None } else { message.custom_label() }
 }
 
-/// Like [`line()`], but prefixed with the weekday and time of day if `start` is known. `start` is
-/// the start of the run as an offset from Monday 00:00.
+/// Formats one line of the story: the timestamp and the sentence. It is prefixed with the weekday
+/// and time of day if `start` is known, which is the start of the run as an offset from Monday
+/// 00:00.
 pub(crate) fn line_with_clock(
     start: Option<Span>,
     at: Timestamp,
@@ -229,11 +232,6 @@ pub(crate) fn line_with_clock(
         }
         _ => line,
     }
-}
-
-/// Formats one line of the story: the timestamp and the sentence.
-pub fn line(at: Timestamp, sentence: &Sentence<'_>) -> String {
-    with_timestamp(at, sentence)
 }
 
 fn with_timestamp(at: Timestamp, sentence: &dyn fmt::Display) -> String {
@@ -256,7 +254,7 @@ mod tests {
     fn line_starts_with_the_time_in_seconds() {
         let line_at = |nanos| {
             let sentence = Sentence::Network(NetworkEvent::WarmUpOver);
-            line(Timestamp::Instant(Time::from_nanos(nanos)), &sentence)
+            with_timestamp(Timestamp::Instant(Time::from_nanos(nanos)), &sentence)
         };
         assert_eq!(line_at(1_999_999), "     0.001 s  The warm-up is over.");
         assert_eq!(line_at(86_400_000_000_000), " 86400.000 s  The warm-up is over.");
@@ -290,7 +288,7 @@ mod tests {
             header_only: false,
             public_line: false,
         };
-        let query = message(MessageKind::Question(Part::Imaging));
+        let query = message(MessageKind::Question(crate::protocol::Part::Imaging));
         let mut merged = Sentence::Message(query, vec!["server15"]);
         for peer in ["server16", "server58"] {
             assert!(merged.try_merge(&Sentence::Message(query, vec![peer]), false));

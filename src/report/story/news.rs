@@ -12,7 +12,7 @@ use crate::words::join_with_and;
 
 /// How a job ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum JobEnd {
+pub(crate) enum JobEnd {
     /// The document reached its destination.
     Delivered,
     /// No server accepted the job.
@@ -27,7 +27,7 @@ pub enum JobEnd {
 
 /// The reason why a call failed to transfer its document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CallFailure {
+pub(crate) enum CallFailure {
     /// The facsimile was busy.
     Busy,
     /// The call was not answered.
@@ -43,7 +43,7 @@ pub enum CallFailure {
 /// The outcome of a call that a trunk cannot carry because it is full or down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum BlockedCallOutcome {
+pub(crate) enum BlockedCallOutcome {
     /// The calling facsimile gets a busy signal.
     HearsBusy,
     /// The server's call is rejected.
@@ -79,7 +79,7 @@ const MAX_CAUSES: usize = 4;
 /// An event concerning one job. Unless noted otherwise, the first field names the server at which
 /// it occurs.
 #[derive(Clone, Debug, PartialEq)]
-pub enum JobEvent<'a> {
+pub(crate) enum JobEvent<'a> {
     /// The server does not answer the incoming call.
     NotAnswered(&'a str),
     /// A trunk cannot carry the call: `(server, trunk, is_down, outcome)`. If the trunk is not
@@ -263,7 +263,7 @@ fn describe_call_failure(server: &str, job: u32, failure: CallFailure) -> String
 
 /// A component that can fail and be repaired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NetworkComponent<'a> {
+pub(crate) enum NetworkComponent<'a> {
     /// A whole server.
     Server(&'a str),
     /// A server's line, numbered from 1, that is out of order or occupied by an unrelated call.
@@ -301,7 +301,7 @@ impl fmt::Display for NetworkComponent<'_> {
 
 /// The medium over which a server believes that it can reach a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reachability {
+pub(crate) enum Reachability {
     /// The peer is reachable over the LAN.
     Lan,
     /// The peer is reachable only over the PSTN.
@@ -313,7 +313,7 @@ pub enum Reachability {
 /// An event that concerns the network rather than one job. Unless noted otherwise, a text field is
 /// the name of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NetworkEvent<'a> {
+pub(crate) enum NetworkEvent<'a> {
     /// A component fails.
     Fails(NetworkComponent<'a>),
     /// A component recovers.
@@ -349,10 +349,6 @@ pub enum NetworkEvent<'a> {
     Congestion(&'a str, bool),
     /// The server's drain is cancelled.
     DrainEnds(&'a str),
-    /// A message that concerns no job is lost: `(from, to, letter)`.
-    MessageLost(&'a str, &'a str, char),
-    /// A message that concerns no job is duplicated: `(from, to, letter)`.
-    MessageTwice(&'a str, &'a str, char),
     /// A timer expires: `(server, timer description)`.
     TimerOver(&'a str, &'static str),
     /// A server has received nothing from a peer for too long: `(server, peer)`.
@@ -467,18 +463,6 @@ impl fmt::Display for NetworkEvent<'_> {
                 write!(f, "{server} finds its LAN no longer congested.")
             }
             Self::DrainEnds(server) => write!(f, "{server} stops draining and returns to service."),
-            Self::MessageLost(from, to, letter) => f.write_str(&describe_message_fault(
-                [from, to],
-                0,
-                (*letter, None),
-                MessageFault::Lost,
-            )),
-            Self::MessageTwice(from, to, letter) => f.write_str(&describe_message_fault(
-                [from, to],
-                0,
-                (*letter, None),
-                MessageFault::Doubled,
-            )),
             Self::TimerOver(server, timer) => {
                 write!(f, "The {timer} timer fires at {server}.")
             }

@@ -3,7 +3,7 @@
 
 use crate::scenario::calendar::WEEK;
 use crate::scenario::sections::root::Scenario;
-use crate::scenario::{Arrivals, FaultSchedule, Traffic};
+use crate::scenario::{Arrivals, Fault, FaultSchedule, Traffic};
 use crate::units::{Span, Time};
 
 const NO_SUBMISSIONS: &str = "The replayed log has no submission times, so outgoing faxes are \
@@ -60,7 +60,7 @@ impl Scenario {
 
     /// Returns whether the metric `untriggered_faults` can be above 0.
     pub(crate) fn has_triggered_faults(&self) -> bool {
-        self.active_faults().any(|fault| fault.needs_trigger())
+        self.active_faults().any(Fault::needs_trigger)
     }
 
     /// Returns a warning if `untriggered_faults` was above 0 in `runs_without_it` of the `runs`.

@@ -76,19 +76,20 @@ impl HasContent for KeysByName<'_> {
         by_name(trunks, |trunk| Some(&trunk.call_limits)).write_to(out);
         by_source(traffic, |source| Some(&source.day_variation)).write_to(out);
         by_source(traffic, |source| Some(&source.batch_spacing)).write_to(out);
-        Vec::from_iter(scenario.load_balancers()).write_to(out);
+        scenario.load_balancers().collect::<Vec<_>>().write_to(out);
         by_number(scenario, &|number| scenario.balancer_of(number)).write_to(out);
         by_name(servers, |server| server.standby.as_ref()).write_to(out);
         scenario.failure_domains.write_to(out);
         scenario.excerpt.write_to(out);
         scenario.reactions.write_to(out);
         let places = scenario.places().filter(|(_, lans)| !lans.is_empty());
-        CompactMap::from_iter(places).write_to(out);
+        places.collect::<CompactMap<_, _>>().write_to(out);
         by_name(trunks, |trunk| trunk.routing.has_keys().then_some(&trunk.routing)).write_to(out);
         by_name(servers, |server| (server.line_use != LineUse::PLAIN).then_some(&server.line_use))
             .write_to(out);
         by_number(scenario, &hunt_group_of).write_to(out);
-        Vec::from_iter(faults.iter().filter(|fault| fault.part.is_entry_point())).write_to(out);
+        let of_entry_points = faults.iter().filter(|fault| fault.part.is_entry_point());
+        of_entry_points.collect::<Vec<_>>().write_to(out);
         by_source(traffic, |source| source.deadline.as_ref()).write_to(out);
         scenario.withheld_source.write_to(out);
         by_name(servers, |server| {
@@ -163,13 +164,13 @@ fn write_policy(policy: Rules, out: &mut Content) {
     let Some(settings) = policy.hardened() else { return policy.hash(out) };
     #[rustfmt::skip]
     let HardenedSettings {
-        answer_time, when_congested, choose, lease, ask_again_after, confirm_after, check_after,
-        heartbeat, misses, copies, delivery, give_up_after, keep_pages, mutant, ..
+        answer_time, when_congested, lease, ask_again_after, confirm_after, check_after, heartbeat,
+        misses, copies, delivery, give_up_after, keep_pages, mutant, choose, ..
     } = *settings;
     #[rustfmt::skip]
     let is_short = *settings == HardenedSettings {
-        answer_time, when_congested, choose, lease, ask_again_after, confirm_after, check_after,
-        heartbeat, misses, copies, delivery, give_up_after, keep_pages, mutant,
+        answer_time, when_congested, lease, ask_again_after, confirm_after, check_after, heartbeat,
+        misses, copies, delivery, give_up_after, keep_pages, mutant, choose,
         ..HardenedSettings::default()
     };
     let form = if is_short { SHORT_FORM } else { LONG_FORM };

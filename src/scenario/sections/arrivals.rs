@@ -414,7 +414,7 @@ mod tests {
                 .zip(stage_starts)
                 .map(|(rate, time_of_day)| StageKeys {
                     at: Moment::Daily(time_of_day),
-                    rate: EventRate::from_millionths_per_day(rate),
+                    rate: format!("{rate} /d").parse().unwrap(),
                 })
                 .collect();
             let origin = Clock::default();

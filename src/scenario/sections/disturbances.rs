@@ -4,7 +4,7 @@
 use serde_json::{Value as Json, json};
 
 use crate::protocol::Node;
-pub use crate::record::events::MessageFault;
+pub(crate) use crate::record::events::MessageFault;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::names::NAME_PATTERN;
@@ -52,7 +52,7 @@ const EFFECTS: [(&str, MessageFault); 3] = [
 
 impl Disturbance {
     /// Returns whether the disturbance affects a message from `from` to `to` that arrives at `now`.
-    pub fn applies_to(&self, now: Time, from: Node, to: Node) -> bool {
+    pub(crate) fn applies_to(&self, now: Time, from: Node, to: Node) -> bool {
         let includes = |nodes: &Option<Vec<Node>>, node| {
             nodes.as_ref().is_none_or(|nodes| nodes.contains(&node))
         };

@@ -36,7 +36,7 @@ section! {
 /// charts itu1 to itu8. If the type is defined by an image file, these are the sizes of the file's
 /// first page at standard resolution.
 #[derive(Clone, Debug, PartialEq)]
-pub struct PageSpec {
+pub(crate) struct PageSpec {
     /// Size of the bitmap.
     pub raw: Octets,
     /// Size with Modified Huffman encoding (T.4 one-dimensional).
@@ -67,7 +67,7 @@ section! {
 
 /// A document type, with its page types resolved to sizes.
 #[derive(Clone, Debug, PartialEq)]
-pub struct DocumentSpec {
+pub(crate) struct DocumentSpec {
     /// Sizes of the pages, at least one.
     pub pages: Vec<PageSizes>,
     /// The distribution of the page count; each page is sampled from `pages`. If `None`, the
@@ -121,7 +121,7 @@ fn resolve_page(
 
 impl PageSpec {
     /// Returns the size of the page in each encoding.
-    pub fn sizes(&self) -> PageSizes {
+    pub(crate) fn sizes(&self) -> PageSizes {
         PageSizes { raw: self.raw, mh: self.mh, mr: self.mr, mmr: self.mmr }
     }
 }

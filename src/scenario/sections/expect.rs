@@ -25,7 +25,7 @@ use crate::units::{Octets, Span};
 
 section! {
     /// An expectation that `faxsim test` checks against the scenario's runs.
-    pub struct Expectation => Self, check_expectation {
+    pub(crate) struct Expectation => Self, check_expectation {
         /// One or more conditions: a metric from `faxsim metrics`, an operator (`<`, `<=`, `>`,
         /// `>=`, `==` or `!=`) and a limit in the metric's unit, as in `outgoing.delivery_time.p95 < 120 s`.
         /// `~` requires an exact value to lie in the 99 % confidence interval of the mean.
@@ -56,7 +56,7 @@ section! {
 
 section! {
     /// Overrides that `faxsim test --full` applies to expectations with `~`.
-    pub struct FullTestOverrides {
+    pub(crate) struct FullTestOverrides {
         /// Duration of each run. Default: unchanged.
         length: Option<Span> = crate::scenario::syntax::parsers::quantity("1 ms", "36525 d"), optional;
         /// Number of runs. Default: that of the expectation.
@@ -132,7 +132,7 @@ fn check_expectation(
 
 /// A comparison of a metric with a limit, such as `lost == 0`.
 #[derive(Clone, Debug, PartialEq)]
-pub struct MetricClaim {
+pub(crate) struct MetricClaim {
     /// The name of the metric, including any prefix such as a server name.
     pub measure: String,
     /// The unit of the metric: `1` (dimensionless), `s`, `B` or `erlang`.
@@ -142,7 +142,7 @@ pub struct MetricClaim {
     /// The limit, in `unit`.
     pub limit: f64,
     /// The limit as written in the file.
-    pub limit_text: String,
+    pub(crate) limit_text: String,
 }
 
 impl fmt::Display for MetricClaim {
@@ -191,7 +191,7 @@ impl MetricClaim {
 
 /// The operator that compares a metric with a limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Comparison {
+pub(crate) enum Comparison {
     /// `<`
     Less,
     /// `<=`
@@ -230,7 +230,7 @@ impl Comparison {
 
     /// Returns whether the comparison is true for `value` and `limit`. A single value has no
     /// sampling error to allow for, so `~` acts like `==` here.
-    pub fn holds(self, value: f64, limit: f64) -> bool {
+    pub(crate) fn holds(self, value: f64, limit: f64) -> bool {
         match self {
             Self::Less => value < limit,
             Self::AtMost => value <= limit,

@@ -71,17 +71,19 @@ pub struct Fault {
     /// The component that fails.
     pub part: Part,
     /// Whether the fault is enabled.
+    #[doc(hidden)]
     pub active: bool,
     /// When the component fails and is repaired.
+    #[doc(hidden)]
     pub when: FaultSchedule,
     /// For a line fault, the number of lines that fail together.
-    pub lines: u32,
+    pub(crate) lines: u32,
     /// Whether the component hangs instead of failing outright: a line lets incoming calls ring
     /// unanswered, a server pauses instead of crashing, and a trunk fails silently.
-    pub hangs: bool,
+    pub(crate) hangs: bool,
     /// For a fault of the image rendering (`.imaging`), the fraction of the normal rate at which
     /// rendering continues. If `None`, rendering fails completely.
-    pub slows_to: Option<f64>,
+    pub(crate) slows_to: Option<f64>,
 }
 
 impl Part {

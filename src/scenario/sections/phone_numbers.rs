@@ -18,7 +18,7 @@ use crate::scenario::syntax::tree::{Node, Table, Value};
 section! {
     /// A PSTN number that several servers answer. By default a call goes to the first available
     /// server: one that is up and not drained, with a working fax modem and an idle line.
-    pub struct HuntGroupSpec => Self, check_hunt_group {
+    pub(crate) struct HuntGroupSpec => Self, check_hunt_group {
         /// The servers of the load balancer or hunt group, in the order in which they are tried.
         servers: Vec<Name<ServerId>> = list(name::<ServerId>()).at_least(1), required;
         /// The LANs on which it stands. Empty if it always reaches every server.

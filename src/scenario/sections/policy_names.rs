@@ -27,7 +27,7 @@ use crate::units::Span;
 
 section! {
     /// Settings of the selection strategies.
-    pub struct SelectionSettings {
+    pub(crate) struct SelectionSettings {
         /// For load balancing with `d-peers`: how many peers are asked.
         d: u32 = integer(1, 10_000), default "2";
         /// For load balancing with `threshold`: maximum number of peers asked, one at a time.
@@ -135,7 +135,7 @@ fn policy_names_with<'p>(
 impl Scenario {
     /// Returns the policy names valid in this scenario: those of [`rule_names`], plus those that
     /// use its custom selection strategies.
-    pub fn rule_names(&self) -> Vec<&'static str> {
+    pub(crate) fn rule_names(&self) -> Vec<&'static str> {
         policy_names_with(self.policies.iter().map(|strategy| strategy.name.as_str()))
     }
 }

@@ -17,7 +17,7 @@ use crate::units::{BitRate, Octets, Span};
 
 section! {
     /// The node that holds the queue and the spool under the policy `shared-queue`.
-    pub struct QueueSpec {
+    pub(crate) struct QueueSpec {
         /// Its LAN. Default: that of the first server.
         lan: Option<Name<LanId>> = name(), optional;
         /// Size of its spool disk. Default: the sum over all servers.
@@ -55,11 +55,12 @@ pub(in crate::scenario) fn add_default_queue(root: &mut Table) {
 
 impl Scenario {
     /// Returns the ID of the shared queue, which follows the ID of the last server.
-    pub fn queue_id(&self) -> ServerId {
+    pub(crate) fn queue_id(&self) -> ServerId {
         self.servers.len().into()
     }
 
     /// Returns the name of a server, queue, terminal (client PC) or facsimile (remote fax machine).
+    #[doc(hidden)]
     pub fn name_of(&self, node: protocol::Node) -> &str {
         match node {
             protocol::Node::Server(id) => self.server_name(id),
@@ -78,7 +79,7 @@ impl Scenario {
 
     /// Returns the sites to simulate: all servers, followed by the shared queue if the policy uses
     /// one. The queue is described as a server without lines.
-    pub fn sites(&self) -> Vec<Named<ServerSpec>> {
+    pub(crate) fn sites(&self) -> Vec<Named<ServerSpec>> {
         let mut sites = self.servers.clone();
         if self.rules_of(self.rules).is_some_and(|policy| policy.have_queue()) {
             sites.extend(self.queue_as_server());

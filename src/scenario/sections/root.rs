@@ -33,117 +33,121 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::section::{keys_of, section};
 use crate::units::{Date, Span, Time};
 
-/// Unlike the other top-level keys, these are also valid names for parts, as in earlier releases.
+/// Unlike the other top-level keys, these are also valid names for parts.
 pub(in crate::scenario) const UNRESERVED_KEYS: [&str; 6] =
     ["targets", "failover-time", "health-check", "reroute-time", ASSUME_REDUNDANT_KEY, DESIGN_KEY];
 
 section! {
+    @with_field_visibility
     /// A fax network with its traffic, faults and drains.
     pub struct Scenario => Self, validation::check_scenario {
         /// The title shown in reports.
-        title: String = text(), default r#""""#;
+        pub title: String = text(), default r#""""#;
         /// The policy that the servers follow, optionally with a selection strategy for load
         /// balancing after a slash. `seed` is the older name of `patent`, still used in CSV and
         /// JSON.
-        rules: &'static str = PolicyNameParser, default r#""seed""#;
+        pub rules: &'static str = PolicyNameParser, default r#""seed""#;
         /// The random seed.
-        seed: u64 = integer(0, i64::MAX as u64), default "1";
+        pub seed: u64 = integer(0, i64::MAX as u64), default "1";
         /// Simulated duration of a run.
-        length: Span = quantity("1 ms", "36525 d"), default r#""1 d""#;
+        pub length: Span = quantity("1 ms", "36525 d"), default r#""1 d""#;
         /// Initial period that is excluded from metrics.
-        warm_up: Span = quantity("0 s", "36525 d"), default r#""0 s""#;
+        pub(crate) warm_up: Span = quantity("0 s", "36525 d"), default r#""0 s""#;
         /// Multiplier for the random arrival rates in `traffic`.
-        load: f64 = float(0.0, MAX_LOAD), default "1.0";
+        pub(crate) load: f64 = float(0.0, MAX_LOAD), default "1.0";
         /// Weekday and time of day at the start.
-        start: Clock = clock(), default r#""Mon 00:00""#;
+        pub(crate) start: Clock = clock(), default r#""Mon 00:00""#;
         /// A fax that takes longer than this to arrive is late, unless its source has a `deadline`. The
         /// metric `late` applies the same limit to the time until the client has a result.
-        late_after: Span = quantity("1 s", "36525 d"), default r#""30 min""#;
+        pub(crate) late_after: Span = quantity("1 s", "36525 d"), default r#""30 min""#;
         /// A fax that waits longer than this for its first call counts towards `wait.too_long`.
-        acceptable_wait: Span = quantity("0 s", "36525 d"), default r#""20 s""#;
+        pub(crate) acceptable_wait: Span = quantity("0 s", "36525 d"), default r#""20 s""#;
         /// How many components can be under repair at once. Others wait in order of failure, which
         /// adds downtime. Default: unlimited.
-        repair_crews: Option<u32> = integer(1, 10_000), optional;
+        pub(crate) repair_crews: Option<u32> = integer(1, 10_000), optional;
         /// Number of peers per server: its nearest in a ring of all servers, ordered by LAN, half
         /// on each side. Default: all others, or its `peers`. With second copies for redundancy, a
         /// server accepts faxes only while a peer is up and has free space, so K peers tolerate K -
         /// 1 failures.
-        neighbours: Option<u32> = integer(2, 10_000), optional;
+        pub(crate) neighbours: Option<u32> = integer(2, 10_000), optional;
         /// Whether clients and incoming calls fail over to any running peer when their server is
         /// down or drained, which raises availability. Clients also leave a server that they cannot
         /// reach. Otherwise clients wait for it and calls go unanswered.
-        failover: bool = boolean(), default "false";
+        pub(crate) failover: bool = boolean(), default "false";
         /// PSTN call setup time, from off-hook to answer. ISDN and SIP calls take about 10 s: 5 s
         /// until ringing (the ITU-T E.721 mean for trunk calls) plus one ring. Analogue modems wait
         /// for dial tone and dial, and take about 14 s.
-        setup_time: Span = quantity("0 s", "10 min"), default r#""4 s""#;
+        pub(crate) setup_time: Span = quantity("0 s", "10 min"), default r#""4 s""#;
         /// Settings of each policy, by policy name. Settings of unused policies have no effect.
-        settings: Settings = table::<Settings>(), default "{}";
+        pub(crate) settings: Settings = table::<Settings>(), default "{}";
         /// Custom selection strategies, by name.
-        policies: Vec<Named<OfferRanking>> = named_tables::<PolicyKeys>(), default "{}";
+        pub(crate) policies: Vec<Named<OfferRanking>> = named_tables::<PolicyKeys>(), default "{}";
         /// LANs, by name. If no server names one, a LAN called `lan` is created.
-        lans: Vec<Named<LanSpec>> = named_tables::<LanSpec>(), default "{}";
+        pub(crate) lans: Vec<Named<LanSpec>> = named_tables::<LanSpec>(), default "{}";
         /// Bridges, by name.
-        bridges: Vec<Named<BridgeSpec>> = named_tables::<BridgeSpec>(), default "{}";
+        pub(crate) bridges: Vec<Named<BridgeSpec>> = named_tables::<BridgeSpec>(), default "{}";
         /// Fax servers, by name.
-        servers: Vec<Named<ServerSpec>> = named_tables::<ServerSpec>(), default "{}";
+        pub servers: Vec<Named<ServerSpec>> = named_tables::<ServerSpec>(), default "{}";
         /// The queue of the policy `shared-queue`, by name; other policies have none. Default: one
         /// called `queue`.
-        queues: Vec<Named<QueueSpec>> = named_tables::<QueueSpec>(), default "{}";
+        pub(crate) queues: Vec<Named<QueueSpec>> = named_tables::<QueueSpec>(), default "{}";
         /// Hunt groups, by name: PSTN numbers that several servers answer.
-        hunt_groups: Vec<Named<HuntGroupSpec>> = named_tables::<HuntGroupSpec>(), default "{}";
+        pub(crate) hunt_groups: Vec<Named<HuntGroupSpec>> = named_tables::<HuntGroupSpec>(), default "{}";
         /// Trunks, by name: PSTN channels that several servers share.
-        trunks: Vec<Named<TrunkSpec>> = named_tables::<TrunkSpec>(), default "{}";
+        pub(crate) trunks: Vec<Named<TrunkSpec>> = named_tables::<TrunkSpec>(), default "{}";
         /// Clients, by name. If there are none and traffic omits `from` or `to`, each server gets
         /// one called `clients`.
-        terminals: Vec<Named<TerminalSpec>> = named_tables::<TerminalKeys>(), default "{}";
+        #[doc(hidden)]
+        pub terminals: Vec<Named<TerminalSpec>> = named_tables::<TerminalKeys>(), default "{}";
         /// Remote fax machines, by name. If there are none and traffic omits `from` or `to`, one
         /// called `remote` with many lines is created.
-        facsimiles: Vec<Named<FacsimileSpec>> = named_tables::<FacsimileSpec>(), default "{}";
+        pub(crate) facsimiles: Vec<Named<FacsimileSpec>> = named_tables::<FacsimileSpec>(), default "{}";
         /// Page types, by name.
-        pages: Vec<Named<PageSpec>> = named_tables::<PageKeys>(), default "{}";
+        pub(crate) pages: Vec<Named<PageSpec>> = named_tables::<PageKeys>(), default "{}";
         /// Document types, by name. If there are none and traffic omits `documents`, one called
         /// `letter` is created, with two pages on average.
-        documents: Vec<Named<DocumentSpec>> = named_tables::<DocumentKeys>(), default "{}";
+        pub(crate) documents: Vec<Named<DocumentSpec>> = named_tables::<DocumentKeys>(), default "{}";
         /// Traffic sources.
-        traffic: Vec<Traffic> = table_array::<TrafficKeys>(), default "[]";
+        pub traffic: Vec<Traffic> = table_array::<TrafficKeys>(), default "[]";
         /// Component failures.
-        faults: Vec<Fault> = table_array::<FaultKeys>(), default "[]";
+        pub faults: Vec<Fault> = table_array::<FaultKeys>(), default "[]";
         /// Planned downtime of servers.
-        drains: Vec<Drain> = table_array::<Drain>(), default "[]";
+        #[doc(hidden)]
+        pub drains: Vec<Drain> = table_array::<Drain>(), default "[]";
         /// LAN messages that are lost, duplicated or delayed.
-        disturbances: Vec<Disturbance> = table_array::<Disturbance>(), default "[]";
+        #[doc(hidden)]
+        pub disturbances: Vec<Disturbance> = table_array::<Disturbance>(), default "[]";
         /// What `faxsim compare` runs.
-        study: Study = table::<Study>(), default "{}";
+        pub(crate) study: Study = table::<Study>(), default "{}";
         /// Expectations that `faxsim test` checks.
-        expect: Vec<Expectation> = table_array::<Expectation>(), default "[]";
+        pub(crate) expect: Vec<Expectation> = table_array::<Expectation>(), default "[]";
         /// Longer or more runs for `faxsim test --full`.
-        full: FullTestOverrides = table::<FullTestOverrides>(), default "{}";
+        pub(crate) full: FullTestOverrides = table::<FullTestOverrides>(), default "{}";
         /// Weaknesses that `faxsim new --from-log` found in this model, such as a failed holdout
         /// test. `faxsim plan`, `run` and `compare` repeat them.
-        fit_warnings: Option<Vec<String>> = one_or_many(text()), optional;
+        pub(crate) fit_warnings: Option<Vec<String>> = one_or_many(text()), optional;
         /// The targets of `faxsim plan`, `faxsim failover` and the what-if page, each an upper or
         /// lower limit on a metric. `--target` replaces them. Default: the standard targets.
-        targets: Option<Vec<String>> = one_or_many(TargetParser).at_least(0), optional;
+        pub(crate) targets: Option<Vec<String>> = one_or_many(TargetParser).at_least(0), optional;
         /// The reactions of the network and the clients to a failure.
-        reactions: FailoverKeys = keys_of::<FailoverKeys>(), included;
+        pub(crate) reactions: FailoverKeys = keys_of::<FailoverKeys>(), included;
         /// The parts that do not fail alone, in file order.
-        assumed_redundant: Vec<Part> = keys_of::<AssumedParts>(), included;
+        pub(crate) assumed_redundant: Vec<Part> = keys_of::<AssumedParts>(), included;
         /// Failure domains, by name: parts that fail together.
-        failure_domains: Vec<Named<FailureDomain>> = named_tables::<FailureDomain>(), default "{}";
+        pub(crate) failure_domains: Vec<Named<FailureDomain>> = named_tables::<FailureDomain>(), default "{}";
         /// The changes that `faxsim failover` may propose, and their prices.
-        design: DesignOptions = table::<DesignOptions>(), default "{}";
+        pub(crate) design: DesignOptions = table::<DesignOptions>(), default "{}";
     } with {
         /// The servers that are standbys.
-        standbys: Vec<ServerId>,
+        pub(crate) standbys: Vec<ServerId>,
         /// The indices of the hunt groups that do more than take the first free line.
-        balancing_groups: Vec<usize>,
+        pub(crate) balancing_groups: Vec<usize>,
         /// The windows with traffic if capacity planning has made this an excerpt, or else none.
-        excerpt: Vec<Window>,
+        pub(crate) excerpt: Vec<Window>,
         /// The index of a traffic source whose faxes only use up their numbers.
-        withheld_source: Option<usize>,
+        pub(crate) withheld_source: Option<usize>,
         /// The notes about the file.
-        notes: Notes,
+        pub(crate) notes: Notes,
     }
 }
 
@@ -189,7 +193,7 @@ impl Scenario {
 
     /// Returns the calendar date at simulation time `at`. Uses the dates of a replayed log if there
     /// is one; otherwise the run starts in the week of [`Date::MONDAY`].
-    pub fn date(&self, at: Time) -> Date {
+    pub(crate) fn date(&self, at: Time) -> Date {
         let log_start = self.traffic.iter().find_map(|traffic| match &traffic.arrivals {
             Arrivals::Log(replay) => replay.start,
             _ => None,

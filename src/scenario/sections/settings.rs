@@ -140,6 +140,7 @@ impl Scenario {
     /// Returns the policy called `name`, configured with this scenario's settings, or `None` if the
     /// name is unknown. `name` is one of [`crate::systems::entries`], optionally followed by a
     /// slash and a selection strategy.
+    #[doc(hidden)]
     pub fn rules_of(&self, name: &str) -> Option<Rules> {
         self.settings.resolve_policy(name, |name| self.custom_strategy(name))
     }

@@ -21,7 +21,7 @@ use crate::scenario::syntax::tree::{Node, Table, Value};
 
 section! {
     /// Defaults for `faxsim compare`; its options override them.
-    pub struct Study {
+    pub(crate) struct Study {
         /// The policies to compare. All get the same arrivals, pages and faults.
         rules: Option<Vec<&'static str>> = one_or_many(PolicyNameParser), optional;
         /// The policy that the others are compared with. Default: the first.
@@ -58,7 +58,7 @@ section! {
 
 /// A varied parameter and the values that it takes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Axis {
+pub(crate) struct Axis {
     /// The parameter's path, as for `--set`.
     pub path: String,
     /// The values, each as TOML or as an unquoted string. Never empty.
@@ -67,7 +67,7 @@ pub struct Axis {
 
 /// How the values of several axes are combined into variations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Combine {
+pub(crate) enum Combine {
     /// Every combination of values. The last axis changes fastest.
     Cartesian,
     /// The first values of all axes together, then the second values, and so on.
@@ -80,7 +80,7 @@ const COMBINE_MODES: [(&str, Combine); 2] =
 /// A comparison that filters variations. Each side is the path of an axis or a number with an
 /// optional unit.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Constraint {
+pub(crate) struct Constraint {
     left: String,
     comparison: crate::scenario::Comparison,
     right: String,
@@ -88,7 +88,7 @@ pub struct Constraint {
 
 impl Axis {
     /// Parses the argument of `--vary`, which has the form `path=values`.
-    pub fn parse(option: &str) -> Result<Self, String> {
+    pub(crate) fn parse(option: &str) -> Result<Self, String> {
         let Some((path, text)) = option.split_once('=') else {
             return Err("`=` is missing; expected path=values, such as load=0.5,1,2".to_owned());
         };
@@ -110,7 +110,7 @@ impl Axis {
 
 impl Constraint {
     /// Parses a constraint of the form `LEFT OPERATOR RIGHT`.
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub(crate) fn parse(text: &str) -> Result<Self, String> {
         let Some((left, comparison, right)) = crate::scenario::Comparison::split(text) else {
             return Err(
                 "the comparison operator is missing; use <, <=, >, >=, == or != to compare a \
@@ -124,7 +124,7 @@ impl Constraint {
 
     /// Evaluates the constraint for a variation given as `(path, value)` pairs. Fails if a side
     /// does not evaluate to a number, or if the units differ.
-    pub fn holds(&self, values: &[(&str, &str)]) -> Result<bool, String> {
+    pub(crate) fn holds(&self, values: &[(&str, &str)]) -> Result<bool, String> {
         let paths: Vec<_> = values.iter().map(|(path, _)| *path).collect();
         let evaluate_side = |side: &str| -> Result<(f64, String), String> {
             let text = position_of_path(&paths, side).map_or(side, |index| values[index].1);
@@ -158,7 +158,7 @@ fn split_number_and_unit(text: &str) -> Option<(f64, String)> {
 }
 
 /// Strips the double quotes from a TOML string. Returns other values unchanged.
-pub fn unquote(value: &str) -> &str {
+pub(crate) fn unquote(value: &str) -> &str {
     let inner = value.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
     inner.unwrap_or(value)
 }

@@ -28,7 +28,7 @@ use crate::units::{BitRate, DotsPerInch, Octets, Span, Time};
 
 section! {
     /// A LAN.
-    pub struct LanSpec => Self, resolve_thresholds {
+    pub(crate) struct LanSpec => Self, resolve_thresholds {
         /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
         /// Default: one, called `NAME`.
         count: Option<u32> = integer(1, 10_000), optional;
@@ -62,7 +62,7 @@ section! {
 
 section! {
     /// Background load on a LAN from a given time on.
-    pub struct OtherTraffic {
+    pub(crate) struct OtherTraffic {
         /// Start time.
         at: Time = instant(), required;
         /// Fraction of the LAN's bandwidth in use, less than 1.
@@ -72,7 +72,7 @@ section! {
 
 section! {
     /// A bridge or router that joins LANs.
-    pub struct BridgeSpec => Self, check_bridge {
+    pub(crate) struct BridgeSpec => Self, check_bridge {
         /// The LANs that it joins, at least two.
         joins: Vec<Name<LanId>> = list(name::<LanId>()).at_least(2), required;
         /// Forwarding bandwidth.
@@ -83,76 +83,78 @@ section! {
 }
 
 section! {
+    @with_field_visibility
     /// A fax server.
     pub struct ServerSpec => Self, check_server {
         /// Number of identical servers, for capacity or redundancy: `count = 3` turns `NAME` into
         /// `NAME1`, `NAME2` and `NAME3`. Default: one, called `NAME`.
-        count: Option<u32> = integer(1, 10_000), optional;
+        pub(crate) count: Option<u32> = integer(1, 10_000), optional;
         /// Its LAN. Default: the only one.
-        lan: Name<LanId> = name(), filled;
+        pub(crate) lan: Name<LanId> = name(), filled;
         /// The peers that it shares load with, in this order. Default: all other servers; with the
         /// policy `ordered-list`, except those that only receive.
-        peers: Option<Vec<Name<ServerId>>> = list(name::<ServerId>()), optional;
+        pub(crate) peers: Option<Vec<Name<ServerId>>> = list(name::<ServerId>()), optional;
         /// With the policy `static-proxy`: the server that gets the faxes this one cannot send.
         /// Default: the next peer that does not only receive.
-        proxy: Option<Name<ServerId>> = name(), optional;
+        pub(crate) proxy: Option<Name<ServerId>> = name(), optional;
         /// With the policy `ranked` and custom selection strategies: the cost of a call from here,
         /// as the waiting time worth spending to avoid it.
-        call_cost: Span = quantity("0 s", "30 d"), default r#""0 s""#;
+        pub(crate) call_cost: Span = quantity("0 s", "30 d"), default r#""0 s""#;
         /// Lines (ports) to the PSTN. Too few cause blocking and a backlog.
-        lines: u32 = integer(1, 10_000), default "1";
+        pub lines: u32 = integer(1, 10_000), default "1";
         /// Idle lines reserved for its own clients: it takes over a fax only while more are idle
         /// (trunk reservation). Of the built-in policies, only `patent` and `hardened` use it.
-        own_lines: u32 = integer(0, 10_000), default "0";
+        pub(crate) own_lines: u32 = integer(0, 10_000), default "0";
         /// Maximum backlog of faxes waiting for a line. A further fax is rejected at once, unless
         /// the policy is `patent` and a peer that was asked can queue it. Default: unlimited.
         /// Ignored by `shared-queue` and `ideal-pool`.
-        waiting_room: Option<u32> = integer(0, 1_000_000), optional;
+        pub(crate) waiting_room: Option<u32> = integer(0, 1_000_000), optional;
         /// Size of its spool disk.
-        storage: Octets = quantity("1 B", "1000000 GiB"), default r#""20 MiB""#;
+        pub storage: Octets = quantity("1 B", "1000000 GiB"), default r#""20 MiB""#;
         /// The spool counts as full when free space is at or below this.
-        low_water: Octets = quantity("0 B", "1000000 GiB"), default r#""256 KiB""#;
+        pub(crate) low_water: Octets = quantity("0 B", "1000000 GiB"), default r#""256 KiB""#;
         /// Rendering speed, in bitmap bits per second.
-        imaging_rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""2 Mbit/s""#;
+        pub(crate) imaging_rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""2 Mbit/s""#;
         /// Duration of a self-diagnosis.
-        diagnosis_time: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
+        pub(crate) diagnosis_time: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
         /// Disk write speed for faxes received over the LANs. Default: unlimited.
-        storage_rate: Option<BitRate> = quantity("1 kbit/s", "1000 Gbit/s"), optional;
+        pub(crate) storage_rate: Option<BitRate> = quantity("1 kbit/s", "1000 Gbit/s"), optional;
         /// Speed of its clock; 1 is exact. It scales all its timeouts, but not times of day such as
         /// `send-at`.
-        clock: f64 = float(0.1, 10.0), default "1";
+        #[doc(hidden)]
+        pub clock: f64 = float(0.1, 10.0), default "1";
         /// The fastest mode of its fax modem. V.34 (Super G3) needs `ecm = true`, and falls back to
         /// V.17 if the remote machine or the trunk lacks it.
-        modem: Modem = v34::modem(), default r#""14400 V.17""#;
+        pub(crate) modem: Modem = v34::modem(), default r#""14400 V.17""#;
         /// Whether it supports error correction mode (T.30 Annex A).
-        ecm: bool = boolean(), default "true";
+        pub(crate) ecm: bool = boolean(), default "true";
         /// Retry limit: maximum call attempts per outgoing fax. This and the next four keys have
         /// HylaFAX's defaults.
-        dials: u32 = integer(1, 1_000), default "12";
+        pub(crate) dials: u32 = integer(1, 1_000), default "12";
         /// Retry limit: maximum calls per fax that connect and then drop.
-        tries: u32 = integer(1, 1_000), default "3";
+        pub(crate) tries: u32 = integer(1, 1_000), default "3";
         /// Retry interval after a busy signal. This and the next two keys can be lists with one
         /// interval per attempt; the last one repeats.
-        redial_after_busy: Span = first_interval(), default r#""180 s""#;
+        pub(crate) redial_after_busy: Span = first_interval(), default r#""180 s""#;
         /// Retry interval after an unanswered call.
-        redial_after_no_answer: Span = first_interval(), default r#""300 s""#;
+        pub(crate) redial_after_no_answer: Span = first_interval(), default r#""300 s""#;
         /// Retry interval after a dropped call.
-        redial_after_broken: Span = first_interval(), default r#""60 s""#;
+        pub(crate) redial_after_broken: Span = first_interval(), default r#""60 s""#;
         /// Rendering counts as slow if its queue and one more page of standard resolution need longer
         /// than this, while a line is idle. The policy then looks for a peer to render and send the fax.
-        slow_imaging_after: Span = quantity("0 s", "36525 d"), default r#""30 s""#, hashed_by_name;
+        pub(crate) slow_imaging_after: Span = quantity("0 s", "36525 d"), default r#""30 s""#, hashed_by_name;
         /// The lines and trunks on which it dials.
-        line_use: LineUse = keys_of::<LineUse>(), included, hashed_by_name;
+        pub(crate) line_use: LineUse = keys_of::<LineUse>(), included, hashed_by_name;
         /// Its support for V.34.
-        v34: ServerV34 = keys_of::<ServerV34>(), included, hashed_by_name;
+        pub(crate) v34: ServerV34 = keys_of::<ServerV34>(), included, hashed_by_name;
         /// How it uses its lines and orders its queue.
-        behaviour: ServerBehaviour = keys_of::<ServerBehaviour>(), included, hashed_by_name;
+        pub(crate) behaviour: ServerBehaviour = keys_of::<ServerBehaviour>(), included, hashed_by_name;
         /// Its role, if it is a standby.
-        standby: Option<Standby> = keys_of::<StandbyKeys>(), included, hashed_by_name;
+        pub(crate) standby: Option<Standby> = keys_of::<StandbyKeys>(), included, hashed_by_name;
     } with {
         // The `redial_after_*` fields above hold only the first interval of each list.
         /// The per-attempt retry intervals of the `redial-after-*` keys that are given as lists.
-        pauses: RetryIntervals,
+        pub(crate) pauses: RetryIntervals,
     }
 }
 
@@ -160,20 +162,21 @@ section! {
 /// per attempt. A list is empty if a single interval applies to all attempts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct RetryIntervals {
+#[expect(clippy::struct_field_names, reason = "fields are named after their keys")]
+pub(crate) struct RetryIntervals {
     /// Intervals after a busy signal.
-    pub after_busy: Vec<Span>,
+    pub(crate) after_busy: Vec<Span>,
     /// Intervals after an unanswered call.
-    pub after_no_answer: Vec<Span>,
+    pub(crate) after_no_answer: Vec<Span>,
     /// Intervals after a dropped call.
-    pub after_broken: Vec<Span>,
+    pub(crate) after_broken: Vec<Span>,
 }
 
 impl RetryIntervals {
     /// Returns the retry interval after the 1-based `attempt`, whose outcome was `end`. The last
     /// interval of a list repeats. Returns `None` if a single interval applies to all attempts; the
     /// server's `redial_after_*` field then holds it.
-    pub fn after(&self, end: CallEnd, attempt: u32) -> Option<Span> {
+    pub(crate) fn after(&self, end: CallEnd, attempt: u32) -> Option<Span> {
         let intervals = match end {
             CallEnd::Busy => &self.after_busy,
             CallEnd::NoAnswer => &self.after_no_answer,
@@ -251,14 +254,14 @@ pub struct TerminalSpec {
     /// The timeout after which the terminal repeats an unanswered request.
     pub ask_again_after: Span,
     /// The interval at which the terminal polls for new faxes, if it polls.
-    pub search_every: Option<Span>,
+    pub(crate) search_every: Option<Span>,
     /// The resolution that images are scaled to for this terminal, if any.
     pub resolution: Option<DotsPerInch>,
 }
 
 section! {
     /// A remote fax machine on the PSTN, or a group of identical ones.
-    pub struct FacsimileSpec => Self, check_facsimile {
+    pub(crate) struct FacsimileSpec => Self, check_facsimile {
         /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
         /// Default: one, called `NAME`.
         count: Option<u32> = integer(1, 10_000), optional;

@@ -146,33 +146,35 @@ pub struct Traffic {
     /// The name of the source.
     pub name: String,
     /// Whether the source is enabled.
+    #[doc(hidden)]
     pub active: bool,
     /// The arrival process, with its senders and recipients.
+    #[doc(hidden)]
     pub arrivals: Arrivals,
     /// The number of faxes per arrival.
-    pub batch: Distribution,
+    pub(crate) batch: Distribution,
     /// The maximum total number of faxes.
-    pub at_most: Option<u64>,
+    pub(crate) at_most: Option<u64>,
     /// The queueing priority. Lower values go first.
-    pub priority: u8,
+    pub(crate) priority: u8,
     /// The time until which sending is deferred, or `None` to send at once.
-    pub send_at: Option<Moment>,
+    pub(crate) send_at: Option<Moment>,
     /// The send window for faxes to facsimiles (remote fax machines), or `None` for any time.
-    pub hours: Option<WeeklyHours>,
+    pub(crate) hours: Option<WeeklyHours>,
     /// How long after it becomes due a fax expires. `None` means 3 h for faxes to facsimiles, and
     /// never for faxes to terminals (client PCs).
-    pub expires_after: Option<Span>,
+    pub(crate) expires_after: Option<Span>,
     /// The retry limit for an incoming call that was not answered or not completed.
-    pub redials: u32,
+    pub(crate) redials: u32,
     /// The probability that the caller makes each permitted retry.
-    pub redial_chance: f64,
+    pub(crate) redial_chance: f64,
     /// The caller's retry interval.
-    pub redial_after: Distribution,
+    pub(crate) redial_after: Distribution,
     /// The number of trunk channels that each call occupies.
-    pub channels: u32,
+    pub(crate) channels: u32,
     /// Alternative numbers for retries. Attempts cycle through the terminal's own number and then
     /// these.
-    pub other_numbers: Vec<PhoneNumber>,
+    pub(crate) other_numbers: Vec<PhoneNumber>,
     /// The time between the faxes of a batch, or `None` if they arrive together.
     pub(crate) batch_spacing: Option<Distribution>,
     /// The coefficient of variation of a day's volume, or `None` if all days are alike.
@@ -291,7 +293,7 @@ pub struct RateStage {
     /// The start time, relative to the start of the run, or of the period if the stages repeat.
     pub at: Time,
     /// The arrival rate.
-    pub rate: EventRate,
+    pub(crate) rate: EventRate,
 }
 
 /// One fax of a replayed log.
@@ -311,7 +313,7 @@ pub struct LogRow {
     pub pages: Option<u32>,
     /// The call duration as a server logs it: from dialling for outgoing faxes, and from the answer
     /// for incoming ones. If `None`, the duration is computed from the pages.
-    pub call_time: Option<Span>,
+    pub(crate) call_time: Option<Span>,
 }
 
 section! {

@@ -25,7 +25,7 @@ section! {
     /// PSTN channels that several servers share, such as a SIP trunk or an ISDN PRI. Every incoming
     /// or outgoing call needs a channel as well as a line. When none is idle, callers get a busy
     /// signal.
-    pub struct TrunkSpec => Self, check_trunk {
+    pub(crate) struct TrunkSpec => Self, check_trunk {
         /// Concurrent calls: 2 for a BRI, 23 (T1) or 30 (E1) for a PRI, or the limit of a SIP
         /// trunk. Too few cause blocking.
         channels: u32 = integer(1, 100_000), required;
@@ -61,7 +61,7 @@ section! {
 
 section! {
     /// Other traffic on a trunk from a given time on.
-    pub struct OtherCalls {
+    pub(crate) struct OtherCalls {
         /// Start time.
         at: Moment = moment(), required;
         /// Offered load: the mean number of concurrent calls if none were blocked.
@@ -72,7 +72,7 @@ section! {
 /// The handling of an outgoing call when its trunk has no idle channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum WhenFull {
+pub(crate) enum WhenFull {
     /// The server tracks channel usage and waits instead of dialling.
     Wait,
     /// The carrier rejects the call, and the server treats that as a busy signal.
@@ -250,7 +250,7 @@ impl OtherCalls {
 
 impl Scenario {
     /// Returns the trunks that carry the calls of `server`, in the order in which they are tried.
-    pub fn trunks_of(&self, server: ServerId) -> impl Iterator<Item = TrunkId> {
+    pub(crate) fn trunks_of(&self, server: ServerId) -> impl Iterator<Item = TrunkId> {
         let trunks = self.trunks.iter().enumerate();
         trunks.filter(move |(_, trunk)| trunk.is_used_by(server)).map(|(index, _)| index.into())
     }
@@ -261,7 +261,7 @@ impl Scenario {
     }
 
     /// Returns the index of the first trunk that carries the calls of `server`, if any.
-    pub fn trunk_of(&self, server: ServerId) -> Option<usize> {
+    pub(crate) fn trunk_of(&self, server: ServerId) -> Option<usize> {
         self.trunks_of(server).next().map(TrunkId::index)
     }
 }

@@ -17,7 +17,7 @@ pub(super) mod explain;
 pub(super) mod file;
 pub(super) mod groups;
 pub(super) mod hints;
-pub(super) mod keys;
+pub(crate) mod keys;
 pub(super) mod kind;
 pub(super) mod mistakes;
 pub(super) mod names;

@@ -26,7 +26,7 @@ pub struct Named<T> {
     /// The name, unique among all entities of the scenario.
     pub name: String,
     /// The entity's configuration.
-    pub spec: T,
+    pub(crate) spec: T,
 }
 
 impl<T> Deref for Named<T> {

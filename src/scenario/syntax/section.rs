@@ -270,7 +270,8 @@ impl KeyDescription {
 /// keys; `function` fills them in.
 ///
 /// Every field is part of the section's [content](crate::scenario::content_hash), unless it is marked
-/// `hashed_by_name`. The fields are as visible as the struct, unless they state their own visibility.
+/// `hashed_by_name`. The fields are as visible as the struct. After `@with_field_visibility`, each states
+/// its own.
 macro_rules! section {
     ($(#[doc = $section_doc:literal])* $vis:vis struct $name:ident $(=> $output:ty, $resolve:path)? {
         $($(#[doc = $doc:literal])* $field:ident: $type:ty = $parser:expr,
@@ -279,7 +280,7 @@ macro_rules! section {
         $($(#[doc = $extra_doc:literal])* $extra:ident: $extra_type:ty,)*
     })?) => {
         $crate::scenario::syntax::section::section! {
-            @define $(#[doc = $section_doc])* $vis struct $name $(=> $output, $resolve)? {
+            @with_field_visibility $(#[doc = $section_doc])* $vis struct $name $(=> $output, $resolve)? {
                 $($(#[doc = $doc])* $vis $field: $type = $parser,
                     $presence $($default)? $(, $hashing)?;)*
             } with {
@@ -287,9 +288,9 @@ macro_rules! section {
             }
         }
     };
-    (@define $(#[doc = $section_doc:literal])* $vis:vis struct $name:ident
+    (@with_field_visibility $(#[doc = $section_doc:literal])* $vis:vis struct $name:ident
         $(=> $output:ty, $resolve:path)? {
-        $($(#[doc = $doc:literal])* $field_vis:vis $field:ident: $type:ty = $parser:expr,
+        $($(#[doc = $doc:literal])* $(#[doc($hidden:ident)])? $field_vis:vis $field:ident: $type:ty = $parser:expr,
             $presence:ident $($default:literal)? $(, $hashing:ident)?;)*
     } with {
         $($(#[doc = $extra_doc:literal])* $extra_vis:vis $extra:ident: $extra_type:ty,)*
@@ -297,7 +298,7 @@ macro_rules! section {
         $(#[doc = $section_doc])*
         #[derive(Clone, Debug, PartialEq)]
         $vis struct $name {
-            $($(#[doc = $doc])* $field_vis $field: $type,)*
+            $($(#[doc = $doc])* $(#[doc($hidden)])? $field_vis $field: $type,)*
             $($(#[doc = $extra_doc])* $extra_vis $extra: $extra_type,)*
         }
 

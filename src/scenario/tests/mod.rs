@@ -105,7 +105,7 @@ fn full_scenario_is_parsed() {
     assert_eq!(scenario.lans[1].rate, BitRate::new(100_000_000));
     assert_eq!(
         scenario.lans[1].other_traffic[1],
-        OtherTraffic { at: hours_after_start(24), load: 0.0 }
+        sections::topology::OtherTraffic { at: hours_after_start(24), load: 0.0 }
     );
     let joined_lans: Vec<_> = scenario.bridges[0].joins.iter().map(Name::id).collect();
     assert_eq!(joined_lans, [LanId(1), LanId(0)]);

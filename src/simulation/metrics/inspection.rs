@@ -24,9 +24,9 @@ pub struct JobFacts<'s> {
     /// Whether the servers have taken responsibility for the job.
     pub accepted: bool,
     /// Whether the sending terminal still holds the document.
-    pub is_kept: bool,
+    pub(crate) is_kept: bool,
     /// The holders: the servers that store a complete copy.
-    pub whole_at: &'s [ServerId],
+    pub(crate) whole_at: &'s [ServerId],
     /// Whether the document is being transferred from one server to another.
     pub moves: bool,
     /// The number of times the fax has been delivered.
@@ -34,7 +34,7 @@ pub struct JobFacts<'s> {
     /// The results reported to the client.
     pub reports: &'s [CallResult],
     /// Whether the client has been notified of the result or of the document's arrival.
-    pub has_result: bool,
+    pub(crate) has_result: bool,
     /// For a document that is passed from one recipient to the next in turn (a circulation), the
     /// job for the next recipient. That job is submitted only after this one has been delivered or
     /// has failed.
@@ -69,7 +69,7 @@ pub struct ServerFacts {
     /// The disk space in use.
     pub stored: Octets,
     /// Whether the server has reserved a line or disk space for a peer.
-    pub sets_aside: bool,
+    pub(crate) sets_aside: bool,
 }
 
 /// The current load of a server or of the shared queue.
@@ -106,19 +106,19 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns the name of a server or of the shared queue.
-    pub fn name_of(&self, server: ServerId) -> &str {
+    pub(crate) fn name_of(&self, server: ServerId) -> &str {
         self.state.context.scenario.server_name(server)
     }
 
     /// Returns whether the job's result is in transit to its client.
-    pub fn is_result_in_transit(&self, id: JobId) -> bool {
+    pub(crate) fn is_result_in_transit(&self, id: JobId) -> bool {
         let is_result = |message| matches!(message, Message::Result { job, .. } if job == id);
         self.state.lans.sessions().iter().any(|transfer| is_result(transfer.message()))
     }
 
     /// Returns the number of messages affected by each of the scenario's disturbances, which lose,
     /// duplicate or delay messages.
-    pub fn disturbed(&self) -> &[u32] {
+    pub(crate) fn disturbed(&self) -> &[u32] {
         self.state.lans.disturbance_counts()
     }
 
@@ -205,7 +205,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns the server that is calling the job's facsimile (the remote fax machine) without
     /// holding the document, if any. With a central dispatcher, a copy on any server counts as
     /// held.
-    pub fn calls_without_document(&self, job: JobId) -> Option<ServerId> {
+    pub(crate) fn calls_without_document(&self, job: JobId) -> Option<ServerId> {
         let job = self.state.faxes.get(job);
         let call = &self.state.telephony[job.call?];
         let is_usable_holder =
@@ -216,7 +216,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns whether the job's document is in transit from `from` to `to`, not counting calls
     /// with a facsimile.
-    pub fn is_moving(&self, job: JobId, from: Node, to: Node) -> bool {
+    pub(crate) fn is_moving(&self, job: JobId, from: Node, to: Node) -> bool {
         if let (Node::Server(from), Node::Server(to)) = (from, to) {
             let mut job_if_alive =
                 self.state.faxes.is_alive(job).then(|| self.state.faxes.get(job)).into_iter();
@@ -227,7 +227,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns whether `server` has stopped permanently.
-    pub fn is_gone_for_good(&self, server: ServerId) -> bool {
+    pub(crate) fn is_gone_for_good(&self, server: ServerId) -> bool {
         self.state.servers[server].is_permanently_down
     }
 
@@ -235,7 +235,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// are the server to which the job would be submitted, its peers and the shared queue.
     /// Candidates that have stopped permanently do not count. If the job's own server has stopped
     /// permanently, returns 0.
-    pub fn storages_for(&self, id: JobId) -> usize {
+    pub(crate) fn storages_for(&self, id: JobId) -> usize {
         let server = ServerChoice::of_sender(self.core(), id).submission_server(id);
         if self.is_gone_for_good(server) {
             return 0;

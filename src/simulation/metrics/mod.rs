@@ -1,7 +1,7 @@
 //! Collects the metrics of a run as counters, histograms and time-weighted means, without storing
 //! individual jobs.
 //!
-//! [`MetricsCollector`] observes the events. [`FinishedRun::record`] combines its counts with the
+//! [`MetricsCollector`] observes the events. [`FinishedRun::results`] combines its counts with the
 //! resource statistics in [`ResourceMetrics`].
 
 pub(crate) mod aftermath;
@@ -133,7 +133,7 @@ struct ServerCounts {
 
 impl MetricsCollector {
     /// Creates an empty collector for a run of `scenario`.
-    pub fn new(scenario: &Scenario) -> Self {
+    pub(crate) fn new(scenario: &Scenario) -> Self {
         Self::with_blocking_counter(BlockingCounter::new(scenario), scenario)
     }
 
@@ -429,7 +429,7 @@ impl Observer for MetricsCollector {
 
 /// Utilisation and availability of the servers, LANs, bridges and trunks since the warm-up.
 #[derive(Debug)]
-pub struct ResourceMetrics {
+pub(crate) struct ResourceMetrics {
     servers: Vec<ServerResourceMetrics>,
     lans: Vec<record::LanRecord>,
     bridges: Vec<record::BridgeRecord>,

@@ -57,7 +57,7 @@ impl Servers<'_> {
     /// Sets the speed of image processing to the smallest factor among the active slowdown faults.
     pub(crate) fn update_imaging_speed(&mut self, context: &mut Context<'_>, server: ServerId) {
         let site = &mut self[server];
-        let faults = &context.faults;
+        let faults = &context.scenario.faults;
         let factors = site.slowed_by.iter().filter_map(|&fault| faults[fault as usize].slows_to);
         if let Some(done_at) = site.imaging.slow_to(context.now, factors.fold(1.0, f64::min)) {
             let event = context.queue.push_cancellable(done_at, SimEvent::ImagingDone { server });

@@ -74,7 +74,7 @@ impl Protocol for Courier {
     }
 }
 
-/// A wrapper as a program for an earlier release would write it.
+/// A wrapper that buffers the outputs, and forwards only the required methods.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Buffering(Courier);
 

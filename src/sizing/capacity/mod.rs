@@ -27,7 +27,7 @@ mod remedy;
 mod request;
 pub(crate) mod resource;
 mod screening;
-pub mod search;
+pub(crate) mod search;
 mod staffing;
 mod trial;
 
@@ -151,7 +151,7 @@ pub(crate) fn outage_notes(situations: &[Situation]) -> Vec<String> {
     for case in situations.iter().flat_map(Situation::all_cases) {
         let faults = &case.scenario.faults;
         for (index, fault) in faults.iter().enumerate().filter(|(_, fault)| fault.active) {
-            let joint = Fault::joint_range(&faults, index);
+            let joint = Fault::joint_range(faults, index);
             if joint.start == index {
                 let down: Vec<_> = faults[joint].iter().map(|fault| fault.part).collect();
                 moved.extend(moved_numbers(&case.scenario, &down));

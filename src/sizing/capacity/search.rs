@@ -5,14 +5,13 @@ use std::ops::Range;
 
 use crate::experiment::verdict::met_if;
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::MetricClaim;
 use crate::sizing::cases::evaluation::{Judge, RunLimit};
 use crate::statistics::moments::Moments;
 
 /// A bisection search over candidate values, identified by index. The search assumes that each
 /// candidate performs at least as well as the ones before it.
 #[derive(Clone, Debug)]
-pub struct Search {
+pub(crate) struct Search {
     /// The number of candidates.
     count: usize,
     /// All candidates before this index are known to miss the target.
@@ -28,7 +27,7 @@ pub struct Search {
 
 impl Search {
     /// Creates a search over `count` candidates, with at most `max_replications` for each.
-    pub fn new(count: usize, max_replications: u32) -> Self {
+    pub(crate) fn new(count: usize, max_replications: u32) -> Self {
         Self {
             count,
             lower_bound: 0,
@@ -47,7 +46,7 @@ impl Search {
     /// Sets the number of statistical tests that a candidate must pass to meet the target. The
     /// confidence level is corrected for this number.
     #[must_use]
-    pub const fn with_checks(mut self, checks: usize) -> Self {
+    pub(crate) const fn with_checks(mut self, checks: usize) -> Self {
         self.judge = Judge::new(self.judge.limit(), checks);
         self
     }
@@ -92,7 +91,7 @@ impl Search {
     /// Returns the index to try next, or `None` when the search is finished. The last candidate is
     /// tried first, and the search ends there unless it meets the target. Then the search bisects.
     /// If some results are inconclusive, it bisects first above their range and then below it.
-    pub fn next(&self) -> Option<usize> {
+    pub(crate) fn next(&self) -> Option<usize> {
         let (lowest, highest) = self.undecided.unzip();
         let above = highest.map_or(self.lower_bound, |highest| highest + 1)..self.upper_bound;
         let below = self.lower_bound..lowest.unwrap_or(self.upper_bound);
@@ -126,7 +125,7 @@ impl Search {
     }
 
     /// Records the verdict for the candidate at `index`.
-    pub fn record(&mut self, index: usize, verdict: TargetVerdict) {
+    pub(crate) fn record(&mut self, index: usize, verdict: TargetVerdict) {
         let (lowest, highest) = self.undecided.unwrap_or((index, index));
         match verdict {
             TargetVerdict::Undecided => {
@@ -145,7 +144,7 @@ impl Search {
 
     /// Returns the first index that is known to meet the target; `None` if there is none or the
     /// search is unfinished.
-    pub fn answer(&self) -> Option<usize> {
+    pub(crate) fn answer(&self) -> Option<usize> {
         (self.next().is_none() && self.upper_bound < self.count).then_some(self.upper_bound)
     }
 
@@ -156,26 +155,19 @@ impl Search {
 
     /// Returns the indices below the answer that may also meet the target. All indices before this
     /// range are known to miss it.
-    pub fn undecided(&self) -> Range<usize> {
+    pub(crate) fn undecided(&self) -> Range<usize> {
         self.lower_bound..self.upper_bound
     }
 
     /// Returns the replication counts at which a candidate is evaluated.
-    pub fn checkpoints(&self) -> impl Iterator<Item = u32> {
+    pub(crate) fn checkpoints(&self) -> impl Iterator<Item = u32> {
         self.judge.checkpoints()
-    }
-
-    /// Tests whether a mean meets `claim`, a limit on a metric. `excess` holds the moments of each
-    /// replication's value minus the limit. If all values equal the limit, the verdict depends on
-    /// whether the comparison is inclusive.
-    pub fn holds(&self, claim: &MetricClaim, excess: &Moments) -> TargetVerdict {
-        self.judge.test_after(excess.count() as usize).holds(claim, excess)
     }
 
     /// Tests whether a mean is below its limit if `wants_less`, or above it otherwise. `excess`
     /// holds the moments of each replication's value minus the limit. The confidence level is
     /// corrected for multiple testing, so that it applies to the answer of a search as a whole.
-    pub fn evaluate(&self, excess: &Moments, wants_less: bool) -> TargetVerdict {
+    pub(crate) fn evaluate(&self, excess: &Moments, wants_less: bool) -> TargetVerdict {
         self.judge.test_after(excess.count() as usize).compare(excess, wants_less)
     }
 }
@@ -183,6 +175,7 @@ impl Search {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::scenario::MetricClaim;
 
     use crate::scenario::{self, Overrides};
     use proptest::prelude::*;
@@ -248,6 +241,9 @@ mod tests {
     #[test]
     fn values_equal_to_the_limit_meet_only_inclusive_targets() {
         let search = Search::new(4, 30);
+        let holds = |claim: &MetricClaim, excess: &Moments| {
+            search.judge.test_after(excess.count() as usize).holds(claim, excess)
+        };
         // Each sample in this test holds the excess of each run's value over the limit.
         let at_limit: Moments = [0.0; 15].into_iter().collect();
         for (text, verdict) in [
@@ -256,14 +252,14 @@ mod tests {
             ("late >= 2", TargetVerdict::Yes),
             ("late > 2", TargetVerdict::No),
         ] {
-            assert_eq!(search.holds(&claim(text), &at_limit), verdict, "{text}");
+            assert_eq!(holds(&claim(text), &at_limit), verdict, "{text}");
         }
         let too_few_runs: Moments = [0.0; 3].into_iter().collect();
-        assert_eq!(search.holds(&claim("late <= 2"), &too_few_runs), TargetVerdict::Undecided);
+        assert_eq!(holds(&claim("late <= 2"), &too_few_runs), TargetVerdict::Undecided);
         // A non-negative metric has a positive mean as soon as one run is positive.
         let one_positive: Moments = [0.0, 0.0, 1.0].into_iter().collect();
-        assert_eq!(search.holds(&claim("late <= 0"), &one_positive), TargetVerdict::No);
-        assert_eq!(search.holds(&claim("late <= 2"), &one_positive), TargetVerdict::Undecided);
+        assert_eq!(holds(&claim("late <= 0"), &one_positive), TargetVerdict::No);
+        assert_eq!(holds(&claim("late <= 2"), &one_positive), TargetVerdict::Undecided);
     }
 
     #[test]

@@ -6,5 +6,5 @@ pub(crate) mod failover;
 pub(crate) mod figure;
 pub(crate) mod json;
 pub(crate) mod page;
-pub mod sizing;
+pub(crate) mod sizing;
 pub(crate) mod year;

@@ -13,12 +13,7 @@ use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
 use crate::words::{by_count, join_with_and};
 
 /// Renders the result, a table of the values tried, and any estimates from formulas and rules of
-/// thumb.
-pub fn text(sizing: &Sizing) -> String {
-    text_with_notes(sizing, "", "")
-}
-
-/// Like [`text`], with `warnings` directly below the result and `notes` above the table.
+/// thumb. The `warnings` go directly below the result, and the `notes` above the table.
 pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> String {
     let target = with_preferred_names(&sizing.target);
     let mut text = describe_minimum(sizing, &target, Style::new().bold()) + warnings;

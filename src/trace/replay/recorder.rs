@@ -186,21 +186,10 @@ impl<'s> ReplayRecorder<'s> {
                 self.add_event(id, TraceEvent::Confirmed { server: id, job, page });
             }
             Action::FirstStart => {
-                self.add(EntryKind::ModelEvent(
-                    server_node(ServerId(0)),
-                    Sentence::Network(NetworkEvent::FirstStart),
-                ));
+                self.add_network_event(server_node(ServerId(0)), NetworkEvent::FirstStart);
             }
-            Action::StartClock | Action::Wait => {
-                self.clock += world
-                    .time_to_next_deadline()
-                    .filter(|_| *action == Action::Wait)
-                    .unwrap_or_default();
-                self.add(EntryKind::ModelEvent(
-                    server_node(ServerId(0)),
-                    Sentence::Network(NetworkEvent::Clock(self.clock)),
-                ));
-            }
+            Action::StartClock => self.add_time(Span::ZERO),
+            Action::Wait => self.add_time(world.time_to_next_deadline().unwrap_or_default()),
             Action::Elapse(id, timer) => self.add_timeout(id, timer),
             Action::Stop(id) => self.add_crash(id),
             Action::StopWithin(id, _) => self.pending_crash = Some((self.step, id)),
@@ -257,6 +246,12 @@ impl<'s> ReplayRecorder<'s> {
     fn add_crash(&mut self, id: ServerId) {
         let part = ids::Part::Server(id);
         self.add_event(id, TraceEvent::FaultBegins { part, line: None });
+    }
+
+    /// Lets `elapsed` pass on the clock of a timed world.
+    fn add_time(&mut self, elapsed: Span) {
+        self.clock += elapsed;
+        self.add_network_event(Node::Server(ServerId(0)), NetworkEvent::Clock(self.clock));
     }
 
     fn add_submission(&mut self, world: &World, id: JobId, to: ServerId) {

@@ -16,17 +16,19 @@ mod search;
 mod size_limit;
 mod space;
 mod starts;
-mod system;
+pub(crate) mod system;
 mod visited;
+pub(crate) mod within_steps;
 
 use std::fmt;
 use std::num::NonZeroUsize;
 
-pub use coverage::ActionCoverage;
+pub(crate) use coverage::ActionCoverage;
 use search::Search;
 pub(crate) use size_limit::SizeLimit;
 pub(crate) use space::SearchSpace;
-pub use system::{ExtraFaults, Reductions, State, Step, System, timeless};
+pub(crate) use system::{ExtraFaults, Step, timeless};
+pub use system::{Reductions, System};
 
 use super::invariants::{EVERY_JOB_COMPLETES, Violation};
 use super::log::{self, LogStart};
@@ -55,14 +57,18 @@ pub struct Report {
     /// The number of states discovered.
     pub states: u32,
     /// The number of transitions explored.
+    #[doc(hidden)]
     pub transitions: u64,
     /// The depth of the last state whose successors were explored.
+    #[doc(hidden)]
     pub depth: u32,
     /// For each depth from 0, the number of states at that depth or less.
-    pub by_depth: Vec<u32>,
+    pub(crate) by_depth: Vec<u32>,
     /// Memory used by the visited-state table and the graph, in octets.
+    #[doc(hidden)]
     pub octets: usize,
     /// Coverage: the kinds of messages, timers and faults that occurred.
+    #[doc(hidden)]
     pub reached: ActionCoverage,
     /// Counterexamples: the shortest one for each violated invariant, sorted by length.
     pub broken: Vec<CounterexampleTrace>,
@@ -72,13 +78,16 @@ pub struct Report {
 #[derive(Clone, Debug)]
 pub struct CounterexampleTrace {
     /// The configuration of the initial state.
+    #[doc(hidden)]
     pub setting: Setting,
     /// The steps that lead to the violation.
+    #[doc(hidden)]
     pub steps: Vec<Step>,
     /// The violated invariant and a description of the violation.
+    #[doc(hidden)]
     pub violation: Violation,
     /// The number of states discovered when the violation was found.
-    pub states: u32,
+    pub(crate) states: u32,
 }
 
 impl CounterexampleTrace {
@@ -157,23 +166,8 @@ pub fn check(
     check_with(system, ExtraFaults::default(), limits, &mut should_continue)
 }
 
-/// Like [`check`], but a server can also crash in the middle of a step, that is, partway through
-/// the outputs with which it reacts to an input.
-pub fn check_within_steps(
-    system: &System,
-    limits: &Limits,
-    mut should_continue: impl FnMut(Progress) -> bool,
-) -> Report {
-    check_with(
-        system,
-        ExtraFaults { stops_within_steps: true, pauses: false },
-        limits,
-        &mut should_continue,
-    )
-}
-
 /// Like [`check`], with the additional kinds of faults enabled in `extra`.
-pub fn check_with(
+pub(crate) fn check_with(
     system: &System,
     extra: ExtraFaults,
     limits: &Limits,

@@ -54,10 +54,10 @@ pub struct System {
 /// Optional kinds of faults, all disabled by default.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct ExtraFaults {
+pub(crate) struct ExtraFaults {
     /// Servers can also crash in the middle of a step, before any one of the outputs with which
     /// they react to an input.
-    pub stops_within_steps: bool,
+    pub(crate) stops_within_steps: bool,
     /// Servers can also freeze and later resume with their volatile state intact.
     pub pauses: bool,
 }
@@ -222,7 +222,7 @@ impl System {
     /// Returns one configuration for each mix of faxes and each number of lines per server. Each
     /// configuration gives an initial state. Servers are interchangeable, so each fax is placed
     /// either at a server that already has one or at the first server without one.
-    pub fn settings(&self) -> Vec<Setting> {
+    pub(crate) fn settings(&self) -> Vec<Setting> {
         let all_kinds =
             [FaxKind::Outgoing, FaxKind::Incoming, FaxKind::Deferred, FaxKind::Internal];
         let kinds = if self.services { &all_kinds[..] } else { &all_kinds[..2] };
@@ -296,6 +296,7 @@ impl System {
 
     /// Returns the initial states, one for each of [`System::settings`]. Each random choice of a
     /// starting server takes its first option; [`check`](super::check) also tries the others.
+    #[doc(hidden)]
     pub fn roots(&self) -> Vec<State> {
         self.settings().iter().map(|setting| self.initial_state(World::new(setting))).collect()
     }
@@ -338,6 +339,7 @@ impl System {
 
     /// Calls `visit` with every enabled step and its successor state, in an order that depends only
     /// on `state`.
+    #[doc(hidden)]
     pub fn steps(&self, state: &State, mut visit: impl FnMut(Step, State)) {
         self.steps_with_buffer(state, &mut Vec::new(), &mut visit);
     }
@@ -465,6 +467,7 @@ impl System {
 
     /// Returns whether `state` is quiescent: all repairable faults are repaired, every job has
     /// reached its final outcome and no resources are leaked.
+    #[doc(hidden)]
     pub fn is_quiescent(state: &State) -> bool {
         let world = &state.world;
         let is_healthy_or_permanently_failed = |site: &Arc<Site>| match site.state {

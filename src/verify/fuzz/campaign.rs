@@ -52,7 +52,7 @@ pub struct CampaignResult {
 impl CampaignResult {
     /// Groups the failing runs by invariant, in order of first occurrence. Each group has its first
     /// violation and the seeds of all its runs.
-    pub fn by_invariant(&self) -> Vec<(&Violation, Vec<u64>)> {
+    pub(crate) fn by_invariant(&self) -> Vec<(&Violation, Vec<u64>)> {
         let mut groups: Vec<(&Violation, Vec<u64>)> = Vec::new();
         for (seed, violation) in &self.broken {
             match groups.iter_mut().find(|(first, _)| first.law == violation.law) {
@@ -139,7 +139,7 @@ fn run_and_verify(
     Ok((trial, should_repeat))
 }
 
-/// Generates and runs the plan for `seed`. The returned [`Counterexample`] holds the plan and its
+/// Generates and runs the plan for `seed`. The returned `Counterexample` holds the plan and its
 /// result. Despite the type's name, the run need not have violated an invariant.
 pub fn run_seed(network: &BaseNetwork, seed: u64) -> Result<Counterexample, ScenarioError> {
     let plan = generator::plan(network, seed);

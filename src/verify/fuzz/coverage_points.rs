@@ -111,7 +111,7 @@ impl CoverageCounts {
     }
 
     /// Adds one to the count of each coverage point that `run` hit.
-    pub fn add_run(&mut self, run: &Self) {
+    pub(crate) fn add_run(&mut self, run: &Self) {
         self.exemptions.add(&run.exemptions);
         for (sum, count) in self.hits.iter_mut().zip(run.hits) {
             *sum += u32::from(count > 0);

@@ -10,25 +10,23 @@
 //! - `shrink` minimizes a plan that violates an invariant, and `saved_run` reads it back.
 //! - `scenario_trial` checks a run that is not generated.
 
-pub mod campaign;
-pub mod coverage_points;
+pub(crate) mod campaign;
+pub(crate) mod coverage_points;
 mod edits;
 mod evidence;
-pub mod generator;
-pub mod invariants;
+pub(crate) mod generator;
+pub(crate) mod invariants;
 mod monitor;
 mod observer;
 pub(crate) mod omissions;
-pub mod plan;
+pub(crate) mod plan;
 mod random;
 mod redundancy;
 pub(crate) mod retiming;
 pub(crate) mod saved_run;
 pub(crate) mod scenario_trial;
-pub mod shrink;
+pub(crate) mod shrink;
 mod situations;
 #[cfg(test)]
 mod tests;
-pub mod trial;
-
-pub use observer::InvariantObserver;
+pub(crate) mod trial;

@@ -16,26 +16,26 @@ use crate::verify::ledger::CallLedger;
 use crate::verify::own_marks::OwnMarks;
 
 /// A simulation observed for invariant checking.
-pub type ObservedRun<'s> = Simulation<'s, InvariantObserver>;
+pub(crate) type ObservedRun<'s> = Simulation<'s, InvariantObserver>;
 
 /// Records the facts about a run that the invariants need.
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Debug)]
-pub struct InvariantObserver {
+pub(crate) struct InvariantObserver {
     /// The number of disks that store each accepted job.
     pub copies: u32,
     /// The number of disk failures so far.
-    pub storages_failed: u32,
+    pub(crate) storages_failed: u32,
     /// Whether delivery is at-least-once, so that a document in doubt may be sent again.
-    pub may_doubt: bool,
+    pub(crate) may_doubt: bool,
     /// The jobs whose delivery status a server could not determine.
     pub in_doubt: BTreeSet<JobId>,
     /// Whether a finished job was discarded without its client ever getting the result.
-    pub never_told: bool,
+    pub(crate) never_told: bool,
     /// The first job that was lost.
     pub lost: Option<JobId>,
     /// The first false failure detection: the server, and the live peer that it declared dead.
-    pub buried: Option<(ServerId, ServerId)>,
+    pub(crate) buried: Option<(ServerId, ServerId)>,
     coverage: CoverageTracker,
     pub(super) ledger: CallLedger,
     /// The number of lines of each server.
@@ -93,7 +93,7 @@ const CRASH_LOOP_THRESHOLD: u32 = 10;
 
 impl InvariantObserver {
     /// Creates an observer for a run of `scenario`.
-    pub fn new(scenario: &Scenario) -> Self {
+    pub(crate) fn new(scenario: &Scenario) -> Self {
         let rules = scenario.rules_of(scenario.rules);
         let settings = rules.as_ref().and_then(Rules::hardened);
         let assumptions = rules.map(|rules| rules.assumptions()).unwrap_or_default();
@@ -230,7 +230,7 @@ impl InvariantObserver {
     }
 
     /// Returns the coverage points that the run has hit.
-    pub const fn marks(&self) -> CoverageCounts {
+    pub(crate) const fn marks(&self) -> CoverageCounts {
         self.coverage.counts
     }
 }

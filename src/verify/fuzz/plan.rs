@@ -89,7 +89,7 @@ impl BaseNetwork {
     }
 
     /// Checks that plans can be generated for this network. The error names the missing table.
-    pub fn check_fuzzable(&self) -> Result<(), String> {
+    pub(crate) fn check_fuzzable(&self) -> Result<(), String> {
         let Scenario { terminals, documents, .. } = &self.scenario;
         let missing = match (terminals.is_empty(), documents.is_empty()) {
             (true, _) => "terminals",

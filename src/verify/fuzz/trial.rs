@@ -46,7 +46,7 @@ pub struct TrialResult {
     pub digest: Digest,
     /// The number of messages affected by each of the scenario's disturbances, which drop,
     /// duplicate or delay messages.
-    pub disturbed: Vec<u32>,
+    pub(crate) disturbed: Vec<u32>,
 }
 
 /// A trial with the marks that a custom protocol has reached.

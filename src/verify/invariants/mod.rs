@@ -112,12 +112,12 @@ fn check_own(world: &World, kind: PropertyKind) -> Result<(), Violation> {
 
 /// Checks that draining servers have no jobs of their own. Call this once everything else is idle.
 /// Clients need not have requested their received faxes yet.
-pub fn check_drained(world: &World) -> Result<(), Violation> {
+pub(crate) fn check_drained(world: &World) -> Result<(), Violation> {
     to_result("a drained server is empty", drained::find_violation(world))
 }
 
 /// Checks the invariants that hold once all faults are repaired and the world is quiescent.
-pub fn check_quiescent(world: &World) -> Result<(), Violation> {
+pub(crate) fn check_quiescent(world: &World) -> Result<(), Violation> {
     check_quiescent_with(world, &mut ExemptionUses::default())
 }
 

@@ -112,7 +112,10 @@ pub(crate) fn parse(log: &ActionLog) -> Result<(LogStart, Vec<ActionLine>), Scen
 }
 
 /// Formats a complete log: the header for `start`, then one line per action.
-pub fn format_log(start: &LogStart, actions: impl IntoIterator<Item = ChosenAction>) -> String {
+pub(crate) fn format_log(
+    start: &LogStart,
+    actions: impl IntoIterator<Item = ChosenAction>,
+) -> String {
     let mut replayer = Replayer::new(start);
     let (mut text, mut now) = (start.to_string(), Span::ZERO);
     for chosen in actions {
@@ -134,7 +137,7 @@ pub fn format_comment(content: impl fmt::Display) -> String {
 }
 
 /// Formats, as comment lines, the actions that lead from the end of a log to quiescence.
-pub fn format_quiescence_comment(actions: &[Action]) -> String {
+pub(crate) fn format_quiescence_comment(actions: &[Action]) -> String {
     let mut text = String::new();
     if !actions.is_empty() {
         text.push_str(&format_comment("All faults are repaired, and the system runs until idle:"));
@@ -151,13 +154,13 @@ pub fn format_quiescence_comment(actions: &[Action]) -> String {
 }
 
 /// Formats a violation as a comment line.
-pub fn format_violation_comment(violation: &Violation) -> String {
+pub(crate) fn format_violation_comment(violation: &Violation) -> String {
     format_comment(format_args!("Invariant violated: {violation}"))
 }
 
 impl ActionLine {
     /// Creates the line for an action, assuming that no other enabled action has the same text.
-    pub fn from_action(chosen: &ChosenAction) -> Self {
+    pub(crate) fn from_action(chosen: &ChosenAction) -> Self {
         let mut choices = chosen.choices.clone();
         // Omit trailing zeros, since the first option is the default.
         choices.truncate(choices.iter().rposition(|&choice| choice > 0).map_or(0, |last| last + 1));

@@ -347,7 +347,7 @@ impl fmt::Display for Diagnosis {
 
 /// Displays a timer as it appears in replay logs.
 #[derive(Clone, Copy, Debug)]
-pub struct TimerName(pub Timer);
+pub(crate) struct TimerName(pub Timer);
 
 impl fmt::Display for TimerName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -14,7 +14,7 @@ impl World {
     /// Sorts each server's pending diagnoses (checks of its resources), whose order is irrelevant.
     /// Also merges identical messages in flight, which are treated as arriving together. Custom
     /// messages are merged only if they are idempotent.
-    pub fn sort_and_dedup(&mut self) {
+    pub(crate) fn sort_and_dedup(&mut self) {
         for site in &mut self.sites {
             if !site.diagnoses.is_sorted() {
                 Arc::make_mut(site).diagnoses.sort_unstable();
@@ -27,7 +27,7 @@ impl World {
 
     /// Drops the instant heartbeats that are in flight. An instant heartbeat arrives immediately or
     /// not at all. A protocol opts into this by returning a message from its `heartbeat` method.
-    pub fn drop_heartbeats(&mut self) {
+    pub(crate) fn drop_heartbeats(&mut self) {
         let Self { in_flight, sites, .. } = self;
         let is_instant = |envelope: &Envelope| {
             matches!(
@@ -48,7 +48,7 @@ impl World {
     }
 
     /// Returns the instant heartbeats that would affect their receivers if sent and delivered now.
-    pub fn effective_heartbeats(&self) -> SmallVec<[Envelope; 4]> {
+    pub(crate) fn effective_heartbeats(&self) -> SmallVec<[Envelope; 4]> {
         let responsive_sites =
             || self.sites.iter().enumerate().filter(|&(id, _)| self.is_responsive(id.into()));
         let mut effective = SmallVec::new();
@@ -69,7 +69,7 @@ impl World {
     }
 
     /// Resets the budget to one fault of each kind, so that worlds do not differ by budget.
-    pub fn normalize_budget(&mut self) {
+    pub(crate) fn normalize_budget(&mut self) {
         let limit = 1;
         self.budget = Budget {
             losses: limit,
@@ -83,7 +83,7 @@ impl World {
 
     /// Hashes everything that distinguishes worlds except the servers' own state and the fault
     /// budget.
-    pub fn hash_without_sites(&self, hasher: &mut impl Hasher) {
+    pub(crate) fn hash_without_sites(&self, hasher: &mut impl Hasher) {
         self.lines_per_server.hash(hasher);
         self.jobs.hash(hasher);
         self.in_flight.hash(hasher);

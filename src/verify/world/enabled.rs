@@ -23,7 +23,7 @@ impl World {
     }
 
     /// Like [`World::enabled`], but replaces the contents of `actions`.
-    pub fn enabled_into(&self, actions: &mut Vec<Action>) {
+    pub(crate) fn enabled_into(&self, actions: &mut Vec<Action>) {
         actions.clear();
         self.push_job_actions(actions);
         self.push_message_actions(actions);
@@ -131,7 +131,7 @@ impl World {
 
     /// Returns whether `action` is enabled. The shared queue cannot fail permanently, and its disk
     /// is the only part of it that can fail.
-    pub fn is_enabled(&self, action: &Action) -> bool {
+    pub(crate) fn is_enabled(&self, action: &Action) -> bool {
         match *action {
             _ if self.is_blocked_by_pause(action) => false,
             Action::Pause(id) => self.can_pause(id),
@@ -395,12 +395,12 @@ impl Envelope {
     }
 
     /// Returns whether the message is a heartbeat.
-    pub const fn is_heartbeat(&self) -> bool {
+    pub(crate) const fn is_heartbeat(&self) -> bool {
         matches!(self.parcel, Payload::Message(Message::Heartbeat { .. }))
     }
 
     /// Returns whether the message carries an image to a client.
-    pub const fn is_image(&self) -> bool {
+    pub(crate) const fn is_image(&self) -> bool {
         matches!(self.parcel, Payload::Message(Message::Image { .. }))
     }
 }

@@ -22,25 +22,25 @@ pub struct Job {
     /// The priority, deferral and expiry requested by the sender.
     pub handling: JobOptions,
     /// The direction and progress of the fax.
-    pub journey: JobProgress,
+    pub(crate) journey: JobProgress,
     /// Whether the servers have accepted responsibility for the job.
     pub accepted: bool,
     /// Whether a server has declared that it cannot tell if the recipient got the fax.
     pub in_doubt: bool,
     /// Whether a server has taken over the job from a dead or draining server.
-    pub taken_over: bool,
+    pub(crate) taken_over: bool,
     /// Whether the servers have abandoned the job: it has expired, or a server has started to
     /// report its failure. No server needs to keep it after that.
-    pub given_up: bool,
+    pub(crate) given_up: bool,
     /// The number of complete copies permanently lost since the job was last fully replicated.
-    pub copies_lost: u32,
+    pub(crate) copies_lost: u32,
     /// Whether a replacement copy has been made since the last copy was lost.
-    pub made_good: bool,
+    pub(crate) made_good: bool,
 }
 
 /// The direction of a fax and its progress.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum JobProgress {
+pub(crate) enum JobProgress {
     /// From a client to a remote fax machine.
     Outgoing {
         /// The submission state of the sending client.
@@ -85,7 +85,7 @@ pub enum ClientState {
 
 /// A call from a remote fax machine to a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct IncomingCall {
+pub(crate) struct IncomingCall {
     /// The server being called.
     pub server: ServerId,
     /// The current stage of the call.
@@ -94,7 +94,7 @@ pub struct IncomingCall {
 
 /// The stage of an incoming call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum CallStage {
+pub(crate) enum CallStage {
     /// The call has not been answered yet.
     Ringing,
     /// The caller is sending the next page.
@@ -168,7 +168,7 @@ impl Job {
     }
 
     /// Returns the stage of the job's incoming call to `server`, if there is one.
-    pub fn call_at(&self, server: ServerId) -> Option<CallStage> {
+    pub(crate) fn call_at(&self, server: ServerId) -> Option<CallStage> {
         match self.journey {
             JobProgress::Incoming { call: Some(call), .. } if call.server == server => {
                 Some(call.stage)
@@ -179,7 +179,7 @@ impl Job {
 
     /// Returns whether a remote fax machine can start a call for this job: the job is unaccepted,
     /// no call is in progress and the caller has not given up.
-    pub const fn can_start_incoming_call(&self) -> bool {
+    pub(crate) const fn can_start_incoming_call(&self) -> bool {
         !self.accepted
             && matches!(self.journey, JobProgress::Incoming { call: None, given_up: false, .. })
     }

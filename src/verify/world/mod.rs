@@ -32,20 +32,19 @@ mod site;
 mod symmetry;
 mod transitions;
 
-pub use action::{Action, ActionKind, CrashPoint, Envelope, Payload, TimerName};
+pub use action::{Action, CrashPoint, Envelope, Payload};
+pub(crate) use action::{ActionKind, TimerName};
 pub(crate) use deadlines::TimerOrder;
 pub(in crate::verify) use first_start::StartingWorld;
 
 pub(in crate::verify) use dial_log::DialViolation;
-pub use job::{CallStage, ClientState, IncomingCall, Job, JobProgress};
+pub(crate) use job::{CallStage, ClientState, IncomingCall, Job, JobProgress};
 pub use job_spec::JobSpec;
 pub use setting::{Budget, Setting};
 use site::pages_to_octets;
-pub use site::{Diagnosis, RunState, Site};
+pub(crate) use site::{Diagnosis, RunState, Site};
 
-/// Re-exported here for compatibility.
-pub use crate::station::Reservation;
-pub use crate::station::{PageState, TransferKey};
+pub(crate) use crate::station::{PageState, TransferKey};
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -70,9 +69,9 @@ pub struct Transfer {
     /// The message that carries the document.
     pub message: Message,
     /// Whether the transfer uses a PSTN call, which occupies a line at both ends.
-    pub in_call: bool,
+    pub(crate) in_call: bool,
     /// Whether the receiver has started receiving.
-    pub begun: bool,
+    pub(crate) begun: bool,
     /// Whether the receiver has crashed without the sender knowing yet.
     pub broken: bool,
     /// The number of pages that have arrived.
@@ -217,7 +216,7 @@ impl World {
 
     /// Like [`World::apply_choosing`], and calls `observer` with the input and outputs of each
     /// server step.
-    pub fn apply_with(
+    pub(crate) fn apply_with(
         &mut self,
         action: &Action,
         mut observer: impl FnMut(ServerId, &Input, &[Output]),
@@ -272,7 +271,7 @@ impl World {
     }
 
     /// Returns whether every disk can hold all documents at once.
-    pub fn has_ample_space(&self) -> bool {
+    pub(crate) fn has_ample_space(&self) -> bool {
         let total_pages: u32 = self.jobs.iter().map(|job| job.pages).sum();
         self.sites
             .iter()
@@ -291,7 +290,7 @@ impl World {
     }
 
     /// Returns whether `id` is the shared queue, which has no line, fax modem or client.
-    pub fn is_queue(&self, id: ServerId) -> bool {
+    pub(crate) fn is_queue(&self, id: ServerId) -> bool {
         self.queue() == Some(id)
     }
 
@@ -301,13 +300,13 @@ impl World {
     }
 
     /// Replaces the remaining fault budget.
-    pub const fn set_budget(&mut self, budget: Budget) {
+    pub(crate) const fn set_budget(&mut self, budget: Budget) {
         self.budget = budget;
     }
 
     /// Returns a description of an impossible request that a server made to its driver (here, the
     /// world), if any.
-    pub const fn invalid_request(&self) -> Option<&'static str> {
+    pub(crate) const fn invalid_request(&self) -> Option<&'static str> {
         self.invalid_request
     }
 
@@ -358,7 +357,7 @@ impl World {
     }
 
     /// Returns the IDs of all jobs.
-    pub fn job_ids(&self) -> impl Iterator<Item = JobId> + use<> {
+    pub(crate) fn job_ids(&self) -> impl Iterator<Item = JobId> + use<> {
         (1..=self.jobs.len()).map(JobId::from)
     }
 
@@ -377,7 +376,7 @@ impl World {
 
     /// Returns whether a transfer of job `id` has sent every page, so that it can complete without
     /// the sender.
-    pub fn has_complete_copy_in_flight(&self, id: JobId) -> bool {
+    pub(crate) fn has_complete_copy_in_flight(&self, id: JobId) -> bool {
         let pages = self.job(id).pages;
         self.transfers.iter().any(|t| t.tie.job == id && !t.broken && t.pages == pages)
     }

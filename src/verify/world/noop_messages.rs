@@ -32,7 +32,7 @@ use crate::systems::{DynNode, crash};
 impl World {
     /// Removes all no-op messages from the network. They have no effect whenever they arrive, so
     /// this is the same as delivering them.
-    pub fn deliver_noop_messages(&mut self) {
+    pub(crate) fn deliver_noop_messages(&mut self) {
         let noop_flags: SmallVec<[bool; 16]> =
             self.in_flight.iter().map(|it| self.is_noop(it)).collect();
         if noop_flags.contains(&true) {

@@ -46,7 +46,7 @@ pub struct Site {
     /// Whether the administrator is draining the server.
     pub draining: bool,
     /// Whether image processing (reference numeral 62 in the patent) works.
-    pub imaging_works: bool,
+    pub(crate) imaging_works: bool,
     /// The diagnoses in progress.
     pub diagnoses: Vec<Diagnosis>,
     /// The jobs being encoded or decoded.

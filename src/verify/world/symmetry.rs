@@ -26,12 +26,8 @@ use crate::ordering::CollectByInsertion as _;
 use crate::protocol::{DiagnosisReason, Message, Node, Term};
 
 impl World {
-    /// Orders the two symmetric servers, if any, so that the one with less work comes first.
-    pub fn reduce_symmetry(&mut self) {
-        self.reduce_symmetry_unless(Self::depends_on_names);
-    }
-
-    /// Like [`World::reduce_symmetry`], for a caller that explores only some of the enabled actions.
+    /// Orders the two symmetric servers, if any, so that the one with less work comes first. The
+    /// caller may explore only some of the enabled actions.
     pub(in crate::verify) fn reduce_symmetry_unless(
         &mut self,
         depends_on_names: impl Fn(&Self) -> bool,

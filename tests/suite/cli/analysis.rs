@@ -8,8 +8,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use faxsim::analysis::{Analysis, AnalysisError, CompareRequest, FailoverRequest, PlanRequest};
-use faxsim::record::revision::REVISION;
-use faxsim::statistics::erlang;
+use faxsim::internals::record::revision::REVISION;
+use faxsim::internals::statistics::erlang;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use serde_json::{Value as Json, json};

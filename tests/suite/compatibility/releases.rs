@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use faxsim::record::revision::REVISION;
+use faxsim::internals::record::revision::REVISION;
 use tempfile::TempDir;
 
 use crate::support::{programs, repository, tools};

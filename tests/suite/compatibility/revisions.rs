@@ -9,7 +9,7 @@ use std::io::{Read as _, Write as _};
 use std::iter;
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
-use faxsim::record::revision::REVISION;
+use faxsim::internals::record::revision::REVISION;
 use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;

@@ -8,7 +8,7 @@
 use std::fs;
 
 use assert_cmd::Command;
-use faxsim::record::revision::REVISION;
+use faxsim::internals::record::revision::REVISION;
 use tempfile::TempDir;
 
 use crate::support::{programs, repository};

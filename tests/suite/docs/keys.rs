@@ -4,7 +4,8 @@
 
 use std::fmt::Write as _;
 
-use faxsim::scenario::limits::{self, Limit};
+use faxsim::internals::scenario::limits;
+use faxsim::internals::scenario::limits::Limit;
 
 use crate::support::{doc_figures, programs};
 
@@ -52,7 +53,7 @@ fn published_reference_lists_every_key_and_metric() {
     let mut text = String::new();
     // The columns are: TOML table, key, default, type of value, and meaning.
     let mut keys = list_rows(&["keys"]);
-    for (row, key) in keys.iter_mut().zip(faxsim::scenario::keys()) {
+    for (row, key) in keys.iter_mut().zip(faxsim::internals::scenario::keys()) {
         let key = key.in_preferred_words();
         if let Some(default) = key.default {
             default.clone_into(&mut row[2]);
@@ -82,7 +83,9 @@ fn published_reference_lists_every_key_and_metric() {
     doc_figures::check_section("docs/keys.md", "keys", text.trim());
     // The columns are: metric, unit, and meaning.
     let mut text = "| metric | unit | what it measures |\n|---|---|---|\n".to_owned();
-    for (row, metric) in list_rows(&["metrics"]).iter().zip(faxsim::record::metrics::all()) {
+    for (row, metric) in
+        list_rows(&["metrics"]).iter().zip(faxsim::internals::record::metrics::all())
+    {
         writeln!(text, "| `{}` | {} | {} |", metric.preferred_name(), row[1], escape(&row[2]))
             .unwrap();
     }

@@ -8,9 +8,10 @@ use std::{fs, thread};
 
 use crate::support::study::{Effort, Row, study};
 use crate::support::{doc_figures, repository};
-use faxsim::experiment::{Source, Variation};
-use faxsim::report::format;
-use faxsim::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
+use faxsim::internals::experiment::{Source, Variation};
+use faxsim::internals::report::format;
+use faxsim::internals::statistics::interval::DEFAULT_CONFIDENCE;
+use faxsim::record::study::MeanEstimate;
 
 /// The policies to compare. `seed` is the patent's protocol.
 const POLICIES: [&str; 8] = [

@@ -8,9 +8,9 @@ use std::fmt::Write as _;
 use std::num::{NonZeroU32, NonZeroUsize};
 use std::{fs, thread};
 
-use faxsim::experiment::{Source, Variation};
+use faxsim::internals::experiment::{Source, Variation};
+use faxsim::internals::statistics::interval::DEFAULT_CONFIDENCE;
 use faxsim::scenario::{self, Overrides, Scenario};
-use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
 
 const SCENARIO_PATH: &str = "scenarios/study/holes.toml";
 

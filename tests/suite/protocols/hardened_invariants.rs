@@ -22,13 +22,14 @@
 //! ```
 
 use faxsim::ids::TerminalId;
+use faxsim::internals::verify::walk;
+use faxsim::internals::verify::walk::{ActionWeights, Failure};
+use faxsim::internals::verify::world::{Budget, JobSpec, Setting};
 use faxsim::protocol::{
     Delivery, HardenedSettings, JobOptions, Mutant, PatentSettings, Rules, SelectionStrategy,
     WhenCongested,
 };
 use faxsim::units::Span;
-use faxsim::verify::walk::{self, ActionWeights, Failure};
-use faxsim::verify::world::{Budget, JobSpec, Setting};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{RngSeed, TestRunner};

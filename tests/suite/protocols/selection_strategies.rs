@@ -51,8 +51,9 @@ fn all_policies_differ_pairwise_in_one_scenario() {
     };
     // Skip the aliases: `seed` (the patent's protocol) is `seed/first-offer`, and `hardened` is
     // `hardened/most-free`.
-    let policies =
-        scenario::rule_names().into_iter().filter(|name| !["seed", "hardened"].contains(name));
+    let policies = faxsim::internals::scenario::rule_names()
+        .into_iter()
+        .filter(|name| !["seed", "hardened"].contains(name));
     let results: Vec<_> = policies.map(|policy| (senders_under(policy), policy)).collect();
     assert_eq!(results.len(), 26);
     let mut identical_pairs = Vec::new();

@@ -6,10 +6,10 @@
 
 use std::ops::RangeInclusive;
 
+use faxsim::internals::statistics::erlang;
 use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides};
-use faxsim::statistics::erlang;
-use faxsim::{simulation, systems};
+use faxsim::simulation;
 
 const OFFICE: &str = include_str!("../../../scenarios/office-1993.toml");
 
@@ -55,8 +55,9 @@ fn assert_ideal_pool_has_fewest_refused_and_late(seeds: RangeInclusive<u64>) {
             let jobs_and_late_count = |record: &Record| (record.jobs(), record.late);
             let (ideal_jobs, ideal_late_count) = jobs_and_late_count(&ideal);
             assert_eq!((ideal_jobs.lost, ideal.doubled), (0, 0), "{set:?}, seed {seed}");
-            for built_in in
-                systems::BUILT_IN_POLICIES.iter().filter(|built_in| built_in.name != "ideal-pool")
+            for built_in in faxsim::internals::systems::BUILT_IN_POLICIES
+                .iter()
+                .filter(|built_in| built_in.name != "ideal-pool")
             {
                 let (jobs, late_count) = jobs_and_late_count(&run_office(built_in.name, seed, set));
                 let context = format!("{} {set:?}, seed {seed}: {jobs:?}", built_in.name);
@@ -133,7 +134,7 @@ fn every_policy_sends_everything_despite_small_disks() {
     {
         let disk_sizes = [("servers.s", server_disk), ("queues.queue", queue_disk)]
             .map(|(table, size)| format!("{table}.storage={size}"));
-        for built_in in systems::BUILT_IN_POLICIES {
+        for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
             let policy = format!("rules={}", built_in.name);
             let record = run(SMALL_DISKS, 1, &[&policy, &disk_sizes[0], &disk_sizes[1]]);
             let jobs = record.jobs();
@@ -153,8 +154,9 @@ fn every_policy_sends_everything_despite_small_disks() {
 fn queue_faults_do_not_affect_policies_without_a_queue() {
     let faults = "\n[[faults]]\npart = \"queue\"\nat = \"10:00\"\n\
                   [[faults]]\npart = \"queue.storage\"\nat = \"11:00\"\n";
-    for built_in in
-        systems::BUILT_IN_POLICIES.iter().filter(|built_in| built_in.name != "shared-queue")
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES
+        .iter()
+        .filter(|built_in| built_in.name != "shared-queue")
     {
         let policy = format!("rules={}", built_in.name);
         // Every fault draws from its own random stream, even a fault that has no effect. The hash

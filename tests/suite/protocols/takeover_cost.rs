@@ -9,7 +9,6 @@ use crate::support::doc_figures;
 use faxsim::protocol::{Message, Node};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Departure, Observer, TraceEvent};
-use faxsim::systems;
 use faxsim::units::Time;
 
 /// The size of a control message on the wire.
@@ -170,7 +169,9 @@ fn published_cost_of_a_takeover_under_each_policy() {
     );
     for (name, state, on_failure) in POLICIES {
         // A selection strategy, the rule for choosing a peer, runs under the patent's protocol.
-        let is_strategy = !systems::BUILT_IN_POLICIES.iter().any(|built_in| built_in.name == name);
+        let is_strategy = !faxsim::internals::systems::BUILT_IN_POLICIES
+            .iter()
+            .any(|built_in| built_in.name == name);
         let policy = if is_strategy { format!("seed/{name}") } else { name.to_owned() };
         write!(table, "| `{}` |", policy.replace("seed/", "patent/")).unwrap();
         for peers in [3, 10, 100] {

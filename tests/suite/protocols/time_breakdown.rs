@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use faxsim::ids::JobId;
+use faxsim::internals::record::causes::{Cause, LatencyBreakdown};
 use faxsim::protocol::{Medium, Message, Node};
-use faxsim::record::causes::{Cause, LatencyBreakdown};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Observer, Settlement, TraceEvent};
 use faxsim::units::{Span, Time};

@@ -4,7 +4,7 @@
 //! In the scenarios, a facsimile is a remote fax machine, and `rules=seed` selects the patent's
 //! policy.
 
-use faxsim::record::causes::{Cause, FailureReason, LatencyBreakdown};
+use faxsim::internals::record::causes::{Cause, FailureReason, LatencyBreakdown};
 use faxsim::record::{JobCounts, Results};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Observer, Outcome, Settlement, TraceEvent};

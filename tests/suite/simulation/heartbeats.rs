@@ -5,12 +5,12 @@
 use std::collections::BTreeSet;
 use std::fs;
 
+use faxsim::internals::verify::fuzz::generator;
+use faxsim::internals::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides, Scenario};
 use faxsim::simulation::{self, Observer, TraceEvent};
 use faxsim::units::{Span, Time};
-use faxsim::verify::fuzz::generator;
-use faxsim::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 
 use crate::support::size::quick_or_full;
 use crate::support::{programs, repository};

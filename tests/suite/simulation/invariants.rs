@@ -5,9 +5,11 @@
 
 use std::fmt::Write;
 
+use faxsim::internals::simulation::Ledger;
 use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides};
-use faxsim::simulation::{self, Ledger, Outcome};
+use faxsim::simulation;
+use faxsim::simulation::Outcome;
 use proptest::prelude::*;
 
 #[derive(Clone, Debug)]

@@ -7,7 +7,6 @@ use faxsim::ids::ServerId;
 use faxsim::protocol::Node;
 use faxsim::scenario::{self, Overrides, Scenario};
 use faxsim::simulation::{self, Departure, Observer, TraceEvent};
-use faxsim::systems;
 use faxsim::units::{Span, Time};
 
 /// A scenario with one incoming fax of five pages for terminal `pc52`. Server 14 answers the call
@@ -74,7 +73,7 @@ const ENOUGH_SPACE: &str = "server14.storage=256 KiB";
 
 #[test]
 fn display_is_served_faster_than_printer_under_every_policy() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         for storage in ["server14.storage=64 KiB", ENOUGH_SPACE] {
             // Only the policies listed here can move an incoming document to another server's disk,
             // so the others need enough space.
@@ -137,7 +136,7 @@ fn custom_page_kind_is_scaled_by_document_resolution() {
 
 #[test]
 fn polling_client_gets_its_document_once_under_every_policy() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let name = built_in.name;
         let set = [ENOUGH_SPACE, "pc52.search-every=50 s", "length=19 min"];
         let log = simulate(name, &set);

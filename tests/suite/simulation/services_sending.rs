@@ -7,7 +7,6 @@ use faxsim::protocol::Node;
 use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides, Scenario};
 use faxsim::simulation::{self, Departure, Observer, Outcome, TraceEvent};
-use faxsim::systems;
 use faxsim::units::{Span, Time};
 
 /// PC 52 sends a letter to three remote fax machines and two other clients.
@@ -87,7 +86,7 @@ fn seconds(seconds: u64) -> Time {
 
 #[test]
 fn broadcast_reaches_every_recipient() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let record = simulate(BROADCAST, built_in.name, &["length=30 min"]);
         let counts = (record.outgoing.delivered, record.internal.delivered, record.doubled);
         assert_eq!(counts, (3, 2, 0), "{}", built_in.name);
@@ -121,7 +120,7 @@ fn shared_image_is_kept_until_its_last_job_finishes() {
     // Vary which job finishes first.
     for read_after in ["1 s", "70 s", "3 min"] {
         let set = [&format!("pc53.read-after={read_after}")[..], "length=40 min"];
-        for built_in in systems::BUILT_IN_POLICIES {
+        for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
             let record = simulate(BROADCAST, built_in.name, &set);
             assert_eq!(record.jobs().delivered, 5, "{} {read_after}", built_in.name);
             assert_eq!(record.jobs().lost, 0, "{} {read_after}", built_in.name);
@@ -131,7 +130,7 @@ fn shared_image_is_kept_until_its_last_job_finishes() {
 
 #[test]
 fn bulletin_board_posting_is_read_and_then_expires() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let log = log_jobs(BOARD, built_in.name, &[]);
         let outcomes = log.ended.iter().map(|&(_, outcome, _)| outcome).collect::<Vec<_>>();
         let expected = [Outcome::Delivered, Outcome::Delivered, Outcome::Abandoned];
@@ -143,7 +142,7 @@ fn bulletin_board_posting_is_read_and_then_expires() {
 
 #[test]
 fn circulating_document_visits_recipients_in_order_and_each_confirms() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let log = log_jobs(CIRCULATION, built_in.name, &[]);
         let job_numbers = |jobs: &[JobId]| jobs.iter().map(|job| job.0).collect::<Vec<_>>();
         let ended: Vec<_> = log.ended.iter().map(|&(job, ..)| job).collect();
@@ -155,7 +154,7 @@ fn circulating_document_visits_recipients_in_order_and_each_confirms() {
 
 #[test]
 fn deferred_fax_is_sent_shortly_after_its_send_time() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         for set in [&[][..], &["restart14.active=false"]] {
             let [(_, at)] = log_jobs(DEFERRED, built_in.name, set).started[..] else {
                 panic!("{}: expected exactly one call", built_in.name)
@@ -168,7 +167,7 @@ fn deferred_fax_is_sent_shortly_after_its_send_time() {
 
 #[test]
 fn expired_fax_is_abandoned_at_its_deadline() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let [(_, outcome, at)] = log_jobs(EXPIRING, built_in.name, &[]).ended[..] else {
             panic!("{}: expected exactly one document", built_in.name)
         };
@@ -179,7 +178,7 @@ fn expired_fax_is_abandoned_at_its_deadline() {
 
 #[test]
 fn urgent_fax_gets_the_next_free_line() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let started = log_jobs(PRIORITY, built_in.name, &[]).started;
         let order: Vec<_> = started.iter().map(|&(job, _)| job.0).collect();
         assert_eq!(order, [1, 4, 2, 3], "{}", built_in.name);
@@ -188,7 +187,7 @@ fn urgent_fax_gets_the_next_free_line() {
 
 #[test]
 fn fax_is_abandoned_after_three_failed_attempts() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let record = simulate(RETRIES, built_in.name, &["length=20 min"]);
         let jobs = record.jobs();
         // The dropped call succeeds when it is retried. The other two faxes are abandoned.

@@ -3,7 +3,7 @@
 
 use faxsim::record::{JobCounts, Record};
 use faxsim::scenario::{self, Overrides};
-use faxsim::{simulation, systems};
+use faxsim::simulation;
 
 /// Two servers, with four outgoing and three incoming faxes. All clients and callers use server
 /// `a`, which is down from 2 h to 4 h. Two outgoing faxes and one incoming fax fall in that outage.
@@ -58,7 +58,7 @@ fn run(text: &str, set: &[&str]) -> Record {
 
 #[test]
 fn clients_and_callers_fail_over_when_a_server_is_down() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let policy = format!("rules={}", built_in.name);
         let record = run(SERVER_DOWN, &[&policy, "failover=true"]);
         assert_eq!((record.jobs().delivered, record.stranded), (7, 0), "{policy}");
@@ -187,7 +187,7 @@ at = "10 s"
 
 #[test]
 fn server_does_not_dial_a_number_it_is_already_calling() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let policy = format!("rules={}", built_in.name);
         let record = run(TO_ONE_NUMBER, &[&policy]);
         assert_eq!(record.outgoing.delivered, 21, "{policy}");
@@ -208,7 +208,7 @@ fn server_does_not_dial_a_number_it_is_already_calling() {
 
 #[test]
 fn faxes_queued_for_a_number_can_expire_and_survive_faults() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let policy = format!("rules={}", built_in.name);
         let record = run(TO_ONE_NUMBER, &[&policy, "offers.expires-after=5 min"]);
         assert!(record.outgoing.delivered < 10, "{policy}: {:?}", record.outgoing);
@@ -229,7 +229,7 @@ fn faxes_queued_for_a_number_can_expire_and_survive_faults() {
 /// destination number to become free must still get its turn on the line.
 #[test]
 fn faxes_queued_for_a_number_are_not_starved_of_lines() {
-    for built_in in systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let policy = format!("rules={}", built_in.name);
         let set = [
             &policy,

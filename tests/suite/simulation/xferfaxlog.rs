@@ -5,7 +5,10 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use faxsim::scenario::{self, Arrivals, Direction, LogRow, Overrides};
+use faxsim::internals::scenario::{Arrivals, Direction, LogRow};
+use faxsim::protocol::Node;
+use faxsim::scenario;
+use faxsim::scenario::Overrides;
 
 use crate::support::programs;
 
@@ -148,7 +151,7 @@ fn replaying_a_written_log_generates_the_same_faxes() {
     };
     let to_fax = |row: &LogRow| {
         let terminal = loaded.scenario.terminals[row.terminal.index()].name.clone();
-        let facsimile = loaded.scenario.facsimiles[row.facsimile.index()].name.clone();
+        let facsimile = loaded.scenario.name_of(Node::Facsimile(row.facsimile)).to_owned();
         (row.direction == Direction::Outgoing, terminal, facsimile, row.pages.unwrap_or(0))
     };
     let mut replayed: Vec<_> = replay.rows.iter().map(to_fax).collect();

@@ -5,6 +5,8 @@ use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
 
 use faxsim::ids::JobId;
+use faxsim::internals::verify::fuzz::plan::BaseNetwork;
+use faxsim::internals::verify::fuzz::{generator, trial};
 use faxsim::protocol::{
     CallEnd, CallResult, ClusterLayout, FaxSpooler, Input, Message, NodeView, Outbox, Output,
     Protocol,
@@ -12,8 +14,6 @@ use faxsim::protocol::{
 use faxsim::scenario::{self, Overrides};
 use faxsim::systems::{self, Entry};
 use faxsim::verify::check::{Limits, Reductions, System, check};
-use faxsim::verify::fuzz::plan::BaseNetwork;
-use faxsim::verify::fuzz::{generator, trial};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

@@ -6,6 +6,8 @@ use std::num::NonZeroUsize;
 use std::sync::{Once, RwLock};
 
 use faxsim::ids::{JobId, ServerId};
+use faxsim::internals::verify::fuzz::generator;
+use faxsim::internals::verify::fuzz::plan::{BaseNetwork, PlanActionKind};
 use faxsim::protocol::{
     Assumptions, ClusterLayout, HandoverId, Input, Message, NodeView, Outbox, Part, Protocol,
     Rules, Server, Term,
@@ -16,8 +18,6 @@ use faxsim::simulation;
 use faxsim::systems::{self, Entry};
 use faxsim::units::Span;
 use faxsim::verify::check::{Limits, Reductions, Report, System, check};
-use faxsim::verify::fuzz::generator;
-use faxsim::verify::fuzz::plan::{BaseNetwork, PlanActionKind};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -140,14 +140,15 @@ const WRAPPERS: [Entry; 3] =
 fn wrappable_policies() -> Vec<(&'static str, Rules)> {
     static REGISTER: Once = Once::new();
     REGISTER.call_once(|| systems::register(&WRAPPERS));
-    let built_in = systems::entries().filter_map(|entry| match entry.default_rules() {
-        systems::Rules::Servers(rules) => Some((entry.name(), rules)),
-        _ => None,
-    });
+    let built_in =
+        faxsim::internals::systems::entries().filter_map(|entry| match entry.default_rules() {
+            systems::Rules::Servers(rules) => Some((entry.name(), rules)),
+            _ => None,
+        });
     let built_in: Vec<_> = built_in.collect();
     assert_eq!(
         built_in.len(),
-        systems::BUILT_IN_POLICIES.len() - 2,
+        faxsim::internals::systems::BUILT_IN_POLICIES.len() - 2,
         "all but the shared queue and the ideal pool"
     );
     built_in

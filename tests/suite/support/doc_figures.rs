@@ -7,7 +7,7 @@ use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
 use std::{env, fs};
 
-use faxsim::record::revision::REVISION;
+use faxsim::internals::record::revision::REVISION;
 
 use super::repository;
 

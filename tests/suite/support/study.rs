@@ -3,9 +3,11 @@
 use std::error::Error;
 use std::num::{NonZeroU32, NonZeroUsize};
 
-use faxsim::experiment::design::{Design, WorkUnit};
-use faxsim::experiment::{Source, Variation, in_order};
-use faxsim::statistics::interval::{self, DEFAULT_CONFIDENCE, MeanEstimate};
+use faxsim::internals::experiment::design::{Design, WorkUnit};
+use faxsim::internals::experiment::{Source, Variation, in_order};
+use faxsim::internals::statistics::interval;
+use faxsim::internals::statistics::interval::DEFAULT_CONFIDENCE;
+use faxsim::record::study::MeanEstimate;
 
 /// The number of replications to run, and the number of threads to run them on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,11 +6,12 @@
 use std::num::NonZeroUsize;
 use std::thread;
 
-use faxsim::experiment::design::{Design, WorkUnit};
-use faxsim::experiment::{Source, Variation, in_order};
-use faxsim::statistics::interval::DEFAULT_CONFIDENCE;
-use faxsim::statistics::moments::Moments;
-use faxsim::statistics::significance::{PairedVerdict, difference};
+use faxsim::internals::experiment::design::{Design, WorkUnit};
+use faxsim::internals::experiment::{Source, Variation, in_order};
+use faxsim::internals::statistics::interval::DEFAULT_CONFIDENCE;
+use faxsim::internals::statistics::moments::Moments;
+use faxsim::internals::statistics::significance::difference;
+use faxsim::record::study::PairedVerdict;
 
 use crate::support::seeds::first_seed;
 

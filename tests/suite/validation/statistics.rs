@@ -2,10 +2,10 @@
 //! of run means, and the autocorrelation test. The queues here are simulated by simple loops in
 //! this file, independently of faxsim's simulator.
 
-use faxsim::engine::{RandomStream, RandomStreams};
-use faxsim::statistics::autocorrelation::SuccessiveDifferences;
-use faxsim::statistics::interval;
-use faxsim::statistics::moments::Moments;
+use faxsim::internals::engine::{RandomStream, RandomStreams};
+use faxsim::internals::statistics::autocorrelation::SuccessiveDifferences;
+use faxsim::internals::statistics::interval;
+use faxsim::internals::statistics::moments::Moments;
 
 use crate::support::size::first_if_quick;
 

@@ -13,18 +13,21 @@ use std::num::NonZeroUsize;
 
 use crate::support::{doc_figures, programs, repository};
 use faxsim::ids::{JobId, ServerId, TerminalId};
+use faxsim::internals::scenario::ActionLog;
+use faxsim::internals::verify::check::timeless;
+use faxsim::internals::verify::check::within_steps::check_within_steps;
+use faxsim::internals::verify::log::{ActionLine, LogStart, format_comment};
+use faxsim::internals::verify::mutants::find;
+use faxsim::internals::verify::replay::{RandomTail, ReplayResult, ViolationPoint, replay};
+use faxsim::internals::verify::walk;
+use faxsim::internals::verify::walk::ActionWeights;
+use faxsim::internals::verify::world::{Action, Budget, CrashPoint, JobSpec, Setting, World};
 use faxsim::protocol::{
     self, HardenedSettings, JobOptions, Mutant, PatentSettings, SelectionStrategy,
 };
-use faxsim::scenario::ActionLog;
 use faxsim::systems::{Rules, SharedQueueSettings};
 use faxsim::units::Span;
-use faxsim::verify::check::{Limits, Reductions, System, check, check_within_steps, timeless};
-use faxsim::verify::log::{ActionLine, LogStart, format_comment};
-use faxsim::verify::mutants::find;
-use faxsim::verify::replay::{RandomTail, ReplayResult, ViolationPoint, replay};
-use faxsim::verify::walk::{self, ActionWeights};
-use faxsim::verify::world::{Action, Budget, CrashPoint, JobSpec, Setting, World};
+use faxsim::verify::check::{Limits, Reductions, System, check};
 
 use crate::support::size::quick_or_full;
 

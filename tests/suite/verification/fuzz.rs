@@ -15,15 +15,16 @@ use std::fs;
 use std::num::NonZeroUsize;
 
 use crate::support::{doc_figures, programs, repository};
-use faxsim::scenario::{self, FaultSchedule, Overrides};
+use faxsim::internals::scenario::FaultSchedule;
+use faxsim::internals::verify::fuzz::campaign::{CampaignConfig, CampaignResult, DETERMINISM};
+use faxsim::internals::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
+use faxsim::internals::verify::fuzz::shrink::shrink;
+use faxsim::internals::verify::fuzz::{campaign, generator, trial};
+use faxsim::internals::verify::invariants::Violation;
+use faxsim::scenario;
+use faxsim::scenario::Overrides;
 use faxsim::simulation::{self, Outcome};
 use faxsim::units::{Span, Time};
-use faxsim::verify::fuzz::campaign::{self, CampaignConfig, CampaignResult, DETERMINISM};
-use faxsim::verify::fuzz::generator;
-use faxsim::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
-use faxsim::verify::fuzz::shrink::shrink;
-use faxsim::verify::fuzz::trial;
-use faxsim::verify::invariants::Violation;
 
 use super::known_violations::{Trigger, assert_known};
 use crate::support::size::quick_or_full;
@@ -254,7 +255,7 @@ fn ideal_pool_has_no_violations() {
 
 #[test]
 fn every_policy_fuzzes_deterministically_without_panics() {
-    for policy in scenario::rule_names() {
+    for policy in faxsim::internals::scenario::rule_names() {
         let result = run_campaign(&office(policy), 1, quick_or_full(3, 10), 2);
         let policy_independent_invariants = ["nothing panics", DETERMINISM];
         let failure = result
@@ -423,7 +424,7 @@ fn published_violations_of_each_policy() {
             .expect("writing to a string cannot fail");
     }
     table.push_str("\n|---|---:|---:|---:|---:|---:|\n");
-    for built_in in faxsim::systems::BUILT_IN_POLICIES {
+    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let result = run_campaign(&office(built_in.name), 1, 500, 2);
         let policy = if built_in.name == "seed" { "patent" } else { built_in.name };
         write!(table, "| `{policy}` |").expect("writing to a string cannot fail");

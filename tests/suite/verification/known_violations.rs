@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::num::NonZeroUsize;
 
-use faxsim::systems::{BUILT_IN_POLICIES, entries};
+use faxsim::internals::systems::{BUILT_IN_POLICIES, entries};
 use faxsim::verify::check::{Limits, Reductions, System, check};
 
 use super::fuzz::{office, run_campaign};

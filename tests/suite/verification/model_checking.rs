@@ -9,16 +9,17 @@
 use std::num::NonZeroUsize;
 
 use faxsim::ids::{JobId, ServerId, TerminalId};
+use faxsim::internals::verify::check::within_steps::check_within_steps;
+use faxsim::internals::verify::check::{State, Step, timeless};
+use faxsim::internals::verify::log::ChosenAction;
+use faxsim::internals::verify::mutants::MutantSetup;
+use faxsim::internals::verify::world::{
+    Action, Budget, Envelope, JobSpec, Payload, Setting, World,
+};
+use faxsim::internals::verify::{invariants, walk};
 use faxsim::protocol::{self, HardenedSettings, Mutant, PatentSettings};
 use faxsim::systems::{Rules, SharedQueueSettings};
-use faxsim::verify::check::{
-    Limits, Reductions, Report, State, Step, System, check, check_within_steps, timeless,
-};
-use faxsim::verify::invariants;
-use faxsim::verify::log::ChosenAction;
-use faxsim::verify::mutants::MutantSetup;
-use faxsim::verify::walk;
-use faxsim::verify::world::{Action, Budget, Envelope, JobSpec, Payload, Setting, World};
+use faxsim::verify::check::{Limits, Reductions, Report, System, check};
 use rustc_hash::FxHashSet;
 
 use crate::support::size::first_if_quick;

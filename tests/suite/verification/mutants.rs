@@ -15,10 +15,10 @@ use std::thread::available_parallelism;
 
 use super::searches::invariants;
 use crate::support::{doc_figures, programs, repository};
-use faxsim::experiment::in_order;
+use faxsim::internals::experiment::in_order;
+use faxsim::internals::verify::mutants::{MutantSetup, find};
 use faxsim::protocol::Mutant;
 use faxsim::verify::check::{Limits, Report, check};
-use faxsim::verify::mutants::{MutantSetup, find};
 use regex_lite::Regex;
 
 use crate::support::size::quick_or_full;

@@ -3,8 +3,9 @@
 
 use std::num::NonZeroUsize;
 
-use faxsim::systems::entries;
-use faxsim::verify::check::{Limits, Reductions, Report, System, check, check_within_steps};
+use faxsim::internals::systems::entries;
+use faxsim::internals::verify::check::within_steps::check_within_steps;
+use faxsim::verify::check::{Limits, Reductions, Report, System, check};
 use serde_json::{Value, json};
 
 use super::model_checking::{

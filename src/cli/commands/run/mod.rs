@@ -53,7 +53,6 @@ enum CauseBudget {
 /// Simulate a scenario once and show the results
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
-#[expect(clippy::struct_excessive_bools, reason = "each bool is a command-line flag")]
 pub(in crate::cli) struct Run {
     #[command(flatten)]
     pub(in crate::cli) scenario: ScenarioArguments,

@@ -15,11 +15,11 @@ use super::{
     warnings_link,
 };
 use crate::record::alternatives::{Alternative, Dimension};
-use crate::record::conclusion::{FindingsTable, IDEAL_POLICY, constant_value};
+use crate::record::conclusion::{IDEAL_POLICY, constant_value};
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::run_details::RunDetails;
-use crate::record::study::{Finding, StudyMetric, StudyPlan};
+use crate::record::study::StudyMetric;
 use crate::report::comparison::partial_values_warning;
 use crate::report::diagram::Diagram;
 use crate::report::figure::study::{MAX_SHOWN, Placement, StudyCharts, shown_members};
@@ -32,7 +32,7 @@ use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
 /// The origin of a study, as stated on its page.
 #[derive(Clone, Debug)]
-pub struct StudyProvenance {
+pub(crate) struct StudyProvenance {
     /// The scenario's title.
     pub title: String,
     /// The scenario file's name.
@@ -43,39 +43,6 @@ pub struct StudyProvenance {
     pub blake3: String,
     /// The number of replications that were run for each variation, as text to display.
     pub made: String,
-}
-
-/// Returns the figures of a study at screen size. Each metric that is not constant gets a figure of
-/// its means and, if there are several policies, one of the differences from the baseline.
-pub fn figures(plan: &StudyPlan, findings: &[Finding]) -> Vec<Figure> {
-    figures_sized(Size::SCREEN, plan, findings)
-}
-
-/// Like [`figures`], with the given `size`. A figure that does not fit is split into parts.
-pub fn figures_sized(size: Size, plan: &StudyPlan, findings: &[Finding]) -> Vec<Figure> {
-    let study = &RankedStudy::without_runs(FindingsTable::new(plan, findings));
-    StudyCharts { study, details: &RunDetails::default(), size, placement: Placement::File }
-        .figures()
-}
-
-/// Renders the page of a study, with links to its `figures`.
-pub fn html(
-    plan: &StudyPlan,
-    findings: &[Finding],
-    figures: &[Figure],
-    provenance: &StudyProvenance,
-) -> String {
-    let study = &RankedStudy::without_runs(FindingsTable::new(plan, findings));
-    StudyPage {
-        study,
-        details: &RunDetails::default(),
-        figures,
-        sites: &[],
-        changes: &[],
-        warnings: &[],
-        provenance,
-    }
-    .render()
 }
 
 pub(crate) struct StudyPage<'a> {

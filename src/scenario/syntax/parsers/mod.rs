@@ -23,7 +23,7 @@ pub(in crate::scenario) use distribution::{count_distribution, time_distribution
 pub(in crate::scenario) use instant::{
     ascending_instants, check_ascending, clock, instant, interval, moment,
 };
-pub use name::Endpoint;
+pub(crate) use name::Endpoint;
 pub(in crate::scenario) use name::{
     document_weights, endpoint, name, page_name, reject_duplicates,
 };

@@ -84,7 +84,7 @@ impl FaultChain {
     pub(super) fn new(scenario: &Scenario, model: &ServiceModel) -> Self {
         let all = &scenario.faults;
         let process = |index: usize| {
-            let (fault, faults) = (&all[index], Fault::joint_range(&all, index));
+            let (fault, faults) = (&all[index], Fault::joint_range(all, index));
             let FaultSchedule::Random { mean_time_to_failure, mean_time_to_repair } = fault.when
             else {
                 return None;

@@ -1,6 +1,6 @@
-//! Invariants of full simulation runs: those that hold after every event ([`check_safety`]), and
+//! Invariants of full simulation runs: those that hold after every event ([`check_scope`]), and
 //! those that hold once all faults have ended and the run has had time to finish
-//! ([`check_quiescent`]). They correspond to the [model checker's
+//! ([`check_quiescent_with`]). They correspond to the [model checker's
 //! invariants](crate::verify::invariants), as far as a run can observe them. The checks are in the
 //! submodules.
 
@@ -16,15 +16,15 @@ pub(super) mod starvation;
 mod valid_requests;
 pub(super) mod waste;
 
-pub use super::observer::ObservedRun;
+pub(crate) use super::observer::ObservedRun;
 use crate::ids::JobId;
 use crate::protocol::PropertyKind;
 use crate::simulation::JobFacts;
 use crate::verify::exemptions::ExemptionUses;
-use crate::verify::invariants::to_result;
 use crate::verify::invariants::{
     COPIES_SPAN_DOMAINS, DELIVERED_ONCE, DIAL_LIMIT_RESPECTED, EVERY_JOB_COMPLETES, NO_JOB_LOST,
     NO_RESOURCE_LEAKED, REPORTED_ONCE, REQUESTS_ARE_VALID, SEND_WINDOW_RESPECTED, Violation,
+    to_result,
 };
 use crate::verify::ledger::{DOUBT_HAS_CAUSE, RESULTS_ARE_TRUE};
 
@@ -50,11 +50,6 @@ fn check_job(
     to_result(COPIES_SPAN_DOMAINS, durability::find_copies_in_one_domain(run, job, uses))
 }
 
-/// Checks the invariants that must hold after every event, including the protocol's own.
-pub fn check_safety(run: &ObservedRun<'_>) -> Result<(), Violation> {
-    check_scope(run, &CheckScope::EVERYTHING, &mut ExemptionUses::default())
-}
-
 /// The parts of a run's state to check.
 struct CheckScope<'j> {
     /// `None` stands for all.
@@ -71,7 +66,8 @@ impl CheckScope<'_> {
         Self { jobs: None, known_lost: 0, known_unreported: 0, includes_waste: true };
 }
 
-/// Like [`check_safety`], for a `scope`. Adds the exemptions that the run needs to `uses`.
+/// Checks the invariants that must hold after every event, including the protocol's own, in a
+/// `scope`. Adds the exemptions that the run needs to `uses`.
 fn check_scope(
     run: &ObservedRun<'_>,
     scope: &CheckScope<'_>,
@@ -109,12 +105,6 @@ pub(super) fn declares(run: &ObservedRun<'_>, kind: PropertyKind) -> bool {
     protocol.is_some_and(|protocol| protocol.property_names(kind).next().is_some())
 }
 
-/// Checks the invariants that must hold at the end of a run. A violation describes the pending work
-/// and its cause.
-pub fn check_quiescent(run: &ObservedRun<'_>) -> Result<(), Violation> {
-    check_quiescent_with(run, &mut ExemptionUses::default())
-}
-
 pub(super) fn check_quiescent_with(
     run: &ObservedRun<'_>,
     uses: &mut ExemptionUses,
@@ -126,12 +116,12 @@ pub(super) fn check_quiescent_with(
 
 /// Returns the jobs that have not settled yet, meaning that an outcome or a report to the client is
 /// still expected.
-pub fn unsettled_jobs(run: &ObservedRun<'_>) -> Vec<JobId> {
+pub(crate) fn unsettled_jobs(run: &ObservedRun<'_>) -> Vec<JobId> {
     run.jobs().filter(|job| !quiescence::is_settled(run, job)).map(|job| job.id).collect()
 }
 
 /// Returns whether the built-in end-of-run invariants already hold.
-pub fn is_quiescent(run: &ObservedRun<'_>) -> bool {
+pub(crate) fn is_quiescent(run: &ObservedRun<'_>) -> bool {
     run.jobs().all(|job| quiescence::is_settled(run, &job))
         && quiescence::find_leftovers(run, &mut ExemptionUses::default()).is_none()
 }

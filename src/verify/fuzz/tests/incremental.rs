@@ -7,9 +7,10 @@ use crate::systems::crash::{self, Crash};
 use crate::tests::size::quick_or_full;
 use crate::units::Time;
 use crate::verify::exemptions::ExemptionUses;
+use crate::verify::fuzz::generator;
 use crate::verify::fuzz::invariants::incremental::SafetyChecker;
+use crate::verify::fuzz::observer::InvariantObserver;
 use crate::verify::fuzz::plan::BaseNetwork;
-use crate::verify::fuzz::{InvariantObserver, generator, invariants};
 
 const NETWORK: &str = include_str!("../../../../scenarios/study/holes.toml");
 const MAX_EVENTS: u64 = 4_000;
@@ -40,7 +41,7 @@ fn touched_jobs_show_each_violation_at_the_same_event() {
                     }
                 }
                 let of_touched = checker.check_event(&mut run, &mut ExemptionUses::default()).err();
-                let of_all = invariants::check_safety(&run).err();
+                let of_all = SafetyChecker::check_all(&run, &mut ExemptionUses::default()).err();
                 assert_eq!(of_touched, of_all, "{}, seed {seed}", mutant.name());
                 if of_all.is_some() {
                     violation_count += 1;

@@ -63,9 +63,8 @@ impl Observer for Trace {
     }
 
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
-        match *annotation {
-            Annotation::CallSummary { trunk, .. } => self.trunk = trunk,
-            _ => {}
+        if let Annotation::CallSummary { trunk, .. } = *annotation {
+            self.trunk = trunk;
         }
     }
 }

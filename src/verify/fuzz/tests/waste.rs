@@ -11,8 +11,8 @@ use crate::simulation::{self, Simulation};
 use crate::tests::seeds::experiment_seeds;
 use crate::tests::size::quick_or_full;
 use crate::units::Time;
-use crate::verify::fuzz::InvariantObserver;
 use crate::verify::fuzz::invariants::waste::{self, SharedQueueMonitor};
+use crate::verify::fuzz::observer::InvariantObserver;
 use crate::verify::fuzz::random::Sampler;
 
 fn find_waste(scenario: &Scenario) -> Option<String> {

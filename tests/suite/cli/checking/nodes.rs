@@ -9,10 +9,10 @@ use std::{
     time::Duration,
 };
 
+use faxsim::internals::verify::fuzz::generator;
+use faxsim::internals::verify::fuzz::plan::BaseNetwork;
 use faxsim::scenario::{self, Overrides};
 use faxsim::units::Span;
-use faxsim::verify::fuzz::generator;
-use faxsim::verify::fuzz::plan::BaseNetwork;
 
 use super::custom_protocol::apply_documented_fix;
 use crate::cli::{CommandOutput, OFFICE, TestDir};

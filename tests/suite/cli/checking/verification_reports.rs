@@ -142,10 +142,11 @@ fn check_report_includes_shortest_counterexamples() {
 /// generic heading, and only that heading contains the word "invariant".
 #[test]
 fn each_known_invariant_has_a_specific_heading() {
-    use faxsim::report::origin::Command;
-    use faxsim::report::page::{search, violation::ViolationReport};
-    use faxsim::verify::fuzz::campaign::DETERMINISM;
-    use faxsim::verify::invariants as invariant_names;
+    use faxsim::internals::report::origin::Command;
+    use faxsim::internals::report::page::search;
+    use faxsim::internals::report::page::violation::ViolationReport;
+    use faxsim::internals::verify::fuzz::campaign::DETERMINISM;
+    use faxsim::internals::verify::invariants as invariant_names;
 
     let known = [
         invariant_names::NO_JOB_LOST,

@@ -5,7 +5,7 @@ use std::env::consts::EXE_SUFFIX;
 use std::fs;
 use std::process::Command;
 
-use faxsim::record::revision::REVISION;
+use faxsim::internals::record::revision::REVISION;
 
 use crate::cli::{OFFICE, TestDir};
 use crate::support::{repository, tools};

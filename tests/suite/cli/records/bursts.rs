@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 use std::fs;
 
-use faxsim::engine::{RandomStream, RandomStreams};
+use faxsim::internals::engine::{RandomStream, RandomStreams};
 
 use crate::cli::TestDir;
 use crate::support::doc_figures;

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs;
 
-use faxsim::engine::RandomStreams;
-use faxsim::statistics::erlang;
+use faxsim::internals::engine::RandomStreams;
+use faxsim::internals::statistics::erlang;
 use serde_json::Value as Json;
 
 use crate::cli::TestDir;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::fs;
 
-use faxsim::engine::RandomStreams;
+use faxsim::internals::engine::RandomStreams;
 use serde_json::Value as Json;
 
 use crate::cli::TestDir;

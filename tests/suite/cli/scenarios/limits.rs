@@ -4,9 +4,9 @@
 use std::fs;
 
 use faxsim::analysis::{Analysis, CompareRequest};
+use faxsim::internals::what_if::WhatIfSession;
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
-use faxsim::what_if::WhatIfSession;
 use serde_json::json;
 
 use crate::cli::{CommandOutput, TestDir};

@@ -2,9 +2,9 @@
 
 use std::fs;
 
+use faxsim::internals::verify::fuzz::generator;
+use faxsim::internals::verify::fuzz::plan::BaseNetwork;
 use faxsim::scenario::{self, Overrides};
-use faxsim::verify::fuzz::generator;
-use faxsim::verify::fuzz::plan::BaseNetwork;
 
 use crate::cli::TestDir;
 

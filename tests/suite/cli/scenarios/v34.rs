@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use faxsim::engine::RandomStreams;
-use faxsim::experiment::offered::offered;
 use faxsim::ids::JobId;
+use faxsim::internals::engine::RandomStreams;
+use faxsim::internals::experiment::offered::offered;
 use faxsim::scenario::{self, Overrides, Scenario};
 use faxsim::simulation::{self, FinishedCall, Observer, TraceEvent};
 use faxsim::units::Time;

@@ -500,7 +500,7 @@ fn changed_log_gets_no_merge_and_no_answer_of_another_revision() {
     let options = Input::LogInOption.write_project(&dir, COMMANDS[0], 1, false);
     let line = format!("{} {options} --out saved", COMMANDS[0]);
     dir.faxsim(&line);
-    let revision = faxsim::record::revision::REVISION;
+    let revision = faxsim::internals::record::revision::REVISION;
     let answers = read(&dir, "saved/answers.json");
     let of_other_revision = answers.replace(&format!(": {revision},\n"), ": 9999,\n");
     write(&dir, "saved/answers.json", of_other_revision);

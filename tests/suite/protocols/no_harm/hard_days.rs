@@ -11,10 +11,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use faxsim::ids::{JobId, ServerId};
-use faxsim::record::causes::LatencyBreakdown;
+use faxsim::internals::record::causes::LatencyBreakdown;
+use faxsim::internals::systems::BUILT_IN_POLICIES;
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Direction, Observer, Outcome, Settlement, TraceEvent};
-use faxsim::systems::BUILT_IN_POLICIES;
 use faxsim::units::{Span, Time};
 
 use super::TWO_COPIES;

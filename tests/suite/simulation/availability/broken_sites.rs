@@ -3,8 +3,7 @@
 use std::fmt::Write as _;
 use std::ops::Range;
 
-use faxsim::engine::RandomStream;
-use faxsim::scenario;
+use faxsim::internals::engine::RandomStream;
 use faxsim::simulation::Direction;
 
 use super::{fault, pick, stream};
@@ -165,8 +164,9 @@ impl Generator {
     }
 
     fn add_policy(&mut self) {
-        let (with_strategy, plain): (Vec<_>, Vec<_>) =
-            scenario::rule_names().into_iter().partition(|name| name.contains('/'));
+        let (with_strategy, plain): (Vec<_>, Vec<_>) = faxsim::internals::scenario::rule_names()
+            .into_iter()
+            .partition(|name| name.contains('/'));
         // The strategies that ask only some peers have the most ways to fail.
         let sampling = ["seed/d-peers", "seed/threshold", "hardened/d-peers", "hardened/threshold"];
         let custom = ["seed/custom", "seed/custom", "hardened/custom"];

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use faxsim::ids::{JobId, Part};
-use faxsim::scenario;
 use faxsim::simulation::{Direction, Observer, TraceEvent};
 use faxsim::units::Time;
 
@@ -283,7 +282,7 @@ fn server_whose_calls_are_all_rejected_gets_no_help() {
 
 #[test]
 fn fax_that_expires_as_the_run_ends_is_not_lost() {
-    for policy in scenario::rule_names() {
+    for policy in faxsim::internals::scenario::rule_names() {
         let text = format!(
             "rules = '{policy}'\nlength = '10 min'\nservers.fax.lines = 1\n\
              documents.long = {{ pages = ['itu1'], holding-time = '20 min' }}\n\

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use faxsim::scenario;
 use faxsim::simulation::Direction;
 use toml::{Table, Value};
 
@@ -36,7 +35,7 @@ fn every_policy_setting_is_generated_or_exempt() {
     }
     let exempt: BTreeSet<_> =
         EXEMPT.iter().map(|&(table, key, _)| (table.to_owned(), key.to_owned())).collect();
-    let expected: BTreeSet<_> = (scenario::keys().into_iter())
+    let expected: BTreeSet<_> = (faxsim::internals::scenario::keys().into_iter())
         .filter(|key| key.table.starts_with("[settings") || key.table.starts_with("[policies"))
         .map(|key| (key.table, key.name))
         .collect();
@@ -49,5 +48,8 @@ fn every_policy_and_strategy_is_generated() {
     let files = generated_files();
     let generated: BTreeSet<_> = files.iter().filter_map(|file| file["rules"].as_str()).collect();
     let custom = ["seed/custom", "hardened/custom"];
-    assert_eq!(generated, scenario::rule_names().into_iter().chain(custom).collect());
+    assert_eq!(
+        generated,
+        faxsim::internals::scenario::rule_names().into_iter().chain(custom).collect()
+    );
 }

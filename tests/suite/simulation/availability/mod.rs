@@ -9,12 +9,12 @@ mod key_coverage;
 mod overflow;
 mod recovery;
 
-use faxsim::engine::{RandomStream, RandomStreams};
+use faxsim::internals::engine::{RandomStream, RandomStreams};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Observer};
 
 /// The metric values of one run.
-struct Metrics(Vec<faxsim::record::metrics::MetricValue>);
+struct Metrics(Vec<faxsim::record::MetricValue>);
 
 impl Metrics {
     fn find(&self, name: &str) -> Option<f64> {

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use faxsim::ids::Part;
+use faxsim::internals::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction};
+use faxsim::internals::verify::fuzz::trial;
 use faxsim::simulation::{Observer, TraceEvent};
 use faxsim::units::{Span, Time};
-use faxsim::verify::fuzz::plan::{BaseNetwork, FuzzPlan, PlanAction};
-use faxsim::verify::fuzz::trial;
 
 use super::{POLICIES, metric, parse, run_with};
 

@@ -1,9 +1,9 @@
 //! The routing of hunt groups, against queueing theory and cases counted by hand. `tests/kamailio`
 //! compares it with a real load balancer.
 
-use faxsim::engine::RandomStreams;
+use faxsim::internals::engine::RandomStreams;
+use faxsim::internals::statistics::erlang;
 use faxsim::simulation::DialOutcome;
-use faxsim::statistics::erlang;
 
 use super::{Dials, fault, metric, run_with, twelve_calls};
 use crate::support::programs;

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use faxsim::engine::RandomStreams;
+use faxsim::internals::engine::RandomStreams;
 use faxsim::record::Results;
 
 use super::{Dials, POLICIES, fault, metric, run_with, twelve_calls};

@@ -1,6 +1,6 @@
 //! Standby servers, in cases counted by hand and under every policy.
 
-use faxsim::engine::RandomStreams;
+use faxsim::internals::engine::RandomStreams;
 
 use super::{Dials, POLICIES, fault, metric, parse, run_with, twelve_calls};
 

@@ -6,8 +6,8 @@ mod scheduler;
 mod trunk_errors;
 mod turnaround;
 
+use faxsim::internals::record::causes::{FailureReason, LatencyBreakdown};
 use faxsim::record::Results;
-use faxsim::record::causes::{FailureReason, LatencyBreakdown};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, FinishedCall, Observer, Settlement, TraceEvent};
 use faxsim::units::Time;

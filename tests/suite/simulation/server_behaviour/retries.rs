@@ -1,7 +1,7 @@
 //! A server's retry rules and its recovery from a crash, under every policy.
 
+use faxsim::internals::record::causes::FailureReason;
 use faxsim::protocol::CallEnd;
-use faxsim::record::causes::FailureReason;
 
 use super::{
     COUNTING_POLICIES, INSTANT_SERVER, POLICIES, RunLog, assert_binomial, metric, simulate,

@@ -1,7 +1,7 @@
 //! The errors and limits of trunks, against probability theory and a recount of the calls.
 
+use faxsim::internals::record::causes::FailureReason;
 use faxsim::protocol::CallEnd;
-use faxsim::record::causes::FailureReason;
 use faxsim::simulation::Direction;
 
 use super::{COUNTING_POLICIES, INSTANT_SERVER, POLICIES, assert_binomial, metric, simulate};

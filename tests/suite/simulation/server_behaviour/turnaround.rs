@@ -2,9 +2,9 @@
 
 use std::fmt::Write as _;
 
+use faxsim::internals::record::causes::Cause;
+use faxsim::internals::statistics::erlang;
 use faxsim::record::Results;
-use faxsim::record::causes::Cause;
-use faxsim::statistics::erlang;
 use faxsim::units::Span;
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;

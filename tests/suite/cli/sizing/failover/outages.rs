@@ -440,7 +440,7 @@ fn significant_difference_is_reported_as_significant() {
 /// Returns the HTML that `what-if.html` shows after all its runs have finished, with the entry at
 /// `outage_index` of its outage list selected.
 fn render_what_if(dir: &TestDir, outage_index: usize) -> String {
-    let mut session = faxsim::what_if::WhatIfSession::default();
+    let mut session = faxsim::internals::what_if::WhatIfSession::default();
     let mut send_request = |request: Value| {
         serde_json::from_str::<Value>(&session.handle_request(&request.to_string())).unwrap()
     };

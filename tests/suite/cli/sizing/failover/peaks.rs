@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use faxsim::engine::RandomStreams;
+use faxsim::internals::engine::RandomStreams;
 use serde_json::Value as Json;
 
 use crate::cli::TestDir;

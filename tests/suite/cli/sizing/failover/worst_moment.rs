@@ -191,7 +191,8 @@ pub(super) fn check_site(site: &GeneratedSite, seed: u64) -> (usize, Vec<String>
 fn check_plans(site: &GeneratedSite, seed: u64) -> (usize, Vec<String>) {
     let dir = TestDir::new(&site.text);
     let parsed = scenario::parse("site.toml", &site.text, &Overrides::default()).unwrap().scenario;
-    let mut parts: Vec<_> = parsed.trunks.iter().map(|trunk| trunk.name.clone()).collect();
+    let record = faxsim::analysis::run(&parsed).unwrap().record;
+    let mut parts: Vec<_> = record.trunks.into_iter().map(|trunk| trunk.name).collect();
     for server in &parsed.servers {
         parts.extend([server.name.clone(), format!("{}.modem", server.name)]);
     }

@@ -2,8 +2,9 @@
 
 use std::fmt::Write as _;
 
-use faxsim::engine::RandomStreams;
-use faxsim::statistics::interval::{self, Interval};
+use faxsim::internals::engine::RandomStreams;
+use faxsim::internals::statistics::interval;
+use faxsim::record::study::Interval;
 use serde_json::Value;
 
 use crate::cli::TestDir;

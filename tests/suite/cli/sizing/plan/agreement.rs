@@ -4,8 +4,8 @@
 use std::fmt::Write as _;
 use std::fs;
 
-use faxsim::engine::{RandomStream, RandomStreams};
-use faxsim::what_if::WhatIfSession;
+use faxsim::internals::engine::{RandomStream, RandomStreams};
+use faxsim::internals::what_if::WhatIfSession;
 use serde_json::{Value, json};
 
 use crate::cli::{CommandOutput, TestDir};

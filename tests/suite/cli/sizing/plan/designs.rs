@@ -4,8 +4,8 @@
 
 use std::fs;
 
-use faxsim::statistics::erlang;
-use faxsim::what_if::WhatIfSession;
+use faxsim::internals::statistics::erlang;
+use faxsim::internals::what_if::WhatIfSession;
 use serde_json::{Value, json};
 
 use super::read_page;

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use std::fs;
 use std::ops::Range;
 
-use faxsim::engine::RandomStreams;
+use faxsim::internals::engine::RandomStreams;
 use serde_json::Value;
 
 use crate::cli::TestDir;

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use faxsim::engine::RandomStreams;
+use faxsim::internals::engine::RandomStreams;
 use serde_json::Value;
 
 use super::agreement::run;

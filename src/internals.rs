@@ -1,0 +1,174 @@
+//! The private items that faxsim's own tests, benchmarks and WebAssembly module need. They are no part
+//! of the API, and may change in any release.
+
+pub mod engine {
+    pub use crate::engine::{
+        Digest, DigestLevel, Distribution, EventKey, EventQueue, RandomStream, RandomStreams,
+    };
+}
+
+pub mod experiment {
+    pub use crate::experiment::{Source, Variation};
+
+    pub mod design {
+        pub use crate::experiment::design::{Design, WorkUnit};
+    }
+
+    pub mod in_order {
+        pub use crate::experiment::in_order::map;
+    }
+
+    pub mod offered {
+        pub use crate::experiment::offered::offered;
+    }
+}
+
+pub mod record {
+    pub mod causes {
+        pub use crate::record::causes::{Cause, FailureReason, LatencyBreakdown};
+    }
+
+    pub mod metrics {
+        pub use crate::record::metrics::all;
+    }
+
+    pub mod revision {
+        pub use crate::record::revision::REVISION;
+    }
+}
+
+pub mod report {
+    pub mod format {
+        pub use crate::report::format::{index, mean, span};
+    }
+
+    pub mod origin {
+        pub use crate::report::origin::Command;
+    }
+
+    pub mod page {
+        #[cfg(feature = "figures")]
+        pub mod search {
+            pub use crate::report::page::search::{SearchSummary, html};
+        }
+
+        pub mod violation {
+            pub use crate::report::page::violation::ViolationReport;
+        }
+    }
+}
+
+pub mod scenario {
+    pub use crate::scenario::action_log::ActionLog;
+    pub use crate::scenario::sections::faults::FaultSchedule;
+    pub use crate::scenario::sections::policy_names::rule_names;
+    pub use crate::scenario::sections::traffic::{Arrivals, Direction, LogRow};
+    pub use crate::scenario::syntax::keys::keys;
+
+    pub mod limits {
+        pub use crate::scenario::limits::{Limit, all};
+    }
+}
+
+pub mod simulation {
+    pub use crate::simulation::faxes::ledger::Ledger;
+    pub use crate::simulation::handle::Simulation;
+}
+
+pub mod statistics {
+    pub mod autocorrelation {
+        pub use crate::statistics::autocorrelation::SuccessiveDifferences;
+    }
+
+    pub mod erlang {
+        pub use crate::statistics::erlang::loss;
+    }
+
+    pub mod interval {
+        pub use crate::statistics::interval::{DEFAULT_CONFIDENCE, mean};
+    }
+
+    pub mod moments {
+        pub use crate::statistics::moments::Moments;
+    }
+
+    pub mod significance {
+        pub use crate::statistics::significance::difference;
+    }
+}
+
+pub mod systems {
+    pub use crate::systems::built_in::BUILT_IN_POLICIES;
+    pub use crate::systems::registry::entries;
+}
+
+pub mod verify {
+    pub mod check {
+        pub use crate::verify::check::system::{State, Step, timeless};
+
+        pub mod within_steps {
+            pub use crate::verify::check::within_steps::check_within_steps;
+        }
+    }
+
+    pub mod fuzz {
+        pub mod campaign {
+            pub use crate::verify::fuzz::campaign::{
+                CampaignConfig, CampaignResult, DETERMINISM, run, run_seed,
+            };
+        }
+
+        pub mod generator {
+            pub use crate::verify::fuzz::generator::{append_random_actions, plan};
+        }
+
+        pub mod plan {
+            pub use crate::verify::fuzz::plan::{
+                BaseNetwork, FuzzPlan, PlanAction, PlanActionKind,
+            };
+        }
+
+        pub mod shrink {
+            pub use crate::verify::fuzz::shrink::shrink;
+        }
+
+        pub mod trial {
+            pub use crate::verify::fuzz::trial::{TrialResult, run, run_full_length, run_scenario};
+        }
+    }
+
+    pub mod invariants {
+        pub use crate::verify::invariants::{
+            DELIVERED_ONCE, EVERY_JOB_COMPLETES, NO_JOB_LOST, NO_RESOURCE_LEAKED, REPORTED_ONCE,
+            REQUESTS_ARE_VALID, Violation, check_safety,
+        };
+    }
+
+    pub mod log {
+        pub use crate::verify::log::{ActionLine, ChosenAction, LogStart, format_comment};
+    }
+
+    pub mod mutants {
+        pub use crate::verify::mutants::{MutantSetup, find};
+    }
+
+    pub mod replay {
+        pub use crate::verify::replay::{RandomTail, ReplayResult, ViolationPoint, replay};
+    }
+
+    pub mod walk {
+        pub use crate::verify::walk::{
+            ActionWeights, Failure, follow_log, random_walk, run_to_quiescence, shorten,
+        };
+    }
+
+    pub mod world {
+        pub use crate::verify::world::{
+            Action, Budget, CrashPoint, Envelope, JobSpec, Payload, Setting, World,
+        };
+    }
+}
+
+pub mod what_if {
+    pub use crate::sizing::what_if::WhatIfSession;
+}
