@@ -12,6 +12,8 @@ use crate::user_files::text::{self, EncodingError};
 /// Maximum size of a scenario file, in megabytes.
 pub(in crate::scenario) const MAX_SCENARIO_MB: u64 = 64;
 
+const UTF8_MARK: &str = "\u{feff}";
+
 /// Reads a text file and returns its display name and its contents.
 ///
 /// `file_kind` (such as "a scenario") is used in error messages, and `missing_hint` is appended if
@@ -35,9 +37,13 @@ pub(in crate::scenario) fn read_text(
         );
         return Err(ScenarioError::new(&name, message));
     }
-    let text = text::decode(&octets).map_err(|EncodingError { line, column, problem }| {
+    let mut text = text::decode(&octets).map_err(|EncodingError { line, column, problem }| {
         ScenarioError::new(format!("{name}:{line}:{column}"), problem.to_string())
     })?;
+    // A study folder keeps a copy of a UTF-8 file, and identifies it by the hash of all its bytes.
+    if octets.starts_with(UTF8_MARK.as_bytes()) {
+        text.insert_str(0, UTF8_MARK);
+    }
     Ok((name, text))
 }
 

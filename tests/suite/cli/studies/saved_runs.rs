@@ -577,3 +577,15 @@ fn no_command_deletes_or_replaces_its_input() {
         assert_eq!(read(&dir, input), original, "{second}");
     }
 }
+
+#[test]
+fn study_of_a_file_with_a_byte_order_mark_is_extended_from_its_own_copy() {
+    let text = "\u{feff}length = '1 h'\nservers.fax.lines = 2\ntraffic = [{ rate = '9 /h' }]\n";
+    let dir = TestDir::new(text);
+    let options = "--policy conventional,patent --metric offered --out study";
+    dir.faxsim(&format!("compare office.toml {options} --replications 2")).expect_success();
+    assert_eq!(fs::read_to_string(dir.path("study/office.toml")).unwrap(), text);
+    dir.faxsim(&format!("compare study/office.toml {options} --replications 3")).expect_success();
+    let runs = fs::read_to_string(dir.path("study/runs.csv")).unwrap();
+    assert_eq!(runs.lines().skip(1).count(), 2 * 3);
+}
