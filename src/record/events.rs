@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 use super::causes::Cause;
 use super::takeovers::TakeoverKind;
 use crate::ids::{FacsimileId, JobId, LanId, Part as FailingPart, ServerId, TerminalId, TrunkId};
-use crate::network::facsimile::{Session, V34Rate};
+use crate::network::facsimile::Session;
+pub(crate) use crate::network::facsimile::V34Rate;
 use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};
 use crate::units::{Span, Time};
 

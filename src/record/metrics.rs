@@ -423,7 +423,7 @@ pub struct MetricValue {
 
 impl Record {
     /// See [`Results::values`].
-    pub(crate) fn values(&self) -> Vec<MetricValue> {
+    pub fn values(&self) -> Vec<MetricValue> {
         collect_values(self, None)
     }
 }

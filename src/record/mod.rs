@@ -171,7 +171,7 @@ pub struct Record {
     /// In the window of an outage, the faxes that were offered before it, and that it made fail.
     pub(crate) earlier_failures: u64,
     /// Faxes that were accepted without a second copy (a replica on a peer).
-    pub(crate) with_one_copy: u64,
+    pub with_one_copy: u64,
     /// Faxes that got through with errors in a page.
     pub(crate) damaged: u64,
     /// Referrals of clients to a peer with disk space.

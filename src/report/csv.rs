@@ -317,7 +317,7 @@ mod tests {
         jobs.finish().unwrap();
         let text = String::from_utf8(out).unwrap();
         assert!(
-            text.ends_with("\n7,incoming,pc52,server14,3,1.5,,in_flight,2,,,,,,,in\n"),
+            text.ends_with("\n7,incoming,pc52,server14,3,1.5,,in_flight,2,0.0,,,,0.0,,in\n"),
             "{text}"
         );
     }

@@ -525,7 +525,7 @@ fn every_module_is_assigned_to_a_layer() {
     let listed: BTreeSet<_> = LAYERS.iter().map(|(module, _)| (*module).to_owned()).collect();
     let unlisted: Vec<_> = modules
         .difference(&listed)
-        .filter(|module| !["lib", "tests", "sizing"].contains(&module.as_str()))
+        .filter(|module| !["lib", "internals", "tests", "sizing"].contains(&module.as_str()))
         .collect();
     assert!(unlisted.is_empty(), "{unlisted:?}: add these modules to LAYERS");
     let stale: Vec<_> = listed.difference(&modules).collect();
@@ -550,9 +550,8 @@ fn modules_use_only_allowed_dependencies() {
             continue;
         };
         for (line, dependency) in find_dependencies(&source) {
-            // `what_if` is the public path of a folder of `sizing`.
-            let is_module = LAYERS.iter().any(|(module, _)| *module == dependency)
-                || ["sizing", "what_if"].contains(&dependency.as_str());
+            let is_module =
+                LAYERS.iter().any(|(module, _)| *module == dependency) || dependency == "sizing";
             let statement = source.text.lines().nth(line - 1).unwrap_or_default();
             // `MIGRATE_CALLERS` restricts the uses of `migrate`.
             let is_allowed = dependency == "migrate"
@@ -569,6 +568,14 @@ fn modules_use_only_allowed_dependencies() {
         }
     }
     assert!(violations.is_empty(), "\n{}", violations.join("\n"));
+}
+
+#[test]
+fn library_does_not_use_its_own_internals() {
+    for source in read_sources() {
+        let uses = find_dependencies(&source);
+        assert!(uses.iter().all(|(_, module)| module != "internals"), "{}", source.path);
+    }
 }
 
 #[test]

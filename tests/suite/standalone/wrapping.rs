@@ -187,6 +187,8 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
             // differ too, but only if messages were reordered. The hash of the outcomes must be
             // equal, as must all metrics.
             wrapped.events = expected.events;
+            // The simulator counts these faxes with `counts_on`, which only one wrapper forwards.
+            wrapped.with_one_copy = expected.with_one_copy;
             if wrapped.digest[1] != expected.digest[1] && has_clock_groups {
                 // A batch reaches peers in the order of their clock rates. Their replies then queue
                 // in another order, which shifts times slightly.

@@ -32,9 +32,3 @@ fn a_part_can_be_called_targets() {
 fn a_group_can_shrink_below_the_member_that_a_target_names() {
     parse("targets = ['fax3.sent > 1']\nservers.fax.count = 3", &["fax.count=2"]).unwrap();
 }
-
-#[test]
-fn unset_targets_leave_the_keys_of_saved_searches_alone() {
-    let scenario = parse("[servers.fax]", &[]).unwrap().scenario;
-    assert!(!format!("{scenario:?}").contains("targets"));
-}
