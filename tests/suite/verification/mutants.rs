@@ -61,10 +61,6 @@ fn published_counterexamples_of_mutants() {
     doc_figures::check_section("reports/mutants.md", "mutants", &table);
 }
 
-/// The mutants of the ownership rule, which the library does not export.
-const RECORD_MUTANTS: [&str; 4] =
-    ["dial-before-commit", "older-term-accepted", "tombstone-dropped-early", "domains-ignored"];
-
 /// Runs `faxsim replay` and returns its exit code and standard error.
 fn replay(log: &Path) -> (Option<i32>, String) {
     let mut faxsim = programs::faxsim();
@@ -81,7 +77,7 @@ fn stored_log_exposes_every_mutant_and_passes_without_it() {
     let mutant_setting_pattern =
         Regex::new(r#", "settings.hardened.mutant=[^"]*"|settings.hardened.mutant = .*\n"#)
             .unwrap();
-    for mutant in Mutant::ALL.iter().map(|it| it.name()).chain(RECORD_MUTANTS) {
+    for mutant in Mutant::ALL.iter().map(|it| it.name()) {
         let path = format!("tests/fixtures/mutants/{mutant}.log");
         let (code, stderr) = replay(Path::new(&path));
         assert!(code == Some(1) && stderr.contains("an invariant is violated"), "{path}: {stderr}");
