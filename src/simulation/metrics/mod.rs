@@ -634,10 +634,12 @@ impl MetricsCollector {
         digest: &Digest,
     ) -> Results {
         let mut record = self.record(resources, scenario, events, digest);
-        // These follow from the other metrics.
-        let by_source = Vec::from_iter(self.outcomes.by_source(&self.on_time, &record));
-        for (index, (source, faxes)) in record.traffic.iter_mut().zip(by_source).enumerate() {
+        for (index, source) in record.traffic.iter_mut().enumerate() {
             source.calls = self.blocking.traffic_calls(index);
+        }
+        // These follow from the other metrics.
+        let by_source = self.outcomes.by_source(&self.on_time, &record);
+        for (source, faxes) in record.traffic.iter_mut().zip(by_source) {
             source.faxes = Some(faxes);
         }
         record.unobserved = resources.blind_spots.unobserved_in(&record);

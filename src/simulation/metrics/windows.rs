@@ -612,6 +612,24 @@ mod tests {
         assert!(totals.iter().all(|total| *total > 0.0), "{totals:?}");
     }
 
+    /// A collector skips the work that none of its probes needs.
+    #[test]
+    fn probe_of_calls_needs_no_other_probe() {
+        let loaded = scenario::parse("site.toml", TROUBLED_SITE, &Overrides::default());
+        let mut scenario = loaded.unwrap().scenario;
+        let until = Time::ZERO + Span::from_secs(5_400);
+        scenario.restrict_traffic_to(&[Window { from: Time::ZERO, until }]);
+        let run = crate::simulation::run(&scenario, &mut (), &mut |_| true).unwrap();
+        let mut values = run.results(&scenario).values();
+        values.retain(|it| it.name.contains("calls."));
+        assert!(values.iter().any(|it| it.name == "received.calls.made" && it.value > Some(0.0)));
+        for expected in values {
+            let probes = [WindowedMetric { metric: expected.name.clone(), window: None }];
+            let measured = measure_probes(&scenario, &probes, None, &mut (), &mut |_| true);
+            assert_eq!(measured.unwrap(), [expected.value], "{}", expected.name);
+        }
+    }
+
     #[test]
     fn basic_metrics_need_no_other_events() {
         let loaded = scenario::parse("trunk.toml", BUSY_TRUNK, &Overrides::default());
