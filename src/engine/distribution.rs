@@ -71,6 +71,31 @@ pub enum Distribution {
 const STAGES_PER_LOGARITHM: u32 = 16;
 
 impl Distribution {
+    /// Returns the distribution with its mean multiplied by `factor`. The mean of a geometric
+    /// distribution is kept at 1 or more.
+    pub(crate) fn scaled(&self, factor: f64) -> Self {
+        let mut scaled = self.clone();
+        match &mut scaled {
+            Self::Constant(value) => *value *= factor,
+            Self::Exponential { mean }
+            | Self::Erlang { mean, .. }
+            | Self::Hyperexponential { mean, .. }
+            | Self::Lognormal { mean, .. }
+            | Self::Weibull { mean, .. } => *mean *= factor,
+            Self::Geometric { mean } => *mean = (*mean * factor).max(1.0),
+            Self::Uniform { low, high } => {
+                *low *= factor;
+                *high *= factor;
+            }
+            Self::Empirical { values } => {
+                for (value, _) in values {
+                    *value *= factor;
+                }
+            }
+        }
+        scaled
+    }
+
     /// Samples a value. The parameters must be in their documented ranges, which the `scenario`
     /// parser enforces.
     pub fn sample(&self, stream: &mut RandomStream) -> f64 {

@@ -71,9 +71,9 @@ struct AnalyticLoad {
 fn analytic_load(scenario: &Scenario, lines: u32) -> Option<AnalyticLoad> {
     // Turnaround before the dial extends the holding time, if it is the same at all servers.
     let behaviours = || (0..scenario.servers.len()).map(|it| scenario.behaviour_of(it.into()));
-    let turnaround = behaviours().next()?.turnaround_before_dial;
+    let turnaround = behaviours().next()?.turnaround.before_dial.duration;
     let is_idealized = !has_shared_queue(scenario)
-        && behaviours().all(|it| it.turnaround_before_dial == turnaround && it.faxes_per_call == 1)
+        && behaviours().all(|it| it.turnaround.before_dial.duration == turnaround && it.faxes_per_call == 1)
         && (0..scenario.facsimiles.len()).all(|it| scenario.person_answers(it.into()) == 0.0)
         && scenario.lans.iter().all(|lan| lan.ideal)
         && scenario.setup_time == Span::ZERO

@@ -94,8 +94,8 @@ use logs::inline_logs;
 use sections::page_files::PageSizeTables;
 pub(crate) use sections::settings::ACCEPT_ONE_COPY;
 use sections::{
-    custom_strategies, defaults, expect, lan_load, page_files, policy_names, queues,
-    server_behaviour, shorthands, v34,
+    custom_strategies, defaults, era, expect, lan_load, page_files, policy_names, queues,
+    server_behaviour, shorthands, turnaround, v34, working_day,
 };
 use syntax::error::ScenarioSource;
 use syntax::reader::ScenarioReader;
@@ -269,15 +269,19 @@ fn read_tree(
     names::assign_default_names(&mut root);
     let logs = LogCache::new(&file.logs);
     logs.apply_defaults(&mut root, &source)?;
+    working_day::add_default_start(&mut root);
+    defaults::complete_default_entities(&mut root);
     groups::inherit_group_keys(&mut root, &source)?;
     server_behaviour::apply_profiles(&mut root);
+    era::apply_era(&mut root);
+    turnaround::add_default_turnarounds(&mut root);
     lan_load::add_default_thresholds(&mut root);
     defaults::infer_part_keys(&mut root);
     shorthands::replace_servers_with_clients(&mut root, &source)?;
     defaults::infer_traffic_keys(&mut root);
     shorthands::add_documents_for_pages(&mut root);
     defaults::assume_default_lan_redundant(&mut root);
-    v34::upgrade_default_facsimile(&mut root);
+    v34::add_defaults(&mut root);
     let mut page_notes = Vec::new();
     let inlined = PageSizeTables::read(&root, &source, &mut page_notes)?
         .map(|size_tables| size_tables.embed(&source, &root));

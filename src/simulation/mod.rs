@@ -129,6 +129,8 @@ enum SimEvent {
     Poll { terminal: TerminalId },
     /// A facsimile redials.
     Redial { job: JobId },
+    /// A facsimile's call reaches the site.
+    Ring { job: JobId },
     /// The send window of postponed faxes opens.
     SendWindowOpens,
     /// A facsimile is switched on or off on its daily schedule.
@@ -519,6 +521,7 @@ impl Core<'_, '_> {
             SimEvent::Read { job } => self.request_image(job),
             SimEvent::Poll { terminal } => self.poll_for_documents(terminal),
             SimEvent::Redial { job } => self.dial_from_facsimile(job),
+            SimEvent::Ring { job } => self.ring_at_site(job),
             SimEvent::SendWindowOpens => self.on_send_window_open(),
             SimEvent::FacsimileToggle { facsimile } => self.on_facsimile_toggle(facsimile),
             SimEvent::BackgroundCall { trunk } => {
@@ -701,7 +704,7 @@ fn build_servers<'s>(scenario: &'s Scenario, rules: &Rules) -> (Servers<'s>, Hea
         setups.iter().map(|setup| if heartbeat.is_some() { &*setup.peers } else { &queue[..] });
     // Each step of a server, also for a heartbeat, prepares dials for the queue's faxes while the trunks are full.
     let prepares_dials = !scenario.trunks.is_empty()
-        && servers.iter().any(|site| site.behaviour.turnaround_before_dial > Span::ZERO);
+        && servers.iter().any(|site| site.behaviour.turnaround.before_dial.duration > Span::ZERO);
     let queue_heartbeat = if prepares_dials { None } else { queue_heartbeat };
     let heartbeats = match heartbeat.or(queue_heartbeat) {
         Some(timing) if are_heartbeats_predictable => {

@@ -13,12 +13,11 @@ use super::{HOUR, HOURS_PER_DAY, HOURS_PER_WEEK, SiteLog};
 use crate::call_logs::{Call, CallOutcome, LoggedFax, StringId};
 use crate::ordering::{CompactMap, CompactSet};
 use crate::scenario::calendar::Clock;
+use crate::scenario::sections::era::{POST_SELECTION_DELAY, RING_CYCLE};
 use crate::scenario::sections::traffic::Direction;
 use crate::scenario::{DESCRIPTION, ScenarioWriter};
 use crate::units::{Span, Time};
 
-/// The assumed time from dialling to answer, if the logged durations exclude it.
-const DEFAULT_SETUP_TIME: Span = Span::from_secs(4);
 /// The minimum number of observed retries needed to estimate a retry interval.
 const MIN_RETRY_SAMPLES: usize = 5;
 /// A phone number is considered dead if it was called at least this often and never answered.
@@ -58,7 +57,6 @@ impl SiteLog {
         if !warnings.is_empty() {
             writer.list("fit-warnings", warnings.iter().map(|it| Value::from(it.as_str())), "");
         }
-        Self::write_policy(&mut writer);
         writer.key("start", start.to_string()).key("length", length);
         writer.key_with_note("load", 1.0, "traffic multiplier: 2 doubles the fax volume");
         self.write_equipment(&names, &mut writer);
@@ -69,29 +67,8 @@ impl SiteLog {
         writer.finish()
     }
 
-    pub(super) fn write_policy(writer: &mut ScenarioWriter) {
-        writer.key_with_note(
-            "policy",
-            "conventional",
-            "standalone servers; \"hardened\" adds load sharing",
-        );
-    }
-
-    /// Writes the LAN, the servers with `names`, and the trunk.
+    /// Writes the servers with `names`, and the trunk.
     pub(super) fn write_equipment(&self, names: &[String], writer: &mut ScenarioWriter) {
-        writer.key_with_note(
-            "assume-redundant",
-            vec!["lan"],
-            "`faxsim failover` does not fail these parts alone",
-        );
-        if names.len() > 1 {
-            writer.table(&["settings", "hardened"]).key_with_note(
-                "ask-in-turn",
-                true,
-                "queued faxes take turns asking peers for a line, instead of each polling",
-            );
-        }
-        writer.table(&["lans", "lan"]).key_with_note("rate", "1 Gbit/s", "assumed");
         self.write_servers(names, writer);
         self.write_trunk(writer);
     }
@@ -135,16 +112,13 @@ impl SiteLog {
         let note = "peak concurrent calls, or the modems named in the log";
         let turnarounds = self.fit_turnarounds();
         for (index, (name, lines)) in names.iter().zip(self.lines.iter().copied()).enumerate() {
-            writer.table(&["servers", name]).key("lan", "lan");
+            writer.table(&["servers", name]);
             writer.key_with_note("lines", i64::from(lines), note);
-            writer.key_with_note("disk", "1000 GiB", "assumed").key_with_note(
-                "imaging-rate",
-                "1 Gbit/s",
-                "assumed",
-            );
+            writer.key_with_note("disk", "1000 GiB", "assumed");
             let turnaround = turnarounds.get(index);
-            if let Some(turnaround) = turnaround {
-                turnaround.write(writer);
+            match turnaround {
+                Some(turnaround) => turnaround.write(writer),
+                None => super::turnaround::write_unknown_turnaround(writer),
             }
             if let Some(max_attempts) = self.failure_limit(|_| true) {
                 writer.key_with_note(
@@ -169,10 +143,7 @@ impl SiteLog {
                     writer.key(key, format_seconds(interval.round().max(1.0)));
                 }
             }
-            writer
-                .table(&["clients", &clients_name(name)])
-                .key("lan", "lan")
-                .key("server", name.as_str());
+            writer.table(&["clients", &clients_name(name)]).key("server", name.as_str());
         }
     }
 
@@ -451,9 +422,11 @@ impl SiteLog {
         // A line is also occupied while it rings and while the server dials. Add that time if the
         // logged durations exclude it.
         let details = self.recorded_details();
-        let has_setup =
-            if is_incoming { details.includes_ringing } else { details.includes_dialling };
-        let setup = if has_setup { Span::ZERO } else { DEFAULT_SETUP_TIME };
+        let setup = match (is_incoming, details.includes_ringing, details.includes_dialling) {
+            (true, false, _) => RING_CYCLE,
+            (false, _, false) => POST_SELECTION_DELAY + RING_CYCLE,
+            _ => Span::ZERO,
+        };
         let time = duration.filter(|time| *time > Span::ZERO).map(|time| time + setup);
         Some((fax.pages.unwrap_or(1), time))
     }

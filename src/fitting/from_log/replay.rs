@@ -14,14 +14,12 @@ impl SiteLog {
         writer.comment("A fax site with exactly the faxes of its call log. The run covers the time of the log.");
         writer.key("title", "Site that replays its call records");
         let names = self.replay_server_names();
-        Self::write_policy(&mut writer);
         self.write_equipment(&names, &mut writer);
-        writer
-            .table(&["facsimiles", "others"])
-            .key_with_note("lines", 1_000, "all remote fax machines, as one group")
-            .key("modem", "14400 V.17")
-            .key("ecm", true)
-            .key("coding", "MMR");
+        writer.table(&["facsimiles", "others"]).key_with_note(
+            "lines",
+            1_000,
+            "all remote fax machines, as one group",
+        );
         if self.log.calls.iter().any(|call| call.duration.is_some()) {
             writer.comment(
                 "A log does not say what is on the pages, which matters for disks and LANs. \

@@ -7,10 +7,9 @@
 
 use super::SiteLog;
 use crate::call_logs::Direction;
-use crate::ids::ServerId;
 use crate::ordering::CompactMap;
-use crate::scenario::sections::server_behaviour::ServerBehaviour;
-use crate::scenario::{Overrides, ScenarioWriter, parse};
+use crate::scenario::ScenarioWriter;
+use crate::scenario::sections::turnaround::Turnarounds;
 use crate::units::Span;
 
 /// The step between the turnaround times that are tried, in seconds.
@@ -156,13 +155,13 @@ pub(super) struct FittedTurnaround {
 
 impl FittedTurnaround {
     fn new(modems: &Modems) -> Self {
-        let profile = hylafax_profile();
+        let profile = Turnarounds::HYLAFAX;
         let mut overrides = Vec::new();
         if modems.conflicts(BEFORE_DIAL, 0.0) * CALLS_PER_OVERLAP <= modems.call_count() {
             let keys: [(_, Span, GapFilter); 3] = [
-                (BEFORE_DIAL_KEY, profile.turnaround_before_dial, BEFORE_DIAL),
-                ("turnaround-after-receiving", profile.turnaround_after_receiving, AFTER_RECEIVING),
-                ("turnaround-after-sending", profile.turnaround_after_sending, AFTER_SENDING),
+                (BEFORE_DIAL_KEY, profile.before_dial.duration, BEFORE_DIAL),
+                ("turnaround-after-receiving", profile.after_receiving.duration, AFTER_RECEIVING),
+                ("turnaround-after-sending", profile.after_sending.duration, AFTER_SENDING),
             ];
             for (key, default, filter) in keys {
                 let estimate = (key == BEFORE_DIAL_KEY).then(|| modems.estimate_before_dial());
@@ -181,7 +180,7 @@ impl FittedTurnaround {
         let before_dial = overrides.iter().find(|it| it.0 == BEFORE_DIAL_KEY).map(|it| it.1);
         Self {
             overrides,
-            before_dial_secs: before_dial.unwrap_or(profile.turnaround_before_dial.as_secs_f64()),
+            before_dial_secs: before_dial.unwrap_or(profile.before_dial.duration.as_secs_f64()),
             is_estimated: before_dial.is_some(),
         }
     }
@@ -217,9 +216,12 @@ impl FittedTurnaround {
 
 const BEFORE_DIAL_KEY: &str = "turnaround-before-dial";
 
-fn hylafax_profile() -> ServerBehaviour {
-    let loaded = parse("profile.toml", "[servers.fax]\nprofile = 'hylafax'", &Overrides::default());
-    loaded.expect("the scenario is valid").scenario.behaviour_of(ServerId(0)).clone()
+/// Writes into the current table that the server has no turnaround, so that its log replays as logged.
+pub(super) fn write_unknown_turnaround(writer: &mut ScenarioWriter) {
+    for (key, measured) in Turnarounds::HYLAFAX.by_key() {
+        let note = format!("not in the log; HylaFAX takes {} s", measured.as_secs_f64());
+        writer.key_with_note(key, "0 s", &note);
+    }
 }
 
 impl SiteLog {

@@ -9,18 +9,14 @@ use crate::scenario::sections::load_balancers::weight_warnings;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::trunk_quality::TrunkWarnings;
 use crate::scenario::sections::v34::V34Effect;
-use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
+use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::Value;
 
-const DEFAULT_POLICY: &str = "`policy` is not set, so it is `patent`, under which servers \
-    share load; for standalone servers, set `policy = \"conventional\"`";
-
 /// The notes about one scenario.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Notes {
-    default_policy: Option<ScenarioError>,
     send_windows: Vec<ScenarioError>,
     v34: V34Effect,
     unusable_parts: Vec<UnusablePart>,
@@ -38,6 +34,11 @@ impl PartialEq for Notes {
 }
 
 impl Notes {
+    /// Returns whether the results rest on the assumed fraction of remote fax machines with V.34.
+    pub(crate) const fn assumes_v34_share(&self) -> bool {
+        matches!(self.v34, V34Effect::Effective(Some(_)))
+    }
+
     pub(in crate::scenario) const fn has_unmeasured_loss(&self) -> bool {
         !self.trunks.unmeasured.is_empty()
     }
@@ -49,10 +50,7 @@ impl Notes {
             let Value::Text(text) = &node.value else { return None };
             Some(reader.error_at(&node.location, hylafax_difference(text)?.to_string()))
         });
-        let omits_policy = scenario.servers.len() > 1 && reader.root.get("rules").is_none();
         Self {
-            default_policy: omits_policy
-                .then(|| reader.error_at(&SourceLocation::Default, DEFAULT_POLICY)),
             send_windows: send_windows.collect(),
             v34: V34Effect::of(scenario, reader),
             unusable_parts: unusable::find(scenario, reader),
@@ -75,8 +73,7 @@ pub(crate) fn notes<'s>(variations: &[&'s Scenario]) -> Vec<&'s ScenarioError> {
         V34Effect::Ineffective(note) if !any_uses_v34 => Some(note),
         V34Effect::Ineffective(_) | V34Effect::Absent => None,
     });
-    let policy_notes = all().filter_map(|notes| notes.default_policy.as_ref());
-    policy_notes.chain(all().flat_map(|notes| &notes.send_windows)).chain(v34_notes).collect()
+    all().flat_map(|notes| &notes.send_windows).chain(v34_notes).collect()
 }
 
 /// Like [`notes`], for values that are almost certainly mistakes.

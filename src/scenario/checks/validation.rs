@@ -24,6 +24,10 @@ pub(in crate::scenario) fn check_scenario(
     let servers = (0..scenario.servers.len()).map(ServerId::from);
     scenario.standbys = servers.filter(|&server| scenario.standby(server).is_some()).collect();
     scenario.balancing_groups = scenario.find_balancing_groups();
+    for traffic in &mut scenario.traffic {
+        traffic.scale_batches(scenario.load);
+    }
+    scenario.remove_unused_turnarounds();
     call_paths::check_reserved_lines(&scenario, reader)?;
     if scenario.servers.is_empty() {
         let message = "the scenario has no server; add a table [servers.NAME]";

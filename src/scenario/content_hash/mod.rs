@@ -140,7 +140,7 @@ has_content!(struct WindowedMetric { metric, window });
 has_content!(struct Fault { name, part, active, when, lines, hangs, slows_to });
 // The module `site` hashes the ignored keys of a source, the details of a replay and the owner of a number.
 has_content!(struct Traffic {
-    name, active, arrivals, batch, at_most, priority, send_at, hours, expires_after, redials, redial_chance,
+    name, active, arrivals, batch, at_most, priority, send_at, hours, expires_after, default_expiry, redials, redial_chance,
     redial_after, channels, other_numbers
 } ignoring batch_spacing, day_variation, deadline);
 has_content!(struct TrafficMix { route, documents });

@@ -39,7 +39,7 @@ impl HasContent for SiteWithoutProtocol<'_> {
     fn write_to(&self, out: &mut Content) {
         #[rustfmt::skip]
         let Scenario {
-            rules, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
+            rules, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
             failover, setup_time, lans, bridges, servers, queues, hunt_groups, trunks, terminals,
             facsimiles, documents, traffic, faults, drains, disturbances,
             // `KeysByName` has these, or the keys from which they follow.
@@ -54,7 +54,7 @@ impl HasContent for SiteWithoutProtocol<'_> {
         let faults: Vec<_> = faults.iter().filter(|fault| !fault.part.is_entry_point()).collect();
         #[rustfmt::skip]
         let values: &[&dyn HasContent] = &[
-            rules, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
+            rules, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
             failover, setup_time, &KeysByName(self.0), lans, bridges, servers, queues, hunt_groups, trunks,
             terminals, facsimiles, documents, traffic, &faults, drains, disturbances,
         ];

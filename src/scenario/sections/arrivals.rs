@@ -9,6 +9,7 @@ use super::traffic::{
     Arrivals, RateStage, RepeatPeriod, Replay, Route, Service, StageKeys, Traffic, TrafficKeys,
     TrafficMix,
 };
+use super::{deadline, working_day};
 use crate::engine::Distribution;
 use crate::ordering::StableSort as _;
 use crate::scenario::calendar::{Clock, DAY, Moment, WEEK};
@@ -19,7 +20,7 @@ use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{Endpoint, check_ascending};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::Table;
-use crate::units::{Span, Time};
+use crate::units::{EventRate, Span, Time};
 
 /// The keys that select the arrival process. Exactly one must be set.
 const ARRIVAL_KEYS: [&str; 7] =
@@ -89,8 +90,8 @@ pub(super) fn resolve_traffic(
     } else if let Some(instants) = keys.at.take() {
         Arrivals::At { instants, mix: resolve_mix(&mut keys, table, reader)? }
     } else if let Some(rate) = keys.rate {
-        let stages = vec![RateStage { at: Time::ZERO, rate }];
-        Arrivals::Poisson { stages, period: None, mix: resolve_mix(&mut keys, table, reader)? }
+        let (stages, period) = resolve_rate(rate, table, reader.start);
+        Arrivals::Poisson { stages, period, mix: resolve_mix(&mut keys, table, reader)? }
     } else if let Some(stages) = keys.stages.take() {
         let (stages, period) = resolve_stages(&stages, keys.every, table, reader)?;
         Arrivals::Poisson { stages, period, mix: resolve_mix(&mut keys, table, reader)? }
@@ -137,6 +138,7 @@ pub(super) fn resolve_traffic(
         send_at,
         hours,
         expires_after,
+        default_expiry: deadline::default_expiry(deadline, reader),
         redials,
         redial_chance,
         redial_after,
@@ -317,6 +319,15 @@ impl EndpointList {
     }
 }
 
+/// Converts a source's `rate` to stages and their period. A rate per day follows the working day.
+fn resolve_rate(rate: EventRate, table: &Table, start: Clock) -> (Vec<RateStage>, Option<Span>) {
+    if working_day::has_daily_rate(table) {
+        (shift_stages(&working_day::stages(rate), start), Some(DAY))
+    } else {
+        (vec![RateStage { at: Time::ZERO, rate }], None)
+    }
+}
+
 /// Converts rate stages (the steps of a piecewise constant arrival rate) to simulation time,
 /// measured from the start of the run or of the period. The first stage starts at zero. Also
 /// returns the period, if the stages repeat.
@@ -341,7 +352,7 @@ fn resolve_stages(
             .map(|(at, stage)| RateStage { at, rate: stage.rate })
             .collect();
         if stages[0].at > Time::ZERO {
-            stages.insert(0, RateStage { at: Time::ZERO, rate: crate::units::EventRate::ZERO });
+            stages.insert(0, RateStage { at: Time::ZERO, rate: EventRate::ZERO });
         }
         return Ok((stages, None));
     };
@@ -386,7 +397,6 @@ fn shift_stages(stages: &[StageKeys], start: Clock) -> Vec<RateStage> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::units::EventRate;
     use proptest::prelude::*;
 
     /// Returns the rate in effect `elapsed` after the start of the run.

@@ -1,9 +1,11 @@
 //! The time within which the faxes of a traffic source should arrive.
 
 use super::root::Scenario;
+use super::server_behaviour::has_hylafax_profile;
 use super::traffic::Traffic;
 use crate::record::events::Direction;
 use crate::record::lateness::LateLimits;
+use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::reader::ScenarioReader;
@@ -11,6 +13,20 @@ use crate::units::Span;
 
 /// The default lifetime of an outgoing fax, as in HylaFAX.
 const DEFAULT_EXPIRY: Span = Span::from_secs(3 * 3_600);
+
+/// Returns the lifetime of an outgoing fax whose source has this `deadline` and no `expires-after`. HylaFAX
+/// knows no deadlines, so its profile keeps its own expiry.
+pub(super) fn default_expiry(deadline: Option<Span>, reader: &ScenarioReader) -> Span {
+    match deadline {
+        Some(deadline)
+            if !named_tables(reader.root, EntityKind::Server)
+                .any(|(_, it)| has_hylafax_profile(it)) =>
+        {
+            deadline.max(DEFAULT_EXPIRY)
+        }
+        _ => DEFAULT_EXPIRY,
+    }
+}
 
 /// Returns a warning for each source whose faxes expire before their deadline.
 pub(in crate::scenario) fn expiry_warnings(
@@ -42,7 +58,7 @@ impl Traffic {
     /// Returns how long after it is due a fax in `direction` expires, if it ever does.
     pub(crate) fn lifetime(&self, direction: Direction) -> Option<Span> {
         match direction {
-            Direction::Outgoing => Some(self.expires_after.unwrap_or(DEFAULT_EXPIRY)),
+            Direction::Outgoing => Some(self.expires_after.unwrap_or(self.default_expiry)),
             Direction::Internal => self.expires_after,
             Direction::Incoming => None,
         }

@@ -3,48 +3,46 @@
 //!
 //! The defaults are added to the parsed TOML tree with the origin "default", so that
 //! `faxsim explain` shows them and `--set` can override them. A value is filled in only if its
-//! absence would be an error.
+//! absence would be an error. A table with the name of a default entity merges into that entity, as
+//! `--set` does.
 //!
 //! An entity is a named item such as a server or a LAN. A group is a table with a `count` key; it
 //! stands for that many numbered entities, its members.
 
 use super::redundancy::ASSUME_REDUNDANT_KEY;
 use super::standby::is_standby_table;
-use crate::ordering::{CompactMap, CompactSet};
+use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::scenario::syntax::error::SourceLocation;
 use crate::scenario::syntax::groups::{self, COUNT_KEY};
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::names::declared_names;
-use crate::scenario::syntax::tree::{Entry, Node, Table, Value, quote_string};
+use crate::scenario::syntax::tree::{Entry, Node, Table, Value};
 
-/// Name and TOML table of the default LAN.
-const DEFAULT_LAN: (&str, &str) = ("lan", "{}");
+const LAN_NAME: &str = "lan";
 /// The name of the default terminal. With several servers, each gets a terminal with this suffix,
 /// as in `server1-clients`.
 const CLIENTS_NAME: &str = "clients";
-/// Name and TOML table of the default remote fax machine. It has enough lines for any number of
-/// calls, and the minimum capabilities of a modern machine.
-const DEFAULT_FACSIMILE: (&str, &str) =
-    ("remote", r#"{ modem = "14400 V.17", ecm = true, coding = "MMR", lines = 10000 }"#);
-/// Name and TOML table of the default document: ITU-T test charts with sparse, typical and dense
-/// content.
-const DEFAULT_DOCUMENT: (&str, &str) =
-    ("letter", r#"{ pages = ["itu1", "itu4", "itu5"], count = { geometric = 2 } }"#);
-
-/// The page types of [`DEFAULT_DOCUMENT`].
+const REMOTE_NAME: &str = "remote";
+/// The keys and TOML values of the default remote fax machine, whatever the `equipment`. It has enough
+/// lines for any number of calls, and the minimum capabilities of a modern machine.
+const REMOTE_KEYS: [(&str, &str); 4] =
+    [("modem", r#""14400 V.17""#), ("ecm", "true"), ("coding", r#""MMR""#), ("lines", "10000")];
+const DOCUMENT_NAME: &str = "letter";
+/// The page types of the default document: ITU-T test charts with sparse, typical and dense content.
 pub(super) const ORDINARY_PAGES: &str = r#"["itu1", "itu4", "itu5"]"#;
+const ORDINARY_PAGE_COUNT: &str = "{ geometric = 2 }";
 
 /// Adds a default entity of each kind that the scenario needs but does not define. Runs before the
 /// command-line overrides are applied.
 pub(in crate::scenario) fn add_missing_entities(root: &mut Table) {
     let has_none = |root: &Table, kind: EntityKind| declared_names(root, kind).is_empty();
     let is_on_default_lan = |server: &Table| {
-        server.get("lan").is_none_or(|lan| first_name(&lan.value) == Some(DEFAULT_LAN.0))
+        server.get("lan").is_none_or(|lan| first_name(&lan.value) == Some(LAN_NAME))
     };
     if has_none(root, EntityKind::Lan)
         && entities(root, EntityKind::Server).any(|(_, it)| is_on_default_lan(it))
     {
-        add_entity(root, EntityKind::Lan, DEFAULT_LAN.0, DEFAULT_LAN.1);
+        add_entity(root, EntityKind::Lan, LAN_NAME);
     }
     // Traffic with a `log` needs no `from`, `to` or `documents` key, so it is skipped.
     let any_traffic_lacks = |key: &str| {
@@ -63,16 +61,18 @@ pub(in crate::scenario) fn add_missing_entities(root: &mut Table) {
     let endpoint_keys = ["from", "to"];
     let uses_clients = refers_to(&endpoint_keys, |name| name.ends_with(CLIENTS_NAME))
         || super::shorthands::has_server_as_endpoint(root);
-    let uses_facsimile = refers_to(&endpoint_keys, |name| name == DEFAULT_FACSIMILE.0);
-    let uses_document = refers_to(&["documents"], |name| name == DEFAULT_DOCUMENT.0);
+    let uses_facsimile = refers_to(&endpoint_keys, |name| name == REMOTE_NAME);
+    let uses_document = refers_to(&["documents"], |name| name == DOCUMENT_NAME);
     if (lacks_endpoints || uses_clients) && has_none(root, EntityKind::Terminal) {
         add_clients(root);
+    } else {
+        merge_default_clients(root);
     }
     if (lacks_endpoints || uses_facsimile) && has_none(root, EntityKind::Facsimile) {
-        add_entity(root, EntityKind::Facsimile, DEFAULT_FACSIMILE.0, DEFAULT_FACSIMILE.1);
+        add_entity(root, EntityKind::Facsimile, REMOTE_NAME);
     }
     if (lacks_documents || uses_document) && has_none(root, EntityKind::Document) {
-        add_entity(root, EntityKind::Document, DEFAULT_DOCUMENT.0, DEFAULT_DOCUMENT.1);
+        add_entity(root, EntityKind::Document, DOCUMENT_NAME);
     }
 }
 
@@ -80,26 +80,80 @@ pub(in crate::scenario) fn add_missing_entities(root: &mut Table) {
 /// in for senders and recipients that appear in a log but are not defined in the scenario.
 pub(in crate::scenario) fn ensure_stand_ins(root: &mut Table, kind: EntityKind) -> Value {
     let default_names = |root: &Table| {
-        let defaults =
-            entities(root, kind).filter(|(_, entity)| entity.location == SourceLocation::Default);
+        let defaults = entities(root, kind).filter(|(name, entity)| is_default(kind, name, entity));
         defaults.map(|(name, _)| name.to_owned()).collect::<Vec<_>>()
     };
     if default_names(root).is_empty() {
         if kind == EntityKind::Terminal {
             add_clients(root);
         } else {
-            add_entity(root, kind, DEFAULT_FACSIMILE.0, DEFAULT_FACSIMILE.1);
+            add_entity(root, kind, REMOTE_NAME);
         }
     }
     let node = |name: String| Node { value: Value::Text(name), location: SourceLocation::Default };
     Value::List(default_names(root).into_iter().map(node).collect())
 }
 
+/// Returns whether `entity` is a default one, or a table that merges into a default one.
+fn is_default(kind: EntityKind, name: &str, entity: &Table) -> bool {
+    let has_default_name = match kind {
+        EntityKind::Facsimile => name == REMOTE_NAME,
+        EntityKind::Document => name == DOCUMENT_NAME,
+        EntityKind::Terminal => {
+            name.ends_with(CLIENTS_NAME)
+                && entity.get("server").is_some_and(|it| it.location == SourceLocation::Default)
+        }
+        _ => false,
+    };
+    has_default_name || entity.location == SourceLocation::Default
+}
+
+/// Returns the tables of the default entities of `kind`.
+pub(super) fn default_entities_mut(root: &mut Table, kind: EntityKind) -> Vec<&mut Table> {
+    let mut tables = Vec::new();
+    for entry in root.existing_table_mut(kind.key()).into_iter().flat_map(|it| &mut it.entries) {
+        if let Value::Table(table) = &mut entry.node.value
+            && is_default(kind, &entry.key, table)
+        {
+            tables.push(table);
+        }
+    }
+    tables
+}
+
+/// Gives the default remote fax machine and the default document the keys that they do not set. Runs
+/// after the overrides are applied.
+pub(in crate::scenario) fn complete_default_entities(root: &mut Table) {
+    for remote in default_entities_mut(root, EntityKind::Facsimile) {
+        apply_preset(remote, &REMOTE_KEYS, &SourceLocation::Default);
+    }
+    let ordinary_pages = Node::parse_default(ORDINARY_PAGES).to_toml();
+    for document in default_entities_mut(root, EntityKind::Document) {
+        apply_preset(document, &[("pages", ORDINARY_PAGES)], &SourceLocation::Default);
+        // A list of other pages is the document itself, not a set to draw from.
+        if document.get("pages").is_some_and(|pages| pages.to_toml() == ordinary_pages) {
+            apply_preset(document, &[("count", ORDINARY_PAGE_COUNT)], &SourceLocation::Default);
+        }
+    }
+}
+
+/// Adds to `table` those keys of `preset` that it does not set. Their values are TOML.
+pub(super) fn apply_preset(table: &mut Table, preset: &[(&str, &str)], origin: &SourceLocation) {
+    for (key, value) in preset {
+        if table.get(key).is_none() {
+            table.set(
+                key,
+                Node { value: Node::parse_default(value).value, location: origin.clone() },
+            );
+        }
+    }
+}
+
 /// Returns the name of the only document, adding the default document if there is none. Returns
 /// `None` if there are several.
 pub(in crate::scenario) fn ensure_sole_document(root: &mut Table) -> Option<Value> {
     if declared_names(root, EntityKind::Document).is_empty() {
-        add_entity(root, EntityKind::Document, DEFAULT_DOCUMENT.0, DEFAULT_DOCUMENT.1);
+        add_entity(root, EntityKind::Document, DOCUMENT_NAME);
     }
     sole_name(root, EntityKind::Document)
 }
@@ -122,11 +176,15 @@ pub(in crate::scenario) fn remove_clients_of_standbys(root: &mut Table) {
     });
 }
 
-/// Adds the default LAN to `assume-redundant`: a file that declares no LAN is not about its network.
+/// Adds the default LAN to `assume-redundant`: a file with no other LAN is not about its network.
 pub(in crate::scenario) fn assume_default_lan_redundant(root: &mut Table) {
-    let mut lans = root.table(EntityKind::Lan.key()).into_iter().flat_map(|lans| &lans.entries);
-    let Some(lan) = lans.find(|lan| lan.location == SourceLocation::Default) else { return };
-    let name = lan.key.clone();
+    let lans: Vec<_> = entities(root, EntityKind::Lan).collect();
+    let is_default_lan = |(name, lan): &&(&str, &Table)| {
+        let is_only_lan = lans.len() == 1 && lan.get(COUNT_KEY).is_none();
+        lan.location == SourceLocation::Default || is_only_lan && *name == LAN_NAME
+    };
+    let Some((name, _)) = lans.iter().find(is_default_lan) else { return };
+    let name = (*name).to_owned();
     let item = Node { value: Value::Text(name.clone()), location: SourceLocation::Default };
     let Some(entry) = root.entries.iter_mut().find(|entry| entry.key == ASSUME_REDUNDANT_KEY)
     else {
@@ -146,33 +204,60 @@ fn standby_names(root: &Table) -> Vec<String> {
     standbys.map(|(name, _)| name.to_owned()).collect()
 }
 
-/// Adds one terminal for each server that is not a standby.
-fn add_clients(root: &mut Table) {
-    let servers: Vec<_> =
-        entities(root, EntityKind::Server).map(|(name, _)| name.to_owned()).collect();
-    let standbys = standby_names(root);
-    for server in servers.iter().filter(|server| !standbys.contains(server)) {
+/// Returns the name of each default terminal with that of its server. Standbys have none.
+fn default_clients(root: &Table) -> Vec<(String, String)> {
+    let servers: Vec<_> = entities(root, EntityKind::Server).collect();
+    let mut clients = Vec::new();
+    for (server, _) in servers.iter().filter(|(_, server)| !is_standby_table(server)) {
         let name = match servers.len() {
             1 => CLIENTS_NAME.to_owned(),
             _ => format!("{server}-{CLIENTS_NAME}"),
         };
-        add_entity(
-            root,
-            EntityKind::Terminal,
-            &name,
-            &format!("{{ server = {} }}", quote_string(server)),
-        );
+        clients.push((name, (*server).to_owned()));
+    }
+    clients
+}
+
+fn add_clients(root: &mut Table) {
+    for (name, server) in default_clients(root) {
+        let name = add_entity(root, EntityKind::Terminal, &name);
+        set_default_server(root, &name, server);
     }
 }
 
-/// Adds an entity defined by `table_toml`. If `name` is taken, a numeric suffix is appended.
-/// Returns the name that the entity has got.
-pub(super) fn add_entity(
-    root: &mut Table,
-    kind: EntityKind,
-    name: &str,
-    table_toml: &str,
-) -> String {
+fn set_default_server(root: &mut Table, client: &str, server: String) {
+    let clients = root.existing_table_mut(EntityKind::Terminal.key());
+    if let Some(client) = clients.and_then(|clients| clients.existing_table_mut(client)) {
+        set_if_absent(client, "server", Some(&Value::Text(server)));
+    }
+}
+
+/// Adds the other default terminals, if the file's terminals only change some of them. Tables that all
+/// state both `server` and `lan` are a complete list of terminals, as in a proposal.
+fn merge_default_clients(root: &mut Table) {
+    let defaults = default_clients(root);
+    let position = |name: &str| defaults.iter().position(|(default, _)| default == name);
+    let is_complete =
+        |client: &Table| client.get("server").is_some() && client.get("lan").is_some();
+    if entities(root, EntityKind::Terminal).any(|(name, _)| position(name).is_none())
+        || entities(root, EntityKind::Terminal).all(|(_, client)| is_complete(client))
+    {
+        return;
+    }
+    for (name, server) in &defaults {
+        if !has_entity(root, EntityKind::Terminal, name) {
+            add_entity(root, EntityKind::Terminal, name);
+        }
+        set_default_server(root, name, server.clone());
+    }
+    if let Some(clients) = root.existing_table_mut(EntityKind::Terminal.key()) {
+        clients.entries.stable_sort_by_key(|entry| position(&entry.key).unwrap_or(usize::MAX));
+    }
+}
+
+/// Adds an entity without keys. If `name` is taken, a numeric suffix is appended. Returns the name that
+/// the entity has got.
+pub(super) fn add_entity(root: &mut Table, kind: EntityKind, name: &str) -> String {
     let is_taken = |name: &str| {
         EntityKind::ALL
             .into_iter()
@@ -185,18 +270,29 @@ pub(super) fn add_entity(
         number += 1;
     }
     if let Some(entities) = root.table_or_insert(kind.key(), &SourceLocation::Default) {
-        entities.set(&unique_name, Node::parse_default(table_toml));
+        entities.set(&unique_name, Node::parse_default("{}"));
     }
     unique_name
 }
 
-/// Adds the keys of servers and terminals that can be inferred from the rest of the file.
+/// Adds the keys of servers, terminals and facsimiles that can be inferred from the rest of the file.
 /// Runs after the overrides are applied and group members have inherited their group's keys.
 pub(in crate::scenario) fn infer_part_keys(root: &mut Table) {
     let only_lan = sole_name(root, EntityKind::Lan);
     entities_mut(root, EntityKind::Server)
         .for_each(|server| set_if_absent(server, "lan", only_lan.as_ref()));
     infer_terminal_keys(root);
+    entities_mut(root, EntityKind::Facsimile).for_each(infer_facsimile_keys);
+}
+
+/// Defaults `lines` to one, and `coding` to the best that the machine's `ecm` allows.
+fn infer_facsimile_keys(facsimile: &mut Table) {
+    apply_preset(facsimile, &[("lines", "1"), ("coding", r#""MMR""#)], &SourceLocation::Default);
+    if matches!(facsimile.get("ecm").map(|node| &node.value), Some(Value::Boolean(false)))
+        && facsimile.get("coding").is_some_and(|coding| coding.location == SourceLocation::Default)
+    {
+        facsimile.set("coding", Node::parse_default(r#""MH""#));
+    }
 }
 
 /// Defaults each terminal's `server` to the only server, and its `lan` to the LAN of its server.
@@ -218,6 +314,22 @@ fn infer_terminal_keys(root: &mut Table) {
     });
     let server_entries =
         root.table(EntityKind::Server.key()).map_or_else(Vec::new, |it| it.entries.clone());
+    // A default terminal for a group of servers becomes a group of the same size.
+    let default_clients = default_clients(root);
+    for entry in root
+        .existing_table_mut(EntityKind::Terminal.key())
+        .into_iter()
+        .flat_map(|it| &mut it.entries)
+    {
+        if let Value::Table(terminal) = &mut entry.node.value
+            && (terminal.location == SourceLocation::Default
+                || default_clients.iter().any(|(name, _)| *name == entry.key))
+            && let Some(server) = terminal.get("server").and_then(|it| first_name(&it.value))
+            && let Some((_, count)) = lan_and_count_by_server.get(server)
+        {
+            set_if_absent(terminal, COUNT_KEY, count.as_ref());
+        }
+    }
     for terminal in entities_mut(root, EntityKind::Terminal) {
         let is_terminal_group = terminal.get(COUNT_KEY).is_some();
         // If the only server is a group, it is the default only for a group of terminals. For a
@@ -244,10 +356,6 @@ fn infer_terminal_keys(root: &mut Table) {
             set_if_absent(terminal, "lan", any_lan.as_ref());
             continue;
         };
-        // A default terminal for a group of servers becomes a group of the same size.
-        if terminal.location == SourceLocation::Default {
-            set_if_absent(terminal, COUNT_KEY, count.as_ref());
-        }
         // If `lan` is a group of LANs, terminal n would be put on LAN n. That is certain to be its
         // server's LAN only if the terminal group and the server group have the same size.
         let is_lan_group =

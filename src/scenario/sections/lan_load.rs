@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use super::defaults::entities_mut;
+use super::defaults::{apply_preset, entities_mut};
 use super::topology::{LanSpec, OtherTraffic};
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
 use crate::scenario::syntax::kind::EntityKind;
@@ -18,6 +18,7 @@ use crate::units::{BitRate, Time};
 const CONGESTED_KEY: &str = "congested-below";
 const CLEAR_KEY: &str = "clear-above";
 
+const DEFAULT_FRACTIONS: [(&str, &str); 2] = [(CONGESTED_KEY, "0.02"), (CLEAR_KEY, "0.05")];
 /// The default thresholds are fractions of the bandwidth up to this rate. A faster LAN gets the bit rates
 /// that they mean at this rate, because modems are no faster beside a faster LAN.
 const REFERENCE_RATE: BitRate = BitRate::new(10_000_000);
@@ -101,11 +102,11 @@ fn stated_bit_rate(lan: &Table, key: &str) -> Option<BitRate> {
     }
 }
 
-/// Adds the thresholds whose default is a bit rate: both on a fast LAN that states neither, and the
-/// counterpart of a threshold that is stated as a bit rate.
+/// Adds the thresholds that a LAN omits. They are bit rates on a fast LAN that states neither, and beside a
+/// threshold that is stated as a bit rate. Otherwise they are fractions.
 pub(in crate::scenario) fn add_default_thresholds(root: &mut Table) {
     for lan in entities_mut(root, EntityKind::Lan) {
-        let is_fast = stated_bit_rate(lan, "rate").is_some_and(|rate| rate > REFERENCE_RATE);
+        let is_fast = stated_bit_rate(lan, "rate").is_none_or(|rate| rate > REFERENCE_RATE);
         if is_fast && lan.get(CONGESTED_KEY).is_none() && lan.get(CLEAR_KEY).is_none() {
             set_default(lan, CONGESTED_KEY, REFERENCE_CONGESTED_BELOW.get());
         }
@@ -119,6 +120,7 @@ pub(in crate::scenario) fn add_default_thresholds(root: &mut Table) {
                 set_default(lan, missing, rate.saturating_mul(numerator) / denominator);
             }
         }
+        apply_preset(lan, &DEFAULT_FRACTIONS, &SourceLocation::Default);
     }
 }
 

@@ -33,8 +33,7 @@ section! {
     /// The parts that do not fail alone.
     pub(crate) struct AssumedParts => Vec<Part>, check_assumed_parts {
         /// Parts with redundancy of their own, such as stacked switches or mirrored disks. `faxsim
-        /// failover` fails them only with their failure domain, or if `--part` asks. A LAN that the
-        /// file does not declare is always among them.
+        /// failover` fails them only with their failure domain, or if `--part` asks. The default LAN, `lan`, is always among them.
         assume_redundant: Vec<Part> = list(ComponentParser), default "[]";
     }
 }

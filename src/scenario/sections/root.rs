@@ -5,6 +5,7 @@ use super::design::{DESIGN_KEY, DesignOptions};
 use super::disturbances::Disturbance;
 use super::documents::{DocumentKeys, DocumentSpec, PageKeys, PageSpec};
 use super::drains::Drain;
+use super::era::{EQUIPMENT_KEY, Era};
 use super::expect::{Expectation, FullTestOverrides};
 use super::failure_domains::FailureDomain;
 use super::faults::{Fault, FaultKeys};
@@ -28,14 +29,22 @@ use crate::scenario::equipment::{Equipment, PartSize};
 use crate::scenario::limits::MAX_LOAD;
 use crate::scenario::syntax::names::Named;
 use crate::scenario::syntax::parsers::{
-    boolean, clock, float, integer, named_tables, one_or_many, quantity, table, table_array, text,
+    boolean, choice_of, clock, float, integer, named_tables, one_or_many, quantity, table,
+    table_array, text,
 };
 use crate::scenario::syntax::section::{keys_of, section};
 use crate::units::{Date, Span, Time};
 
 /// Unlike the other top-level keys, these are also valid names for parts.
-pub(in crate::scenario) const UNRESERVED_KEYS: [&str; 6] =
-    ["targets", "failover-time", "health-check", "reroute-time", ASSUME_REDUNDANT_KEY, DESIGN_KEY];
+pub(in crate::scenario) const UNRESERVED_KEYS: [&str; 7] = [
+    EQUIPMENT_KEY,
+    "targets",
+    "failover-time",
+    "health-check",
+    "reroute-time",
+    ASSUME_REDUNDANT_KEY,
+    DESIGN_KEY,
+];
 
 section! {
     @with_field_visibility
@@ -46,16 +55,20 @@ section! {
         /// The policy that the servers follow, optionally with a selection strategy for load
         /// balancing after a slash. `seed` is the older name of `patent`, still used in CSV and
         /// JSON.
-        pub rules: &'static str = PolicyNameParser, default r#""seed""#;
+        pub rules: &'static str = PolicyNameParser, default r#""conventional""#;
+        /// The equipment that the defaults describe: that of a real site today, or with "1993" the
+        /// patent's office, which has small disks, slow LANs and machines, and no line turnaround.
+        pub(crate) equipment: Era = choice_of(&Era::ALL), default r#""current""#;
         /// The random seed.
         pub seed: u64 = integer(0, i64::MAX as u64), default "1";
         /// Simulated duration of a run.
         pub length: Span = quantity("1 ms", "36525 d"), default r#""1 d""#;
         /// Initial period that is excluded from metrics.
         pub(crate) warm_up: Span = quantity("0 s", "36525 d"), default r#""0 s""#;
-        /// Multiplier for the random arrival rates in `traffic`.
+        /// Multiplier for the volume of `traffic`: its random arrival rates, and the size of batches at
+        /// fixed times or intervals.
         pub(crate) load: f64 = float(0.0, MAX_LOAD), default "1.0";
-        /// Weekday and time of day at the start.
+        /// Weekday and time of day at the start. A run with a `rate` per day starts at 07:00 by default.
         pub(crate) start: Clock = clock(), default r#""Mon 00:00""#;
         /// A fax that takes longer than this to arrive is late, unless its source has a `deadline`. The
         /// metric `late` applies the same limit to the time until the client has a result.
@@ -76,8 +89,8 @@ section! {
         pub(crate) failover: bool = boolean(), default "false";
         /// PSTN call setup time, from off-hook to answer. ISDN and SIP calls take about 10 s: 5 s
         /// until ringing (the ITU-T E.721 mean for trunk calls) plus one ring. Analogue modems wait
-        /// for dial tone and dial, and take about 14 s.
-        pub(crate) setup_time: Span = quantity("0 s", "10 min"), default r#""4 s""#;
+        /// for dial tone and dial, and take about 14 s. An incoming call takes its line when it rings.
+        pub(crate) setup_time: Span = quantity("0 s", "10 min"), default r#""10 s""#;
         /// Settings of each policy, by policy name. Settings of unused policies have no effect.
         pub(crate) settings: Settings = table::<Settings>(), default "{}";
         /// Custom selection strategies, by name.
@@ -184,10 +197,12 @@ impl Scenario {
     }
 
     /// Returns the start of the run as a duration since Monday 00:00. Returns `None` if the start
-    /// is only the default, because the file neither sets it nor replays a log.
+    /// is arbitrary, because the file does not set it, and has neither a log nor a working day.
     pub(crate) fn known_start(&self) -> Option<Span> {
         let is_replay = |traffic: &Traffic| matches!(traffic.arrivals, Arrivals::Log(_));
-        let is_known = self.start.is_explicit() || self.traffic.iter().any(is_replay);
+        let is_known = self.start.is_explicit()
+            || self.start.since_monday() > Span::ZERO
+            || self.traffic.iter().any(is_replay);
         is_known.then(|| self.start.since_monday())
     }
 

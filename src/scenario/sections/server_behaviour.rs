@@ -3,7 +3,9 @@
 
 use std::fmt;
 
+use super::defaults::{apply_preset, entities_mut};
 use super::root::Scenario;
+use super::turnaround::{TurnaroundKeys, Turnarounds, add_measured_turnarounds};
 use crate::ids::{FacsimileId, ServerId};
 use crate::network::call_timing::CallTiming;
 use crate::network::facsimile::Modem;
@@ -11,25 +13,19 @@ use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::error::SourceLocation;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::{boolean, choice_of, integer, probability, quantity};
-use crate::scenario::syntax::section::section;
-use crate::scenario::syntax::tree::{Node, Table, Value};
+use crate::scenario::syntax::section::{keys_of, section};
+use crate::scenario::syntax::tree::{Table, Value};
 use crate::units::{BitRate, Span};
 
 section! {
     /// How a server uses its lines and orders its queue.
     pub(crate) struct ServerBehaviour {
-        /// Takes the defaults of `imaging-rate` and of the keys below from a real server.
-        /// "hylafax" is HylaFAX 6.0.7 with iaxmodem and default settings, as measured. Keys in the
-        /// server's table override the profile.
+        /// Takes the keys below, and the expiry of faxes, from one product. "hylafax" is HylaFAX 6.0.7
+        /// with iaxmodem and default settings, as measured. Keys in the server's table override the
+        /// profile.
         profile: Profile = choice_of(&Profile::ALL), default r#""none""#;
-        /// Line turnaround before each outgoing call, in which the modem is reset. The line is
-        /// busy, but takes no trunk channel.
-        turnaround_before_dial: Span = quantity("0 s", "10 min"), default r#""0 s""#;
-        /// Line turnaround after each incoming call. The line is busy, but takes no trunk channel.
-        turnaround_after_receiving: Span = quantity("0 s", "10 min"), default r#""0 s""#;
-        /// Line turnaround after each outgoing call. The line answers no caller, but is idle for
-        /// the next outgoing fax.
-        turnaround_after_sending: Span = quantity("0 s", "10 min"), default r#""0 s""#;
+        /// The turnaround of its lines around calls.
+        turnaround: Turnarounds = keys_of::<TurnaroundKeys>(), included;
         /// Batching: the maximum number of waiting faxes for one number that share a call. Applies
         /// to remote machines with one line; one with several stands for many numbers. Under
         /// `shared-queue`, only faxes that a server has already fetched are batched.
@@ -46,7 +42,7 @@ section! {
         /// The overhead of calls beyond their page data: "minimal" is the least that T.30 allows,
         /// and "hylafax" adds the measured delays per call and per page. A `holding-time` or a
         /// logged duration is not changed.
-        call_timing: CallTiming = choice_of(&CallTiming::ALL), default r#""minimal""#;
+        call_timing: CallTiming = choice_of(&CallTiming::ALL), default r#""hylafax""#;
         /// The most calls of a fax that may find the number busy. Default: only `dials` applies.
         dials_if_busy: Option<u32> = integer(1, 1_000), optional;
         /// The most calls of a fax that may go unanswered. Default: only `dials` applies.
@@ -121,17 +117,10 @@ has_content!(variants of Profile {
 });
 
 /// The keys and TOML values of HylaFAX 6.0.7 with iaxmodem 1.2.0, from the calibration runs of
-/// `docs/accuracy.md`. The names in capitals are HylaFAX's settings and functions.
-const HYLAFAX: [(&str, &str); 12] = [
+/// `docs/accuracy.md`, apart from its turnarounds. The names in capitals are HylaFAX's settings and functions.
+const HYLAFAX: [(&str, &str); 9] = [
     // `faxq` prepares a TIFF document of up to five fine pages in 0.06 s.
     ("imaging-rate", r#""300 Mbit/s""#),
-    // From hang-up to the next dial. `ModemResetDelay` (2.6 s) and `ModemSoftResetCmdDelay` (3 s)
-    // are part of it; with both at zero, it is 4.9 s.
-    ("turnaround-before-dial", r#""10.5 s""#),
-    // `faxgetty` resets the modem in 9.7 s, and iaxmodem rejects calls for 5 s more.
-    ("turnaround-after-receiving", r#""14.6 s""#),
-    // `faxgetty` polls for the modem's lock (`PollLockWait`), and is ready after 15 to 29 s.
-    ("turnaround-after-sending", r#""22 s""#),
     // `MaxBatchJobs`.
     ("faxes-per-call", "64"),
     // Sleeping jobs count against `MaxConcurrentCalls` (`isOKToCall` in `faxQueueApp.c++`).
@@ -158,13 +147,6 @@ impl Profile {
             Self::Hylafax => "hylafax",
         }
     }
-
-    const fn defaults(self) -> &'static [(&'static str, &'static str)] {
-        match self {
-            Self::None => &[],
-            Self::Hylafax => &HYLAFAX,
-        }
-    }
 }
 
 impl fmt::Display for Profile {
@@ -173,30 +155,27 @@ impl fmt::Display for Profile {
     }
 }
 
+pub(super) fn has_hylafax_profile(server: &Table) -> bool {
+    let profile = server.get("profile").map(|node| &node.value);
+    matches!(profile, Some(Value::Text(name)) if name == Profile::Hylafax.name())
+}
+
 /// Adds to each server's table the keys of its profile that the table does not set. An unknown
 /// profile is left for the parser to report.
 pub(in crate::scenario) fn apply_profiles(root: &mut Table) {
-    for server in super::defaults::entities_mut(root, EntityKind::Server) {
-        let Some(Value::Text(name)) = server.get("profile").map(|node| &node.value) else {
-            continue;
-        };
-        let Some(profile) = Profile::ALL.into_iter().find(|it| it.name() == name) else { continue };
-        for (key, value) in profile.defaults() {
-            if server.get(key).is_none() {
-                let value = Node::parse_default(value).value;
-                server.set(key, Node { value, location: SourceLocation::Profile });
-            }
+    for server in entities_mut(root, EntityKind::Server) {
+        if has_hylafax_profile(server) {
+            apply_preset(server, &HYLAFAX, &SourceLocation::Profile);
+            add_measured_turnarounds(server, &SourceLocation::Profile);
         }
     }
 }
 
 impl ServerBehaviour {
-    /// The behaviour of a server that sets none of the keys.
+    /// The behaviour of a server that adds no delay or rule of its own.
     pub(crate) const PLAIN: Self = Self {
         profile: Profile::None,
-        turnaround_before_dial: Span::ZERO,
-        turnaround_after_receiving: Span::ZERO,
-        turnaround_after_sending: Span::ZERO,
+        turnaround: Turnarounds::NONE,
         faxes_per_call: 1,
         hold_number_during_retry: false,
         retry_changes_priority: false,
@@ -218,7 +197,9 @@ impl ServerBehaviour {
 
     /// Returns the time for which turnaround keeps a line busy around one call.
     pub(crate) const fn busy_turnaround(&self, is_outbound: bool) -> Span {
-        if is_outbound { self.turnaround_before_dial } else { self.turnaround_after_receiving }
+        let turnaround =
+            if is_outbound { self.turnaround.before_dial } else { self.turnaround.after_receiving };
+        turnaround.duration
     }
 }
 
@@ -226,17 +207,6 @@ impl Scenario {
     /// Returns the behaviour of `server`. That of the shared queue is plain.
     pub(crate) fn behaviour_of(&self, server: ServerId) -> &ServerBehaviour {
         self.servers.get(server.index()).map_or(&ServerBehaviour::PLAIN, |spec| &spec.behaviour)
-    }
-
-    /// Returns a copy of the scenario in which turnaround keeps no line busy.
-    pub(crate) fn without_turnaround(&self) -> Self {
-        let mut scenario = self.clone();
-        for server in &mut scenario.servers {
-            let behaviour = &mut server.spec.behaviour;
-            behaviour.turnaround_before_dial = Span::ZERO;
-            behaviour.turnaround_after_receiving = Span::ZERO;
-        }
-        scenario
     }
 
     /// Returns the probability that a fax for `facsimile` has a wrong number.
@@ -261,21 +231,27 @@ mod tests {
     }
 
     #[test]
-    fn server_without_keys_is_plain() {
-        let scenario = load("[servers.fax]", &[]).scenario;
+    fn server_of_1993_is_plain() {
+        let scenario = load(
+            "equipment = '1993'
+[servers.fax]",
+            &[],
+        )
+        .scenario;
         assert_eq!(scenario.behaviour_of(ServerId(0)), &ServerBehaviour::PLAIN);
     }
 
     #[test]
     fn single_keys_override_the_profile_in_a_group() {
-        let text = "[servers.fax]\ncount = 3\nfaxes-per-call = 5\n\
+        let text = "equipment = '1993'\n[servers.fax]\ncount = 3\nfaxes-per-call = 5\n\
                     [servers.fax2]\nturnaround-before-dial = '4.9 s'\n\
                     [servers.fax3]\nprofile = 'none'\n";
         let scenario = load(text, &["fax.profile=hylafax"]).scenario;
         let [first, second, third] = [0, 1, 2].map(|id| scenario.behaviour_of(ServerId(id)));
         assert!(first.hold_number_during_retry && first.faxes_per_call == 5);
-        let turnaround_before_dial = Span::from_millis(4_900);
-        assert_eq!(second, &ServerBehaviour { turnaround_before_dial, ..first.clone() });
+        let mut shorter = first.clone();
+        shorter.turnaround.before_dial.duration = Span::from_millis(4_900);
+        assert_eq!(second, &shorter);
         assert_eq!(third, &ServerBehaviour { faxes_per_call: 5, ..ServerBehaviour::PLAIN });
     }
 

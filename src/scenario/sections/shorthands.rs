@@ -84,12 +84,8 @@ pub(in crate::scenario) fn add_documents_for_pages(root: &mut Table) {
         }
     }
     for (index, count) in counts {
-        let name = defaults::add_entity(
-            root,
-            EntityKind::Document,
-            &format!("document{}", index + 1),
-            "{}",
-        );
+        let name =
+            defaults::add_entity(root, EntityKind::Document, &format!("document{}", index + 1));
         let documents = root.existing_table_mut(EntityKind::Document.key());
         if let Some(document) = documents.and_then(|documents| documents.existing_table_mut(&name))
         {

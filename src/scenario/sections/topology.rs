@@ -36,7 +36,7 @@ section! {
         /// ignored, and no bridge can join this LAN.
         ideal: bool = boolean(), default "false";
         /// Bandwidth on the wire.
-        rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""10 Mbit/s""#;
+        rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""1 Gbit/s""#;
         /// Fraction of the bandwidth that carries payload. The default is for full TCP segments on
         /// Ethernet: 2 x 1,460 bytes in 2 x 1,538, plus an acknowledgement of 84.
         efficiency: f64 = positive_fraction(), default "0.92";
@@ -45,14 +45,13 @@ section! {
         /// Background load: the fraction of the bandwidth that other stations use. Transfers share the
         /// payload of the rest. A list gives the load from each time on, and zero before its first entry.
         other_traffic: Vec<OtherTraffic> = OtherTrafficParser, default "[]";
-        /// The LAN counts as congested when a new transfer would get less than this fraction of the
-        /// bandwidth; 0 means never. A file may give a bit rate instead. A LAN of over 10 Mbit/s
-        /// that states neither threshold gets 200 kbit/s and 500 kbit/s.
-        congested_below: f64 = threshold(probability()), default "0.02";
-        /// The LAN counts as clear when a new transfer would get more than this fraction of the
-        /// bandwidth, or than a bit rate. If only one threshold is stated, and as a bit rate, this one is
-        /// 2.5 times `congested-below`.
-        clear_above: f64 = threshold(positive_fraction()), default "0.05";
+        /// The LAN counts as congested when a new transfer would get less than this bit rate or
+        /// fraction of the bandwidth; 0 means never. Default: 200 kbit/s, or 0.02 on a LAN of at most
+        /// 10 Mbit/s.
+        congested_below: f64 = threshold(probability()), filled;
+        /// The LAN counts as clear when a new transfer would get more than this bit rate or fraction
+        /// of the bandwidth. Default: 2.5 times `congested-below` if that is a bit rate, otherwise 0.05.
+        clear_above: f64 = threshold(positive_fraction()), filled;
         /// How long it must stay below `congested-below` to count as congested.
         congested_after: Span = quantity("0 s", "1 d"), default r#""2 s""#;
         /// How long it must stay above `clear-above` to count as clear again.
@@ -76,7 +75,7 @@ section! {
         /// The LANs that it joins, at least two.
         joins: Vec<Name<LanId>> = list(name::<LanId>()).at_least(2), required;
         /// Forwarding bandwidth.
-        rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""10 Mbit/s""#;
+        rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""1 Gbit/s""#;
         /// Forwarding latency of a frame.
         delay: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
     }
@@ -110,11 +109,12 @@ section! {
         /// Ignored by `shared-queue` and `ideal-pool`.
         pub(crate) waiting_room: Option<u32> = integer(0, 1_000_000), optional;
         /// Size of its spool disk.
-        pub storage: Octets = quantity("1 B", "1000000 GiB"), default r#""20 MiB""#;
+        pub storage: Octets = quantity("1 B", "1000000 GiB"), default r#""20 GiB""#;
         /// The spool counts as full when free space is at or below this.
         pub(crate) low_water: Octets = quantity("0 B", "1000000 GiB"), default r#""256 KiB""#;
-        /// Rendering speed, in bitmap bits per second.
-        pub(crate) imaging_rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""2 Mbit/s""#;
+        /// Rendering speed, in bitmap bits per second. The default is HylaFAX's, which prepares up to five
+        /// fine pages in 0.06 s.
+        pub(crate) imaging_rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""300 Mbit/s""#;
         /// Duration of a self-diagnosis.
         pub(crate) diagnosis_time: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
         /// Disk write speed for faxes received over the LANs. Default: unlimited.
@@ -266,13 +266,13 @@ section! {
         /// Default: one, called `NAME`.
         count: Option<u32> = integer(1, 10_000), optional;
         /// Its fastest modem mode. V.34 (Super G3) needs `ecm = true`.
-        modem: Modem = v34::modem(), default r#""9600 V.29""#;
+        modem: Modem = v34::modem(), default r#""14400 V.17""#;
         /// Whether it supports error correction mode (T.30 Annex A).
-        ecm: bool = boolean(), default "false";
-        /// Its best encoding. MMR needs `ecm = true`.
-        coding: Coding = choice_of(&Coding::ALL), default r#""MH""#;
-        /// Its number of lines.
-        lines: u32 = integer(1, 10_000), default "1";
+        ecm: bool = boolean(), default "true";
+        /// Its best encoding. MMR needs `ecm = true`. Default: MMR, or MH with `ecm = false`.
+        coding: Coding = choice_of(&Coding::ALL), filled;
+        /// Its number of lines. Default: 1, but 10000 for `remote`, which stands for many numbers.
+        lines: u32 = integer(1, 10_000), filled;
         /// When it is switched on, such as "Mon-Fri 08:00-18:00". At other times it does not
         /// answer, and its own faxes wait. Default: always.
         hours: Option<WeeklyHours> = hours(), optional;

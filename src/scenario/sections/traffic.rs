@@ -51,8 +51,8 @@ section! {
         /// hours. Default: always.
         hours: Option<WeeklyHours> = hours(), optional;
         /// Timeout, from when a fax is due, after which it is discarded if unsent or unread; a
-        /// circulating fax moves on instead. Default: 3 h for outgoing faxes, as in HylaFAX; never
-        /// for faxes to clients.
+        /// circulating fax moves on instead. Default for outgoing faxes: 3 h as in HylaFAX, or a longer
+        /// `deadline` unless a server has the `profile` "hylafax". Faxes to clients never expire by default.
         expires_after: Option<Span> = quantity("1 s", "36525 d"), optional;
         /// A document type, or a table of types and weights. Default: the only one.
         documents: Option<Vec<(usize, f64)>> = document_weights(), optional;
@@ -60,7 +60,8 @@ section! {
         pages: Option<Distribution> = count_distribution(), optional;
         /// One fax at each of these times.
         at: Option<Vec<Time>> = ascending_instants(), optional;
-        /// Rate of random (Poisson) arrivals. A daily rate is spread evenly over 24 hours; for a working day, use `stages`.
+        /// Rate of random (Poisson) arrivals. A rate per day, such as "3000/day", follows a working day from
+        /// 07:00 to 20:00 with 13 % of the faxes in its busy hour. Any other rate is even.
         rate: Option<EventRate> = quantity("0 /d", "1000 /s"), optional;
         /// Random (Poisson) arrivals whose rate changes at these times, for example to model a busy
         /// hour.
@@ -161,9 +162,11 @@ pub struct Traffic {
     pub(crate) send_at: Option<Moment>,
     /// The send window for faxes to facsimiles (remote fax machines), or `None` for any time.
     pub(crate) hours: Option<WeeklyHours>,
-    /// How long after it becomes due a fax expires. `None` means 3 h for faxes to facsimiles, and
+    /// How long after it becomes due a fax expires. `None` means the default for faxes to facsimiles, and
     /// never for faxes to terminals (client PCs).
     pub(crate) expires_after: Option<Span>,
+    /// The lifetime of a fax to a facsimile if `expires_after` is `None`.
+    pub(in crate::scenario) default_expiry: Span,
     /// The retry limit for an incoming call that was not answered or not completed.
     pub(crate) redials: u32,
     /// The probability that the caller makes each permitted retry.
@@ -224,6 +227,24 @@ pub enum Arrivals {
     },
     /// Arrivals replayed from a log.
     Log(Replay),
+}
+
+impl Traffic {
+    /// Multiplies the size of its batches by `factor`, rounded up to whole faxes, if they come at fixed
+    /// times or intervals. Returns whether it has such batches.
+    pub(crate) fn scale_batches(&mut self, factor: f64) -> bool {
+        const ROUNDING_ERROR: f64 = 1e-9;
+        let is_scheduled = matches!(self.arrivals, Arrivals::At { .. } | Arrivals::Renewal { .. });
+        if !is_scheduled || self.batch.mean() <= 1.0 {
+            return false;
+        }
+        self.active &= factor > 0.0;
+        self.batch = match self.batch.scaled(factor) {
+            Distribution::Constant(size) => Distribution::Constant((size - ROUNDING_ERROR).ceil()),
+            sizes => sizes,
+        };
+        true
+    }
 }
 
 impl Arrivals {

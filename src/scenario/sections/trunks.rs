@@ -49,9 +49,9 @@ section! {
         place: Vec<LanId> = keys_of::<Place>(), included, hashed_by_name;
         /// The calls that it gets.
         routing: TrunkRouting = keys_of::<TrunkRouting>(), included, hashed_by_name;
-        /// Whether it carries V.34 (Super G3). If not, as with T.38 before version 3, its calls
-        /// fall back to V.17.
-        v34: bool = boolean(), default "true", hashed_by_name;
+        /// Whether it carries V.34 (Super G3). If not, its calls fall back to V.17. Default: true, but
+        /// false for the `transport` "t38", which needs version 3 of T.38 at both ends for V.34.
+        v34: bool = boolean(), filled, hashed_by_name;
         /// The errors that it causes.
         quality: TrunkQuality = keys_of::<TrunkQuality>(), included, hashed_by_name;
         /// The limits that its carrier sets.

@@ -3,6 +3,8 @@
 //! A `modem` key that names V.34 yields two values: the [`Modem`] V.17, to which such a modem falls
 //! back, and the V.34 rate, which is stored here.
 
+use super::defaults::{apply_preset, default_entities_mut, entities_mut};
+use super::era::Era;
 use super::root::Scenario;
 use crate::ids::{FacsimileId, ServerId, TrunkId};
 use crate::network::facsimile::{Modem, V34Rate};
@@ -16,6 +18,8 @@ use crate::scenario::syntax::tree::{Node, Table, Value};
 
 const MODEM_KEY: &str = "modem";
 const SHARE_KEY: &str = "v34-share";
+/// The fraction of remote fax machines with V.34. It is an assumption: no published count was found.
+const ASSUMED_SHARE: &str = "0.5";
 
 section! {
     /// A server's support for V.34.
@@ -30,7 +34,8 @@ section! {
     pub(crate) struct FacsimileV34 => Self, resolve_facsimile {
         /// Fraction of these machines that have V.34 (Super G3), drawn once per fax. They use the
         /// rate of `modem` if that is V.34, otherwise 33,600 bit/s; the others use `modem`, at most
-        /// V.17. Needs `ecm = true`. Default: 1 if `modem` is V.34, otherwise 0.
+        /// V.17. Needs `ecm = true`. Default: 1 if `modem` is V.34, otherwise 0, but an assumed 0.5 for
+        /// `remote` if a server has V.34.
         v34_share: Option<f64> = probability(), optional;
     } with {
         /// The rate of `modem`, if that is V.34.
@@ -93,28 +98,30 @@ pub(super) fn check_ecm(
     }
 }
 
-/// Gives the default facsimile V.34 if a server has it, unless an override decides otherwise. A
-/// server's V.34 would have no effect in a minimal scenario without this.
-pub(in crate::scenario) fn upgrade_default_facsimile(root: &mut Table) {
+/// Decides whether trunks carry V.34, and gives it to some of the default facsimile's machines if a server
+/// has it. A server's V.34 would have no effect in a minimal scenario without this.
+pub(in crate::scenario) fn add_defaults(root: &mut Table) {
+    for trunk in entities_mut(root, EntityKind::Trunk) {
+        let carries_v34 = !has_text(trunk, "transport", "t38");
+        apply_preset(trunk, &[("v34", &carries_v34.to_string())], &SourceLocation::Default);
+    }
     if named_tables(root, EntityKind::Server).all(|(_, server)| modem_rate(server).is_none()) {
         return;
     }
-    let Some(facsimiles) = root.existing_table_mut(EntityKind::Facsimile.key()) else { return };
-    for entry in &mut facsimiles.entries {
-        let Value::Table(table) = &mut entry.node.value else { continue };
-        if has_default(table, MODEM_KEY)
-            && has_default(table, "ecm")
-            && table.get(SHARE_KEY).is_none()
-        {
-            let value = Value::Text(V34Rate::FASTEST.to_string());
-            table.set(MODEM_KEY, Node { value, location: SourceLocation::Default });
+    let (share, origin) = match Era::of(root) {
+        Era::Current => (ASSUMED_SHARE, SourceLocation::Default),
+        Era::Of1993 => ("1", SourceLocation::Equipment),
+    };
+    for remote in default_entities_mut(root, EntityKind::Facsimile) {
+        let has_ecm = matches!(remote.get("ecm").map(|it| &it.value), Some(Value::Boolean(true)));
+        if has_ecm && has_text(remote, MODEM_KEY, Modem::V17At14400.name()) {
+            apply_preset(remote, &[(SHARE_KEY, share)], &origin);
         }
     }
 }
 
-/// Returns whether the loader, rather than the user, has set `key`.
-fn has_default(table: &Table, key: &str) -> bool {
-    table.get(key).is_some_and(|node| node.location == SourceLocation::Default)
+fn has_text(table: &Table, key: &str, text: &str) -> bool {
+    matches!(table.get(key).map(|node| &node.value), Some(Value::Text(value)) if value == text)
 }
 
 /// The effect of V.34 on a scenario's calls with remote fax machines.
@@ -164,7 +171,8 @@ impl V34Effect {
                     || scenario.trunks_of(server).any(|trunk| scenario.trunk_carries_v34(trunk)))
         };
         if !(0..scenario.servers.len()).map(ServerId::from).any(can_use_v34) {
-            return ineffective(at_server, "the trunks of the servers with it have `v34 = false`");
+            let reason = "the trunks of the servers with it have `v34 = false`, which is the default for T.38";
+            return ineffective(at_server, reason);
         }
         let mut traffic = scenario.traffic.iter().filter(|traffic| traffic.active).peekable();
         if traffic.peek().is_some() && traffic.all(|it| it.mean_call_secs(scenario).is_some()) {
@@ -173,8 +181,8 @@ impl V34Effect {
         }
         Self::Effective((at_facsimile.location == SourceLocation::Default).then(|| {
             let message = format!(
-                "every remote fax machine is assumed to have V.34 too, which is the best case; \
-                 set the fraction that do, as in `{facsimile}.{SHARE_KEY}=0.7`"
+                "half of the remote fax machines are assumed to have V.34; if you know the \
+                 fraction, set it as in `{facsimile}.{SHARE_KEY}=0.7`"
             );
             reader.error_at(&at_server.location, message)
         }))

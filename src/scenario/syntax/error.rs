@@ -125,6 +125,8 @@ pub(in crate::scenario) enum SourceLocation {
     Default,
     /// A default from a server's profile.
     Profile,
+    /// A default that the key `equipment` selects.
+    Equipment,
 }
 
 /// The inputs that a [`SourceLocation`] points into.
@@ -166,7 +168,7 @@ impl ScenarioSource {
                 ScenarioError::new(format!("--set {option}"), message)
             }
             SourceLocation::SeedOption => ScenarioError::new("--seed", message),
-            SourceLocation::Default | SourceLocation::Profile => {
+            SourceLocation::Default | SourceLocation::Profile | SourceLocation::Equipment => {
                 ScenarioError::new(&self.name, message)
             }
         }
@@ -187,6 +189,7 @@ impl ScenarioSource {
             SourceLocation::SeedOption => "--seed".to_owned(),
             SourceLocation::Default => "default".to_owned(),
             SourceLocation::Profile => "profile".to_owned(),
+            SourceLocation::Equipment => "equipment".to_owned(),
         }
     }
 

@@ -3,6 +3,7 @@
 use super::profile::Load;
 use crate::engine::Distribution;
 use crate::ids::{FacsimileId, TerminalId};
+use crate::network::call_timing::CallTiming;
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, negotiate};
 use crate::ordering::CompactMap;
@@ -47,7 +48,15 @@ impl<'s> CallSource<'s> {
         for row in rows {
             let document = &scenario.documents[row.document];
             let seconds = row.call_time.map_or_else(
-                || call_secs(scenario, (row.terminal, row.facsimile), document, row.pages),
+                || {
+                    call_secs(
+                        scenario,
+                        row.direction,
+                        (row.terminal, row.facsimile),
+                        document,
+                        row.pages,
+                    )
+                },
                 Span::as_secs_f64,
             );
             let key = (row.terminal, row.direction == Direction::Incoming);
@@ -82,7 +91,8 @@ impl<'s> CallSource<'s> {
             for remote in spread(&remotes) {
                 for &(document, weight) in &mix.documents {
                     let document = &scenario.documents[document];
-                    seconds += weight * call_secs(scenario, (client, remote), document, None);
+                    seconds +=
+                        weight * call_secs(scenario, direction, (client, remote), document, None);
                     total_weight += weight;
                 }
             }
@@ -118,6 +128,7 @@ fn spread<T: Copy>(endpoints: &[T]) -> impl Iterator<Item = T> {
 /// Returns the mean seconds of an error-free call between the first server of `client` and `remote`.
 fn call_secs(
     scenario: &Scenario,
+    direction: Direction,
     (client, remote): (TerminalId, FacsimileId),
     document: &DocumentSpec,
     pages: Option<u32>,
@@ -131,23 +142,35 @@ fn call_secs(
         Capabilities { modem: near.modem, ecm: near.ecm, coding: Coding::Mmr },
         Capabilities { modem: far.modem, ecm: far.ecm, coding: far.coding },
     ));
-    let mut seconds = transmission_secs(times, document, pages);
+    let timing = near.behaviour.call_timing;
+    let mut seconds = transmission_secs(times, timing, document, pages);
     if let Some(own_rate) = scenario.server_v34(server)
         && let Some((rate, share)) = scenario.facsimile_v34(remote)
         && scenario.trunks_of(server).next().is_none_or(|trunk| scenario.trunk_carries_v34(trunk))
     {
         let times = times.with_v34(Some(rate.min(own_rate)));
-        seconds += share * (transmission_secs(times, document, pages) - seconds);
+        seconds += share * (transmission_secs(times, timing, document, pages) - seconds);
     }
-    scenario.setup_time.as_secs_f64() + seconds
+    let setup_time = match direction {
+        Direction::Outgoing => scenario.setup_time,
+        Direction::Incoming => scenario.ringing_time(),
+    };
+    setup_time.as_secs_f64() + seconds
 }
 
 /// Returns the mean seconds from the answer to the end of a call (T.30 phases B to E).
-fn transmission_secs(times: CallTimes, document: &DocumentSpec, pages: Option<u32>) -> f64 {
+fn transmission_secs(
+    times: CallTimes,
+    timing: CallTiming,
+    document: &DocumentSpec,
+    pages: Option<u32>,
+) -> f64 {
     let coding = times.capabilities().coding;
     let sizes: Vec<_> = document.pages.iter().map(|page| page.encoded(coding)).collect();
     let overhead = times.whole_call(&[]).as_secs_f64();
     let per_page = (times.whole_call(&sizes).as_secs_f64() - overhead) / sizes.len() as f64;
     let mean_pages = document.count.as_ref().map_or(sizes.len() as f64, Distribution::mean);
-    overhead + per_page * pages.map_or(mean_pages, f64::from).max(1.0)
+    let per_call = overhead + timing.extra_per_call(times).as_secs_f64();
+    let per_page = per_page + timing.extra_per_page(times).as_secs_f64();
+    per_call + per_page * pages.map_or(mean_pages, f64::from).max(1.0)
 }

@@ -103,6 +103,12 @@ impl Faxes {
         Some(Span::from_nanos(nanos as u64))
     }
 
+    /// Whether a log or a `holding-time` gives the duration of the calls of job `id`.
+    pub(crate) fn has_fixed_duration(&self, scenario: &Scenario, id: JobId) -> bool {
+        let job = self.get(id);
+        job.call_time.is_some() || scenario.documents[job.document as usize].holding_time.is_some()
+    }
+
     /// Whether the facsimile sending job `id` resumes at the page where its last call dropped.
     pub(crate) fn caller_can_resume(&self, scenario: &Scenario, id: JobId) -> bool {
         scenario.facsimiles[self.get(id).facsimile.index()].resumes

@@ -69,7 +69,7 @@ impl Core<'_, '_> {
             // A server's log measures an incoming call from the answer.
             scenario::Direction::Incoming => (
                 self.faxes.new_incoming_job(&self.context, flow, facsimile, terminal, row.document),
-                if is_first { self.context.scenario.setup_time } else { Span::ZERO },
+                if is_first { self.context.scenario.ringing_time() } else { Span::ZERO },
             ),
         };
         self.faxes.get_mut(job).call_time = call_time.map(|time| time + setup_time);

@@ -187,7 +187,7 @@ impl Core<'_, '_> {
             site.waiting_for_line.set(self.context.now, waiting as u64);
         }
         let needs_turnarounds = (waiting != Some(0) || self.context.assumptions.has_queue)
-            && site.behaviour.turnaround_before_dial > Span::ZERO;
+            && site.behaviour.turnaround.before_dial.duration > Span::ZERO;
         if site.reorders_dials {
             self.index_job_of(server, input);
         }
@@ -393,12 +393,9 @@ impl SimEnvironment<'_> {
     /// Returns the server's view of its trunks, if its dials need a turnaround.
     fn admission(&self) -> Option<TurnaroundAdmission<'_>> {
         let Self { server, telephony, lines, dial_preparations, .. } = *self;
-        (self.behaviour.turnaround_before_dial > Span::ZERO).then_some(TurnaroundAdmission {
-            server,
-            telephony,
-            lines,
-            preparations: *dial_preparations,
-        })
+        (self.behaviour.turnaround.before_dial.duration > Span::ZERO).then_some(
+            TurnaroundAdmission { server, telephony, lines, preparations: *dial_preparations },
+        )
     }
 }
 

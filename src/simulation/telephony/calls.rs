@@ -257,7 +257,7 @@ impl Core<'_, '_> {
         self.servers[server].lines.count_assignment();
         let is_dialled = !matches!(source, ChannelSource::Continued(_));
         let (stage, first_stage_time) = if is_dialled {
-            first_stage(&self.servers, self.context.scenario, (server, line), remote)
+            first_stage(&self.servers, self.context.scenario, kind, (server, line), remote)
         } else {
             (CallStage::Connecting, GAP_BETWEEN_FAXES)
         };
@@ -390,7 +390,6 @@ impl Core<'_, '_> {
     /// Places the incoming call for job `id`, or queues the job if its facsimile is off or has no
     /// idle line.
     pub(crate) fn dial_from_facsimile(&mut self, id: JobId) {
-        let call_id = self.telephony.next_call_id();
         let facsimile = self.faxes.get(id).facsimile;
         let is_off = self.telephony.facsimiles[facsimile.index()].is_off;
         if is_off {
@@ -399,7 +398,24 @@ impl Core<'_, '_> {
         if is_off || !self.telephony.facsimiles[facsimile.index()].seize_line() {
             return self.telephony.facsimiles[facsimile.index()].waiting.push_back(id);
         }
+        // A stated or logged duration is spent on the server's line from the start.
+        let delay = self.context.scenario.time_until_ringing();
+        if delay == Span::ZERO || self.faxes.has_fixed_duration(self.context.scenario, id) {
+            return self.ring_at_site(id);
+        }
+        self.charge_time_to(id, Cause::Call);
+        self.context.queue.push(self.context.now + delay, SimEvent::Ring { job: id });
+    }
+
+    /// Offers the incoming call of job `id` to the servers. Its facsimile has seized a line for it.
+    pub(crate) fn ring_at_site(&mut self, id: JobId) {
+        let call_id = self.telephony.next_call_id();
+        let facsimile = self.faxes.get(id).facsimile;
         let remote = RemoteEnd::Facsimile(facsimile, true);
+        if self.telephony.facsimiles[facsimile.index()].is_off {
+            self.release_remote_line(remote, call_id);
+            return self.dial_from_facsimile(id);
+        }
         self.faxes.get_mut(id).dials += 1;
         let mut route = self.route_incoming_call(id);
         let Some((server, line)) = self.hunt(id, call_id, &mut route) else {
@@ -725,10 +741,12 @@ impl Telephony {
 fn first_stage(
     servers: &Servers<'_>,
     scenario: &Scenario,
+    kind: CallKind,
     (server, line): (ServerId, u32),
     remote: RemoteEnd,
 ) -> (CallStage, Span) {
-    let setup_time = scenario.setup_time;
+    let setup_time =
+        if kind == CallKind::Incoming { scenario.ringing_time() } else { scenario.setup_time };
     match remote {
         RemoteEnd::Absent => {
             let timing = servers[server].behaviour.call_timing;

@@ -83,7 +83,7 @@ impl TrunkPools {
 /// It plans for all lines at once if its dials begin with a turnaround, or if it tells a shared
 /// queue how many faxes it can take.
 pub(super) fn planned_calls(has_queue: bool, behaviour: &ServerBehaviour, lines: u32) -> u32 {
-    if has_queue || behaviour.turnaround_before_dial > Span::ZERO { lines } else { 1 }
+    if has_queue || behaviour.turnaround.before_dial.duration > Span::ZERO { lines } else { 1 }
 }
 
 /// Returns, for each trunk, the lowest index among the trunks that servers link it with.

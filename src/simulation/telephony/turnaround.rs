@@ -10,6 +10,7 @@ use crate::network::pstn::LineState;
 use crate::protocol::{CallEnd, Input};
 use crate::record::causes::Cause;
 use crate::record::events::{Annotation, TurnaroundEvent};
+use crate::scenario::sections::turnaround::HoldingTime;
 use crate::simulation::connections::Connection;
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::{Core, SimEvent};
@@ -60,7 +61,8 @@ impl Core<'_, '_> {
         job: JobId,
         batch: Option<Batch>,
     ) -> bool {
-        let duration = self.servers[server].behaviour.turnaround_before_dial;
+        let turnaround = self.servers[server].behaviour.turnaround.before_dial;
+        let duration = turnaround.for_fax(self.holding_time_of(job));
         if duration == Span::ZERO {
             return false;
         }
@@ -95,6 +97,10 @@ impl Core<'_, '_> {
         usable.min_by_key(|(id, it)| (it.started_at, *id)).map(|(id, _)| id)
     }
 
+    fn holding_time_of(&self, job: JobId) -> HoldingTime {
+        self.context.scenario.holding_time_of(self.faxes.get(job).document as usize)
+    }
+
     fn lacks_channels(&self, server: ServerId, job: JobId) -> bool {
         let channels = self.context.scenario.traffic[self.faxes.get(job).flow as usize].channels;
         self.telephony.trunks_are_full(server, channels)
@@ -103,12 +109,16 @@ impl Core<'_, '_> {
     /// Starts the turnaround after the finished `call` with ID `call_id`. Returns whether its line
     /// stays busy.
     pub(super) fn start_turnaround_after_call(&mut self, call: &Call, call_id: u32) -> bool {
+        if !matches!(call.kind, CallKind::Incoming | CallKind::Outgoing) {
+            return false;
+        }
+        let holding_time = self.holding_time_of(call.job());
         let site = &mut self.servers[call.server];
-        let after_sending = site.behaviour.turnaround_after_sending;
+        let after_sending = site.behaviour.turnaround.after_sending.for_fax(holding_time);
         if call.kind == CallKind::Outgoing && after_sending > Span::ZERO {
             site.lines.stop_answering_until(call.line, self.context.now + after_sending);
         }
-        let duration = site.behaviour.turnaround_after_receiving;
+        let duration = site.behaviour.turnaround.after_receiving.for_fax(holding_time);
         let is_needed = duration > Span::ZERO
             && call.kind == CallKind::Incoming
             && call.answered_at.is_some()

@@ -86,18 +86,21 @@ fn current_value(input: PlanningInput, scenario: &Scenario, expected_faxes: f64)
             scenario.traffic.iter().filter(|it| it.active).all(has_rate).then_some(expected_faxes)
         }
         _ if is_logged(input, scenario) => None,
-        // Scaling by 1 only tests whether a distribution can be scaled.
         PlanningInput::Pages => {
             common_value(documents.map(|it| match (&it.holding_time, &it.count) {
-                (None, Some(count)) => scale_distribution(count, 1.0).map(|_| count.mean()),
+                (None, Some(count)) => parametric_mean(count),
                 _ => None,
             }))
         }
-        PlanningInput::CallTime => common_value(documents.map(|it| {
-            let time = it.holding_time.as_ref()?;
-            scale_distribution(time, 1.0).map(|_| time.mean())
-        })),
+        PlanningInput::CallTime => {
+            common_value(documents.map(|it| parametric_mean(it.holding_time.as_ref()?)))
+        }
     }
+}
+
+/// Returns the mean of `distribution`, unless it is a list of observed values.
+fn parametric_mean(distribution: &Distribution) -> Option<f64> {
+    (!matches!(distribution, Distribution::Empirical { .. })).then(|| distribution.mean())
 }
 
 /// Returns whether a replayed fax takes `input` from its log, and so ignores that of its document.
@@ -126,7 +129,7 @@ fn applied_factor(input: PlanningInput, factor: f64, scenario: &Scenario) -> f64
 /// Multiplies `input` in `scenario` by `factor`.
 fn scale_input(input: PlanningInput, factor: f64, scenario: &mut Scenario) {
     let scale = |distribution: &mut Option<Distribution>| {
-        *distribution = distribution.as_ref().and_then(|it| scale_distribution(it, factor));
+        *distribution = distribution.as_ref().map(|it| it.scaled(factor));
     };
     match input {
         PlanningInput::Faxes => scenario.load *= factor,
@@ -143,25 +146,4 @@ fn scale_input(input: PlanningInput, factor: f64, scenario: &mut Scenario) {
 fn common_value(mut values: impl Iterator<Item = Option<f64>>) -> Option<f64> {
     let first = values.next()??;
     values.all(|value| value == Some(first)).then_some(first)
-}
-
-/// Returns `distribution` with its mean multiplied by `factor`; `None` for an empirical
-/// distribution. The mean of a geometric distribution is kept at 1 or more.
-fn scale_distribution(distribution: &Distribution, factor: f64) -> Option<Distribution> {
-    let mut scaled = distribution.clone();
-    match &mut scaled {
-        Distribution::Constant(value) => *value *= factor,
-        Distribution::Exponential { mean }
-        | Distribution::Erlang { mean, .. }
-        | Distribution::Hyperexponential { mean, .. }
-        | Distribution::Lognormal { mean, .. }
-        | Distribution::Weibull { mean, .. } => *mean *= factor,
-        Distribution::Geometric { mean } => *mean = (*mean * factor).max(1.0),
-        Distribution::Uniform { low, high } => {
-            *low *= factor;
-            *high *= factor;
-        }
-        Distribution::Empirical { .. } => return None,
-    }
-    Some(scaled)
 }

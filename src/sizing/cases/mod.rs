@@ -28,7 +28,6 @@ pub(crate) use self::error::CaseError;
 pub(crate) use self::moved_numbers::moved_numbers;
 pub(crate) use self::requirements::{Requirements, add_voice_targets};
 pub(crate) use self::work_peaks::WorkPeaks;
-use crate::engine::Distribution;
 use crate::experiment::outage::Outage;
 use crate::ids::Part;
 use crate::ordering::CompactSet;
@@ -72,19 +71,14 @@ pub(crate) const fn has_rate(traffic: &Traffic) -> bool {
     matches!(traffic.arrivals, Arrivals::Poisson { .. })
 }
 
-/// Scales the size of a batch, rounded up to whole faxes.
 fn scale_batch(traffic: &mut Traffic, factor: f64) -> Result<(), CaseError> {
-    const ROUNDING_ERROR: f64 = 1e-9;
-    match (&traffic.arrivals, &mut traffic.batch) {
-        (Arrivals::At { .. } | Arrivals::Renewal { .. }, Distribution::Constant(size))
-            if *size > 1.0 =>
-        {
-            *size = (*size * factor - ROUNDING_ERROR).ceil();
-            Ok(())
-        }
-        (Arrivals::Log(_), _) => Err(CaseError::UnscalableLog(traffic.name.clone())),
-        _ => Err(CaseError::UnscalableTraffic(traffic.name.clone())),
+    if traffic.scale_batches(factor) {
+        return Ok(());
     }
+    Err(match traffic.arrivals {
+        Arrivals::Log(_) => CaseError::UnscalableLog(traffic.name.clone()),
+        _ => CaseError::UnscalableTraffic(traffic.name.clone()),
+    })
 }
 
 /// Returns the first of each set of `cases` that differ only in names, and then the others.

@@ -1,7 +1,6 @@
 //! Generates a site's scenario from a few parameters, with defaults for those that the user omits.
 
 use std::fmt::Write as _;
-use std::iter::once;
 use std::path::Path;
 
 use clap::Args;
@@ -10,36 +9,15 @@ use toml::{Table, Value};
 use crate::cli::exit::{Exit, Failure};
 use crate::report::format;
 use crate::scenario::ScenarioWriter;
+use crate::scenario::sections::working_day::BUSY_HOUR_FRACTION;
 use crate::units::EventRate;
 use crate::units::spellings::{explain_comma, find_unit};
 use crate::words::by_count;
 
-/// The time from the start of a call until it is answered by a machine that picks up after one
-/// ring: the mean post-selection delay of a trunk call (5 s, ITU-T E.721), plus one ring cycle (5
-/// s, E.180). Analogue modems take longer: they wait 2 s for the dial tone and need 2 s to dial ten
-/// digits (modem registers S6 and S11).
-const SETUP_TIME: &str = "10 s";
-
-/// The traffic profile of a business day, as `(starting hour, percentage of the day's faxes)`.
-const HOURLY_PROFILE: [(u8, u64); 13] = [
-    (7, 2),
-    (8, 7),
-    (9, 12),
-    (10, 13),
-    (11, 12),
-    (12, 7),
-    (13, 8),
-    (14, 11),
-    (15, 11),
-    (16, 9),
-    (17, 5),
-    (18, 2),
-    (19, 1),
-];
 /// The pages per day that one line handles, by the rule of thumb of one line for each page per
 /// minute in the busy hour (R. Wildes, Rightsizing your fax server, Dialogic, 2018). That is 60
-/// pages in the busy hour, which has 13 % of the day's traffic in [`HOURLY_PROFILE`].
-const DAILY_PAGES_PER_LINE: f64 = 60.0 / 0.13;
+/// pages in the busy hour.
+const DAILY_PAGES_PER_LINE: f64 = 60.0 / BUSY_HOUR_FRACTION;
 const MAX_LINES_PER_SERVER: u32 = 10_000;
 /// The default mean number of pages per fax.
 const DEFAULT_PAGES: f64 = 2.0;
@@ -211,38 +189,14 @@ impl SiteParameters {
         comment += "\n`faxsim explain` prints every key with its value and source.";
         comment += "\nFor your own targets, add a line such as `targets = [\"calls.busy < 1 %\"]`.";
         writer.comment(&comment);
-        writer
-            .key("title", self.title())
-            .key_with_note(
-                "policy",
-                "conventional",
-                "standalone servers; \"hardened\" adds load sharing",
-            )
-            .key_with_note("start", "Mon 00:00", "day and time at which the run starts")
-            .key_with_note("length", "1 d", "simulated duration")
-            .key_with_note(
-                "setup-time",
-                SETUP_TIME,
-                "call setup: 5 s until ringing, plus one ring; about 14 s with analogue modems",
-            )
-            .key_with_note(
-                "assume-redundant",
-                vec!["lan"],
-                "`faxsim failover` does not fail these parts alone",
-            );
+        writer.key("title", self.title());
         if self.servers > 1 {
             writer.key_with_note(
                 "failover",
                 true,
-                "clients and incoming calls fail over to another server",
-            );
-            writer.table(&["settings", "hardened"]).key_with_note(
-                "ask-in-turn",
-                true,
-                "queued faxes take turns asking peers for a line, instead of each polling",
+                "clients and incoming calls fail over to another server (assumed)",
             );
         }
-        write_lan(&mut writer);
         self.write_servers(&mut writer);
         if let Some(channels) = self.channels {
             writer
@@ -250,26 +204,12 @@ impl SiteParameters {
                 .table(&["trunks", TRUNK_NAME])
                 .key_with_note("channels", channels, "SIP trunk channels or ISDN B channels");
         }
-        write_remote_machines(&mut writer);
         writer
-            .table(&["documents", "letter"])
-            .key_with_note(
-                "pages",
-                vec!["itu1", "itu4", "itu5"],
-                "ITU-T test charts: a letter, dense text, a technical paper",
-            )
-            .key("resolution", "fine");
-        if self.pages > 1.0 {
-            let geometric = Table::from_iter([("geometric".to_owned(), toml_number(self.pages))]);
-            writer.key_with_note(
-                "count",
-                geometric,
-                "mean page count; each page is drawn from the list",
-            );
-        } else {
-            writer.key_with_note("count", 1, "one page, drawn from the list");
-        }
-        let mut comment = "The daily traffic profile is an assumption: two peaks, with 13 % of the day's faxes in the busy hour."
+            .comment("All remote fax machines, as one group.")
+            .table(&["facsimiles", "remote"])
+            .key_with_note("busy", 0.05, "probability that the far end is busy (assumed)");
+        self.write_document(&mut writer);
+        let mut comment = "A rate per day follows an assumed working day, with 13 % of the faxes in the busy hour. For your own day, use `stages`."
             .to_owned();
         if self.received == 0 {
             comment += " Incoming faxes also occupy lines. To add them, copy this table and set from = \"remote\".";
@@ -288,7 +228,7 @@ impl SiteParameters {
                     "callers retry up to 3 times after a busy signal",
                 );
             }
-            writer.key("stages", arrival_stages(faxes)).key("every", "day");
+            writer.key("rate", format!("{faxes}/day"));
         }
         let first_server =
             if self.servers > 1 { format!("{SERVER_NAME}1") } else { SERVER_NAME.to_owned() };
@@ -303,6 +243,16 @@ impl SiteParameters {
             .key("at", "10:30")
             .key("repair-after", "4 h");
         writer.finish()
+    }
+
+    fn write_document(&self, writer: &mut ScenarioWriter) {
+        writer.table(&["documents", "letter"]).key_with_note("resolution", "fine", "(assumed)");
+        if self.pages <= 1.0 {
+            writer.key_with_note("count", 1, "pages per fax");
+        } else if self.pages.to_bits() != DEFAULT_PAGES.to_bits() {
+            let geometric = Table::from_iter([("geometric".to_owned(), toml_number(self.pages))]);
+            writer.key_with_note("count", geometric, "mean number of pages per fax");
+        }
     }
 
     /// Formats the commands to try next on the scenario file at `path`.
@@ -364,20 +314,7 @@ impl SiteParameters {
             (None, 1) => "PSTN lines",
             (None, _) => "PSTN lines per server",
         };
-        writer
-            .key_with_note("lines", lines_per_server, lines_note)
-            .key_with_note("disk", "20 GiB", "spool for faxes in progress (assumed)")
-            .key_with_note(
-                "imaging-rate",
-                "400 Mbit/s",
-                "rendering and encoding speed, in bitmap data (assumed)",
-            )
-            .key_with_note(
-                "turnaround-before-dial",
-                "10.5 s",
-                "modem reset, measured on HylaFAX 6.0.7 with iaxmodem; use your server's value",
-            )
-            .key_with_note("turnaround-after-receiving", "14.6 s", "from the same measurements");
+        writer.key_with_note("lines", lines_per_server, lines_note);
         for server in 1..=remainder {
             writer
                 .table(&["servers", &format!("{SERVER_NAME}{server}")])
@@ -386,51 +323,7 @@ impl SiteParameters {
     }
 }
 
-/// Writes a LAN, because the default of 10 Mbit/s would be the bottleneck of a large site.
-fn write_lan(writer: &mut ScenarioWriter) {
-    let note = "bandwidth between clients and servers (assumed)";
-    writer.table(&["lans", "lan"]).key_with_note("rate", "1 Gbit/s", note);
-}
-
-fn write_remote_machines(writer: &mut ScenarioWriter) {
-    writer
-        .comment("All remote fax machines, as one group.")
-        .table(&["facsimiles", "remote"])
-        .key_with_note("lines", 10_000, "enough that calls never compete for a remote line")
-        .key_with_note("modem", "14400 V.17", "")
-        .key("ecm", true)
-        .key("coding", "MMR")
-        .key_with_note("busy", 0.05, "probability that the far end is busy (assumed)");
-}
-
-/// Returns the hourly arrival rates for a day with a total of `faxes`.
-fn arrival_stages(faxes: u64) -> Vec<Value> {
-    let closing_hour = HOURLY_PROFILE[HOURLY_PROFILE.len() - 1].0 + 1;
-    let stage = |(hour, percent): (u8, u64)| {
-        let (whole, hundredths) = (faxes * percent / 100, faxes * percent % 100);
-        let rate = format!("{whole}.{hundredths:02}");
-        let rate = rate.trim_end_matches('0').trim_end_matches('.');
-        let keys = [("at", format!("{hour:02}:00")), ("rate", format!("{rate} /h"))];
-        Value::Table(
-            keys.map(|(key, value)| (key.to_owned(), Value::from(value))).into_iter().collect(),
-        )
-    };
-    HOURLY_PROFILE.into_iter().chain(once((closing_hour, 0))).map(stage).collect()
-}
-
 /// Converts `number` to a TOML value, as an integer if it has no fractional part.
 fn toml_number(number: f64) -> Value {
     if number.fract() == 0.0 { Value::from(number as i64) } else { Value::from(number) }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn profile_sums_to_100_percent_and_matches_rule_of_thumb() {
-        assert_eq!(HOURLY_PROFILE.iter().map(|(_, percent)| percent).sum::<u64>(), 100);
-        let busiest = HOURLY_PROFILE.iter().map(|(_, percent)| percent).max().unwrap();
-        assert!((DAILY_PAGES_PER_LINE * *busiest as f64 / 100.0 - 60.0).abs() < 1e-9);
-    }
 }

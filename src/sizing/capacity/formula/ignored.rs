@@ -43,7 +43,9 @@ pub(super) fn ignored_effects(
         (
             has_outgoing
                 && has_incoming
-                && behaviours.iter().any(|server| server.turnaround_after_sending > Span::ZERO),
+                && behaviours
+                    .iter()
+                    .any(|server| server.turnaround.after_sending.duration > Span::ZERO),
             "lines that answer no caller after sending",
         ),
         (has_outgoing && has_incoming, "the priority of queued faxes over callers"),

@@ -81,6 +81,9 @@ pub(crate) fn assumptions(
     if failures.iter().any(|failure| failure.impact.not_submitted > 0.0) {
         traffic += " Clients that are down submit none.";
     }
+    if scenario.notes.assumes_v34_share() {
+        traffic += " Half of the remote fax machines are assumed to have V.34.";
+    }
     let mut rows = vec![("Failures", sentences.join(" ")), ("Traffic", traffic)];
     let moved = changed
         .unwrap_or(findings.main())
@@ -174,7 +177,8 @@ fn describe_turnaround(scenario: &Scenario) -> String {
     let without: Vec<_> = without.map(|it| scenario.servers[it].name.clone()).collect();
     if without.is_empty() {
         let any_turnaround = |server: usize| {
-            turnaround(server).max(scenario.behaviour_of(server.into()).turnaround_after_sending)
+            turnaround(server)
+                .max(scenario.behaviour_of(server.into()).turnaround.after_sending.duration)
         };
         let longest = servers.map(any_turnaround).max().unwrap_or(Span::ZERO);
         let longest = format::short_span(longest.as_secs_f64());
