@@ -221,7 +221,7 @@ def generate_site(seed: int) -> str:
     """Returns a scenario with 2 to 4 servers, the first of them busy. Half have a dead modem."""
     generator = random.Random(seed)
     server_count = generator.randint(2, 4)
-    text = f'seed = {seed}\nlength = "20 min"\n'
+    text = f'equipment = "1993"\nseed = {seed}\nlength = "20 min"\n'
     for number in range(1, server_count + 1):
         lines = generator.randint(1, 2)
         if number == 1:

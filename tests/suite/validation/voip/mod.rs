@@ -53,10 +53,14 @@ fn simulated(cell: &Row, traffic: &str) -> CellResult {
         burst => format!("loss-burst = '{burst} ms'"),
     };
     let modem = if field("rate") == "14400" { "14400 V.17" } else { "9600 V.29" };
-    let coding = if field("ecm") == "1" { "ecm = true, coding = 'MMR'" } else { "coding = 'MR'" };
+    let coding = match field("ecm") {
+        "1" => "ecm = true, coding = 'MMR'",
+        _ => "ecm = false, coding = 'MR'",
+    };
+    // spandsp adds no delays to those of T.30.
     let text = format!(
         "rules = 'conventional'\nlength = '30 d'\n\
-         servers.fax = {{ lines = 10, tries = 1, storage = '10 GiB', imaging-rate = '1 Gbit/s' }}\n\
+         servers.fax = {{ lines = 10, tries = 1, call-timing = 'minimal' }}\n\
          facsimiles.far = {{ lines = 10, modem = '{modem}', {coding} }}\n\
          pages.page = {{ raw = '500000 B', mh = '{bytes} B', mr = '{bytes} B', mmr = '{bytes} B' }}\n\
          documents.letter = {{ pages = ['page'], count = {pages}, resolution = 'fine' }}\n\
