@@ -1,7 +1,4 @@
 //! Compares the calls around a crash: their times, the pages that they carry, and each job's end.
-//!
-//! The rig submits its faxes on the server itself. These runs therefore have an ideal LAN, because
-//! a second of upload time can decide in which page a crash strikes.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -10,7 +7,10 @@ use std::path::PathBuf;
 use assert_cmd::Command;
 use serde_json::Value as Json;
 
-use super::experiment::{Experiment, read, rows};
+use super::comparison::Pair;
+use super::defaults::Row;
+use super::experiment::{Experiment, Preset, SERVER, read, rows};
+use super::published::{count, link};
 use crate::support::{doc_figures, programs, repository};
 
 const CALIBRATION: [&str; 6] =
@@ -32,6 +32,8 @@ struct JobCalls {
     /// The pages of each call that no crash of the server cut. HylaFAX logs no others.
     pages: Vec<u32>,
     is_sent: bool,
+    /// The end of its last call.
+    hang_up: f64,
 }
 
 /// The outbound faxes by job ID, and the number of inbound faxes that arrived.
@@ -57,9 +59,15 @@ impl CrashRun {
     /// Reads the recording. Each outbound fax of these runs has a number of its own.
     fn measured(&self) -> Course {
         let mut course = Course::default();
-        for row in rows(&self.events).filter(|row| row[1] == "dial") {
+        for row in rows(&self.events).filter(|row| ["dial", "end"].contains(&row[1])) {
             let index = self.experiment.faxes.iter().position(|fax| fax.number == row[3]).unwrap();
-            course.jobs.entry(index + 1).or_default().dials.push(row[0].parse().unwrap());
+            let job = course.jobs.entry(index + 1).or_default();
+            let at = row[0].parse().unwrap();
+            if row[1] == "dial" {
+                job.dials.push(at);
+            } else {
+                job.hang_up = at;
+            }
         }
         for row in rows(&read(&self.folder.join("xferfaxlog"))) {
             if row[1] == "SEND" {
@@ -73,15 +81,14 @@ impl CrashRun {
         course
     }
 
-    /// Simulates the run with the further options `set`.
-    fn simulated(&self, set: &[&str]) -> Course {
+    /// Simulates the run with `preset` and the further options `set`.
+    fn simulated(&self, preset: Preset, set: &[&str]) -> Course {
         let folder = tempfile::tempdir().unwrap();
         let faxsim = |command: &str| {
             let mut faxsim = Command::from_std(programs::faxsim());
-            faxsim.arg(command).arg(&self.experiment.scenario);
+            faxsim.arg(command).arg(&self.experiment.scenario).args(preset.options(&[SERVER]));
             let early_dial = self.folder.ends_with(EARLY_DIAL.0).then_some(EARLY_DIAL.1);
-            let options = ["fax.profile=hylafax", "lans.lan.ideal=true"].into_iter();
-            for option in options.chain(early_dial).chain(set.iter().copied()) {
+            for option in early_dial.iter().chain(set) {
                 faxsim.args(["--set", option]);
             }
             faxsim
@@ -96,6 +103,21 @@ impl CrashRun {
     fn as_predicted(&self) -> Course {
         let file = |name: &str| read(&self.folder.join(name));
         self.read_prediction(&file("prediction.txt"), &file("prediction.xferfaxlog"))
+    }
+
+    /// Returns the mean time from submission to hang-up of the faxes that both sides sent.
+    fn mean_completion_time(&self, predicted: &Course) -> Pair<f64> {
+        let mut total = Pair { measured: 0.0, predicted: 0.0 };
+        let mut faxes = 0.0;
+        for (id, job) in &self.measured().jobs {
+            if job.is_sent && predicted.jobs[id].is_sent {
+                let submitted = self.experiment.faxes[id - 1].at;
+                total.measured += job.hang_up - submitted;
+                total.predicted += predicted.jobs[id].hang_up - submitted;
+                faxes += 1.0;
+            }
+        }
+        Pair { measured: total.measured / faxes, predicted: total.predicted / faxes }
     }
 
     /// Combines the times in a Chrome trace with the pages in faxsim's log.
@@ -121,6 +143,7 @@ impl CrashRun {
             }
             job.dials.push(seconds("ts"));
             job.is_sent = is_complete;
+            job.hang_up = end;
         }
         course
     }
@@ -129,6 +152,10 @@ impl CrashRun {
 impl Course {
     fn job(&mut self, id: &str) -> &mut JobCalls {
         self.jobs.get_mut(&id.parse().unwrap()).unwrap()
+    }
+
+    fn sent(&self) -> usize {
+        self.jobs.values().filter(|job| job.is_sent).count()
     }
 
     /// Returns the largest difference between the times of a dial here and in `other`, or `None` if
@@ -164,7 +191,7 @@ fn all_runs() -> impl Iterator<Item = CrashRun> {
 #[test]
 fn the_profile_reproduces_the_dials_pages_and_ends_around_each_crash() {
     for run in all_runs() {
-        let (measured, simulated) = (run.measured(), run.simulated(&[]));
+        let (measured, simulated) = (run.measured(), run.simulated(Preset::Profile, &[]));
         let name = run.folder.display();
         assert!(measured.agrees_with(&simulated), "{name}:\n{measured:?}\n{simulated:?}");
     }
@@ -178,9 +205,26 @@ fn each_crash_key_of_the_profile_is_needed() {
         "fax.turnaround-after-restart=0 s",
         "fax.keeps-retry-times=false",
     ] {
-        let disagrees = |run: CrashRun| !run.measured().agrees_with(&run.simulated(&[option]));
+        let disagrees =
+            |run: CrashRun| !run.measured().agrees_with(&run.simulated(Preset::Profile, &[option]));
         assert!(all_runs().any(disagrees), "{option}");
     }
+}
+
+/// Returns the rows of the table of the defaults.
+pub(super) fn rows_of_defaults() -> Vec<Row> {
+    let mut rows = Vec::new();
+    for name in VALIDATION {
+        let run = CrashRun::load("validation", name);
+        let predicted = run.simulated(Preset::Defaults, &[]);
+        rows.push(Row {
+            run: link(&run.folder),
+            delivered: count(Pair { measured: run.measured().sent(), predicted: predicted.sent() }),
+            mean: run.mean_completion_time(&predicted),
+            mean_of_1993: run.mean_completion_time(&run.simulated(Preset::Of1993, &[])),
+        });
+    }
+    rows
 }
 
 #[test]
@@ -194,19 +238,20 @@ fn published_hylafax_crashes() {
         for name in names {
             let run = CrashRun::load(kind, name);
             let measured = run.measured();
-            let predicted =
-                if kind == "validation" { run.as_predicted() } else { run.simulated(&[]) };
-            let jobs = || measured.jobs.values();
-            let dials: usize = jobs().map(|job| job.dials.len()).sum();
-            let sent =
-                format!("{} of {}", jobs().filter(|job| job.is_sent).count(), jobs().count());
+            let predicted = if kind == "validation" {
+                run.as_predicted()
+            } else {
+                run.simulated(Preset::Profile, &[])
+            };
+            let dials: usize = measured.jobs.values().map(|job| job.dials.len()).sum();
+            let sent = format!("{} of {}", measured.sent(), measured.jobs.len());
             let verdict = match measured.largest_dial_error(&predicted) {
                 Some(_) if dials == 0 => "agree | ".to_owned(),
                 Some(error) => format!("agree | {error:.1} s"),
                 None => "differ | ".to_owned(),
             };
             let title = &run.experiment.title;
-            let link = format!("[{name}](../tests/hylafax/{kind}/{name}/scenario.toml)");
+            let link = link(&run.folder);
             writeln!(table, "| {link} | {title} | {dials} | {sent} | {verdict} |").unwrap();
         }
         let (page, table) = match kind {

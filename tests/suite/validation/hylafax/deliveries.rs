@@ -2,6 +2,7 @@
 //!
 //! Each fax of such a run has a number of its own, which identifies it on any server.
 
+use std::ffi::OsStr;
 use std::path::Path;
 
 use serde_json::Value as Json;
@@ -52,7 +53,7 @@ pub(super) fn read_recording(folder: &Path, servers: &[&'static str]) -> Vec<Del
 }
 
 /// Simulates `scenario` with the further `options`, and returns its Chrome trace.
-pub(super) fn simulate(scenario: &Path, options: &[&str]) -> String {
+pub(super) fn simulate(scenario: &Path, options: &[impl AsRef<OsStr>]) -> String {
     let mut faxsim = programs::faxsim();
     faxsim.arg("trace").arg(scenario).args(["--format", "chrome"]);
     let output = faxsim.args(options).output().unwrap();

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value as Json;
 
-use crate::support::programs;
+use super::deliveries;
 
 /// One row of a scenario's `traffic`.
 pub(super) struct Fax {
@@ -33,12 +33,33 @@ pub(super) struct Timeline {
     pub(super) hang_ups: Vec<Option<f64>>,
 }
 
-/// The server's settings in a simulation.
+/// The source of the values that a scenario does not state.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Profile {
-    Default,
-    HylaFax,
+pub(super) enum Preset {
+    /// `profile = "hylafax"`.
+    Profile,
+    Defaults,
+    /// `equipment = "1993"`, without a profile.
+    Of1993,
 }
+
+impl Preset {
+    /// Returns the options that select the preset for a scenario with these `servers`.
+    pub(super) fn options(self, servers: &[&str]) -> Vec<String> {
+        let profile = if self == Self::Profile { "hylafax" } else { "none" };
+        let mut options = Vec::new();
+        for server in servers {
+            options.push(format!("--set={server}.profile={profile}"));
+        }
+        if self == Self::Of1993 {
+            options.push("--set=equipment=1993".to_owned());
+        }
+        options
+    }
+}
+
+/// The name of the server in an experiment that has only one.
+pub(super) const SERVER: &str = "fax";
 
 /// A call in faxsim's trace or in the exchange's log.
 struct Call {
@@ -129,19 +150,12 @@ impl Experiment {
     }
 
     /// Simulates the experiment.
-    pub(super) fn predicted(&self, profile: Profile) -> Timeline {
-        let mut command = programs::faxsim();
-        command.arg("trace").arg(&self.scenario).args(["--format", "chrome"]);
-        if profile == Profile::HylaFax {
-            command.args(["--set", "fax.profile=hylafax"]);
-        }
-        let output = command.output().unwrap();
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-        self.read_trace(&String::from_utf8(output.stdout).unwrap(), profile)
+    pub(super) fn predicted(&self, preset: Preset) -> Timeline {
+        self.read_trace(&deliveries::simulate(&self.scenario, &preset.options(&[SERVER])), preset)
     }
 
     /// Reads the calls in a Chrome trace, which has one event per line.
-    pub(super) fn read_trace(&self, trace: &str, profile: Profile) -> Timeline {
+    pub(super) fn read_trace(&self, trace: &str, preset: Preset) -> Timeline {
         let mut timeline = Timeline { dials: Vec::new(), hang_ups: vec![None; self.faxes.len()] };
         let mut lines = BTreeMap::<u64, Vec<Call>>::new();
         for event in trace.lines().filter(|event| event.contains(r#""ph":"X""#)) {
@@ -155,13 +169,13 @@ impl Experiment {
             if span["args"]["end"] == "not dialled" {
                 continue;
             }
-            // Each fax has its own span. Under the profile a line pauses between calls, so a span
-            // that follows without a gap belongs to the same call.
+            // Each fax has its own span. Only the profile puts several faxes in one call. Its lines
+            // pause between calls, so a span that follows without a gap belongs to the same call.
             let calls = lines.entry(span["tid"].as_u64().unwrap()).or_default();
             let continues = |call: &Call| {
                 call.number == fax.number && call.hang_up.is_some_and(|at| start < at + 1e-3)
             };
-            if profile == Profile::Default || !calls.last().is_some_and(continues) {
+            if preset != Preset::Profile || !calls.last().is_some_and(continues) {
                 calls.push(Call { number: fax.number.clone(), hang_up: None, delivered: vec![] });
                 if !fax.is_inbound {
                     timeline.dials.push((start, fax.number.clone()));

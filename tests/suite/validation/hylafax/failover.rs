@@ -4,8 +4,10 @@ use std::fmt::{self, Write as _};
 use std::path::PathBuf;
 
 use super::comparison::Pair;
+use super::defaults::Row;
 use super::deliveries::{self, Delivery, MAX_RIG_DELAY_SECONDS, take_delivery};
-use super::experiment::{Experiment, read};
+use super::experiment::{Experiment, Preset, read};
+use super::published::{count, link};
 use crate::support::{doc_figures, repository};
 
 const CRASH: &str = "v-pair-crash";
@@ -46,6 +48,11 @@ impl PairRun {
     /// Compares the recording with a simulation that has the further `options`.
     fn compare(&self, options: &[&str]) -> Failover {
         self.compare_with_trace(&deliveries::simulate(&self.experiment.scenario, options))
+    }
+
+    fn compare_with_preset(&self, preset: Preset) -> Failover {
+        let options = preset.options(&SERVERS);
+        self.compare_with_trace(&deliveries::simulate(&self.experiment.scenario, &options))
     }
 
     /// Compares the recording with the prediction that was saved before the run.
@@ -229,6 +236,26 @@ fn the_recordings_reject_other_failover_settings() {
     }
 }
 
+/// Returns the rows of the table of the defaults, for the faxes submitted during each outage.
+pub(super) fn rows_of_defaults() -> Vec<Row> {
+    let mut rows = Vec::new();
+    for name in VALIDATION {
+        let run = PairRun::load(name);
+        let failover = run.compare_with_preset(Preset::Defaults);
+        let delivered = Pair {
+            measured: failover.during_outage().filter(|fax| fax.measured.is_some()).count(),
+            predicted: failover.during_outage().filter(|fax| fax.predicted.is_some()).count(),
+        };
+        rows.push(Row {
+            run: link(&run.folder),
+            delivered: count(delivered),
+            mean: failover.mean_completion_time(),
+            mean_of_1993: run.compare_with_preset(Preset::Of1993).mean_completion_time(),
+        });
+    }
+    rows
+}
+
 #[test]
 #[ignore = "checks the docs"]
 fn published_hylafax_failover() {
@@ -243,7 +270,7 @@ fn published_hylafax_failover() {
         let (count, mean) = (failover.during_outage().count(), failover.mean_completion_time());
         let address_moves_at = deliveries::time_of_last(&run.events, "takes-address", "backup");
         let cells = [
-            format!("[{name}](../tests/hylafax/validation/{name}/scenario.toml)"),
+            link(&run.folder),
             run.experiment.title.clone(),
             format!("{:.1} s", address_moves_at - failover.fault_at),
             format!(

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 use super::comparison::Comparison;
-use super::experiment::{Experiment, Profile};
+use super::experiment::{Experiment, Preset};
 use crate::support::repository;
 
 #[test]
@@ -22,7 +22,7 @@ fn a_real_server_does_what_faxsim_predicts() {
     let comparison = Comparison {
         experiment: &experiment,
         measured: experiment.measured(&folder),
-        predicted: experiment.predicted(Profile::HylaFax),
+        predicted: experiment.predicted(Preset::Profile),
     };
     println!("{comparison}");
     assert!(comparison.dials_agree() && comparison.times_agree(), "see {}", folder.display());

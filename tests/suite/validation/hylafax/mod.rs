@@ -1,11 +1,12 @@
 //! Compares faxsim with a real HylaFAX. The rig in `tests/hylafax` stages a scenario on real servers and
 //! records the calls; these tests simulate the same scenario and compare it with the recording.
 //!
-//! The profile's constants were taken from the runs in `calibration/`. The runs in `validation/`
-//! were made afterwards. `docs/accuracy.md` has the results.
+//! The constants of the profile and the defaults were taken from the runs in `calibration/`. The runs
+//! in `validation/` were made afterwards. `docs/accuracy.md` has the results.
 
 mod comparison;
 mod crashes;
+mod defaults;
 mod deliveries;
 mod experiment;
 mod failover;
@@ -18,7 +19,7 @@ mod sharing;
 use std::path::PathBuf;
 
 use comparison::Comparison;
-use experiment::{Experiment, Profile};
+use experiment::{Experiment, Preset};
 
 use crate::support::repository;
 
@@ -46,11 +47,11 @@ impl RecordedRun {
         Self { experiment: Experiment::load(&folder.join("scenario.toml")), folder }
     }
 
-    fn compare(&self, profile: Profile) -> Comparison<'_> {
+    fn compare(&self, preset: Preset) -> Comparison<'_> {
         Comparison {
             experiment: &self.experiment,
             measured: self.experiment.measured(&self.folder),
-            predicted: self.experiment.predicted(profile),
+            predicted: self.experiment.predicted(preset),
         }
     }
 
@@ -60,7 +61,7 @@ impl RecordedRun {
         Comparison {
             experiment: &self.experiment,
             measured: self.experiment.measured(&self.folder),
-            predicted: self.experiment.read_trace(&trace, Profile::HylaFax),
+            predicted: self.experiment.read_trace(&trace, Preset::Profile),
         }
     }
 }
@@ -69,7 +70,7 @@ impl RecordedRun {
 fn the_profile_reproduces_the_times_of_the_calibration_runs() {
     for name in TIMED {
         let run = RecordedRun::load("calibration", name);
-        let comparison = run.compare(Profile::HylaFax);
+        let comparison = run.compare(Preset::Profile);
         assert!(comparison.times_agree(), "{comparison}");
         let dials = comparison.pair(|timeline| timeline.dials.len());
         assert_eq!(dials.predicted, dials.measured, "{comparison}");
@@ -80,22 +81,22 @@ fn the_profile_reproduces_the_times_of_the_calibration_runs() {
 fn the_profile_reproduces_the_dials_of_the_calibration_runs() {
     for name in RETRIED {
         let run = RecordedRun::load("calibration", name);
-        let comparison = run.compare(Profile::HylaFax);
+        let comparison = run.compare(Preset::Profile);
         assert!(comparison.dials_agree(), "{comparison}");
     }
 }
 
 #[test]
-fn every_calibration_run_fails_without_the_profile() {
+fn every_calibration_run_fails_with_the_equipment_of_1993() {
     for name in TIMED {
         let run = RecordedRun::load("calibration", name);
-        let comparison = run.compare(Profile::Default);
+        let comparison = run.compare(Preset::Of1993);
         assert!(comparison.time_to_finish().error() < -3.0, "{comparison}");
         assert!(!comparison.times_agree(), "{comparison}");
     }
     for name in RETRIED {
         let run = RecordedRun::load("calibration", name);
-        let comparison = run.compare(Profile::Default);
+        let comparison = run.compare(Preset::Of1993);
         assert!(!comparison.dials_agree(), "{comparison}");
     }
 }
@@ -114,7 +115,7 @@ fn errors_in_the_validation_runs_do_not_grow() {
     };
     for name in VALIDATION {
         let run = RecordedRun::load("validation", name);
-        let (now, before) = (run.compare(Profile::HylaFax), run.compare_as_predicted());
+        let (now, before) = (run.compare(Preset::Profile), run.compare_as_predicted());
         for (error, seen) in errors(&now).into_iter().zip(errors(&before)) {
             assert!(error.abs() <= seen.abs() + 2.0, "{error:+.1} %, was {seen:+.1} %: {now}");
         }

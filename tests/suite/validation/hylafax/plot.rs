@@ -10,7 +10,7 @@ use crate::support::doc_figures::STYLE;
 pub(super) struct Panel {
     pub(super) title: &'static str,
     pub(super) with_profile: Vec<Pair<f64>>,
-    pub(super) without_profile: Vec<Pair<f64>>,
+    pub(super) with_defaults: Vec<Pair<f64>>,
     /// With the profile, in a run whose pages were not sent whole.
     pub(super) chopped: Vec<Pair<f64>>,
 }
@@ -18,11 +18,7 @@ pub(super) struct Panel {
 impl Panel {
     /// Returns the CSS class and the dots of each series, from back to front.
     fn series(&self) -> [(&str, &[Pair<f64>]); 3] {
-        [
-            ("without", &self.without_profile),
-            ("chopped", &self.chopped),
-            ("with", &self.with_profile),
-        ]
+        [("without", &self.with_defaults), ("chopped", &self.chopped), ("with", &self.with_profile)]
     }
 }
 
@@ -45,7 +41,7 @@ pub(super) fn draw(panels: &[Panel]) -> String {
 <rect class="background" width="100%" height="100%"/>
 <circle class="with" cx="64" cy="16" r="3"/><text x="74" y="20">with profile = "hylafax"</text>
 <circle class="chopped" cx="254" cy="16" r="3"/><text x="264" y="20">the same, run with chopped pages</text>
-<circle class="without" cx="504" cy="16" r="3"/><text x="514" y="20">without a profile</text>
+<circle class="without" cx="504" cy="16" r="3"/><text x="514" y="20">with the defaults</text>
 <path class="exact" d="M644 16h20"/><text x="670" y="20">exact prediction</text>
 "#
     );

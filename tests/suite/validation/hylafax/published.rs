@@ -1,12 +1,14 @@
 //! The plot and the tables in `docs/accuracy.md`.
 
+use std::path::Path;
+
 use super::comparison::{Comparison, Pair};
-use super::experiment::Profile;
+use super::experiment::Preset;
 use super::plot::{self, Panel};
 use super::{CHOPPED, RETRIED, RecordedRun, TIMED, VALIDATION};
 use crate::support::{doc_figures, repository};
 
-const PAGE: &str = "docs/accuracy.md";
+pub(super) const PAGE: &str = "docs/accuracy.md";
 
 fn calibration_runs() -> Vec<RecordedRun> {
     TIMED.iter().chain(&RETRIED).map(|name| RecordedRun::load("calibration", name)).collect()
@@ -16,13 +18,29 @@ fn validation_runs() -> Vec<RecordedRun> {
     VALIDATION.iter().map(|name| RecordedRun::load("validation", name)).collect()
 }
 
-fn seconds_and_error(time: Pair<f64>) -> String {
+/// Returns a link from [`PAGE`] to the scenario of the run in `folder`.
+pub(super) fn link(folder: &Path) -> String {
+    let name = folder.file_name().unwrap().display();
+    let path = folder.strip_prefix(repository()).unwrap().display();
+    format!("[{name}](../{path}/scenario.toml)")
+}
+
+pub(super) fn seconds_and_error(time: Pair<f64>) -> String {
     unless_nan(time.measured, |measured| format!("{measured:.0} s, {:+.1} %", time.error()))
 }
 
 /// Shows the predicted count only where it differs.
-fn count(Pair { measured, predicted }: Pair<usize>) -> String {
+pub(super) fn count(Pair { measured, predicted }: Pair<usize>) -> String {
     if measured == predicted { measured.to_string() } else { format!("{measured} ({predicted})") }
+}
+
+/// Shows the delivered faxes, by direction if the experiment has both.
+pub(super) fn delivered(comparison: &Comparison<'_>) -> String {
+    let outbound = count(comparison.delivered(false));
+    if comparison.experiment.indices(true).is_empty() {
+        return outbound;
+    }
+    format!("{outbound} out, {} in", count(comparison.delivered(true)))
 }
 
 fn unless_nan(value: f64, format: impl Fn(f64) -> String) -> String {
@@ -32,28 +50,20 @@ fn unless_nan(value: f64, format: impl Fn(f64) -> String) -> String {
 fn table(runs: &[RecordedRun], compare: impl Fn(&RecordedRun) -> Comparison<'_>) -> String {
     let rows = runs.iter().map(|run| {
         let comparison = compare(run);
-        let mut delivered = count(comparison.delivered(false));
-        if !run.experiment.indices(true).is_empty() {
-            delivered = format!("{delivered} out, {} in", count(comparison.delivered(true)));
-        }
-        let unprofiled = run.compare(Profile::Default).mean_completion_time().error();
-        let name = run.folder.file_name().unwrap().display();
-        let folder = run.folder.strip_prefix(repository()).unwrap().display();
         let cells = [
-            format!("[{name}](../{folder}/scenario.toml)"),
+            link(&run.folder),
             run.experiment.title.clone(),
             count(comparison.pair(|timeline| timeline.dials.len())),
-            delivered,
+            delivered(&comparison),
             seconds_and_error(comparison.time_to_finish()),
             seconds_and_error(comparison.mean_completion_time()),
             unless_nan(comparison.fax_by_fax_error(), |error| format!("{error:.1} %")),
-            unless_nan(unprofiled, |error| format!("{error:+.0} %")),
         ];
         format!("| {} |\n", cells.join(" | "))
     });
     let header = "| Run | Experiment | Dials | Delivered | Time to finish, error \
-                  | Mean completion time, error | Fax by fax | Mean without the profile |\n\
-                  |---|---|--:|--:|--:|--:|--:|--:|\n";
+                  | Mean completion time, error | Fax by fax |\n\
+                  |---|---|--:|--:|--:|--:|--:|\n";
     rows.fold(header.to_owned(), |table, row| table + &row)
 }
 
@@ -68,14 +78,14 @@ fn panel(
             panel.chopped.extend(compare(run).completion_times());
         } else {
             panel.with_profile.extend(compare(run).completion_times());
-            panel.without_profile.extend(run.compare(Profile::Default).completion_times());
+            panel.with_defaults.extend(run.compare(Preset::Defaults).completion_times());
         }
     }
     panel
 }
 
 fn compare_today(run: &RecordedRun) -> Comparison<'_> {
-    run.compare(Profile::HylaFax)
+    run.compare(Preset::Profile)
 }
 
 #[test]

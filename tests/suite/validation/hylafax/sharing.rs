@@ -6,9 +6,11 @@ use std::fmt::{self, Write as _};
 use std::path::PathBuf;
 
 use super::comparison::Pair;
+use super::defaults::{self, Row};
 use super::deliveries::{self, Delivery, MAX_RIG_DELAY_SECONDS, take_delivery};
-use super::experiment::{Experiment, read, rows};
+use super::experiment::{Experiment, Preset, read, rows};
 use super::gain_plot::{self, Bars};
+use super::published::{count, link, seconds_and_error};
 use crate::support::{doc_figures, repository};
 
 const CALIBRATION: &str = "calibration/c-share";
@@ -69,11 +71,18 @@ impl GroupRun {
         self.compare(policy, &deliveries::simulate(&self.experiment.scenario, options))
     }
 
+    /// Compares the recording under `policy` with a simulation under that policy and `preset`.
+    fn compare_with_preset(&self, policy: &str, preset: Preset) -> Outcome {
+        let mut options = preset.options(&SERVERS);
+        options.push(format!("--policy={policy}"));
+        self.compare(policy, &deliveries::simulate(&self.experiment.scenario, &options))
+    }
+
     /// Compares both recordings with today's model.
     fn gain(&self) -> Gain {
         Gain {
-            alone: self.compare_with_simulation(ALONE, &["--policy", ALONE]),
-            sharing: self.compare_with_simulation(SHARING, &["--policy", SHARING]),
+            alone: self.compare_with_preset(ALONE, Preset::Profile),
+            sharing: self.compare_with_preset(SHARING, Preset::Profile),
         }
     }
 
@@ -202,6 +211,18 @@ fn the_gain_of_load_sharing_meets_every_limit() {
 }
 
 #[test]
+fn the_defaults_predict_the_mean_alone_and_with_sharing() {
+    for name in VALIDATION {
+        let run = GroupRun::load(name);
+        for policy in [ALONE, SHARING] {
+            let outcome = run.compare_with_preset(policy, Preset::Defaults);
+            let error = outcome.mean_completion_time().error();
+            assert!(error.abs() <= defaults::MAX_MEAN_ERROR_PERCENT, "{name}, {policy}\n{outcome}");
+        }
+    }
+}
+
+#[test]
 fn every_recording_of_load_sharing_rejects_servers_that_work_alone() {
     for name in VALIDATION {
         let outcome = GroupRun::load(name).compare_with_simulation(SHARING, &["--policy", ALONE]);
@@ -224,8 +245,28 @@ fn the_recordings_reject_other_ways_to_share_the_load() {
     }
 }
 
-fn seconds_and_error(time: Pair<f64>) -> String {
-    format!("{:.0} s, {:+.1} %", time.measured, time.error())
+/// Returns the rows of the table of the defaults: each experiment under each policy.
+pub(super) fn rows_of_defaults() -> Vec<Row> {
+    let mut rows = Vec::new();
+    for name in VALIDATION {
+        let run = GroupRun::load(name);
+        for (policy, label) in [(ALONE, "alone"), (SHARING, "with sharing")] {
+            let outcome = run.compare_with_preset(policy, Preset::Defaults);
+            let delivered = Pair {
+                measured: outcome.measured.sent.iter().sum(),
+                predicted: outcome.predicted.sent.iter().sum(),
+            };
+            rows.push(Row {
+                run: format!("{}, {label}", link(&run.folder)),
+                delivered: count(delivered),
+                mean: outcome.mean_completion_time(),
+                mean_of_1993: run
+                    .compare_with_preset(policy, Preset::Of1993)
+                    .mean_completion_time(),
+            });
+        }
+    }
+    rows
 }
 
 fn counts(summary: Summary) -> String {
@@ -244,9 +285,8 @@ fn published_hylafax_load_sharing() {
     for name in VALIDATION {
         let run = GroupRun::load(name);
         let gain = run.gain_as_predicted();
-        let short_name = run.folder.file_name().unwrap().display();
         let cells = [
-            format!("[{short_name}](../tests/hylafax/{name}/scenario.toml)"),
+            link(&run.folder),
             run.experiment.title.clone(),
             seconds_and_error(gain.alone.mean_completion_time()),
             seconds_and_error(gain.sharing.mean_completion_time()),
