@@ -296,7 +296,7 @@ impl<'a> ClusterLayout<'a> {
 /// A protocol's assumptions about its environment, and the invariants that it guarantees.
 ///
 /// The defaults describe decentralised servers, transport sessions that report their outcome, and
-/// clients that track their jobs and fail over.
+/// clients that track their jobs.
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -311,9 +311,6 @@ pub struct Assumptions {
     ///
     /// [`Output::Accept`]: super::Output::Accept
     pub clients_know_jobs: bool,
-    /// Client failover: a terminal uses the first server in its list that accepts jobs. If `false`,
-    /// it always uses the first server in the list.
-    pub clients_go_on: bool,
     /// A client that resubmits a document, which some server has already received in full, sets
     /// [`Header::round`](super::Header::round) to 1.
     pub clients_mark_resubmissions: bool,
@@ -463,7 +460,6 @@ impl Assumptions {
     pub const DEFAULT: Self = Self {
         sessions_tell: true,
         clients_know_jobs: true,
-        clients_go_on: true,
         clients_mark_resubmissions: false,
         clients_look: false,
         accepts_at_once: false,

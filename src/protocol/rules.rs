@@ -102,8 +102,6 @@ impl Rules {
         Assumptions {
             sessions_tell: !is_from_patent,
             clients_know_jobs: !is_from_patent,
-            // Clients fail over to another server.
-            clients_go_on: is_hardened,
             // Clients poll for received faxes.
             clients_look: matches!(self, Self::Conventional),
             accepts_at_once: !is_hardened,

@@ -634,8 +634,7 @@ impl NetworkState<'_, '_> {
                 peers.filter(|&it| self.can_store_on(server, it) && self.works(Part::Unit(it)));
             if self.reaches(lan, server) { referrals.map(takes).fold(0.0, f64::max) } else { 0.0 }
         };
-        let known = if assumptions.clients_go_on { servers } else { &servers[..1] };
-        let acting = known.iter().map(|&server| self.reactions.acting_server(server));
+        let acting = servers.iter().map(|&server| self.reactions.acting_server(server));
         let seen = |server| self.seen_state(lan, server);
         let listed = acting.min_by_key(|&server| Reverse(seen(server))).unwrap_or(servers[0]);
         if scenario.failover && seen(listed) != SeenState::Ready {

@@ -101,9 +101,8 @@ impl<'r, 's> ServerChoice<'r, 's> {
             .unwrap_or(listed)
     }
 
-    /// Returns the first of the best servers in the list of `owner`, or just its first if the policy
-    /// has no such lists. An ideal pool extends the list to all servers. A standby that has taken
-    /// over counts in its primary's place.
+    /// Returns the first of the best servers in the list of `owner`. An ideal pool extends the list
+    /// to all servers. A standby that has taken over counts in its primary's place.
     #[inline]
     pub(super) fn listed_server(self, owner: TerminalId) -> ServerId {
         let (servers, context) = (&self.run.servers, &self.run.context);
@@ -114,8 +113,8 @@ impl<'r, 's> ServerChoice<'r, 's> {
         }
         let candidates = match servers.dispatcher() {
             Some(dispatcher) => dispatcher.servers_starting_with(listed).collect(),
-            None if context.assumptions.clients_go_on => listed.clone(),
-            None => return first,
+            None if listed.len() == 1 => return first,
+            None => listed.clone(),
         };
         let acting = candidates.into_iter().map(|server| servers.acting_server(server));
         acting.min_by_key(|&server| Reverse(self.state_of(server))).unwrap_or(first)
@@ -163,8 +162,7 @@ impl<'r, 's> ServerChoice<'r, 's> {
     #[inline]
     pub(super) fn is_stranded(self, server: ServerId, id: JobId) -> bool {
         let (servers, context) = (&self.run.servers, &self.run.context);
-        let has_list = context.assumptions.clients_go_on
-            && context.scenario.terminals[self.client.index()].servers.len() > 1;
+        let has_list = context.scenario.terminals[self.client.index()].servers.len() > 1;
         let is_about_to_leave =
             (context.scenario.failover || has_list) && self.state_of(server) == SeenState::Ready;
         !(is_about_to_leave || servers[server].accepts_jobs() && self.reaches(server))

@@ -54,8 +54,6 @@ impl SharedQueueSettings {
 /// Returns the policy's assumptions about its environment.
 pub(crate) const fn assumptions(settings: &SharedQueueSettings) -> Assumptions {
     Assumptions {
-        // Clients do not fail over to another server.
-        clients_go_on: false,
         // A server may let a fax expire only if the queue has never had it.
         clients_mark_resubmissions: true,
         peers_are_mutual: true,

@@ -218,9 +218,8 @@ section! {
         count: Option<u32> = integer(1, 10_000), optional;
         /// The client's LAN. Default: that of its server.
         lan: Name<LanId> = name(), filled;
-        /// The server that the client uses, and without `failover` the only one. With the policy `hardened` it can be a failover
-        /// list: if the first is down or drained, the client uses the next available one. Default:
-        /// the only server.
+        /// The server that the client uses, or a failover list: it uses the first that is up,
+        /// reachable and not drained. Without `failover`, it uses no others. Default: the only server.
         server: Vec<Name<ServerId>> = one_or_many(name::<ServerId>()), filled;
         /// The server or load balancer whose number is dialled for the client's incoming faxes.
         /// Default: its own server.

@@ -25,15 +25,14 @@ impl Core<'_, '_> {
     /// A terminal that is not configured to poll is assumed to learn of the document immediately.
     pub(crate) fn on_document_received(&mut self, id: JobId) {
         let terminal = self.faxes.get(id).terminal;
-        // `search_every` is the polling interval.
-        let terminal_polls =
-            self.context.scenario.terminals[terminal.index()].search_every.is_some();
+        let client = &self.context.scenario.terminals[terminal.index()];
+        let terminal_polls = client.search_every.is_some();
         // `clients_look` means that the protocol does not notify clients. `Cause::Reader`
         // attributes the fax's time to the wait for its recipient's request.
         match (self.context.assumptions.clients_look, terminal_polls) {
             (true, false) => self.notify_terminal(id, None),
             (true, true) => {
-                if self.context.scenario.failover {
+                if self.context.scenario.failover || client.servers.len() > 1 {
                     self.faxes.diverted.insert((terminal, id));
                 }
                 self.charge_time_to(id, Cause::Reader);

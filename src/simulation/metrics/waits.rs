@@ -176,9 +176,8 @@ impl<'r, 's> WaitFacts<'r, 's> {
         let (context, servers) = (&self.0.context, &self.0.servers);
         let listed =
             &context.scenario.terminals[self.0.faxes.get(job).submitted_for.index()].servers;
-        let known = if context.assumptions.clients_go_on { listed } else { &listed[..1] };
         let mut permitted: Vec<_> =
-            known.iter().map(|&server| servers.acting_server(server)).collect();
+            listed.iter().map(|&server| servers.acting_server(server)).collect();
         if context.assumptions.one_dispatcher {
             permitted.extend(servers.ids());
         } else if context.scenario.failover {

@@ -1,5 +1,6 @@
 //! Load balancers, standby servers, failure domains and redundant networks.
 
+mod client_lists;
 mod errors;
 mod failure_domains;
 mod load_balancers;
