@@ -49,7 +49,7 @@ pub(super) fn total_traffic(scenario: &Scenario) -> Option<(f64, f64)> {
     analytic_load(scenario, lines).map(|offered| (offered.erlang, offered.calls))
 }
 
-/// Returns whether, under the scenario's policy, faxes wait in a single unbounded queue for all
+/// Returns whether, under the scenario's policy, faxes wait in a single queue for all
 /// servers.
 pub(super) fn has_shared_queue(scenario: &Scenario) -> bool {
     let policy = scenario.rules_of(scenario.rules);

@@ -276,12 +276,14 @@ pub struct ClusterLayout<'a> {
     pub(crate) domains: &'a [Vec<ServerId>],
     /// The number of lines of each remote fax machine. Empty if unknown.
     pub(crate) destination_lines: &'a [u32],
+    /// The servers whose failed calls change the priority of a fax.
+    pub(crate) reprioritising: &'a [ServerId],
 }
 
 impl<'a> ClusterLayout<'a> {
     /// Creates a layout from the server configurations and each terminal's home server.
     pub const fn new(servers: &'a [ServerSetup], homes: &'a [ServerId]) -> Self {
-        Self { servers, homes, domains: &[], destination_lines: &[] }
+        Self { servers, homes, domains: &[], destination_lines: &[], reprioritising: &[] }
     }
 
     /// Returns the number of failure domains whose loss takes the disks of both servers with it.

@@ -73,7 +73,7 @@ pub use message::{
 pub use options::{Delivery, WaitsAt, WhenCongested};
 pub use parts::{Part, Parts};
 pub use retries::RetryPolicy;
-pub(crate) use retries::{FailedAttempts, FaxAttempts};
+pub(crate) use retries::{FailedAttempts, FaxAttempts, priority_after_failure};
 pub use rules::{PatentSettings, RankedSettings, Rules};
 pub use setup::ServerSetup;
 pub(crate) use truncation::OfferLimits;

@@ -46,6 +46,23 @@ impl RetryPolicy {
     }
 }
 
+/// Faxes with a higher priority value are bulk faxes.
+const LAST_NORMAL_PRIORITY: u8 = 190;
+/// Retries never move a fax out of its band of this many priority values.
+const PRIORITY_BAND: u8 = 16;
+
+/// Returns a fax's priority after a failed call, by the rule of HylaFAX's
+/// `faxQueueApp::sendJobDone`.
+pub(crate) const fn priority_after_failure(priority: u8) -> u8 {
+    if priority > LAST_NORMAL_PRIORITY {
+        priority.saturating_add(1)
+    } else if priority.is_multiple_of(PRIORITY_BAND) {
+        priority
+    } else {
+        priority - 1
+    }
+}
+
 /// Counts the failed calls of one job.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
@@ -120,5 +137,13 @@ mod tests {
         assert_eq!(retry_delays(&[Busy, NoAnswer, Busy]), [180, 300, 0]);
         assert_eq!(retry_delays(&[Busy, Broken, NoAnswer]), [180, 60, 0]);
         assert_eq!(retry_delays(&[Broken, Broken]), [60, 0]);
+    }
+
+    #[test]
+    fn retries_keep_a_normal_fax_in_its_band_and_demote_a_bulk_fax() {
+        for first in 0..=u8::MAX {
+            let last = (0..300).fold(first, |priority, _| priority_after_failure(priority));
+            assert_eq!(last, if first > 190 { 255 } else { first / 16 * 16 }, "from {first}");
+        }
     }
 }

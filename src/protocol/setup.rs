@@ -30,6 +30,15 @@ pub struct ServerSetup {
     pub retries: RetryPolicy,
 }
 
+/// Returns the capacity of one queue for all `servers`, or `None` if any of them has no limit.
+pub(super) fn total_waiting_room(servers: &[ServerSetup]) -> Option<usize> {
+    let mut total = 0_usize;
+    for server in servers {
+        total = total.saturating_add(server.waiting_room? as usize);
+    }
+    Some(total)
+}
+
 impl Hash for ServerSetup {
     /// Hashes only the ID. A setup never changes, so the ID is enough to tell the servers' setups
     /// apart.

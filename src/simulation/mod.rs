@@ -741,7 +741,10 @@ fn build_nodes(scenario: &Scenario, rules: &Rules, setups: &[ServerSetup]) -> Ve
     let domains = scenario.disks_by_domain();
     let destination_lines: Vec<_> =
         scenario.facsimiles.iter().map(|facsimile| facsimile.lines).collect();
+    let mut reprioritising: Vec<_> = setups.iter().map(|setup| setup.id).collect();
+    reprioritising.retain(|&server| scenario.behaviour_of(server).retry_changes_priority);
     rules.nodes(&ClusterLayout {
+        reprioritising: &reprioritising,
         domains: &domains,
         destination_lines: &destination_lines,
         ..ClusterLayout::new(setups, &home_servers)

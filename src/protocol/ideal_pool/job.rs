@@ -41,6 +41,9 @@ pub(super) struct OutboundFax {
     pub(super) failures: FailedAttempts,
     /// Whether the fax expired during a call. It then times out if that call fails.
     pub(super) expired_during_call: bool,
+    /// Whether the fax may wait for a line even if the queue is full, because it has waited for this
+    /// attempt already, or is redialled at once.
+    pub(super) has_place: bool,
     pub(super) phase: OutboundPhase,
 }
 

@@ -19,6 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::ids::{JobId, ServerId, TerminalId};
+use crate::protocol::setup::total_waiting_room;
 use crate::protocol::{
     Assumptions, ClusterLayout, DispatcherAction, Input, Message, Node, NodeView, Outbox, Output,
     Part, Protocol, RetryPolicy, ServerSetup, Timer,
@@ -41,6 +42,8 @@ pub(crate) struct Dispatcher {
     conversion_queue: BTreeSet<(u8, JobId)>,
     /// Jobs waiting for a line, as (priority, job). Non-empty only while no usable line is idle.
     line_queue: BTreeSet<(u8, JobId)>,
+    /// The most jobs that may wait for a line, or `None` for no limit.
+    waiting_room: Option<usize>,
 }
 
 /// The dispatcher's record of one server.
@@ -149,6 +152,7 @@ impl Dispatcher {
             receiving: BTreeMap::new(),
             conversion_queue: BTreeSet::new(),
             line_queue: BTreeSet::new(),
+            waiting_room: total_waiting_room(setups),
         }
     }
 

@@ -37,6 +37,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                     to,
                     failures: FailedAttempts::default(),
                     expired_during_call: false,
+                    has_place: false,
                     phase,
                 })
             }
@@ -115,6 +116,21 @@ impl<O: Outbox> DispatcherStep<'_, O> {
             self.pool.line_queue.insert(job.queue_key());
         }
         self.assign_lines();
+        if self.pool.waits_for_line(id) {
+            self.take_place_or_reject(id);
+        }
+    }
+
+    /// Rejects a fax that has found no line, if it overfills the queue.
+    fn take_place_or_reject(&mut self, id: JobId) {
+        let is_overfull =
+            self.pool.waiting_room.is_some_and(|room| self.pool.line_queue.len() > room);
+        let Some(outbound) = self.outbound(id) else { return };
+        if is_overfull && !outbound.has_place {
+            self.finish(id, CallResult::NoLine);
+        } else {
+            outbound.has_place = true;
+        }
     }
 
     /// Dials queued faxes for as long as some server may have an idle line.
@@ -174,6 +190,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
             CallEnd::Complete | CallEnd::Unconfirmed => self.finish(id, CallResult::Sent),
             _ if has_expired => self.finish(id, CallResult::TimedOut),
             CallEnd::NotDialled | CallEnd::UnitFailed | CallEnd::Broken => {
+                outbound.has_place |= end != CallEnd::NotDialled;
                 self.enqueue_for_line(id);
                 self.arm_timers(id);
             }
@@ -193,6 +210,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
             return self.finish(id, result);
         };
         outbound.phase = OutboundPhase::WaitingToRedial(server_id);
+        outbound.has_place = false;
         self.put(server_id, Output::Arm { timer: Timer::Redial(id), span: retry_delay });
         self.arm_timers(id);
     }

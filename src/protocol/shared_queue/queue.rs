@@ -16,6 +16,8 @@ use super::SharedQueueSettings;
 use super::history::JobHistory;
 use super::index::{CachedIndex, QueueIndex, QueuePlace};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::protocol::retries::priority_after_failure;
+use crate::protocol::setup::total_waiting_room;
 use crate::protocol::{
     CallResult, ClusterLayout, FailedAttempts, HandoverId, HandoverSide, Header, Input, JobOptions,
     Medium, Message, Node, NodeView, Outbox, Output, Request, RetryPolicy, ServerSetup, Timer,
@@ -29,6 +31,12 @@ pub(crate) struct QueueNode {
     /// The number of calls that each remote fax machine can take at once. Empty if unknown.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     destination_lines: Vec<u32>,
+    /// The most jobs that may wait for a line, or `None` for no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    waiting_room: Option<usize>,
+    /// The servers whose failed calls change the priority of a fax.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    reprioritising: Vec<ServerId>,
     /// The servers that have been given a fax, in the order in which they last got or ended one.
     #[serde(default)]
     recently_used: Vec<ServerId>,
@@ -159,6 +167,8 @@ impl QueueNode {
         Self {
             servers: layout.servers.iter().map(new_record).collect(),
             destination_lines: layout.destination_lines.to_vec(),
+            waiting_room: total_waiting_room(layout.servers),
+            reprioritising: layout.reprioritising.to_vec(),
             recently_used: Vec::new(),
             jobs: BTreeMap::new(),
             waiting: BTreeSet::new(),
@@ -455,14 +465,23 @@ impl<O: Outbox> QueueStep<'_, O> {
 
     // Assigning jobs to servers.
 
-    /// Queues a job for any server, including those that have failed to send it.
+    /// Queues a job for any server, including those that have failed to send it. A job that has
+    /// just become due is rejected if it finds neither a free line nor a place in the queue.
     fn enqueue(&mut self, id: JobId) {
         let Some(outbound) = self.outbound_job_mut(id) else { return };
-        if matches!(outbound.phase, SendPhase::Waiting | SendPhase::WaitingToDial(_)) {
-            outbound.options.deferred = false;
-            outbound.failed_servers.clear();
-            self.set_phase(id, SendPhase::Waiting);
-            self.assign_waiting_jobs();
+        let has_place = match outbound.phase {
+            SendPhase::Waiting => true,
+            SendPhase::WaitingToDial(_) => false,
+            SendPhase::Assigned { .. } | SendPhase::Finished(_) => return,
+        };
+        outbound.options.deferred = false;
+        outbound.failed_servers.clear();
+        self.set_phase(id, SendPhase::Waiting);
+        self.assign_waiting_jobs();
+        let is_overfull =
+            self.queue.waiting_room.is_some_and(|room| self.queue.waiting.len() > room);
+        if is_overfull && !has_place && !self.index.has_free_lines() && self.queue.is_waiting(id) {
+            self.finish(id, CallResult::NoLine);
         }
     }
 
@@ -615,7 +634,11 @@ impl<O: Outbox> QueueStep<'_, O> {
             return self.finish(id, result);
         }
         let retries = self.queue.servers[home].retries;
+        let changes_priority = self.queue.reprioritising.contains(&from);
         let Some(outbound) = self.outbound_job_mut(id) else { return };
+        if changes_priority {
+            outbound.options.priority = priority_after_failure(outbound.options.priority);
+        }
         match outbound.failures.record(result, &retries) {
             None => self.finish(id, result),
             Some(span) if outbound.is_stored => {

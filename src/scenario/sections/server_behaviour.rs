@@ -34,8 +34,7 @@ section! {
         /// to remote machines with one line. Ignored by `shared-queue`.
         hold_number_during_retry: bool = boolean(), default "false";
         /// Whether each failed call moves a fax one `priority` step ahead, at most to a multiple
-        /// of 16. A bulk fax, with a priority above 190, moves one step back instead. Ignored by
-        /// `shared-queue`.
+        /// of 16. A bulk fax, with a priority above 190, moves one step back instead.
         retry_changes_priority: bool = boolean(), default "false";
         /// Retry limit when a person answers (`person-answers`). Default: `dials`.
         dials_to_person: Option<u32> = integer(1, 1_000), optional;

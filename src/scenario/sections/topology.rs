@@ -106,7 +106,7 @@ section! {
         pub(crate) own_lines: u32 = integer(0, 10_000), default "0";
         /// Maximum backlog of faxes waiting for a line. A further fax is rejected at once, unless
         /// the policy is `patent` and a peer that was asked can queue it. Default: unlimited.
-        /// Ignored by `shared-queue` and `ideal-pool`.
+        /// The one queue of `shared-queue` or `ideal-pool` holds the sum over all servers.
         pub(crate) waiting_room: Option<u32> = integer(0, 1_000_000), optional;
         /// Size of its spool disk.
         pub storage: Octets = quantity("1 B", "1000000 GiB"), default r#""20 GiB""#;

@@ -12,23 +12,6 @@ use crate::protocol::{Input, Part, Timer};
 use crate::simulation::servers::Servers;
 use crate::simulation::{Context, Core, FollowUp};
 
-/// Faxes with a higher priority value are bulk faxes.
-const LAST_NORMAL_PRIORITY: u8 = 190;
-/// Retries never move a fax out of its band of this many priority values.
-const PRIORITY_BAND: u8 = 16;
-
-/// Returns a fax's priority after a failed call, by the rule of HylaFAX's
-/// `faxQueueApp::sendJobDone`.
-pub(crate) const fn priority_after_failure(priority: u8) -> u8 {
-    if priority > LAST_NORMAL_PRIORITY {
-        priority.saturating_add(1)
-    } else if priority.is_multiple_of(PRIORITY_BAND) {
-        priority
-    } else {
-        priority - 1
-    }
-}
-
 /// An index of the faxes in a node's queue for a line.
 #[derive(Debug, Default)]
 pub(crate) struct LineWaiters {
@@ -141,18 +124,5 @@ pub(super) fn dial_waiting_faxes_for(
     let waiters = servers.line_waiters(server).by_number.range(range);
     for job in waiters.map(|&(_, job)| job).collect::<Vec<_>>() {
         context.follow_ups.push_back(FollowUp::DialOutOfTurn(server, job));
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn retries_keep_a_normal_fax_in_its_band_and_demote_a_bulk_fax() {
-        for first in 0..=u8::MAX {
-            let last = (0..300).fold(first, |priority, _| priority_after_failure(priority));
-            assert_eq!(last, if first > 190 { 255 } else { first / 16 * 16 }, "from {first}");
-        }
     }
 }

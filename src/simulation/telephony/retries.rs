@@ -4,11 +4,10 @@
 
 use super::call_history::EndedCall;
 use super::calls::{Call, RemoteEnd};
-use super::dial_order::priority_after_failure;
 use crate::ids::{JobId, ServerId};
 use crate::network::facsimile::Modem;
 use crate::protocol::{Assumptions, CallResult, RetryPolicy};
-use crate::protocol::{CallEnd, Timer};
+use crate::protocol::{CallEnd, Timer, priority_after_failure};
 use crate::record::causes::{Cause, FailureReason};
 use crate::scenario::CrashRecovery;
 use crate::simulation::Core;

@@ -10,6 +10,7 @@ mod no_harm;
 pub(super) mod patent_sequences;
 mod policy_rules;
 mod selection_strategies;
+mod single_queue;
 mod systems;
 mod takeover;
 mod takeover_cost;
