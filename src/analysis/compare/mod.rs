@@ -420,8 +420,10 @@ impl Study {
     }
 
     /// Returns the paragraphs that follow the tables. They may be empty.
-    pub(crate) fn remarks(&self, runs: &StudyRuns<'_>) -> [String; 2] {
-        let warning = self.queue_warning.as_ref().map(|warning| format!("{warning}\n"));
-        [self.busy_signals.format_notes(runs), warning.unwrap_or_default()]
+    pub(crate) fn remarks(&self, runs: &StudyRuns<'_>) -> [String; 3] {
+        let ignored_keys = Scenario::ignored_keys_note(&self.design.all_scenarios());
+        let [ignored_keys, queues] = [ignored_keys, self.queue_warning.clone()]
+            .map(|warning| warning.map(|text| text + "\n").unwrap_or_default());
+        [ignored_keys, self.busy_signals.format_notes(runs), queues]
     }
 }

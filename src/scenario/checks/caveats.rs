@@ -50,6 +50,7 @@ impl Scenario {
         add_new(&mut warnings, located.iter().map(|warning| warning.message().to_owned()));
         add_new(&mut warnings, variations.iter().copied().filter_map(Self::availability_warning));
         add_new(&mut warnings, variations.iter().copied().filter_map(Self::heartbeat_warning));
+        warnings.extend(Self::ignored_keys_note(variations));
         warnings
     }
 

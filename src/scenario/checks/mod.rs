@@ -3,6 +3,7 @@
 
 mod availability_warning;
 pub(super) mod caveats;
+mod ignored_keys;
 pub(super) mod notes;
 mod unusable;
 pub(super) mod validation;

@@ -11,6 +11,9 @@ pub(super) fn print(scenario: &Scenario) {
     if let Some(warning) = queue_warning(scenario, [scenario.rules]) {
         screen::print_message(&format!("note: {warning}"));
     }
+    if let Some(note) = Scenario::ignored_keys_note(&[scenario]) {
+        screen::print_message(&format!("note: {note}"));
+    }
     note_missing_single_numbers(scenario);
     note_monitoring_cost(scenario);
     note_overloaded_lans(scenario);

@@ -3,6 +3,7 @@
 mod caveats;
 mod examples;
 mod first_drafts;
+mod ignored_keys;
 mod limits;
 mod new;
 mod next_steps;
