@@ -4,7 +4,8 @@ The model covers outgoing faxes without failures, where messages and rendering t
 It must stay independent of faxsim's code, so that the two do not share a bug.
 
 The manual leaves some details open. Those marked "Observed" follow faxsim's output, and those
-marked "Assumed" are the model's own reading.
+marked "Assumed" are the model's own reading. One rule is not independent: the times at which the
+queued faxes of `hardened` ask again were taken from faxsim's code.
 
 A server's number is its index in the list of servers. Times are in seconds, unless a name ends
 in `_ns`: `ranked` computes in whole nanoseconds, so that equal costs tie exactly.
@@ -20,6 +21,8 @@ from functools import partial
 SECOND_NS = 1_000_000_000
 DEFAULT_PRIORITY = 127
 ASK_AGAIN_AFTER = 60.0
+# Under `hardened`, a long queue asks about as often as this number of faxes would.
+ASKING_FAXES = 10
 GOSSIP_EVERY = 30.0
 
 
@@ -35,6 +38,14 @@ class Fax:
     tie_breaker: int | None = None
     sender: int | None = None
     wait: float | None = None
+    # While it is queued under `hardened`: when it next asks the peers, and the intervals it skips.
+    asks_at: float | None = None
+    skipped_intervals: int = 0
+
+
+def first_in(queue: list[Fax]) -> Fax:
+    """Returns the next fax of a queue, by priority and then age."""
+    return min(queue, key=lambda fax: (fax.priority, fax.submitted))
 
 
 @dataclass
@@ -193,7 +204,7 @@ class Simulation:
         elif name in ("patent", "hardened"):
             self.place(fax, self.negotiate(fax))
             if name == "hardened":
-                self.schedule(ASK_AGAIN_AFTER, partial(self.ask_again, fax))
+                self.follow_inquiry(fax)
         else:
             raise ValueError(f"the model has no policy named {name!r}")
 
@@ -206,7 +217,8 @@ class Simulation:
             if server.idle_lines:
                 idle_lines[number] = server.idle_lines
         if not idle_lines:
-            self.shared_queue.append(fax)
+            if self.has_shared_queue_space():
+                self.shared_queue.append(fax)
         elif self.policy.name == "shared-queue":
             costs = {number: -count for number, count in idle_lines.items()}
             self.dial(fax, self.cheapest(fax, costs))
@@ -215,6 +227,15 @@ class Simulation:
         else:
             first_in_file = min(idle_lines)
             self.dial(fax, first_in_file)
+
+    def has_shared_queue_space(self) -> bool:
+        """Returns whether the shared queue is shorter than the sum of the waiting rooms."""
+        places = 0
+        for server in self.servers:
+            if server.waiting_room is None:
+                return True
+            places += server.waiting_room
+        return len(self.shared_queue) < places
 
     # Overflow without negotiation
 
@@ -306,17 +327,36 @@ class Simulation:
             return self.select(fax, with_space)
         return fax.home
 
+    def follow_inquiry(self, fax: Fax) -> None:
+        """Decides which fax asks next under `hardened`, after `fax` has asked the peers."""
+        home = self.servers[fax.home]
+        if fax in home.queue:
+            is_first = fax is first_in(home.queue)
+            fax.skipped_intervals = 0 if is_first else (len(home.queue) - 1) // ASKING_FAXES
+            self.ask_after(ASK_AGAIN_AFTER * (1 + fax.skipped_intervals), fax)
+        elif fax.sender is not None:
+            self.let_first_ask(home)
+
+    def let_first_ask(self, server: Server) -> None:
+        """Makes the first fax in a server's queue, if any, ask the peers at once."""
+        if server.queue:
+            self.ask_after(0, first_in(server.queue))
+
+    def ask_after(self, delay: float, fax: Fax) -> None:
+        """Sets the time at which a fax next asks the peers, in place of any earlier setting."""
+        fax.asks_at = self.now + delay
+        self.schedule(delay, partial(self.ask_again, fax))
+
     def ask_again(self, fax: Fax) -> None:
         """Moves a fax that still waits at its own server to a peer's line, or asks again later."""
         home = self.servers[fax.home]
-        if fax not in home.queue:
+        if fax not in home.queue or fax.asks_at != self.now:
             return
         offers = [peer for peer in self.peers_to_ask(home) if self.servers[peer].spare_lines]
         if offers:
             home.queue.remove(fax)
             self.dial(fax, self.select(fax, offers))
-        else:
-            self.schedule(ASK_AGAIN_AFTER, partial(self.ask_again, fax))
+        self.follow_inquiry(fax)
 
     def peers_to_ask(self, home: Server) -> list[int]:
         """Returns the peers that `home` asks for an offer, in random order."""
@@ -383,14 +423,19 @@ class Simulation:
         self.servers[server_number].busy_lines += 1
         fax.sender = server_number
         fax.wait = self.now - fax.submitted
-        self.schedule(fax.duration, partial(self.hang_up, server_number))
+        self.schedule(fax.duration, partial(self.hang_up, fax, server_number))
 
-    def hang_up(self, server_number: int) -> None:
-        """Ends a call, and gives its line to the next waiting fax by priority and then age."""
+    def hang_up(self, sent: Fax, server_number: int) -> None:
+        """Ends a call, and gives its line to the next waiting fax."""
         server = self.servers[server_number]
         server.busy_lines -= 1
         queue = server.queue or self.shared_queue
         if queue:
-            fax = min(queue, key=lambda waiting: (waiting.priority, waiting.submitted))
+            fax = first_in(queue)
             queue.remove(fax)
             self.dial(fax, server_number)
+        if self.policy.name == "hardened":
+            if server.queue and first_in(server.queue).skipped_intervals:
+                self.let_first_ask(server)
+            if sent.home != server_number:
+                self.let_first_ask(self.servers[sent.home])

@@ -18,7 +18,6 @@ import random
 import subprocess
 import sys
 import tempfile
-from collections import defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -73,15 +72,6 @@ class Site:
 
 
 @dataclass(frozen=True)
-class Source:
-    """The properties that the faxes of one `[[traffic]]` table share."""
-
-    home: int
-    duration: float
-    priority: int
-
-
-@dataclass(frozen=True)
 class Results:
     """The sender of each fax that faxsim dialled, and the end of every fax, by job number."""
 
@@ -126,6 +116,11 @@ def generate_site(seed: int) -> Site:
         call_time_ns=generator.choice([20, 60, 90]) * SECOND_NS,
         hand_over_time_ns=generator.choice([0, 5, 15, 30]) * SECOND_NS,
     )
+
+    # With equal durations, calls could end at the same instant, and only the nanoseconds that
+    # faxsim's messages take would decide which comes first.
+    for fax in faxes:
+        fax.duration = round(fax.duration + generator.uniform(0, 0.1), 6)
     return Site(servers, faxes, ranked)
 
 
@@ -211,11 +206,8 @@ def scenario_toml(site: Site, policy: Policy) -> str:
     parts = [settings_toml(policy, site.ranked)]
     for number, server in enumerate(site.servers):
         parts.append(server_toml(number, server))
-    times_by_source: defaultdict[Source, list[float]] = defaultdict(list)
-    for fax in site.faxes:
-        times_by_source[Source(fax.home, fax.duration, fax.priority)].append(fax.submitted)
-    for number, source in enumerate(times_by_source):
-        parts.append(traffic_toml(number, source, times_by_source[source]))
+    for number, fax in enumerate(site.faxes):
+        parts.append(traffic_toml(number, fax))
     return "\n".join(parts)
 
 
@@ -268,20 +260,19 @@ diagnosis-time = "0 s"
     return text
 
 
-def traffic_toml(number: int, source: Source, times: list[float]) -> str:
-    """Returns the tables of a traffic source and its document."""
-    submissions = [f"{time} s" for time in times]
+def traffic_toml(number: int, fax: Fax) -> str:
+    """Returns the tables of a fax's traffic source and its document."""
     return f"""\
 [documents.d{number}]
 pages = ["dot"]
-holding-time = "{source.duration} s"
+holding-time = "{fax.duration} s"
 
 [[traffic]]
-from = "c{source.home}"
+from = "c{fax.home}"
 documents = "d{number}"
-priority = {source.priority}
+priority = {fax.priority}
 expires-after = "1 d"
-at = {json.dumps(submissions)}
+at = "{fax.submitted} s"
 """
 
 
