@@ -24,6 +24,7 @@ use super::syntax::reader::ScenarioReader;
 use super::syntax::section::{Section, section};
 use super::syntax::spelling;
 use super::syntax::tree::{self, Node, Table, Value};
+use crate::migrate;
 use crate::ordering::CompactMap;
 use crate::protocol::{OfferRanking, SelectionStrategy};
 use crate::record::revision::REVISION;
@@ -229,6 +230,7 @@ impl ActionLog {
         let mut header = tree::parse(&source_for(&text[..header_end]))?;
         let source = source_for(text);
         spelling::use_older_keys(&mut header, &super::DESCRIPTION, &source)?;
+        migrate::scenario::drop_removed_setting(&mut header, &[]);
         let revision = take_revision(&mut header, &source)?;
         Ok(Self { source, header, revision, lines })
     }
@@ -450,7 +452,6 @@ call job 1   # the first
             give_up_after: span,
             keep_pages: span,
             mutant: Some(Mutant::LeaseIgnored),
-            ask_in_turn: true,
             waits_at: WaitsAt::ShortestQueue,
             accept_one_copy: true,
             fencing: crate::protocol::Fencing::Strict,

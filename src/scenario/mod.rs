@@ -88,6 +88,7 @@ pub(crate) use syntax::writer::ScenarioWriter;
 pub(crate) use variants::ScenarioFile;
 
 use crate::image::PageImage;
+use crate::migrate;
 use calendar::Clock;
 use logs::cache::{LogCache, SharedLogs};
 use logs::inline_logs;
@@ -264,6 +265,7 @@ fn read_tree(
     defaults::add_missing_entities(&mut root);
     custom_strategies::add_tables_for_overrides(&mut root, overrides);
     overrides::apply(&mut root, &DESCRIPTION, overrides, &source)?;
+    let removed_setting = migrate::scenario::drop_removed_setting(&mut root, &overrides.set);
     defaults::remove_clients_of_standbys(&mut root);
     // An override may have replaced a whole list of tables.
     names::assign_default_names(&mut root);
@@ -288,7 +290,9 @@ fn read_tree(
     limits::check_groups(&root, &source)?;
     let (expanded, groups) = groups::expand(inlined.as_ref().map_or(&root, |(_, root)| root));
     let reader = build_reader(&source, &expanded, groups, &logs)?;
-    let scenario = Scenario::read(&expanded, &reader)?;
+    let mut scenario = Scenario::read(&expanded, &reader)?;
+    scenario.notes.removed_setting = removed_setting
+        .map(|location| source.error_at(&location, migrate::scenario::REMOVED_SETTING_NOTE));
     scenario.design.check_names(&root, &reader)?;
     Ok(LoadedScenario {
         scenario,

@@ -78,7 +78,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// leave this out: all that can follow is the verdict "cut off" at the peer, which a heartbeat
     /// timeout there yields with far fewer states.
     pub(super) fn report_missing_heartbeats(&mut self, peer: ServerId) {
-        if *self.settings != self.settings.with_uniform_durations() {
+        if !self.settings.is_timeless() {
             self.send_path_message(peer, PathMessage::MissingHeartbeats);
         }
     }

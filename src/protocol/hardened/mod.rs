@@ -87,15 +87,11 @@ pub use settings::{Fencing, HardenedSettings};
 
 /// A fax server that runs the `hardened` protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Server {
     #[serde(with = "super::setup::shared_setup")]
     setup: Arc<ServerSetup>,
     jobs: JobTable<Job>,
     waiting_for_line: LineQueue,
-    /// Whether that queue has been long since it was last empty.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    has_had_long_queue: bool,
     /// Whether the LAN interface currently reports congestion.
     congested: bool,
     /// The last round number issued. Each request for help, second copy and claim gets a new one.
@@ -147,7 +143,6 @@ impl Server {
             setup: Arc::new(setup),
             jobs: JobTable::default(),
             waiting_for_line: LineQueue::default(),
-            has_had_long_queue: false,
             congested: false,
             last_round: 0,
             open_rounds: VecDeque::new(),

@@ -294,7 +294,7 @@ impl<O: Outbox> StepContext<'_, O> {
         outbound.has_queued = uses_shortest_queue;
         let priority = job.options.priority;
         self.server.waiting_for_line.insert(priority, id);
-        let intervals_to_skip = self.take_turn(id);
+        let intervals_to_skip = self.intervals_to_skip(id);
         if let Some(outbound) = self.outbound(id) {
             outbound.intervals_to_skip = intervals_to_skip;
         }
@@ -409,7 +409,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 if let Some(id) = self.server.waiting_for_line.pop() {
                     self.send_locally(id);
                     self.review_job(id);
-                    self.trigger_inquiry_of_long_queue();
+                    self.promote_first_queued_fax();
                 }
             }
             Part::Unit => {}

@@ -18,13 +18,9 @@ settings! {
         /// How long an offer to a peer reserves a line or disk space. The lease expires unless the transfer of
         /// the fax has started.
         lease: Span = Span::from_secs(120), Time("1 s", "1 d");
-        /// Retry interval after a round of requests in which no peer took over the fax.
+        /// Retry interval after a round of requests in which no peer took over the fax. Faxes queued for a line
+        /// take turns, so that a long queue asks about as often as ten faxes would.
         ask_again_after: Span = Span::from_secs(60), Time("1 s", "30 d");
-        /// Whether faxes queued for a line take turns asking the peers. The next fax asks as soon as a peer has
-        /// been found or has sent a fax; apart from that, the whole queue asks about as often as ten faxes
-        /// would. If false, each fax asks independently, every `ask-again-after`, until 100 faxes wait. They then
-        /// take turns until the queue is empty.
-        ask_in_turn: bool = false, Bool;
         /// Load balancing when no server has an idle line: a fax queues at its own server (`home`) or at the
         /// server with the shortest queue (`shortest-queue`). A custom selection strategy that uses `waiting`
         /// replaces queue length as the criterion, and also rates the fax's own server.
@@ -98,9 +94,14 @@ impl HardenedSettings {
         self.mutant == Some(mutant)
     }
 
+    /// Returns whether these are the model checker's settings.
+    pub(super) fn is_timeless(&self) -> bool {
+        *self == self.with_uniform_durations()
+    }
+
     /// Returns these settings with all durations equal. The model checker has no clock, so it need
-    /// not distinguish states that differ only in durations. Also sets `misses` to 1 and turns
-    /// `ask_in_turn` off, because both only scale delays.
+    /// not distinguish states that differ only in durations. Also sets `misses` to 1, because it only
+    /// scales a delay.
     ///
     /// Equal durations also keep two counters in a server's state small, because each is limited by
     /// a ratio of durations. One counts the status queries during a stalled transfer. The other
@@ -115,7 +116,6 @@ impl HardenedSettings {
             check_after: span,
             heartbeat: span,
             misses: 1,
-            ask_in_turn: false,
             give_up_after: span,
             keep_pages: span,
             ..self

@@ -18,6 +18,7 @@ use crate::scenario::syntax::tree::Value;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Notes {
     send_windows: Vec<ScenarioError>,
+    pub(in crate::scenario) removed_setting: Option<ScenarioError>,
     v34: V34Effect,
     unusable_parts: Vec<UnusablePart>,
     truncations: Vec<ScenarioError>,
@@ -52,6 +53,7 @@ impl Notes {
         });
         Self {
             send_windows: send_windows.collect(),
+            removed_setting: None,
             v34: V34Effect::of(scenario, reader),
             unusable_parts: unusable::find(scenario, reader),
             truncations: truncation_warnings(scenario, reader),
@@ -73,7 +75,9 @@ pub(crate) fn notes<'s>(variations: &[&'s Scenario]) -> Vec<&'s ScenarioError> {
         V34Effect::Ineffective(note) if !any_uses_v34 => Some(note),
         V34Effect::Ineffective(_) | V34Effect::Absent => None,
     });
-    all().flat_map(|notes| &notes.send_windows).chain(v34_notes).collect()
+    let removed_setting = all().find_map(|notes| notes.removed_setting.as_ref());
+    let send_windows = all().flat_map(|notes| &notes.send_windows);
+    removed_setting.into_iter().chain(send_windows).chain(v34_notes).collect()
 }
 
 /// Like [`notes`], for values that are almost certainly mistakes.

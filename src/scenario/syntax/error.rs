@@ -114,7 +114,7 @@ impl From<CallLogError> for ScenarioError {
 
 /// The origin of a value, key or table.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::scenario) enum SourceLocation {
+pub(crate) enum SourceLocation {
     /// A byte range of the scenario file.
     File(Range<usize>),
     /// The `--set` option with this index.

@@ -29,5 +29,5 @@ pub(super) mod section;
 pub(super) mod shorten;
 pub(super) mod source_edits;
 pub(super) mod spelling;
-pub(super) mod tree;
+pub(crate) mod tree;
 pub(super) mod writer;

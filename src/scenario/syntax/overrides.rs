@@ -10,6 +10,7 @@ use super::names::declared_names;
 use super::section::{KeyContent, KeyDescription, SectionDescription};
 use super::spelling::use_older_keys;
 use super::tree::{Node, Table, Value};
+use crate::migrate;
 use crate::record::synonyms::WordKind;
 use crate::scenario::sections::policy_names::PATENT;
 use crate::scenario::sections::root::UNRESERVED_KEYS;
@@ -33,6 +34,9 @@ pub(in crate::scenario) fn apply(
     source: &ScenarioSource,
 ) -> Result<(), ScenarioError> {
     for (index, option) in overrides.set.iter().enumerate() {
+        if migrate::scenario::names_removed_setting(option) {
+            continue;
+        }
         let location = SourceLocation::SetOption(index);
         apply_set_option(root, description, option, &location)
             .map_err(|message| source.error_at(&location, message))?;

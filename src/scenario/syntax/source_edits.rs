@@ -229,7 +229,7 @@ mod tests {
             "trunks.sip={channels=4}",
             "fax-clients.number=other",
             "fax.count=2",
-            "settings.hardened.ask-in-turn=true",
+            "settings.hardened.copies=2",
             "assume-redundant=['other.storage']",
             "faults=[{part='other',at='1 s'}]",
         ];

@@ -9,14 +9,14 @@ use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 
 /// A value with its source location.
 #[derive(Clone, Debug)]
-pub(in crate::scenario) struct Node {
-    pub(in crate::scenario) value: Value,
-    pub(in crate::scenario) location: SourceLocation,
+pub(crate) struct Node {
+    pub(crate) value: Value,
+    pub(crate) location: SourceLocation,
 }
 
 /// A TOML value.
 #[derive(Clone, Debug)]
-pub(in crate::scenario) enum Value {
+pub(crate) enum Value {
     Text(String),
     /// Saturates to `i128::MAX` if the literal does not fit.
     Integer(i128),
@@ -30,20 +30,20 @@ pub(in crate::scenario) enum Value {
 
 /// A TOML table that keeps its keys in file order.
 #[derive(Clone, Debug)]
-pub(in crate::scenario) struct Table {
+pub(crate) struct Table {
     /// The location of the name in the table's `[header]`, or of the whole table if it is inline.
     /// An element of an array of tables is located at its `[[header]]`, and the root table at the
     /// empty range `0..0`.
     pub(in crate::scenario) location: SourceLocation,
-    pub(in crate::scenario) entries: Vec<Entry>,
+    pub(crate) entries: Vec<Entry>,
 }
 
 /// A key and its value.
 #[derive(Clone, Debug)]
-pub(in crate::scenario) struct Entry {
-    pub(in crate::scenario) key: String,
+pub(crate) struct Entry {
+    pub(crate) key: String,
     /// The location of the key.
-    pub(in crate::scenario) location: SourceLocation,
+    pub(crate) location: SourceLocation,
     pub(in crate::scenario) node: Node,
 }
 
@@ -172,12 +172,12 @@ impl Table {
         self.entries.iter().find(|entry| entry.key == key)
     }
 
-    pub(in crate::scenario) fn get(&self, key: &str) -> Option<&Node> {
+    pub(crate) fn get(&self, key: &str) -> Option<&Node> {
         self.entry(key).map(|entry| &entry.node)
     }
 
     /// Returns the value of `key` if it is a table.
-    pub(in crate::scenario) fn table(&self, key: &str) -> Option<&Self> {
+    pub(crate) fn table(&self, key: &str) -> Option<&Self> {
         match self.get(key) {
             Some(Node { value: Value::Table(table), .. }) => Some(table),
             _ => None,
@@ -185,7 +185,7 @@ impl Table {
     }
 
     /// Iterates over the tables in the list under `key`. Yields nothing if there is no such list.
-    pub(in crate::scenario) fn tables(&self, key: &str) -> impl Iterator<Item = &Self> {
+    pub(crate) fn tables(&self, key: &str) -> impl Iterator<Item = &Self> {
         let nodes: &[Node] = match self.get(key) {
             Some(Node { value: Value::List(nodes), .. }) => nodes,
             _ => &[],
@@ -233,7 +233,7 @@ impl Table {
     }
 
     /// Mutable version of [`Self::table`].
-    pub(in crate::scenario) fn existing_table_mut(&mut self, key: &str) -> Option<&mut Self> {
+    pub(crate) fn existing_table_mut(&mut self, key: &str) -> Option<&mut Self> {
         let entry = self.entries.iter_mut().find(|entry| entry.key == key)?;
         match &mut entry.node.value {
             Value::Table(table) => Some(table),

@@ -88,7 +88,6 @@ fn full_scenario_is_parsed() {
         delivery: Delivery::AtMostOnce,
         give_up_after: Span::from_secs(7_200),
         keep_pages: Span::from_secs(3_600),
-        ask_in_turn: true,
         ..HardenedSettings::default()
     };
     let hardened_rules = scenario.rules_of("hardened").unwrap();

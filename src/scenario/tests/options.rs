@@ -194,10 +194,8 @@ fn errors_quote_the_invalid_option() {
 
 #[test]
 fn unconfigured_policies_use_default_settings() {
-    // The template enables `ask-in-turn`, so reset it to its default.
-    let set = vec!["settings.hardened.ask-in-turn=false".to_owned()];
-    let overrides = Overrides { set, ..Overrides::default() };
-    let scenario = crate::scenario::parse("a.toml", template(), &overrides).unwrap().scenario;
+    let loaded = crate::scenario::parse("a.toml", template(), &Overrides::default());
+    let scenario = loaded.unwrap().scenario;
     for entry in crate::systems::entries() {
         assert_eq!(
             scenario.rules_of(entry.name()),

@@ -131,7 +131,6 @@ fn draw(network: &BaseNetwork, seed: u64) -> FuzzPlan {
     actions.extend(generator.random_faxes());
     actions.extend(generator.random_faults());
     actions.extend(limit_neighbours(scenario, seed));
-    actions.extend(enable_ask_in_turn(scenario, seed));
     actions.extend(enable_resume(scenario));
     actions.extend(enable_shortest_queue(scenario, seed));
     actions.extend(mid_step_crashes(scenario, seed));
@@ -152,12 +151,6 @@ fn limit_neighbours(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
     (has_default_peers && max_neighbour_pairs > 0 && rng.bernoulli(0.3)).then(|| {
         PlanAction::set(&["neighbours"], i64::from(2 + 2 * rng.below(max_neighbour_pairs)))
     })
-}
-
-/// In some runs, makes the faxes that wait for a line take turns asking the peers for one.
-fn enable_ask_in_turn(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
-    let mut rng = Sampler(RandomStreams::new(seed, 0).stream("turns"));
-    rng.bernoulli(0.5).then(|| protocol_setting(scenario, "ask-in-turn", true))?
 }
 
 /// Makes the remote fax machines resume an interrupted fax by sending only the remaining pages.

@@ -31,12 +31,13 @@ const WITHOUT_IO: [&str; 7] = [
 ];
 
 /// Each part of `migrate` with the files that may call it, which are the readers of its data.
-const MIGRATE_CALLERS: [(&str, &[&str]); 7] = [
+const MIGRATE_CALLERS: [(&str, &[&str]); 8] = [
     ("commands", &["analysis/mod.rs", "cli/study/answers.rs", "study_store/manifest.rs"]),
     ("failover", &["cli/commands/failover/mod.rs", "cli/commands/failover/saved.rs"]),
     ("golden", &["verify/golden/file.rs", "verify/golden/transcript.rs"]),
     ("journal", &["study_store/journal.rs", "study_store/run_log.rs", "study_store/run_values.rs"]),
     ("live", &["cli/commands/replay/journals.rs"]),
+    ("scenario", &["scenario/action_log.rs", "scenario/mod.rs", "scenario/syntax/overrides.rs"]),
     // The unit tests of `report` check the earlier wording of each sentence.
     ("story", &["test_runner/golden.rs", "report/story/message.rs", "report/story/news/tests.rs"]),
     ("study", &["study_store/manifest.rs"]),
@@ -51,7 +52,7 @@ const NUMBERED_REVISION: &str = concat!(
 /// Matches the names of older formats, also in comments.
 const OLDER_FORMAT: &str = concat!(
     r"(?i)\brevisions? \d|version ?1 (record|file|golden)|\bVersion1\b",
-    r"|--rules\b|--survive-server|\ball-counts|\blog_hashes\b",
+    r"|--rules\b|--survive-server|\ball-counts|\blog_hashes\b|\bask-in-turn\b",
 );
 
 /// Each module with the lower modules that it may use, from the lowest layer up.
@@ -117,7 +118,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("report", &["units", "ids", "protocol", "statistics", "record", "scenario"]),
-    ("migrate", &["units", "protocol", "record", "report"]),
+    ("migrate", &["units", "protocol", "record", "scenario", "report"]),
     (
         "study_store",
         &[

@@ -62,12 +62,11 @@ impl Site {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         let (servers, lines) = (random.random_range(2..=12), random.random_range(2..=6));
         let text = format!(
-            "length = '12 h'\nfailover = {}\nsettings.hardened.ask-in-turn = {}\n\
+            "length = '12 h'\nfailover = {}\n\
              facsimiles.far = {{ lines = 1000, ecm = {}, modem = '14400 V.17' }}\n\
              documents.letter = {{ pages = ['itu1', 'itu4'], count = {{ uniform = [1, 3] }} }}\n\
              lans.campus.rate = '1 Gbit/s'\n",
             random.random_bool(0.7),
-            random.random_bool(0.5),
             random.random_bool(0.7),
         );
         let mut site = Self { text, parts: vec!["campus".into()], has_callers_during_batch: false };

@@ -192,7 +192,6 @@ length = "90 min"
 copies = {}
 delivery = "{}"
 when-congested = "{}"
-ask-in-turn = {}
 
 [settings.seed]
 when-congested = "{}"
@@ -236,7 +235,6 @@ servers = ["s3", "s1", "s2"]
             self.copies,
             self.delivery,
             self.when_congested,
-            self.seed.is_multiple_of(2),
             self.when_congested,
             self.facsimile_ecm,
             if self.facsimile_ecm { "MMR" } else { "MR" },
@@ -340,14 +338,11 @@ fn simulate(text: &str) -> Record {
 /// The number of events per fax must not grow with the queue.
 #[test]
 fn queued_faxes_generate_no_extra_events() {
-    let in_turn = "[settings.hardened]\nask-in-turn = true\n";
-    for (policy, settings, servers) in
-        [("seed", "", 1), ("hardened", "", 1), ("hardened", in_turn, 3)]
-    {
+    for (policy, servers) in [("seed", 1), ("hardened", 1), ("hardened", 3)] {
         let events_per_fax = |hours: u64| {
             let rate = 120 * servers;
             let text = format!(
-                "rules = \"{policy}\"\nlength = \"{hours} h\"\n{settings}[servers.s]\ncount = {servers}\nlines = 1\nstorage = \"9 GiB\"\n[[traffic]]\nrate = \"{rate} /h\"\nexpires-after = \"30 d\"\n"
+                "rules = \"{policy}\"\nlength = \"{hours} h\"\n[servers.s]\ncount = {servers}\nlines = 1\nstorage = \"9 GiB\"\n[[traffic]]\nrate = \"{rate} /h\"\nexpires-after = \"30 d\"\n"
             );
             let record = simulate(&text);
             assert!(record.jobs().in_flight > 10 * hours, "{policy}: {:?}", record.jobs());
@@ -392,22 +387,24 @@ fn long_queue_takes_turns_and_keeps_the_peers_busy() {
     }
 }
 
-/// One of four servers gets all the faxes, more than it can send. Without `ask-in-turn`, each
-/// queued fax asks the peers for help on its own timer. With it, the next fax asks as soon as a
-/// peer has agreed to help or has finished sending a fax. This keeps the peers' lines busy.
+/// One of four servers gets all the faxes, more than it can send. The next queued fax asks as soon as a
+/// peer has agreed to help or has finished sending a fax, and so does not wait for its retry timer.
 #[test]
-fn ask_in_turn_shortens_delivery_time() {
-    let mean_delivery_time = |in_turn: bool| {
-        let text = format!(
-            "rules = \"hardened\"\nlength = \"1 d\"\n[settings.hardened]\nask-in-turn = {in_turn}\n[servers.busy]\nlines = 1\n[servers.idle]\ncount = 3\nlines = 1\n[terminals.pc]\nserver = \"busy\"\n[[traffic]]\nfrom = \"pc\"\nrate = \"200 /h\"\n"
-        );
-        simulate(&text).delivery_time.outgoing.mean
-    };
-    let (independent, in_turn) = (mean_delivery_time(false), mean_delivery_time(true));
-    assert!(
-        in_turn < 0.8 * independent,
-        "{in_turn} s, and {independent} s when each job asks independently"
-    );
+fn short_queue_keeps_the_peers_busy_between_retries() {
+    for copies in [1, 2] {
+        let record = simulate(&format!(
+            "rules = 'hardened'\nlength = '1 h'\n\
+             settings.hardened = {{ copies = {copies}, ask-again-after = '1 h' }}\n\
+             servers.fax = {{ count = 4, lines = 1 }}\nclients.pc.server = 'fax1'\n\
+             documents.note = {{ pages = ['itu1'], holding-time = '1 min' }}\n\
+             traffic = [{{ at = '0 s', batch = 12 }}]"
+        ));
+        assert_eq!(record.jobs().delivered, 12);
+        // Four lines need three minutes, and the last fax may miss a line that becomes free while it asks.
+        // With the retry timer alone, it would take nine.
+        let seconds = record.delivery_time.outgoing.max;
+        assert!(seconds < 250.0, "{copies} copies: {seconds} s");
+    }
 }
 
 proptest! {

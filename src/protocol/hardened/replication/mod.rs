@@ -93,9 +93,6 @@ pub(super) struct Replica {
     unverified_owner: Option<ServerId>,
     /// A client or a calling fax machine is waiting here for the acceptance.
     has_waiting_sender: bool,
-    /// The former owner has a long queue, and so wants to know when the line is free again.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    is_from_long_queue: bool,
     role: Role,
     #[serde(default)]
     send_time_check: SendTimeCheck,
@@ -143,7 +140,6 @@ impl Replica {
             is_verified: false,
             unverified_owner: None,
             has_waiting_sender: false,
-            is_from_long_queue: false,
             role: Role::VOTER,
             send_time_check: SendTimeCheck::NotStarted,
             copy_deadline: CopyDeadline::Unset,

@@ -282,8 +282,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Ends an outbound fax. A failure says nothing about an earlier call that is in doubt.
     pub(in super::super) fn end_replicated(&mut self, id: JobId, result: CallResult) {
         if let Some(peer) = self.outbound(id).and_then(|outbound| outbound.handed_over_by)
-            && (self.settings.ask_in_turn
-                || self.replica(id).is_some_and(|replica| replica.is_from_long_queue))
+            && !self.settings.is_timeless()
             && self.has_lan_to(peer)
         {
             self.send_record(peer, id, RecordMessage::LineFreed);

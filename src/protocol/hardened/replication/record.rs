@@ -228,7 +228,6 @@ pub(crate) struct Release {
 
 /// The transfer of ownership to a peer that has the document.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Appointment {
     #[serde(rename = "record")]
     pub(super) record: Record,
@@ -243,9 +242,6 @@ pub(crate) struct Appointment {
     /// The successor's announcements of bypasses may date from before the fax was due.
     #[serde(rename = "needs_renewal", default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) needs_renewal: bool,
-    /// The former owner's faxes take turns to ask because its queue is long.
-    #[serde(rename = "has_long_queue", default, skip_serializing_if = "std::ops::Not::not")]
-    pub(super) has_long_queue: bool,
 }
 
 /// A message about the record of a fax. `by_phone` asks for the reply to go over the PSTN too.

@@ -36,7 +36,6 @@ fn record_messages_keep_their_text() {
         is_verified: true,
         is_takeover: true,
         needs_renewal: true,
-        has_long_queue: true,
     };
     assert_variants_stored_as(&[
         (
@@ -62,7 +61,7 @@ fn record_messages_keep_their_text() {
         ),
         (
             RecordMessage::Appoint(appointment),
-            r#"{"Appoint":{"record":{"term":{"number":0,"server":0},"version":0,"progress":{"phase":"Queued","calls":0,"failures":{"dials":0,"tries":0},"in_doubt":false,"is_accepted":false,"may_be_outdated":true}},"members":[[2,true]],"is_verified":true,"is_takeover":true,"needs_renewal":true,"has_long_queue":true}}"#,
+            r#"{"Appoint":{"record":{"term":{"number":0,"server":0},"version":0,"progress":{"phase":"Queued","calls":0,"failures":{"dials":0,"tries":0},"in_doubt":false,"is_accepted":false,"may_be_outdated":true}},"members":[[2,true]],"is_verified":true,"is_takeover":true,"needs_renewal":true}}"#,
         ),
         (
             RecordMessage::Release { release: RELEASE, by_phone: true },

@@ -247,7 +247,6 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Makes `successor`, which has the document, the owner.
     pub(in super::super) fn appoint(&mut self, id: JobId, successor: ServerId, is_takeover: bool) {
-        let has_long_queue = self.server.has_had_long_queue;
         self.stop_work(id);
         self.cancel_copy_search(id);
 
@@ -262,14 +261,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let members = members.collect();
         replica.record.version += 1;
         let (record, is_verified) = (replica.record, replica.is_verified);
-        let appointment = Appointment {
-            record,
-            members,
-            is_verified,
-            is_takeover,
-            needs_renewal,
-            has_long_queue,
-        };
+        let appointment = Appointment { record, members, is_verified, is_takeover, needs_renewal };
         replica.role = Role::Predecessor(successor, Box::new(appointment));
         self.send_appointment(id, false);
     }
@@ -333,7 +325,6 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         if matches!(replica.role, Role::Voter { .. }) {
             replica.infer_acceptance();
-            replica.is_from_long_queue = appointment.has_long_queue;
             replica.record.progress.apply_doubt(self.settings.delivery == Delivery::AtLeastOnce);
             replica.start_term(record.term.number + APPOINTMENT_STEP, own_id, members);
             if appointment.needs_renewal {

@@ -79,7 +79,6 @@ const SETTINGS: [(&str, Options); 5] = [
             ("when-congested", "'image'"),
             ("lease", "'30 s'"),
             ("ask-again-after", "'20 s'"),
-            ("ask-in-turn", "true"),
             ("waits-at", "'shortest-queue'"),
             ("confirm-after", "'10 s'"),
             ("check-after", "'2 min'"),

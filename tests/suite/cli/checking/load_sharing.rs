@@ -108,10 +108,7 @@ fn death_of_a_cut_off_owner_is_noticed_before_its_faxes_are_due() {
 /// Erlang B gives 0.26 % for all 24 lines. Faxes that wait for a line add a little.
 #[test]
 fn declined_offers_keep_no_caller_out() {
-    for in_turn in [true, false] {
-        let options = format!("--set length=48h --set settings.hardened.ask-in-turn={in_turn}");
-        assert_meets("offers-hold-lines", &options, &["calls.incoming.busy < 1 %"]);
-    }
+    assert_meets("offers-hold-lines", "--set length=48h", &["calls.incoming.busy < 1 %"]);
 }
 
 #[test]

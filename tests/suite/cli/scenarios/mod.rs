@@ -10,6 +10,7 @@ mod next_steps;
 mod packet_loss;
 mod page_images;
 mod policies;
+mod removed_setting;
 mod scenario_notes;
 mod send_windows;
 mod synonyms;

@@ -31,7 +31,6 @@ const SETTINGS: &[(&str, &str, &[&str])] = &[
     ("hardened", "when-congested", &["'image'", "'everything'"]),
     ("hardened", "lease", &["'2 min'", "'5 min'"]),
     ("hardened", "ask-again-after", &["'20 s'", "'3 min'", "'67 min'", NEVER]),
-    ("hardened", "ask-in-turn", &["true", "false"]),
     ("hardened", "waits-at", &["'home'", "'shortest-queue'"]),
     ("hardened", "confirm-after", &["'8 s'", "'25 s'", "'90 s'"]),
     ("hardened", "check-after", &["'2 min'", "'10 min'"]),
