@@ -1,11 +1,14 @@
 //! The journals of `faxsim live`.
 
 use crate::protocol::{Input, Message, Node};
-use crate::record::revision::REVISION;
+
+/// From this revision on, journals have today's form of every input.
+const EXACT_INPUT_REVISION: u32 = 6;
 
 /// Returns whether an input that a model `revision` has `recorded` stands for the `simulated` one.
 pub(crate) fn is_same_input(recorded: Input, revision: Option<u32>, simulated: Input) -> bool {
-    recorded == simulated || revision < Some(REVISION) && is_older_form(recorded, simulated)
+    recorded == simulated
+        || revision < Some(EXACT_INPUT_REVISION) && is_older_form(recorded, simulated)
 }
 
 /// Some `Result` and `Acknowledged` messages of an older journal have a round number where the simulation

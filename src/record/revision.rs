@@ -16,4 +16,4 @@
 /// | 7 | `478abab4` |
 /// | 8 | `e5eba6e1` |
 /// | 9 | `e2e835d8` |
-pub const REVISION: u32 = 9;
+pub const REVISION: u32 = 10;

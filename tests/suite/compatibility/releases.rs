@@ -511,12 +511,11 @@ fn folders_of_e2e835d8_give_their_answers_and_keep_their_keys() {
 }
 
 #[test]
-fn study_of_e2e835d8_is_a_baseline_while_its_revision_is_current() {
+fn study_of_another_revision_is_no_baseline() {
     let files = ReleaseFiles::new("e2e835d8");
-    let is_current = files.json("study/study.json")["revision"] == REVISION;
     let command = "compare site.toml --policy hardened --metric delivered --against study";
-    let printed = files.faxsim(command, if is_current { 0 } else { 2 });
-    assert_eq!(printed.contains("only 2 replications"), is_current, "{printed}");
+    let printed = files.faxsim(command, 2);
+    assert!(printed.contains("model revision 9"), "{printed}");
 }
 
 #[test]
