@@ -138,18 +138,18 @@ has_content!(hashed network::trunk_errors::Transport, network::trunk_errors::Con
 has_content!(struct Window { from, until });
 has_content!(struct WindowedMetric { metric, window });
 has_content!(struct Fault { name, part, active, when, lines, hangs, slows_to });
-// The module `site` hashes the ignored keys of a source, the details of a replay and the owner of a number.
 has_content!(struct Traffic {
     name, active, arrivals, batch, at_most, priority, send_at, hours, expires_after, default_expiry, redials, redial_chance,
-    redial_after, channels, other_numbers
-} ignoring batch_spacing, day_variation, deadline);
+    redial_after, channels, other_numbers, batch_spacing, day_variation, deadline
+});
 has_content!(struct TrafficMix { route, documents });
 has_content!(struct RateStage { at, rate });
+// The hash of a log is the same in every model revision, so the module `site` hashes the details.
 has_content!(struct Replay { rows, start } ignoring left_out, details);
 has_content!(struct LogRow { at, direction, terminal, facsimile, document, pages, call_time });
 has_content!(struct LoggedCalls { failed, is_given_up, call_time, preceding, arrives_with_preceding, following });
 has_content!(struct FailedCall { result, duration, pages });
-has_content!(struct PhoneNumber { servers } ignoring owner);
+has_content!(struct PhoneNumber { servers, owner });
 has_content!(struct DocumentSpec { pages, count, resolution, holding_time });
 has_content!(struct RetryIntervals { after_busy, after_no_answer, after_broken });
 has_content!(struct TerminalSpec { lan, servers, number, read_after, ask_again_after, search_every, resolution });

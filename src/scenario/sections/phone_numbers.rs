@@ -22,9 +22,9 @@ section! {
         /// The servers of the load balancer or hunt group, in the order in which they are tried.
         servers: Vec<Name<ServerId>> = list(name::<ServerId>()).at_least(1), required;
         /// The LANs on which it stands. Empty if it always reaches every server.
-        place: Vec<LanId> = keys_of::<Place>(), included, hashed_by_name;
+        place: Vec<LanId> = keys_of::<Place>(), included;
         /// How it distributes its calls.
-        balancer: LoadBalancer = keys_of::<LoadBalancer>(), included, hashed_by_name;
+        balancer: LoadBalancer = keys_of::<LoadBalancer>(), included;
     }
 }
 

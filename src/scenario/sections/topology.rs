@@ -142,15 +142,15 @@ section! {
         pub(crate) redial_after_broken: Span = first_interval(), default r#""60 s""#;
         /// Rendering counts as slow if its queue and one more page of standard resolution need longer
         /// than this, while a line is idle. The policy then looks for a peer to render and send the fax.
-        pub(crate) slow_imaging_after: Span = quantity("0 s", "36525 d"), default r#""30 s""#, hashed_by_name;
+        pub(crate) slow_imaging_after: Span = quantity("0 s", "36525 d"), default r#""30 s""#;
         /// The lines and trunks on which it dials.
-        pub(crate) line_use: LineUse = keys_of::<LineUse>(), included, hashed_by_name;
+        pub(crate) line_use: LineUse = keys_of::<LineUse>(), included;
         /// Its support for V.34.
-        pub(crate) v34: ServerV34 = keys_of::<ServerV34>(), included, hashed_by_name;
+        pub(crate) v34: ServerV34 = keys_of::<ServerV34>(), included;
         /// How it uses its lines and orders its queue.
-        pub(crate) behaviour: ServerBehaviour = keys_of::<ServerBehaviour>(), included, hashed_by_name;
+        pub(crate) behaviour: ServerBehaviour = keys_of::<ServerBehaviour>(), included;
         /// Its role, if it is a standby.
-        pub(crate) standby: Option<Standby> = keys_of::<StandbyKeys>(), included, hashed_by_name;
+        pub(crate) standby: Option<Standby> = keys_of::<StandbyKeys>(), included;
     } with {
         // The `redial_after_*` fields above hold only the first interval of each list.
         /// The per-attempt retry intervals of the `redial-after-*` keys that are given as lists.
@@ -290,9 +290,9 @@ section! {
         /// reveals it.
         in_directory: bool = boolean(), default "true";
         /// Its support for V.34.
-        v34: FacsimileV34 = keys_of::<FacsimileV34>(), included, hashed_by_name;
+        v34: FacsimileV34 = keys_of::<FacsimileV34>(), included;
         /// Its wrong numbers, and the rates at which it fails.
-        behaviour: RemoteBehaviour = keys_of::<RemoteBehaviour>(), included, hashed_by_name;
+        behaviour: RemoteBehaviour = keys_of::<RemoteBehaviour>(), included;
     }
 }
 

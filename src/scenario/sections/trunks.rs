@@ -46,16 +46,16 @@ section! {
         /// Mean duration of those calls (exponential).
         other_call_time: Span = quantity("1 s", "1 d"), default r#""3 min""#;
         /// The LANs of its gateway. Empty if every server always reaches it.
-        place: Vec<LanId> = keys_of::<Place>(), included, hashed_by_name;
+        place: Vec<LanId> = keys_of::<Place>(), included;
         /// The calls that it gets.
-        routing: TrunkRouting = keys_of::<TrunkRouting>(), included, hashed_by_name;
+        routing: TrunkRouting = keys_of::<TrunkRouting>(), included;
         /// Whether it carries V.34 (Super G3). If not, its calls fall back to V.17. Default: true, but
         /// false for the `transport` "t38", which needs version 3 of T.38 at both ends for V.34.
-        v34: bool = boolean(), filled, hashed_by_name;
+        v34: bool = boolean(), filled;
         /// The errors that it causes.
-        quality: TrunkQuality = keys_of::<TrunkQuality>(), included, hashed_by_name;
+        quality: TrunkQuality = keys_of::<TrunkQuality>(), included;
         /// The limits that its carrier sets.
-        call_limits: CallLimits = keys_of::<CallLimits>(), included, hashed_by_name;
+        call_limits: CallLimits = keys_of::<CallLimits>(), included;
     }
 }
 

@@ -269,20 +269,19 @@ impl KeyDescription {
 /// and the reader, and returns the output or an error. Fields in a trailing `with` block are not
 /// keys; `function` fills them in.
 ///
-/// Every field is part of the section's [content](crate::scenario::content_hash), unless it is marked
-/// `hashed_by_name`. The fields are as visible as the struct. After `@with_field_visibility`, each states
-/// its own.
+/// Every field is part of the section's [content](crate::scenario::content_hash). The fields are as visible as
+/// the struct. After `@with_field_visibility`, each states its own.
 macro_rules! section {
     ($(#[doc = $section_doc:literal])* $vis:vis struct $name:ident $(=> $output:ty, $resolve:path)? {
         $($(#[doc = $doc:literal])* $field:ident: $type:ty = $parser:expr,
-            $presence:ident $($default:literal)? $(, $hashing:ident)?;)*
+            $presence:ident $($default:literal)?;)*
     } $(with {
         $($(#[doc = $extra_doc:literal])* $extra:ident: $extra_type:ty,)*
     })?) => {
         $crate::scenario::syntax::section::section! {
             @with_field_visibility $(#[doc = $section_doc])* $vis struct $name $(=> $output, $resolve)? {
                 $($(#[doc = $doc])* $vis $field: $type = $parser,
-                    $presence $($default)? $(, $hashing)?;)*
+                    $presence $($default)?;)*
             } with {
                 $($($(#[doc = $extra_doc])* $vis $extra: $extra_type,)*)?
             }
@@ -291,7 +290,7 @@ macro_rules! section {
     (@with_field_visibility $(#[doc = $section_doc:literal])* $vis:vis struct $name:ident
         $(=> $output:ty, $resolve:path)? {
         $($(#[doc = $doc:literal])* $(#[doc($hidden:ident)])? $field_vis:vis $field:ident: $type:ty = $parser:expr,
-            $presence:ident $($default:literal)? $(, $hashing:ident)?;)*
+            $presence:ident $($default:literal)?;)*
     } with {
         $($(#[doc = $extra_doc:literal])* $extra_vis:vis $extra:ident: $extra_type:ty,)*
     }) => {
@@ -310,7 +309,7 @@ macro_rules! section {
         {
             #[allow(unused_variables, reason = "a section may have no keys")]
             fn write_to(&self, out: &mut $crate::scenario::content_hash::Content) {
-                $($crate::scenario::syntax::section::section!(@hash self.$field, out $(, $hashing)?);)*
+                $(self.$field.write_to(out);)*
                 $(self.$extra.write_to(out);)*
             }
         }
@@ -364,8 +363,6 @@ macro_rules! section {
             }
         }
     };
-    (@hash $value:expr, $out:ident) => { $value.write_to($out) };
-    (@hash $value:expr, $out:ident, hashed_by_name) => {};
     (@output) => { Self };
     (@output $output:ty) => { $output };
     (@resolve $parsed:ident, $table:ident, $reader:ident) => { Ok($parsed) };
