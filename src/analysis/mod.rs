@@ -88,6 +88,16 @@ impl Analysis {
         self
     }
 
+    /// Reads the files with the defaults of the folder's runs, if those are of another model revision and so
+    /// can only be shown.
+    pub(crate) fn adopt_defaults_of_folder(&mut self) -> Result<(), ScenarioError> {
+        let Some(study) = self.storage.outdated_study() else { return Ok(()) };
+        for file in &mut self.files {
+            file.loaded = file.loaded.as_of(study.revision)?;
+        }
+        Ok(())
+    }
+
     /// Says how many runs of earlier commands have been used.
     pub(crate) fn note_saved_runs(&self) {
         self.store.note_saved_runs();

@@ -8,7 +8,7 @@
 //! | `golden` | Golden records |
 //! | `journal` | The journals and run logs of a study |
 //! | `live` | The journals of `faxsim live` |
-//! | `scenario` | The keys of scenarios |
+//! | `scenario` | The keys and defaults of scenarios |
 //! | `story` | The sentences of `.story` files |
 //! | `study` | `study.json` |
 //!

@@ -1,13 +1,76 @@
-//! Scenarios. Up to model revision 9, `hardened` had the setting `ask-in-turn`.
+//! Scenarios. Up to model revision 9, they had other defaults, and `hardened` had the setting `ask-in-turn`.
+//!
+//! The earlier defaults apply only where stored runs belong to a scenario: in a study, a live run or a log
+//! of the fuzzer.
 
+use crate::scenario::Scenario;
+use crate::scenario::sections::deadline::DEFAULT_EXPIRY;
+use crate::scenario::sections::defaults::apply_preset;
+use crate::scenario::sections::working_day::has_daily_rate;
 use crate::scenario::syntax::error::SourceLocation;
 use crate::scenario::syntax::tree::{Node, Table, Value};
+
+/// From this revision on, the defaults are those of a real site.
+const REAL_SITE_REVISION: u32 = 10;
+
+const EARLIER_SITE: [(&str, &str); 2] = [("equipment", r#""1993""#), ("rules", r#""seed""#)];
+/// A declared `remote` had the defaults of any other remote fax machine.
+const EARLIER_REMOTE: [(&str, &str); 4] =
+    [("modem", r#""9600 V.29""#), ("ecm", "false"), ("coding", r#""MH""#), ("lines", "1")];
 
 const REMOVED_KEY: &str = "ask-in-turn";
 const REMOVED_PATH: &str = "settings.hardened.ask-in-turn";
 
 pub(crate) const REMOVED_SETTING_NOTE: &str = "`ask-in-turn` is ignored, because queued faxes now \
     always take turns to ask the peers; remove it";
+
+/// States the defaults of a model `revision` in `root`, which has its overrides and its default parts.
+pub(crate) fn state_defaults(root: &mut Table, revision: Option<u32>) {
+    if revision >= Some(REAL_SITE_REVISION) {
+        return;
+    }
+    apply_preset(root, &EARLIER_SITE, &SourceLocation::Default);
+    if let Some(remote) = unmerge(root, "facsimiles", "remote") {
+        apply_preset(remote, &EARLIER_REMOTE, &SourceLocation::Default);
+        if remote.get("modem").is_some_and(|modem| modem.to_toml().contains("V.17")) {
+            apply_preset(remote, &[("v34-share", "0")], &SourceLocation::Default);
+        }
+    }
+    unmerge(root, "documents", "letter");
+    for source in root.tables_mut("traffic") {
+        spread_daily_rate_evenly(source);
+    }
+}
+
+/// Gives `scenario` the expiry of a model `revision`. No key states it for outgoing faxes alone.
+pub(crate) fn restore_expiry(scenario: &mut Scenario, revision: Option<u32>) {
+    if revision < Some(REAL_SITE_REVISION) {
+        for source in &mut scenario.traffic {
+            source.default_expiry = DEFAULT_EXPIRY;
+        }
+    }
+}
+
+/// Returns the part `name` if it is declared, without the keys that it got from the default part of that name.
+fn unmerge<'r>(root: &'r mut Table, section: &str, name: &str) -> Option<&'r mut Table> {
+    let part = root.existing_table_mut(section)?.existing_table_mut(name)?;
+    if part.location == SourceLocation::Default {
+        return None;
+    }
+    // A declared document has always had default `pages`.
+    part.entries.retain(|entry| entry.location != SourceLocation::Default || entry.key == "pages");
+    Some(part)
+}
+
+fn spread_daily_rate_evenly(source: &mut Table) {
+    if !has_daily_rate(source) {
+        return;
+    }
+    let Some(rate) = source.get("rate") else { return };
+    let stages = format!(r#"[{{ at = "0 s", rate = {} }}]"#, rate.to_toml());
+    source.entries.retain(|entry| entry.key != "rate");
+    apply_preset(source, &[("stages", &stages)], &SourceLocation::Default);
+}
 
 /// Returns whether a value of `--set`, or the path of a varied parameter, names the removed setting.
 pub(crate) fn names_removed_setting(option: &str) -> bool {
@@ -40,5 +103,47 @@ fn find_in_value(node: &Node) -> Option<SourceLocation> {
         Value::Text(text) if names_removed_setting(text) => Some(node.location.clone()),
         Value::List(items) => items.iter().find_map(find_in_value),
         _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::record::events::Direction;
+    use crate::scenario::{LoadedScenario, Overrides, parse};
+
+    const SITE: &str = "servers.fax = { count = 2, modem = '33600 V.34' }\n";
+
+    fn load(text: &str) -> LoadedScenario {
+        parse("site.toml", &format!("{SITE}{text}"), &Overrides::default()).unwrap()
+    }
+
+    #[test]
+    fn earlier_scenario_equals_one_that_states_the_earlier_defaults() {
+        let stored = load("facsimiles.remote.busy = 0.1\ntraffic = [{ rate = '100/day' }]");
+        let stated = load(
+            "equipment = '1993'\npolicy = 'patent'\n\
+             facsimiles.remote = { busy = 0.1, modem = '9600 V.29', ecm = false, coding = 'MH', lines = 1 }\n\
+             traffic = [{ stages = [{ at = '0 s', rate = '100/day' }] }]",
+        );
+        for revision in [None, Some(9)] {
+            assert_eq!(stored.as_of(revision).unwrap().scenario, stated.scenario);
+        }
+        assert_eq!(stored.as_of(Some(10)).unwrap().scenario, stored.scenario);
+    }
+
+    #[test]
+    fn variation_of_an_earlier_scenario_has_an_even_rate() {
+        let stored = load("traffic = [{ name = 'sent', rate = '1/h' }]").as_of(Some(9)).unwrap();
+        let varied = stored.with_overrides(&["sent.rate=24/day".to_owned()]).unwrap();
+        assert_eq!(varied.scenario, stored.scenario);
+    }
+
+    #[test]
+    fn earlier_letter_has_its_listed_pages_and_expires_before_its_deadline() {
+        let text = "documents.letter.pages = ['itu1', 'itu4', 'itu5']\n\
+                    traffic = [{ at = '0 s', deadline = '8 h' }]";
+        let scenario = load(text).as_of(Some(9)).unwrap().scenario;
+        assert_eq!(scenario.documents[0].count, None);
+        assert_eq!(scenario.traffic[0].lifetime(Direction::Outgoing), Some("3 h".parse().unwrap()));
     }
 }

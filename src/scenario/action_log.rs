@@ -122,6 +122,9 @@ section! {
         seed: u64 = integer(0, i64::MAX as u64), default "1";
         /// Maximum duration of the run.
         length: Span = quantity("1 ms", "36525 d"), required;
+    } with {
+        /// The model revision whose defaults the scenario is read with.
+        revision: Option<u32>,
     }
 }
 
@@ -273,7 +276,10 @@ impl ActionLog {
     /// Parses the header as that of a log of the timed network model. Returns `None` if it has no
     /// `scenario` key.
     pub(crate) fn network(&self) -> Result<Option<NetworkHeader>, ScenarioError> {
-        self.header.get("scenario").map(|_| self.read_header::<NetworkHeader>()).transpose()
+        if self.header.get("scenario").is_none() {
+            return Ok(None);
+        }
+        Ok(Some(NetworkHeader { revision: self.revision, ..self.read_header::<NetworkHeader>()? }))
     }
 
     /// Creates an error that points at an entry of the header's `jobs` list. `number` is the
@@ -311,13 +317,16 @@ impl ActionLog {
 impl fmt::Display for NetworkHeader {
     /// Writes the header and the separator line. The output parses back to an equal header.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { scenario, set, seed, length } = self;
+        let Self { scenario, set, seed, length, revision } = self;
         writeln!(f, "scenario = {}", toml::Value::from(scenario.as_str()))?;
         if !set.is_empty() {
             writeln!(f, "set = {}", toml::Value::from(set.clone()))?;
         }
         writeln!(f, "seed = {seed}\nlength = \"{length}\"")?;
-        writeln!(f, "{REVISION_KEY} = {REVISION}\n{SEPARATOR}")
+        if let Some(revision) = revision {
+            writeln!(f, "{REVISION_KEY} = {revision}")?;
+        }
+        writeln!(f, "{SEPARATOR}")
     }
 }
 

@@ -118,6 +118,8 @@ pub struct LoadedScenario {
     inlined: Option<(String, Table)>,
     page_notes: Vec<String>,
     logs: SharedLogs,
+    /// The model revision whose defaults apply. See [`Self::as_of`].
+    pub(crate) revision: Option<u32>,
     /// Notes for the user from reading the replayed logs, such as the places of bad rows.
     pub(crate) log_notes: Vec<String>,
 }
@@ -271,8 +273,9 @@ fn read_tree(
     names::assign_default_names(&mut root);
     let logs = LogCache::new(&file.logs);
     logs.apply_defaults(&mut root, &source)?;
-    working_day::add_default_start(&mut root);
     defaults::complete_default_entities(&mut root);
+    migrate::scenario::state_defaults(&mut root, file.revision);
+    working_day::add_default_start(&mut root);
     groups::inherit_group_keys(&mut root, &source)?;
     server_behaviour::apply_profiles(&mut root);
     era::apply_era(&mut root);
@@ -291,6 +294,7 @@ fn read_tree(
     let (expanded, groups) = groups::expand(inlined.as_ref().map_or(&root, |(_, root)| root));
     let reader = build_reader(&source, &expanded, groups, &logs)?;
     let mut scenario = Scenario::read(&expanded, &reader)?;
+    migrate::scenario::restore_expiry(&mut scenario, file.revision);
     scenario.notes.removed_setting = removed_setting
         .map(|location| source.error_at(&location, migrate::scenario::REMOVED_SETTING_NOTE));
     scenario.design.check_names(&root, &reader)?;
@@ -301,6 +305,7 @@ fn read_tree(
         inlined,
         page_notes,
         logs: file.logs.clone(),
+        revision: file.revision,
         log_notes: logs.notes(),
     })
 }

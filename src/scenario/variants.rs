@@ -9,6 +9,7 @@ use super::syntax::section::Section as _;
 use super::syntax::tree::{Node, quote_string};
 use super::{LoadedScenario, Overrides, ScenarioError, build_reader, parse_file};
 use crate::ids::Part;
+use crate::record::revision::REVISION;
 
 /// A scenario file without any overrides. However often it is loaded, each of its logs is read once.
 #[derive(Clone, Debug)]
@@ -17,11 +18,13 @@ pub(crate) struct ScenarioFile<'a> {
     pub(crate) name: &'a str,
     pub(super) text: &'a str,
     pub(super) logs: SharedLogs,
+    /// The model revision whose defaults apply. `None` is one from before stored data named it.
+    pub(super) revision: Option<u32>,
 }
 
 impl<'a> ScenarioFile<'a> {
     pub(crate) fn new(name: &'a str, text: &'a str) -> Self {
-        Self { name, text, logs: SharedLogs::default() }
+        Self { name, text, logs: SharedLogs::default(), revision: Some(REVISION) }
     }
 
     pub(super) fn source(&self, overrides: &Overrides) -> ScenarioSource {
@@ -45,7 +48,21 @@ impl LoadedScenario {
     }
 
     pub(crate) fn file(&self) -> ScenarioFile<'_> {
-        ScenarioFile { name: &self.source.name, text: self.text(), logs: self.logs.clone() }
+        ScenarioFile {
+            name: &self.source.name,
+            text: self.text(),
+            logs: self.logs.clone(),
+            revision: self.revision,
+        }
+    }
+
+    /// Loads the scenario again with the defaults of the model `revision` that stored it, or its results.
+    pub(crate) fn as_of(&self, revision: Option<u32>) -> Result<Self, ScenarioError> {
+        if revision == self.revision {
+            return Ok(self.clone());
+        }
+        let file = ScenarioFile { text: &self.source.text, revision, ..self.file() };
+        file.load(self.overrides().to_vec())
     }
 
     /// Loads the scenario again with the further `--set` options in `set`.

@@ -427,7 +427,12 @@ impl StudyManifest {
 
     /// Loads the study's copy of its first scenario, if that is possible.
     pub(crate) fn load_copy(&self, folder: &Path) -> Option<LoadedScenario> {
-        load(&self.scenario_path(folder), &Overrides::default()).ok()
+        self.load_as_stored(&self.scenario_path(folder))
+    }
+
+    /// Loads the copy at `path` with the defaults of the study's model revision.
+    fn load_as_stored(&self, path: &Path) -> Option<LoadedScenario> {
+        load(path, &Overrides::default()).ok()?.as_of(self.revision).ok()
     }
 
     /// Reads the manifest in `folder`; `None` if there is none.
@@ -551,9 +556,8 @@ impl StudyManifest {
     pub(crate) fn design(&self, folder: &Path, plan: &StudyPlan) -> Option<Design> {
         let mut copies = Vec::new();
         for (name, hash) in self.files() {
-            let path = folder.join(name);
-            let loaded = load(&path, &Overrides::default())
-                .ok()
+            let loaded = self
+                .load_as_stored(&folder.join(name))
                 .filter(|loaded| self.content.is_some() || fingerprint(loaded, "") == hash)?;
             copies.push((name, loaded));
         }

@@ -162,7 +162,7 @@ pub(crate) fn of_fuzzed_run(
         job => draw_svg(&run, job)?.into_complete_text(),
     };
     let (seed, comment) = (plan.seed, node_comment(&scenario.policy()));
-    let log = format_comment(violation) + &comment + &plan.log(&network.name, overrides);
+    let log = format_comment(violation) + &comment + &plan.log(network, overrides);
     let toml = comment
         + &network.text(&plan, &scenario.title)
         + &regression_expectation(violation.law, &scenario);

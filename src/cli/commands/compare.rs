@@ -208,7 +208,7 @@ impl Compare {
         let (figures, request) = (self.figures.resolve()?, self.request());
         let storage =
             self.study.storage(self.report.as_ref(), output::report_outputs(figures), self.shard);
-        let analysis = self.study.analysis(
+        let mut analysis = self.study.analysis(
             &self.files,
             &request.overrides_with_warm_up(&self.set),
             storage,
@@ -222,6 +222,7 @@ impl Compare {
         {
             return answers::print(answer, self.json);
         }
+        analysis.adopt_defaults_of_folder()?;
         let study = analysis.define_study(&request)?;
         if self.list {
             return screen::print(&self.format_plan(&study));

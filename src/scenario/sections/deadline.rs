@@ -12,7 +12,7 @@ use crate::scenario::syntax::reader::ScenarioReader;
 use crate::units::Span;
 
 /// The default lifetime of an outgoing fax, as in HylaFAX.
-const DEFAULT_EXPIRY: Span = Span::from_secs(3 * 3_600);
+pub(crate) const DEFAULT_EXPIRY: Span = Span::from_secs(3 * 3_600);
 
 /// Returns the lifetime of an outgoing fax whose source has this `deadline` and no `expires-after`. HylaFAX
 /// knows no deadlines, so its profile keeps its own expiry.

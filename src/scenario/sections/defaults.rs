@@ -138,7 +138,7 @@ pub(in crate::scenario) fn complete_default_entities(root: &mut Table) {
 }
 
 /// Adds to `table` those keys of `preset` that it does not set. Their values are TOML.
-pub(super) fn apply_preset(table: &mut Table, preset: &[(&str, &str)], origin: &SourceLocation) {
+pub(crate) fn apply_preset(table: &mut Table, preset: &[(&str, &str)], origin: &SourceLocation) {
     for (key, value) in preset {
         if table.get(key).is_none() {
             table.set(

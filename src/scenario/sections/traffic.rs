@@ -166,7 +166,7 @@ pub struct Traffic {
     /// never for faxes to terminals (client PCs).
     pub(crate) expires_after: Option<Span>,
     /// The lifetime of a fax to a facsimile if `expires_after` is `None`.
-    pub(in crate::scenario) default_expiry: Span,
+    pub(crate) default_expiry: Span,
     /// The retry limit for an incoming call that was not answered or not completed.
     pub(crate) redials: u32,
     /// The probability that the caller makes each permitted retry.

@@ -17,7 +17,7 @@ const HOURLY_PERCENTAGES: [u8; 13] = [2, 7, 12, 13, 12, 7, 8, 11, 11, 9, 5, 2, 1
 pub(crate) const BUSY_HOUR_FRACTION: f64 = 0.13;
 
 /// Returns whether the `rate` of `traffic` is written per day.
-pub(super) fn has_daily_rate(traffic: &Table) -> bool {
+pub(crate) fn has_daily_rate(traffic: &Table) -> bool {
     let Some(Value::Text(rate)) = traffic.get("rate").map(|node| &node.value) else { return false };
     let unit = rate.trim().trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
     let words: Vec<_> = unit.split_whitespace().collect();

@@ -34,7 +34,7 @@ pub(crate) struct Table {
     /// The location of the name in the table's `[header]`, or of the whole table if it is inline.
     /// An element of an array of tables is located at its `[[header]]`, and the root table at the
     /// empty range `0..0`.
-    pub(in crate::scenario) location: SourceLocation,
+    pub(crate) location: SourceLocation,
     pub(crate) entries: Vec<Entry>,
 }
 
@@ -83,7 +83,7 @@ impl Node {
     }
 
     /// Formats the value as TOML on one line.
-    pub(in crate::scenario) fn to_toml(&self) -> String {
+    pub(crate) fn to_toml(&self) -> String {
         match &self.value {
             Value::Text(text) => quote_string(text),
             Value::Integer(number) => number.to_string(),
@@ -197,7 +197,7 @@ impl Table {
     }
 
     /// Mutable version of [`Self::tables`].
-    pub(in crate::scenario) fn tables_mut(&mut self, key: &str) -> impl Iterator<Item = &mut Self> {
+    pub(crate) fn tables_mut(&mut self, key: &str) -> impl Iterator<Item = &mut Self> {
         let entry = self.entries.iter_mut().find(|entry| entry.key == key);
         let nodes: &mut [Node] = match entry {
             Some(Entry { node: Node { value: Value::List(nodes), .. }, .. }) => nodes,

@@ -20,6 +20,8 @@ pub struct BaseNetwork {
     pub name: String,
     /// The scenario as TOML, without `REPLACED_KEYS`.
     table: Table,
+    /// The model revision whose defaults the scenario was read with.
+    revision: Option<u32>,
     /// The faults and settings that random plans omit.
     pub(crate) omissions: Omissions,
 }
@@ -66,6 +68,7 @@ impl BaseNetwork {
             scenario: loaded.scenario.clone(),
             name: name.to_owned(),
             table,
+            revision: loaded.revision,
             omissions: Omissions::default(),
         }
     }
@@ -85,7 +88,7 @@ impl BaseNetwork {
         let plan = FuzzPlan { seed: 1, length: self.scenario.length, actions: vec![fax] };
         let text = self.text(&plan, &self.scenario.title);
         let loaded = scenario::parse(&self.name, &text, &Overrides::default())?;
-        Ok(Self::extract(&self.name, &loaded))
+        Ok(Self { revision: self.revision, ..Self::extract(&self.name, &loaded) })
     }
 
     /// Checks that plans can be generated for this network. The error names the missing table.
@@ -177,10 +180,14 @@ impl FuzzPlan {
 
     /// Formats this plan as a replayable log. A header gives the scenario's name, its `--set`
     /// options, the seed and the length, and one action per line follows.
-    pub fn log(&self, scenario: &str, overrides: &[String]) -> String {
-        let (scenario, overrides) = (scenario.to_owned(), overrides.to_vec());
-        let header =
-            NetworkHeader { scenario, set: overrides, seed: self.seed, length: self.length };
+    pub fn log(&self, network: &BaseNetwork, overrides: &[String]) -> String {
+        let header = NetworkHeader {
+            scenario: network.name.clone(),
+            set: overrides.to_vec(),
+            seed: self.seed,
+            length: self.length,
+            revision: network.revision,
+        };
         let lines = self.actions.iter().map(|action| format!("{action}\n"));
         iter::once(header.to_string()).chain(lines).collect()
     }

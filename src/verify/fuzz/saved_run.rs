@@ -22,13 +22,13 @@ impl SavedRun {
         header: NetworkHeader,
         load: &dyn Fn(&Path, &Overrides) -> Result<LoadedScenario, ScenarioError>,
     ) -> Result<Self, ScenarioError> {
-        let NetworkHeader { scenario, set, seed, length } = header;
+        let NetworkHeader { scenario, set, seed, length, revision } = header;
         let Some(file) = find_scenario(&scenario, path) else {
             let message = "scenario not found in the current folder, the log's folder or any folder above the log; \
                            correct the path, or run the command from where the path is valid";
             return Err(log.problem_of_key("scenario", message));
         };
-        let loaded = load(&file, &Overrides { seed: None, set: set.clone() })?;
+        let loaded = load(&file, &Overrides { seed: None, set: set.clone() })?.as_of(revision)?;
         let network = BaseNetwork::new(&scenario, &loaded);
         let mut plan = FuzzPlan { seed, length, actions: Vec::new() };
         for line in log.lines() {

@@ -80,6 +80,12 @@ impl ReleaseFiles {
         self.run(Path::new(programs::faxsim_path()), command_line, exit_code)
     }
 
+    /// Takes the changelog's step for the earlier equipment in the scenario `name`.
+    fn state_equipment(&self, name: &str) {
+        let text = format!("equipment = \"1993\"\n{}", self.read(name));
+        fs::write(self.path(name), text).expect("the file can be written");
+    }
+
     /// Returns the value of a metric from a `folder` written by `faxsim run --out`.
     fn metric(&self, folder: &str, name: &str) -> String {
         let table = self.read(&format!("{folder}/metrics.csv"));
@@ -97,7 +103,9 @@ fn released_scenarios_still_run() {
     for files in releases() {
         files.faxsim("run new.toml", 0);
         // `explained.toml` is `site.toml` as printed by the release's `faxsim explain`, with every
-        // default written out. Equal results therefore show that no default has changed.
+        // default written out. Equal results therefore show that `equipment` restores those defaults.
+        files.state_equipment("site.toml");
+        files.state_equipment("explained.toml");
         files.faxsim("run site.toml --out short", 0);
         files.faxsim("run explained.toml --out explained", 0);
         assert_eq!(files.read("explained/jobs.csv"), files.read("short/jobs.csv"));
@@ -107,6 +115,7 @@ fn released_scenarios_still_run() {
 #[test]
 fn released_golden_files_pass_and_still_detect_changes() {
     for files in releases() {
+        files.state_equipment("site.toml");
         let passed = files.faxsim("test site.toml", 0);
         assert!(passed.contains("3 passed"), "{}: {passed}", files.release);
         // The three checks compare the run with the stored golden record, story and message
@@ -515,7 +524,7 @@ fn study_of_another_revision_is_no_baseline() {
     let files = ReleaseFiles::new("e2e835d8");
     let command = "compare site.toml --policy hardened --metric delivered --against study";
     let printed = files.faxsim(command, 2);
-    assert!(printed.contains("model revision 9"), "{printed}");
+    assert!(printed.contains("another revision of the model"), "{printed}");
 }
 
 #[test]
@@ -654,6 +663,35 @@ fn action_logs_replay_completely_and_end_in_a_violation_unless_corrected() {
     }
 }
 
+#[test]
+fn log_that_is_written_from_an_earlier_one_keeps_its_defaults() {
+    for files in ["69334d15", "e2e835d8"].map(ReleaseFiles::new) {
+        let printed = files.faxsim("replay fuzz.log --format log", 1);
+        let (log, _) = printed.rsplit_once("error: ").expect(&printed);
+        fs::write(files.path("again.log"), log).unwrap();
+        let story = |name| files.faxsim(&format!("replay {name} --format story"), 1);
+        assert_eq!(story("again.log"), story("fuzz.log"));
+    }
+}
+
+/// No release has stored such a study, so this one is relabelled.
+#[test]
+fn earlier_comparison_of_files_without_a_policy_has_that_of_its_time() {
+    let files = ReleaseFiles::new("e2e835d8");
+    fs::copy(files.path("no-policy.toml"), files.path("other.toml")).unwrap();
+    let command = "compare no-policy.toml other.toml --replications 2 --metric delivered \
+                   --out both --format csv";
+    files.faxsim(command, 0);
+    for name in ["both/study.json", "both/journal-0-of-1.csv"] {
+        let mut text = files.read(name).replace("conventional", "seed");
+        for label in ["\"revision\": ", "revision,"] {
+            text = text.replace(&format!("{label}{REVISION},"), &format!("{label}9,"));
+        }
+        fs::write(files.path(name), text).unwrap();
+    }
+    assert!(files.faxsim(command, 0).contains(",seed,"));
+}
+
 /// A journal is the log of steps that a server writes under `faxsim live`.
 #[test]
 fn live_journals_are_replayed() {
@@ -760,6 +798,7 @@ fn nodes_of_e5eba6e1_keep_their_results_on_a_stressed_site() {
         return;
     }
     let files = ReleaseFiles::new("e5eba6e1");
+    files.state_equipment("stressed/site.toml");
     for (name, script) in [("ring", "node.py"), ("patent", "stressed/patent.py")] {
         let node = format!("--node mine=python3\u{a0}{script} --policy mine");
         files.faxsim(&format!("run stressed/site.toml {node} --causes none --out {name}"), 0);
@@ -773,6 +812,7 @@ fn assert_python_node_matches_its_files(release: &'static str, checks: u32) {
         return;
     }
     let files = ReleaseFiles::new(release);
+    files.state_equipment("ring.toml");
     let node = "--node ring=python3\u{a0}node.py";
     let passed = files.faxsim(&format!("test ring.toml {node}"), 0);
     assert!(

@@ -242,7 +242,7 @@ fn networks_with_a_standby_are_fuzzed_with_two_copies() {
     let loaded = scenario::parse("standby.toml", text, &Overrides::default()).expect(text);
     let network = BaseNetwork::new("standby.toml", &loaded);
     let has_two_copies =
-        |seed| generator::plan(&network, seed).log("", &[]).contains("hardened.copies = 2");
+        |seed| generator::plan(&network, seed).log(&network, &[]).contains("hardened.copies = 2");
     assert!((1..=40).any(has_two_copies));
 }
 
@@ -323,7 +323,7 @@ fn plans_round_trip_through_logs() {
     let network = office("hardened");
     for seed in 1..50 {
         let plan = generator::plan(&network, seed);
-        let text = plan.log("office.toml", &[]);
+        let text = plan.log(&network, &[]);
         let (_, lines) = text.split_once("---\n").expect("the log has a header");
         let actions: Result<Vec<_>, _> = lines.lines().map(PlanAction::parse).collect();
         assert_eq!(actions, Ok(plan.actions), "{text}");

@@ -41,8 +41,8 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
             "--tail applies only to logs of `check` and `fuzz`, not to journals of `live`";
         return Err(Failure::new(Exit::Usage, message));
     }
-    let scenario = load(&path, &Overrides::default())?.scenario;
     let revision = read_revision(folder)?;
+    let scenario = load(&path, &Overrides::default())?.as_of(revision)?.scenario;
     let mut journals = JournalChecker::read(&scenario, folder, revision)?;
     // Simulate twice: first to check the invariants and find the end time, then to compare each
     // step with the journals.

@@ -46,7 +46,7 @@ pub(super) fn replay(
         Some(ReplayFormat::Log) => {
             let violation_comment =
                 checked_run.broken.as_ref().map_or(String::new(), format_comment);
-            screen::print(&(violation_comment + &plan.log(&network.name, &overrides)))?;
+            screen::print(&(violation_comment + &plan.log(&network, &overrides)))?;
         }
         Some(ReplayFormat::Animation) => {
             trace::animate(&ScenarioRun::new(&loaded, &ConsoleDriver), replay.job.map(JobId))?;

@@ -132,7 +132,7 @@ fn kept_server_files_can_be_replayed() {
 #[test]
 fn only_an_older_journal_may_lack_a_round() {
     let dir = hardened_dir();
-    dir.faxsim("live office.toml --keep lived").expect_success();
+    dir.faxsim("live office.toml --set equipment=1993 --keep lived").expect_success();
     let path = dir.path("lived/servers/server14/journal");
     let round = regex_lite::Regex::new(r#"("Result":\{"job":\d+,"round":)\d+"#).unwrap();
     let mut lines = Vec::new();
