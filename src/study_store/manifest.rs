@@ -339,11 +339,14 @@ impl StudyManifest {
             self.revision = existing.revision;
             self.headerless_metrics.clone_from(&existing.headerless_metrics);
             if self.revision != Some(REVISION) {
-                // The runs keep the identity and the targets with which they were made.
+                // The runs keep the identity, the targets and the warnings with which they were made.
                 self.request.clone_from(&existing.request);
                 self.content.clone_from(&existing.content);
                 self.sites.clone_from(&existing.sites);
                 self.focus.limits.clone_from(&existing.focus.limits);
+                if !existing.warnings.is_empty() {
+                    self.warnings.clone_from(&existing.warnings);
+                }
                 self.originals.retain(|_| !existing.originals.is_empty());
             }
         }

@@ -121,11 +121,14 @@ impl CompareRequest {
             Design::of_files(&sources, to_load.clone(), &policies, baseline_index, metrics)
         };
         // Runs record the metrics of the site even if others are named, for a later command on their
-        // folder. The runs of another model revision lack them.
-        let mut design = match analysis.storage.outdated_study() {
-            Some(_) => build(&metrics)?,
-            None => with_site_metrics(loaded, &metrics, &build)?,
-        };
+        // folder. The study of another model revision has them only if it lists them.
+        let mut design = with_site_metrics(loaded, &metrics, &build)?;
+        if let Some(saved) = analysis.storage.outdated_study() {
+            let listed = saved.metric_names();
+            if !design.plan.metrics.iter().all(|metric| listed.contains(&metric.name)) {
+                design = build(&metrics)?;
+            }
+        }
         if self.names_metrics(&study) {
             design.plan.metrics.truncate(metrics.len());
             design.requested_count = metrics.len();

@@ -676,12 +676,12 @@ fn log_that_is_written_from_an_earlier_one_keeps_its_defaults() {
 
 /// No release has stored such a study, so this one is relabelled.
 #[test]
-fn earlier_comparison_of_files_without_a_policy_has_that_of_its_time() {
+fn earlier_comparison_of_files_keeps_its_default_policy_and_metrics() {
     let files = ReleaseFiles::new("e2e835d8");
     fs::copy(files.path("no-policy.toml"), files.path("other.toml")).unwrap();
-    let command = "compare no-policy.toml other.toml --replications 2 --metric delivered \
-                   --out both --format csv";
+    let command = "compare no-policy.toml other.toml --replications 2 --out both --format csv";
     files.faxsim(command, 0);
+    let summary = files.read("both/summary.csv").replace("conventional", "seed");
     for name in ["both/study.json", "both/journal-0-of-1.csv"] {
         let mut text = files.read(name).replace("conventional", "seed");
         for label in ["\"revision\": ", "revision,"] {
@@ -689,7 +689,8 @@ fn earlier_comparison_of_files_without_a_policy_has_that_of_its_time() {
         }
         fs::write(files.path(name), text).unwrap();
     }
-    assert!(files.faxsim(command, 0).contains(",seed,"));
+    let printed = files.faxsim(command, 0);
+    assert!(printed.starts_with(&summary), "{printed}");
 }
 
 /// A journal is the log of steps that a server writes under `faxsim live`.
