@@ -215,8 +215,11 @@ impl MetricsCollector {
         if job.direction == Direction::Outgoing && job.dials == 0 {
             self.record_first_dial(job.flow, given_up_at.since(job.coded.unwrap_or(job.arrived)));
         }
-        // The client of a fax that has failed is told so, which has its own time.
-        if job.outcome.is_none() && !job.has_result {
+        // The client of a fax that has failed at a server is told so, which has its own time.
+        let has_expired_at_client = job.outcome == Some(Outcome::Refused)
+            && job.direction != Direction::Incoming
+            && job.stored.is_none();
+        if (job.outcome.is_none() || has_expired_at_client) && !job.has_result {
             self.outcomes.add_missing_result(job, waited);
         }
     }

@@ -59,6 +59,16 @@ fn outage_without_a_repair_fails_the_times_that_a_short_one_fails() {
     }
 }
 
+/// With some seeds, a fax is lost in the server, and the others expire at their client.
+#[test]
+fn faxes_that_never_reach_their_server_count_in_the_result_time() {
+    for seed in 1..=4 {
+        let site = DEAD_MODEM.replace("'fax.modem', at = '10 min'", "'fax', at = '2 h'");
+        let output = check(&format!("seed = {seed}\n{site}"), "outgoing.result_time.p95 < 5 min");
+        assert_eq!(output.code, 1, "{seed}");
+    }
+}
+
 #[test]
 fn share_delivered_in_an_outage_counts_the_faxes_that_a_disk_loses() {
     let dir = TestDir::new(
