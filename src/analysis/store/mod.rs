@@ -176,7 +176,8 @@ impl RunStore {
         Ok(lock(&results).drain(..).flatten().collect())
     }
 
-    fn find<R: KeyedRun>(&self, case: &str, run: &R) -> Option<Measured<R::Output>> {
+    /// Returns the saved result of `run`, whose case has the key `case`.
+    pub(crate) fn find<R: KeyedRun>(&self, case: &str, run: &R) -> Option<Measured<R::Output>> {
         let mut log = lock(&self.log);
         [Some(run.seed()), None].into_iter().find_map(|seed| {
             Some(Measured { value: log.get(&log_key(case, seed))?, is_exact: seed.is_none() })

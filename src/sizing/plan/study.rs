@@ -152,8 +152,9 @@ impl Simulator for Batch<'_> {
         run.scenario.measure_also(metrics);
         let Measured { value: (value, row), is_exact } =
             Measured::by(|| run.simulate_with(&probes, should_continue))?;
-        if self.new_units.contains(&unit) {
-            self.store.keep(&run.case_key(), &run, &Measured { value, is_exact })?;
+        let case = run.case_key();
+        if self.new_units.contains(&unit) && self.store.find(&case, &run).is_none() {
+            self.store.keep(&case, &run, &Measured { value, is_exact })?;
         }
         Ok(vec![row])
     }
