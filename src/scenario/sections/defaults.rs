@@ -447,7 +447,10 @@ fn entities(root: &Table, kind: EntityKind) -> impl Iterator<Item = (&str, &Tabl
 }
 
 /// Returns the tables of all entities of `kind`, including those of individual group members.
-pub(super) fn entities_mut(root: &mut Table, kind: EntityKind) -> impl Iterator<Item = &mut Table> {
+pub(in crate::scenario) fn entities_mut(
+    root: &mut Table,
+    kind: EntityKind,
+) -> impl Iterator<Item = &mut Table> {
     let entry = root.entries.iter_mut().find(|entry| entry.key == kind.key());
     let entries = match entry.map(|entry| &mut entry.node.value) {
         Some(Value::Table(entities)) => &mut entities.entries[..],

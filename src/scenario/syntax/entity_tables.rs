@@ -48,12 +48,14 @@ impl LoadedScenario {
     }
 
     /// Returns the keys of the entity `name` under the top-level key `section`, each with its value
-    /// as TOML. Defaults are left out.
+    /// as TOML. Defaults are left out, apart from its LAN, which is no longer one once there are others.
     pub(crate) fn entity_keys(&self, section: &str, name: &str) -> Vec<(String, String)> {
         let (root, _) = groups::expand(self.root());
         let table = root.table(section).and_then(|entities| entities.table(name));
         let entries = table.into_iter().flat_map(|table| &table.entries);
-        entries.map(|entry| (entry.key.clone(), entry.node.to_toml())).collect()
+        let stated =
+            entries.filter(|entry| !entry.node.location.is_default() || entry.key == "lan");
+        stated.map(|entry| (entry.key.clone(), entry.node.to_toml())).collect()
     }
 
     /// Returns the option that adds `name` to `section` as a copy of `model`, without the keys

@@ -129,6 +129,13 @@ pub(crate) enum SourceLocation {
     Equipment,
 }
 
+impl SourceLocation {
+    /// Returns whether the value comes from faxsim rather than from the user.
+    pub(in crate::scenario) const fn is_default(&self) -> bool {
+        matches!(self, Self::Default | Self::Profile | Self::Equipment)
+    }
+}
+
 /// The inputs that a [`SourceLocation`] points into.
 #[derive(Clone, Debug)]
 pub(in crate::scenario) struct ScenarioSource {

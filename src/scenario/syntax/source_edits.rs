@@ -10,6 +10,7 @@ use super::kind::EntityKind;
 use super::relocation::Relocation;
 use super::spelling::use_spelling_of_file;
 use super::tree::{Entry, Node, Table, Value};
+use crate::scenario::sections::defaults::entities_mut;
 use crate::scenario::sections::policy_names::PATENT;
 use crate::scenario::{DESCRIPTION, LoadedScenario, Overrides, parse};
 
@@ -71,6 +72,12 @@ fn with_needed_defaults(root: &Table, lists_clients: bool) -> Table {
             if entity.node.location == SourceLocation::Default {
                 entity.node.location = SourceLocation::SetOption(0);
             }
+        }
+    }
+    // A part is written without its default values, apart from its LAN.
+    for kind in [EntityKind::Server, EntityKind::Trunk, EntityKind::Facsimile, EntityKind::Lan] {
+        for part in entities_mut(&mut root, kind) {
+            part.entries.retain(|entry| !entry.node.location.is_default() || entry.key == "lan");
         }
     }
     // Unless a log names its clients, it gets default ones.
