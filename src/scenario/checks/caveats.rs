@@ -208,10 +208,11 @@ impl Scenario {
     /// Returns the weekday and time if they are unambiguous, or else the time since the start.
     fn time_label(&self, at: Time) -> String {
         let elapsed = at.since(Time::ZERO);
-        if self.known_start().is_some() && elapsed < WEEK {
-            self.start.after(at).to_string()
-        } else {
-            elapsed.to_string()
+        let clock = self.start.after(at);
+        match self.known_start() {
+            Some(start) if start + elapsed < WEEK => clock.to_string(),
+            Some(_) if elapsed < WEEK => format!("{clock} of the next week"),
+            _ => elapsed.to_string(),
         }
     }
 
