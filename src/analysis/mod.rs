@@ -112,8 +112,8 @@ impl Analysis {
     /// under which the folder has its answer.
     pub(crate) fn request_key(&self, command: &Command) -> String {
         let key = self.key_of(&command.words);
-        let earlier_words = migrate::commands::earlier_spelling(&command.words);
-        let (Some(folder), Some(words)) = (&self.storage.folder, earlier_words) else { return key };
+        let Some(folder) = &self.storage.folder else { return key };
+        let Some(words) = migrate::commands::earlier_spelling(&command.words) else { return key };
         let earlier_key = self.key_of(&words);
         let saved = answers::read(folder);
         if !saved.contains_key(&key) && saved.contains_key(&earlier_key) {

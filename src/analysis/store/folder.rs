@@ -29,10 +29,15 @@ pub(crate) struct Storage {
 }
 
 impl Storage {
+    /// Returns the folder, unless its runs are to be replaced.
+    fn reused_folder(&self) -> Option<&Path> {
+        if self.force { None } else { self.folder.as_deref() }
+    }
+
     /// Returns the study whose runs would be used, if another model revision started it. [`StudyDir::new`]
     /// reports a folder that cannot be read.
     pub(crate) fn outdated_study(&self) -> Option<StudyManifest> {
-        let folder = self.folder.as_deref().filter(|_| !self.force)?;
+        let folder = self.reused_folder()?;
         let has_runs = !read_headers(folder, &[]).ok()?.is_empty();
         let manifest = StudyManifest::read(folder).ok()??;
         (has_runs && manifest.revision != Some(REVISION)).then_some(manifest)
@@ -41,7 +46,7 @@ impl Storage {
     /// Returns the model revision of the study that would be used, with its folder, unless that revision is
     /// the current one.
     pub(crate) fn other_revision(&self) -> Option<(u32, &Path)> {
-        let folder = self.folder.as_deref().filter(|_| !self.force)?;
+        let folder = self.reused_folder()?;
         let manifest = StudyManifest::read(folder).ok()??;
         Some((manifest.other_revision(folder)?, folder))
     }

@@ -105,7 +105,7 @@ pub(crate) enum JobEvent<'a> {
         letter: char,
         /// The label of a custom message.
         label: Option<&'static str>,
-        /// What happens to the message.
+        /// Whether the message is lost, duplicated or delayed.
         fault: MessageFault,
     },
     /// A custom message arrives: `(from, to, label)`.

@@ -241,7 +241,8 @@ impl<'s> Core<'s, '_> {
     /// Updates the health check of balancer `index`, and returns the positions of the members that
     /// are in rotation. An administrator who drains a server removes it at once.
     fn check_health(&mut self, index: usize) -> Vec<usize> {
-        let ((name, spec), now) = (self.context.scenario.load_balancer_at(index), self.context.now);
+        let (name, spec) = self.context.scenario.load_balancer_at(index);
+        let now = self.context.now;
         let mut usable = Vec::new();
         for (position, &server) in spec.servers.iter().enumerate() {
             let server = self.servers.acting_server(server);
