@@ -94,6 +94,7 @@
     92.114 s  Page 2 of job 2 is confirmed at server16.
     92.114 s  Job 2 is delivered after 1 min 22 s.
     94.442 s  server16 calls server14 to see whether it is up (t via the PSTN).
+    94.442 s  server16 tells server14 that the line of job 2 is free again (L).
     94.442 s  server16 asks server15 to record job 2 as sent (N).
     94.445 s  server15 confirms to server16 that it has job 2 as sent, without a copy (V).
     94.448 s  server16 tells pc52 that job 2 has been sent (m).
