@@ -91,14 +91,14 @@ mod tests {
 
     #[test]
     fn document_loads_both_terminal_lan_and_server_lan() {
-        let text = "length = \"1 h\"\n[lans.desks]\nrate = \"1 Mbit/s\"\nefficiency = 0.5\n[lans.room]\n\
+        let text = "length = \"1 h\"\n[lans.desks]\nrate = \"1 Mbit/s\"\nefficiency = 0.5\n[lans.room]\nrate = \"10 Mbit/s\"\n\
                     [bridges.b]\njoins = [\"desks\", \"room\"]\n[servers.s]\nlan = \"room\"\n[terminals.pc]\n\
                     lan = \"desks\"\n[pages.p]\nraw = \"250 kB\"\nmh = \"9 kB\"\nmr = \"9 kB\"\nmmr = \"9 kB\"\n\
                     [documents.two]\npages = [\"p\", \"p\"]\n[[traffic]]\nrate = \"900 /h\"\n";
         let loaded =
             parse("lans.toml", text, &Overrides::default()).expect("the scenario is valid");
         // Each document has two pages of 250 kB, or 4 Mbit, so 900 documents an hour are 1 Mbit/s.
-        // The usable capacity is 0.5 Mbit/s on the terminal's LAN (index 0), and the default of 9.2
+        // The usable capacity is 0.5 Mbit/s on the terminal's LAN (index 0), and 9.2
         // Mbit/s on the server's LAN (index 1).
         let loads = lan_loads(&loaded.scenario);
         assert!((loads[0] - 2.0).abs() < 0.01 && (loads[1] - 1.0 / 9.2).abs() < 0.01, "{loads:?}");

@@ -61,7 +61,8 @@ section! {
         /// One fax at each of these times.
         at: Option<Vec<Time>> = ascending_instants(), optional;
         /// Rate of random (Poisson) arrivals. A rate per day, such as "3000/day", follows a working day from
-        /// 07:00 to 20:00 with 13 % of the faxes in its busy hour. Any other rate is even.
+        /// 07:00 to 20:00 with 13 % of the faxes in its busy hour, on every day of the week. Any other
+        /// rate is even.
         rate: Option<EventRate> = quantity("0 /d", "1000 /s"), optional;
         /// Random (Poisson) arrivals whose rate changes at these times, for example to model a busy
         /// hour.

@@ -4,6 +4,8 @@
 //! `docs/accuracy.md`. A `holding-time` is the whole time on the line, so only a stated turnaround adds
 //! to it.
 
+#![expect(clippy::struct_field_names, reason = "fields are named after their keys")]
+
 use super::defaults::{apply_preset, entities_mut};
 use super::root::Scenario;
 use super::traffic::{Arrivals, Traffic};

@@ -69,7 +69,7 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("rules = [\"seed\", \"hardened\"]", "rules = [\"sede\"]"),
     // Constraints between keys.
     ("ecm = true\ncoding", "ecm = false\ncoding"),
-    ("low-water = \"512 KiB\"", "low-water = \"30 MiB\""),
+    ("low-water = \"512 KiB\"", "low-water = \"30 GiB\""),
     ("peers = [\"server15\"]", "peers = [\"server15\", \"server15\"]"),
     ("peers = [\"server15\"]", "peers = [\"server15\", \"server14\"]"),
     ("peers = [\"server15\"]", "peers = []"),

@@ -117,7 +117,7 @@ fn full_scenario_is_parsed() {
     assert_eq!((server.name.as_str(), server.lan.id(), server.lines), ("server14", LanId(1), 4));
     assert_eq!(server.low_water, Octets::new(512 << 10));
     assert_eq!(server.modem, Modem::V17At12000);
-    assert_eq!(scenario.servers[1].storage, Octets::new(20 << 20));
+    assert_eq!(scenario.servers[1].storage, Octets::new(20 << 30));
     let terminal = &scenario.terminals[0];
     assert_eq!((terminal.lan.id(), &terminal.servers[..]), (LanId(1), &[ServerId(0)][..]));
     assert_eq!(

@@ -36,6 +36,7 @@ fn simulation_is_send() {
 /// Both go to server 14. The policy `seed` is the patent's protocol.
 const NETWORK: &str = r#"
 rules = "seed"
+equipment = "1993"
 length = "1 d"
 
 [lans.lan11]

@@ -264,7 +264,7 @@ mod tests {
         let response =
             open(&mut session, &OFFICE.replace("disk = \"5 MiB\"", "disk = \"5 apples\""));
         let problem = response["problem"].as_str().unwrap();
-        assert!(problem.starts_with("office.toml:37:8: "), "{problem}");
+        assert!(problem.starts_with("office.toml:38:8: "), "{problem}");
         assert_eq!(send(&mut session, r#"{"do":"run"}"#), json!({ "more": true }));
     }
 

@@ -154,8 +154,8 @@ fn saved_runs_never_answer_for_another_site() {
     let mut seen = BTreeSet::from([dir.faxsim(&format!("{plan} --out out")).stdout]);
     let changes = [
         "calls.redial-after=1min",
-        "policy=conventional",
-        "fax.profile=hylafax",
+        "policy=patent",
+        "fax.turnaround-before-dial=1s",
         "remote.busy=0.3",
         "letter.count=4",
         "lan.rate=100kbit/s",
@@ -223,7 +223,7 @@ fn another_model_revision_prints_the_saved_answer() {
 /// Returns a site that replays incoming calls, and the most of them that overlap.
 fn replayed_site(random: &mut ChaCha8Rng) -> (TestDir, usize) {
     let dir = TestDir::new(
-        "policy = 'conventional'\nsetup-time = '0 s'\nservers.fax = { lines = 2, disk = '1 GiB' }\n\
+        "policy = 'conventional'\nsetup-time = '0 s'\nservers.fax = { lines = 2, turnaround-after-receiving = '0 s' }\n\
          documents.letter.pages = ['itu5']\nfacsimiles.far.lines = 99\n\
          traffic = [{ name = 'calls', log = 'calls.csv' }]\ntargets = ['calls.incoming.answered >= 100 %']",
     );

@@ -36,7 +36,8 @@ fn svg_body(svg: &str) -> &str {
 const OFFICE: &str = r#"
 title = "An office"
 length = "20 min"
-
+policy = "patent"
+equipment = "1993"
 [lans.lan1]
 [servers.server14]
 lan = "lan1"
@@ -65,6 +66,11 @@ to = "pc52"
 documents = "letter"
 at = ["10 min"]
 "#;
+
+/// Returns [`OFFICE`] with another `policy`.
+fn office_under(policy: &str) -> String {
+    OFFICE.replace("\"patent\"", &format!("\"{policy}\""))
+}
 
 /// Returns [`OFFICE`] with 100 years of traffic, which no test runs to completion.
 fn endless_office() -> String {
@@ -179,8 +185,6 @@ struct CommandOutput {
     stdout: String,
     /// Without the lines of progress, and the notes that the other fields have.
     stderr: String,
-    /// The number of notes that `policy` is not set. [`OFFICE`] omits it, so that tests can add it.
-    policy_notes: usize,
     /// The scenarios that `test` names as not checked.
     unchecked: Vec<String>,
     /// The number of saved runs that the command says it has used.
@@ -190,12 +194,9 @@ struct CommandOutput {
 impl From<Output> for CommandOutput {
     fn from(output: Output) -> Self {
         let stderr = String::from_utf8(output.stderr).unwrap();
-        let (policy_notes, others): (Vec<_>, Vec<_>) = stderr
+        let (unchecked, others): (Vec<&str>, Vec<&str>) = stderr
             .split_inclusive('\n')
             .filter(|line| !line.starts_with("progress: "))
-            .partition(|line| line.starts_with("note: ") && line.contains("`policy` is not set"));
-        let (unchecked, others): (Vec<&str>, Vec<&str>) = others
-            .into_iter()
             .partition(|line| line.starts_with("note: not checked: ") && line.contains(".toml "));
         let (saved_run_notes, others): (Vec<&str>, Vec<&str>) = others
             .into_iter()
@@ -213,7 +214,6 @@ impl From<Output> for CommandOutput {
             code: output.status.code().expect("the process was not killed by a signal"),
             stdout: String::from_utf8(output.stdout).unwrap(),
             stderr: others.concat(),
-            policy_notes: policy_notes.len(),
         }
     }
 }

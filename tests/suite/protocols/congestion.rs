@@ -17,7 +17,8 @@ fn count(results: &Results, name: &str) -> u64 {
 }
 
 /// The first server's disk is short from the start, and no fax arrives until the LAN's state is known.
-const SHORT_OF_DISK: &str = "policy = 'patent'\nlength = '1 h'\n[lans.office]\n\
+const SHORT_OF_DISK: &str = "equipment = '1993'\n\
+    policy = 'patent'\nlength = '1 h'\n[lans.office]\n\
     [servers.small]\nlines = 3\ndisk = '1 MiB'\nlow-water = '1020 KiB'\n[servers.large]\nlines = 3\n\
     [clients.desk]\nserver = 'small'\n[documents.letter]\npages = ['itu1']\ncount = 3\n\
     [[traffic]]\nto = 'desk'\nat = '1 min'";
@@ -66,7 +67,7 @@ fn impossible_threshold_is_reported_at_the_key_that_the_file_states() {
         ("congested-below = 0.06", "`clear-above` (0.05) must be greater"),
         ("congested-below = 2", "or a bit rate"),
     ] {
-        let text = format!("length = '1 h'\n[servers.fax]\n[lans.office]\n{line}");
+        let text = format!("equipment = '1993'\n[servers.fax]\n[lans.office]\n{line}");
         let error = scenario::parse("site.toml", &text, &Overrides::default()).err().unwrap();
         let message = error.to_string();
         assert!(message.starts_with("site.toml:4:19: ") && message.contains(expected), "{message}");

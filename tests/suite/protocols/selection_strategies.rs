@@ -119,6 +119,7 @@ fn custom_policies_reproduce_built_in_strategies() {
 #[test]
 fn queue_length_policies_matter_only_with_remote_queueing() {
     const OFFICE: &str = r#"
+        equipment = "1993"
         length = "1 d"
         [servers.s]
         count = 3

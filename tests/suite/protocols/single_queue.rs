@@ -38,7 +38,7 @@ fn the_queue_holds_the_sum_of_the_waiting_rooms() {
 fn one_unlimited_waiting_room_makes_the_queue_unlimited() {
     for policy in ["policy=shared-queue", "policy=ideal-pool"] {
         let results = run_with(SITE, &[policy, "s1.waiting-room=0", "length=\"3 h\""], &mut ());
-        assert_eq!(metric(&results, "blocked"), 0.0, "{policy}");
+        assert!(metric(&results, "blocked").abs() < 1e-9, "{policy}");
     }
 }
 
@@ -55,7 +55,10 @@ fn a_failed_call_moves_a_bulk_fax_behind_younger_ones() {
         for (changes_priority, failed) in [(false, 1.0), (true, 0.0)] {
             let key = format!("s.retry-changes-priority={changes_priority}");
             let results = run_with(site, &[policy, &key], &mut ());
-            assert_eq!(metric(&results, "outgoing.abandoned"), failed, "{policy} {key}");
+            assert!(
+                (metric(&results, "outgoing.abandoned") - failed).abs() < 1e-9,
+                "{policy} {key}"
+            );
         }
     }
 }

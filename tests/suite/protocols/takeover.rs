@@ -9,6 +9,7 @@ use faxsim::simulation;
 /// Server 14 lacks disk space, relays an incoming fax to server 15, and then crashes. The crash is
 /// the fault `stop14`.
 const NETWORK: &str = r#"
+equipment = "1993"
 rules = "hardened"
 length = "3 h"
 

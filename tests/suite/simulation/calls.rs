@@ -242,6 +242,7 @@ fn servers_share_one_queue_for_the_channels_of_a_trunk() {
 
 /// A trunk with three channels for a server with twelve lines.
 const UNDERSIZED_TRUNK: &str = r#"
+equipment = "1993"
 length = "100 h"
 rules = "conventional"
 [servers.fax]
@@ -285,6 +286,7 @@ fn full_trunk_queues_or_rejects_calls_as_configured() {
 #[test]
 fn spare_trunk_carries_calls_during_trunk_outage() {
     const TRUNK_OUTAGE: &str = r#"
+equipment = "1993"
 [servers.fax]
 lines = 4
 [trunks.sip]
@@ -577,6 +579,7 @@ priority = 1
 #[test]
 fn main_cause_of_delay_and_failure_reasons_are_reported() {
     const FLYERS: &str = r#"
+equipment = "1993"
 rules = "conventional"
 length = "1 h"
 [servers.fax]

@@ -31,7 +31,7 @@ fn fates(text: &str) -> Fates {
 fn overloaded_pool(seed: u32) -> String {
     let (servers, clients) = (2 + seed % 3, 2 + seed % 5);
     let mut text = format!(
-        "rules = 'ideal-pool'\nseed = {seed}\nlength = '20 min'\n\
+        "rules = 'ideal-pool'\nequipment = '1993'\nseed = {seed}\nlength = '20 min'\n\
          [servers.s]\ncount = {servers}\nlines = 2\nstorage = '4 MiB'\n\
          [terminals.pc]\ncount = {clients}\nserver = 's'\n\
          [facsimiles.far]\nlines = 99\n[facsimiles.unused]\n\

@@ -10,6 +10,8 @@ use faxsim::simulation;
 /// test appends its own traffic and faults. The policy is the default, the patent's protocol, and
 /// `servers[0]` in a record is server 14.
 const NETWORK: &str = r#"
+policy = "patent"
+equipment = "1993"
 length = "1 h"
 
 [lans.lan11]

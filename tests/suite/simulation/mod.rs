@@ -3,6 +3,7 @@
 mod availability;
 mod call_blocking;
 mod calls;
+mod defaults;
 mod determinism;
 mod faults_and_routing;
 mod heartbeats;

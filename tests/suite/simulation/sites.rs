@@ -246,7 +246,13 @@ fn faxes_queued_for_a_number_are_not_starved_of_lines() {
 
 #[test]
 fn unanswered_call_holds_its_line_for_a_minute() {
-    let unanswered = ["shop.no-answer=1", "offers.batch=1", "s.dials=1", "others.active=false"];
+    let unanswered = [
+        "shop.no-answer=1",
+        "offers.batch=1",
+        "s.dials=1",
+        "others.active=false",
+        "equipment=1993",
+    ];
     let record = run(TO_ONE_NUMBER, &unanswered);
     assert_eq!(record.outgoing.abandoned, 1);
     // 4 s of dialling plus T.30's timer T0 (60 s).

@@ -15,6 +15,7 @@ use crate::support::programs;
 /// Two servers with few lines, and remote numbers that are sometimes busy or do not answer.
 /// [`TRAFFIC`] adds faxes in both directions and a server crash.
 const NETWORK: &str = r#"
+equipment = "1993"
 rules = "hardened"
 length = "3 h"
 [lans.lan11]

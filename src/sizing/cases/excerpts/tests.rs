@@ -19,7 +19,7 @@ fn site(lines: u32, peak_hour: u32, extra_toml: &str) -> (Scenario, Criteria) {
         format!("every = \"day\"\nstages = [{}]", (0..24).map(stage).collect::<Vec<_>>().join(", "))
     };
     let text = format!(
-        "start = \"Mon 00:00\"\nlength = \"2 d\"\n[servers.fax]\nlines = {lines}\n[facsimiles.remote]\n\
+        "equipment = \"1993\"\nstart = \"Mon 00:00\"\nlength = \"2 d\"\n[servers.fax]\nlines = {lines}\n[facsimiles.remote]\n\
          lines = 1000\nbusy = 0.1\n[documents.letter]\npages = [\"itu1\", \"itu4\"]\n\
          count = {{ geometric = 2 }}\n[[traffic]]\nfrom = \"remote\"\n{}\n[[traffic]]\n{}\n{extra_toml}",
         stages(peak_hour),

@@ -27,7 +27,7 @@ const EXEMPT: &[Exemption] = &[
     ("", "warm-up late-after acceptable-wait fit-warnings targets assume-redundant", REPORTS),
     ("", "rules", POLICY),
     ("", "load", ARRIVAL_PROCESS),
-    ("", "setup-time start repair-crews", TIMING),
+    ("", "equipment setup-time start repair-crews", TIMING),
     ("[[expect]]", "", REPORTS),
     ("[expect.check]", "", REPORTS),
     ("[expect.fuzz]", "", REPORTS),

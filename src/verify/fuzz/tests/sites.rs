@@ -45,7 +45,8 @@ const TOP_LEVEL: Options = &[
     ("acceptable-wait", "'1 min'"),
     ("repair-crews", "1"),
     ("failover", "true"),
-    ("setup-time", "'10 s'"),
+    ("setup-time", "'4 s' | '14 s'"),
+    ("equipment", "'1993'"),
 ];
 
 const REACTIONS: Options = &[

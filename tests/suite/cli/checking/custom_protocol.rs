@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use crate::cli::{CommandOutput, OFFICE, TestDir};
+use crate::cli::{CommandOutput, OFFICE, TestDir, office_under};
 use crate::support::{programs, repository};
 
 impl TestDir {
@@ -56,7 +56,7 @@ fn custom_policy_works_alongside_built_in_ones() {
 /// A restarted server is a new process, which knows the values only from its journal.
 #[test]
 fn own_messages_and_timers_survive_live_restarts() {
-    let dir = TestDir::new(&format!("rules = \"ring\"\n{OFFICE}"));
+    let dir = TestDir::new(&office_under("ring"));
     let stops = "--stop server14:26 --stop server15:3";
     let stdout =
         dir.run_example(&format!("live office.toml {stops} --keep lived")).expect_success();
@@ -72,7 +72,7 @@ fn own_messages_and_timers_survive_live_restarts() {
 
 #[test]
 fn scenarios_accept_custom_settings() {
-    let dir = TestDir::new(&format!("rules = \"ring\"\n{OFFICE}\n[settings.ring]\nqueue = 2\n"));
+    let dir = TestDir::new(&format!("{}\n[settings.ring]\nqueue = 2\n", office_under("ring")));
     let explained = dir.run_example("explain office.toml").expect_success();
     let settings =
         "[settings.ring]\nask-again = \"1 min\"  # default\nqueue = 2            # file, ";

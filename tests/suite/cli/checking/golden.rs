@@ -107,15 +107,15 @@ fn packed_record_of_a_long_run_still_shows_differences() {
 /// internals. The comparison ignores both.
 #[test]
 fn version_1_record_is_compared_without_engine_counters() {
-    let dir =
-        TestDir::new(&fs::read_to_string(repository().join("tests/stored/clinic.toml")).unwrap());
-    let golden = fs::read_to_string(repository().join("tests/stored/clinic.golden")).unwrap();
+    let stored = |name| fs::read_to_string(repository().join("tests/stored/bd33768").join(name));
+    let dir = TestDir::new(&format!("equipment = '1993'\n{}", stored("site.toml").unwrap()));
+    let golden = stored("site.golden").unwrap();
     let edited =
-        golden.replace("events = 6815", "events = 3").replace("timing = \"97", "timing = \"98");
+        golden.replace("events = 1000", "events = 3").replace("timing = \"82", "timing = \"83");
     assert_ne!(edited, golden);
     fs::write(dir.path("office.golden"), edited).unwrap();
     dir.faxsim("test --filter golden").expect_verdict(0);
-    let edited = golden.replace("outcome = \"1b", "outcome = \"1c");
+    let edited = golden.replace("outcome = \"f0", "outcome = \"f1");
     fs::write(dir.path("office.golden"), edited).unwrap();
     let text = dir.faxsim("test --filter golden").expect_verdict(1);
     assert!(text.contains("  seen      differs in outcome\n  first     unknown: "), "{text}");

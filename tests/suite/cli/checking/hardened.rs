@@ -452,6 +452,7 @@ fn every_call_that_a_lan_outage_drops_is_blamed_on_it() {
 fn dropped_call_is_blamed_only_on_a_lan_that_its_second_copy_needs() {
     // The call's last page arrives after about 1,922 s. `annex` has no servers.
     const SCENARIO: &str = r#"
+equipment = "1993"
 rules = "hardened"
 length = "2 h"
 settings.hardened.copies = 2

@@ -7,14 +7,14 @@
 
 use std::fs;
 
-use crate::cli::{CommandOutput, OFFICE, TestDir, file_names};
+use crate::cli::{CommandOutput, OFFICE, TestDir, file_names, office_under};
 
 /// The last line printed by a successful live run.
 const SUCCESS_LINE: &str =
     "All servers matched the simulation, and every page is intact. No invariant is violated.\n";
 
 fn hardened_dir() -> TestDir {
-    TestDir::new(&format!("rules = \"hardened\"\n{OFFICE}"))
+    TestDir::new(&office_under("hardened"))
 }
 
 #[test]
@@ -32,10 +32,10 @@ fn patent_embodiments_run_as_processes() {
 fn servers_are_killed_fifty_times_and_lose_nothing() {
     // Move the incoming call to a time when both servers are up again, and add three outgoing
     // faxes.
-    let office = OFFICE
+    let office = office_under("hardened")
         .replace("10 min", "1 h")
         .replace("[\"0 s\", \"1 s\"]", "[\"0 s\", \"1 s\", \"1 h\", \"2 h\", \"3 h\"]");
-    let dir = TestDir::new(&format!("rules = \"hardened\"\n{office}"));
+    let dir = TestDir::new(&office);
     let stdout =
         dir.faxsim("live office.toml --stop server14:1-48 --stop server15:1-2").expect_success();
     assert!(
@@ -51,10 +51,10 @@ fn servers_are_killed_fifty_times_and_lose_nothing() {
 #[test]
 #[ignore = "starts servers a thousand times"]
 fn servers_are_killed_a_thousand_times_and_lose_nothing() {
-    let office = OFFICE
+    let office = office_under("hardened")
         .replace("\"20 min\"", "\"10 d\"")
         .replace("at = [\"0 s\", \"1 s\"]", "rate = \"2 /h\"");
-    let dir = TestDir::new(&format!("rules = \"hardened\"\n{office}"));
+    let dir = TestDir::new(&office);
     let stdout = dir.faxsim("live office.toml --stop server14:1-1000").expect_success();
     assert!(stdout.contains("Servers went down 1,000 times (1,000 in the middle"), "{stdout}");
     assert!(stdout.ends_with(SUCCESS_LINE), "{stdout}");

@@ -1,7 +1,7 @@
 //! Tests protocol mutants (deliberately injected bugs) in `faxsim check`, `faxsim mutants` and
 //! scenarios.
 
-use crate::cli::{OFFICE, TestDir};
+use crate::cli::{OFFICE, TestDir, office_under};
 
 /// The start of the expected output; the rest varies, because it includes the elapsed time.
 const COUNTEREXAMPLE: &str = "\
@@ -67,7 +67,7 @@ fn mutants_are_filtered_by_name() {
 #[test]
 fn a_scenario_can_have_a_mutant() {
     let fault = "\n[[faults]]\npart = \"server14\"\nat = \"30 s\"\nrepair-after = \"1 min\"\n";
-    let without_mutant = format!("rules = \"hardened\"\n{OFFICE}{fault}");
+    let without_mutant = format!("{}{fault}", office_under("hardened"));
     let with_mutant =
         format!("{without_mutant}[settings.hardened]\nmutant = \"journal-not-read\"\n");
     let in_flight_row = |scenario: &str| {

@@ -15,7 +15,7 @@ use faxsim::scenario::{self, Overrides};
 use faxsim::units::Span;
 
 use super::custom_protocol::apply_documented_fix;
-use crate::cli::{CommandOutput, OFFICE, TestDir};
+use crate::cli::{CommandOutput, TestDir, office_under};
 use crate::support::seeds::experiment_seeds;
 use crate::support::size::quick_or_full;
 use crate::support::{repository, tools};
@@ -25,7 +25,7 @@ const PYTHON_NODE: &str = "ring=python3 node.py";
 
 /// Creates a folder with `source` as `node.py`, if Python is installed.
 fn with_node(source: &str) -> Option<TestDir> {
-    let dir = TestDir::new(&format!("rules = \"ring\"\n{OFFICE}"));
+    let dir = TestDir::new(&office_under("ring"));
     fs::write(dir.path("node.py"), source).unwrap();
     tools::is_installed("python3").then_some(dir)
 }

@@ -7,7 +7,7 @@ use std::process::Command;
 
 use faxsim::internals::record::revision::REVISION;
 
-use crate::cli::{OFFICE, TestDir};
+use crate::cli::{OFFICE, TestDir, office_under};
 use crate::support::{repository, tools};
 
 const COMMANDS: [&str; 18] = [
@@ -132,9 +132,8 @@ fn explain_prints_an_equivalent_scenario() {
     let dir = TestDir::new(OFFICE);
     let explained = dir.faxsim("explain office.toml --seed 3").expect_success();
     fs::write(dir.path("whole.toml"), explained).unwrap();
-    // `explain` writes out the default start time and the default policy, which is named `seed`.
-    // Set both explicitly in the reference run too.
-    let overrides = ["--set", "start=Mon 00:00", "--set", "rules=seed"];
+    // `explain` writes out the default start time, so set it in the reference run too.
+    let overrides = ["--set", "start=Mon 00:00"];
     let reference_output = dir
         .run(["run", "office.toml", "--seed", "3"].into_iter().chain(overrides))
         .expect_success();
@@ -187,8 +186,9 @@ fn keys_and_metrics_are_searchable_by_industry_terms() {
 /// but CSV and JSON always use `seed`.
 #[test]
 fn patent_policy_keeps_typed_name_in_text_but_not_data() {
-    let with_study =
-        |policy| format!("{OFFICE}\n[study]\nrules = [\"conventional\", \"{policy}\"]\n");
+    let with_study = |policy| {
+        format!("{}\n[study]\nrules = [\"conventional\", \"{policy}\"]\n", office_under(policy))
+    };
     for (scenario, option, expected_name, absent_name) in [
         (OFFICE.to_owned(), "", "patent", "seed"),
         (with_study("patent"), "", "patent", "seed"),

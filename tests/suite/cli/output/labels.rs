@@ -22,7 +22,8 @@ fn failed_lan_is_not_called_congested() {
     assert!(tables.contains("congested or down"), "{tables}");
     assert!(!fs::read_to_string(dir.path("out/film.html")).unwrap().contains("congested"));
     // Congestion that outlasts the repair is real.
-    let load = "[lans.lan]\nother-traffic = [{ at = \"11 min\", load = 0.99 }]";
+    let load =
+        "[lans.lan]\nrate = \"10 Mbit/s\"\nother-traffic = [{ at = \"11 min\", load = 0.99 }]";
     let output = site_with_fault("lan", load).faxsim("trace office.toml --format animation");
     assert!(output.expect_success().contains("▲ congested"));
 }

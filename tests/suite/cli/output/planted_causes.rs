@@ -43,7 +43,8 @@ fn generate(seed: u64, cured: &str) -> Site {
     let mut text = format!(
         "policy = '{}'\nfailover = {}\nstart = 'Wed 08:00'\nlength = '6 h'\nlate-after = '20 min'\n\
          lans = {{ east.rate = '1 Gbit/s', west.rate = '1 Gbit/s' }}\nbridges.wan.joins = ['east', 'west']\n\
-         load-balancers.main.servers = ['a', 'b']\nfacsimiles.remote.lines = 1000\n\
+         load-balancers.main.servers = ['a', 'b']\nequipment = '1993'\n\
+         facsimiles.remote = {{ lines = 1000, modem = '9600 V.29', ecm = false }}\n\
          documents.letter = {{ pages = ['itu1'], count = 2, resolution = 'fine', holding-time = {{ exponential = '90 s' }} }}\n\
          [trunks.sip]\nchannels = {}\nmax-calls-per-minute = {}\nother-traffic = '{} erlang'\n",
         ["conventional", "patent", "hardened", "shared-queue"].choose(random).unwrap(),

@@ -80,7 +80,8 @@ fn run_without_offered_faxes_is_vacuous() {
 #[test]
 fn full_disk_is_attributed_to_the_bottleneck() {
     let dir = TestDir::new(
-        "rules = \"conventional\"\nlength = \"2 h\"\n[servers.fax]\nlines = 60\n\
+        "equipment = '1993'\n\
+         rules = \"conventional\"\nlength = \"2 h\"\n[servers.fax]\nlines = 60\n\
          [documents.flyer]\npages = [\"itu1\"]\nholding-time = \"30 s\"\n\
          [[traffic]]\nat = \"0 s\"\nbatch = 3000\n",
     );

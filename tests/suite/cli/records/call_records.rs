@@ -663,11 +663,25 @@ fn written_calls_give_the_same_model() {
         let model = dir.faxsim(&format!("new --from-log {logs} --write-calls {index}.csv"));
         let again = dir.faxsim(&format!("new --from-log {index}.csv"));
         // A list of calls does not say which software made them.
-        let lines = model.stdout.split_inclusive('\n');
-        let without_profile: String = lines.filter(|it| !it.starts_with("profile = ")).collect();
+        let without_software = |model: &str| -> String {
+            let lines = model.split_inclusive('\n');
+            lines
+                .filter(|it| !it.starts_with("profile = ") && !it.starts_with("turnaround-"))
+                .collect()
+        };
         assert_eq!(
-            (model.code, again.code, &again.stdout),
-            (0, 0, &super::without_inference(&without_profile)),
+            (
+                model.code,
+                again.code,
+                without_software(&again.stdout).split_whitespace().collect::<Vec<_>>()
+            ),
+            (
+                0,
+                0,
+                super::without_inference(&without_software(&model.stdout))
+                    .split_whitespace()
+                    .collect()
+            ),
             "{}",
             again.stderr
         );

@@ -292,7 +292,7 @@ fn server_names_are_kept_only_with_keep_names() {
     for confidential_text in ["north", "south", "anna", "clinic", "555"] {
         assert!(!model.contains(confidential_text), "{confidential_text}: {model}");
     }
-    assert!(model.contains("[servers.server1]\nlan = \"lan\"\nlines = 2 "), "{model}");
+    assert!(model.contains("[servers.server1]\nlines = 2 "), "{model}");
     let named = faxsim(folder.path(), &format!("new --keep-names {logs}"));
     assert!(named.contains("[servers.north]") && named.contains("[servers.south]"), "{named}");
     assert!(!named.contains("anna"));

@@ -119,10 +119,10 @@ fn received_calls_last_as_long_as_their_call_rows() {
     let seconds = |rows: Vec<Row>| rows.into_iter().map(|row| row.2).collect::<Vec<_>>();
     let (_, written) = replay(&log, 2, "conventional");
     assert_eq!(seconds(rows(&written, &["RECV"])), seconds(rows(&log, &["CALL"])));
-    // The call of 277 s, and 4 s of ringing.
+    // The call of 277 s, and 5 s of ringing.
     let (output, model) = fit(&real_log("b-same.remote"));
     assert!(
-        model.contains("count = 10\nholding-time = \"281 s\"") && model.contains("lines = 1 "),
+        model.contains("count = 10\nholding-time = \"282 s\"") && model.contains("lines = 1 "),
         "{model}"
     );
     assert!(output.contains(": 10 faxes") && output.contains("\ntransmissions "), "{output}");

@@ -109,7 +109,7 @@ fn oversized_networks_are_refused_with_their_place() {
     for (text, subject) in [
         (format!("{servers}lines = 10000\n"), "lines and trunk channels"),
         (format!("rules = \"hardened\"\n{servers}"), "monitors them"),
-        (groups(2), "peers of all servers"),
+        (format!("policy = \"patent\"\n{}", groups(2)), "peers of all servers"),
         (groups(1_000), "tables"),
         (format!("{servers}{}", fault.repeat(1_000)), "tables"),
         (format!("{servers}peers = \"s\"\n"), "values"),

@@ -24,11 +24,7 @@ fn scenario_is_generated_from_site_parameters() {
         (Some(2), Some(4))
     );
     assert_eq!(site["documents"]["letter"]["count"]["geometric"].as_float(), Some(2.5));
-    let stages = site["traffic"][0]["stages"].as_array().unwrap();
-    let rate =
-        |stage: &toml::Value| stage["rate"].as_str()?.strip_suffix(" /h")?.parse::<f64>().ok();
-    let daily_total: f64 = stages.iter().map(|stage| rate(stage).unwrap()).sum();
-    assert!((daily_total - 3000.0).abs() < 1e-6, "each stage lasts an hour: {daily_total}");
+    assert_eq!(site["traffic"][0]["rate"].as_str(), Some("3000/day"));
     let run_output = dir.faxsim("run my.toml").expect_success();
     assert!(
         run_output.contains("\nfax1 ")

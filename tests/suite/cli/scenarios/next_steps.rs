@@ -13,7 +13,7 @@ fn units_may_be_spelt_out() {
     };
     let short = site("2 d", "300 /d", "1 h 10 min");
     assert_eq!(site("2 days", "300/day", "1 hour 10 minutes"), short);
-    assert_eq!(site("48 hours", "12.5 /hour", "4200 seconds"), short);
+    assert_eq!(site("48 hours", "12.5 /hour", "4200 seconds"), site("2 d", "12.5 /h", "70 min"));
     let error = TestDir::new("servers.fax = { lines = 2, disk = '2 days' }")
         .faxsim("run office.toml")
         .expect_error(2);

@@ -48,7 +48,7 @@ fn reports_carry_the_caveat_too() {
 
 #[test]
 fn damaged_faxes_are_in_the_headline_and_plan_warns_of_them() {
-    let dir = TestDir::new(&SITE.replace(", ecm = true, coding = 'MMR'", ""));
+    let dir = TestDir::new(&SITE.replace("ecm = true, coding = 'MMR'", "ecm = false"));
     let results = dir.faxsim("run office.toml").stdout;
     assert!(results.lines().next().unwrap().contains("faxes were damaged"), "{results}");
     assert!(

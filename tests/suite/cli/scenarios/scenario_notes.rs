@@ -61,26 +61,6 @@ fn warnings(dir: &TestDir, set: &str) -> Vec<String> {
 }
 
 #[test]
-fn omitted_policy_is_noted_unless_something_chooses_one() {
-    let dir = TestDir::new(&format!("{SITE}{EXPECTATION}"));
-    let note_count = |command: &str| {
-        let output = dir.faxsim(command);
-        assert!([0, 1, 5].contains(&output.code), "{command}: {output:?}");
-        output.policy_notes
-    };
-    for command in &COMMANDS[..6] {
-        assert_eq!(note_count(command), 1, "{command}");
-        assert_eq!(note_count(&format!("{command} --set rules=patent")), 0, "{command}");
-    }
-    assert_eq!(note_count("compare office.toml --replications 2"), 0);
-    assert_eq!(note_count(&format!("{} --policy conventional", COMMANDS[5])), 0);
-    fs::write(dir.path("office.toml"), format!("{SITE}{EXPECTATION}rules = \"hardened\"")).unwrap();
-    assert_eq!(note_count("test office.toml"), 0);
-    fs::write(dir.path("office.toml"), "[servers.fax]\n").unwrap();
-    assert_eq!(note_count("explain office.toml"), 0);
-}
-
-#[test]
 fn every_command_warns_once_on_standard_error() {
     let dir = TestDir::new(&format!("{SITE}{EXPECTATION}"));
     for command in COMMANDS {
@@ -252,21 +232,9 @@ fn shipped_scenarios_have_no_warnings() {
             paths.extend(fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path()));
         } else if path.extension().is_some_and(|extension| extension == "toml") {
             let output = dir.run([PathBuf::from("explain"), path]);
-            assert!(output.policy_notes == 0 && !output.stderr.contains("warning"), "{output:?}");
+            assert!(!output.stderr.contains("warning"), "{output:?}");
             count += 1;
         }
     }
     assert!(count >= 30, "{count}");
-}
-
-#[test]
-fn new_site_states_its_lan() {
-    let dir = TestDir::new("");
-    dir.faxsim("new large.toml --servers 3 --channels 450 --faxes 24000/day").expect_success();
-    let explained = dir.faxsim("explain large.toml").expect_success();
-    let (_, lan) = explained.split_once("[lans.lan]").unwrap();
-    let rate = lan.lines().find(|line| line.starts_with("rate")).unwrap();
-    assert!(rate.contains("\"1 Gbit/s\""), "{rate}");
-    let text = fs::read_to_string(dir.path("large.toml")).unwrap();
-    assert!(text.lines().any(|it| it.starts_with("rate = \"1 G") && it.ends_with("(assumed)")));
 }

@@ -18,9 +18,11 @@ use crate::cli::TestDir;
 const MINIMAL: &str =
     "length = \"2 h\"\n[servers.fax]\nlines = 4\n[[traffic]]\nrate = \"100 /h\"\n";
 const SERVER_V34: &str = "fax.modem=33600 V.34";
+const MINIMAL_TIMING: &str = "fax.call-timing=minimal";
 
 /// One-page faxes in both directions. The page has 25,600 bytes, which fill 100 frames.
 const SITE: &str = r#"
+equipment = "1993"
 rules = "conventional"
 length = "1 h"
 [servers.fax]
@@ -104,7 +106,7 @@ fn invoice_takes_14_seconds_in_explain_and_in_a_run() {
     let text = format!(
         "{MINIMAL}[pages.own]\nfile = '{image}'\n[documents.bill]\npages = ['own']\nresolution = 'fine'"
     );
-    let calls = calls(&text, &[SERVER_V34]).complete;
+    let calls = calls(&text, &[SERVER_V34, "remote.v34-share=1", MINIMAL_TIMING]).complete;
     assert!(calls.iter().all(|(_, seconds)| (seconds - explained).abs() <= 0.05), "{calls:?}");
 }
 
@@ -113,7 +115,7 @@ fn mean_fax_of_a_new_site_takes_38_seconds() {
     let dir = TestDir::new("");
     dir.faxsim("new site.toml --pages 2.5 --faxes 4000/day --lines 40").expect_success();
     let text = fs::read_to_string(dir.path("site.toml")).unwrap();
-    let calls = calls(&text, &[SERVER_V34, "remote.v34-share=1"]).complete;
+    let calls = calls(&text, &[SERVER_V34, "remote.v34-share=1", MINIMAL_TIMING]).complete;
     let mean = calls.iter().map(|(_, seconds)| seconds).sum::<f64>() / calls.len() as f64;
     // The standard deviation of a call is about 23 s, so that of the mean is 0.4 s.
     assert!((mean - 38.0).abs() < 1.5, "{mean}");
@@ -134,6 +136,7 @@ fn call_uses_the_lower_v34_rate_or_falls_back() {
             let set = [
                 format!("fax.modem={server}"),
                 format!("remote.modem={remote}"),
+                format!("remote.v34-share={}", u8::from(remote.ends_with("V.34"))),
                 format!("sip.v34={is_carried}"),
             ];
             let calls = calls(SITE, &set.each_ref().map(String::as_str)).complete;
@@ -259,7 +262,8 @@ fn written_log_has_the_rate_of_each_call() {
 
 #[test]
 fn v34_without_error_correction_is_rejected() {
-    let dir = TestDir::new("[servers.fax]\n[facsimiles.old]\n[[traffic]]\nat = '0 s'\n");
+    let dir =
+        TestDir::new("[servers.fax]\n[facsimiles.old]\necm = false\n[[traffic]]\nat = '0 s'\n");
     for set in [
         [SERVER_V34, "fax.ecm=false"],
         ["old.modem=33600 V.34", "seed=1"],
@@ -281,7 +285,9 @@ fn assumed_or_ineffective_v34_gets_a_note() {
     };
     for (text, set, expected) in [
         (MINIMAL, &[SERVER_V34][..], "assumed to have V.34"),
-        (MINIMAL, &[SERVER_V34, "remote.modem=14400 V.17"], "none has it"),
+        (MINIMAL, &[SERVER_V34, "remote.modem=14400 V.17"], "assumed to have V.34"),
+        (MINIMAL, &[SERVER_V34, "remote.modem=9600 V.29"], "none has it"),
+        (MINIMAL, &[SERVER_V34, "trunks.sip={channels=4,transport='t38'}"], "default for T.38"),
         (MINIMAL, &[SERVER_V34, "remote.ecm=false", "remote.coding=MH"], "none has it"),
         (SITE, &["remote.v34-share=0"], "none has it"),
         (SITE, &["fax.modem=14400 V.17"], "no server has it"),

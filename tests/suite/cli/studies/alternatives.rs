@@ -17,7 +17,7 @@ const RECEIVED: &str = "[[traffic]]\nfrom = 'far'\nrate = '50 /h'\nredials = 0\n
 /// Returns a site with two busy servers, which have `lines` each.
 pub(in crate::cli) fn site(policy: &str, lines: u32) -> String {
     format!(
-        "rules = '{policy}'\nlength = '3 h'\nservers.s = {{ count = 2, lines = {lines} }}\n\
+        "rules = '{policy}'\nequipment = '1993'\nlength = '3 h'\nservers.s = {{ count = 2, lines = {lines} }}\n\
          terminals.pc = {{ count = 2, server = 's' }}\nfacsimiles.far.lines = 100\n\
          documents.letter = {{ pages = ['itu1'], holding-time = {{ exponential = '2 min' }} }}\n\
          {SENT}{RECEIVED}"
@@ -103,7 +103,8 @@ fn each_file_runs_under_its_own_policy() {
 #[test]
 fn same_traffic_in_another_order_gives_the_same_faxes() {
     let old = site("conventional", 2);
-    let reordered = site("conventional", 3).replace(SENT, "") + &SENT.replace("70 /h", "1680 /d");
+    let reordered =
+        site("conventional", 3).replace(SENT, "") + &SENT.replace("70 /h", "70 per hour");
     let command = "compare old.toml new.toml --metric outgoing.offered,incoming.offered";
     let study = two_files(&old, &reordered).faxsim(&format!("{command} --json")).json();
     assert_eq!(study["warnings"], Json::Null);

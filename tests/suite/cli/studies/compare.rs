@@ -68,7 +68,7 @@ fn headline_names_better_policy_only_if_significant() {
         ),
         (
             format!("--policy conventional,seed,hardened --replications 8 {metric}"),
-            "seed and hardened share the lead.\n",
+            "hardened and seed share the lead.\n",
         ),
         (
             format!(
@@ -127,13 +127,13 @@ fn patent_and_seed_name_the_same_policy() {
 
 #[test]
 fn study_table_is_equivalent_to_command_line_options() {
-    let study = "\n[study]\nrules = [\"seed\", \"conventional\"]\nbaseline = \"conventional\"\n\
+    let study = "\n[study]\nrules = [\"patent\", \"conventional\"]\nbaseline = \"conventional\"\n\
                  metrics = [\"takeovers\", \"late\"]\nreplications = 3\n\
                  vary = [{ path = \"load\", values = \"1..2\" }, { path = \"server15.lines\", values = [1, 2] }]\n\
                  only = [\"load <= server15.lines\"]\n";
     let dir = TestDir::new(&(busy_office() + study));
     fs::write(dir.path("plain.toml"), busy_office()).unwrap();
-    let flags = "--policy seed,conventional --baseline conventional --metric takeovers,late \
+    let flags = "--policy patent,conventional --baseline conventional --metric takeovers,late \
                 --replications 3 --vary load=1..2 --vary server15.lines=1,2 --only";
     let mut arguments: Vec<_> =
         ["compare", "plain.toml"].into_iter().chain(flags.split_whitespace()).collect();

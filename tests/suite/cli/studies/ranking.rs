@@ -175,7 +175,8 @@ fn time_is_not_better_for_an_outage_that_outlasts_the_run() {
 #[test]
 fn leader_that_may_fail_more_faxes_is_no_sole_winner() {
     let dir = TestDir::new(
-        "length = '6 h'\nservers.s = { count = 2, lines = 4, disk = '20 GiB', imaging-rate = '400 Mbit/s' }\n\
+        "equipment = '1993'\n\
+         length = '6 h'\nservers.s = { count = 2, lines = 4, disk = '20 GiB', imaging-rate = '400 Mbit/s' }\n\
          clients.desks.server = 's1'\nfacsimiles = { pharmacy.lines = 1, others.lines = 1000 }\n\
          documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
          traffic = [{ name = 'orders', to = 'pharmacy', at = '1 min', batch = 100 },\

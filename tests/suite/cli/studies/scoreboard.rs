@@ -8,7 +8,8 @@ use super::page::{number, page, rows};
 use crate::cli::TestDir;
 
 /// A busy server whose modem fails in about one run of five.
-const FRAGILE_SITE: &str = "policy = 'conventional'\nlength = '1 d'\nservers.fax = { count = 3, lines = 2 }\n\
+const FRAGILE_SITE: &str = "equipment = '1993'\n\
+    policy = 'conventional'\nlength = '1 d'\nservers.fax = { count = 3, lines = 2 }\n\
     traffic = [{ from = 'clients1', rate = '75 /h' }, { from = 'remote', rate = '45 /h' }]\n\
     faults = [{ part = 'fax1.modem', mean-time-to-failure = '5 d', mean-time-to-repair = '8 h' }]\n";
 

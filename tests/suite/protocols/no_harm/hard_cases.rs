@@ -94,7 +94,8 @@ fn site_whose_renderers_are_all_slow_goes_on() {
 }
 
 /// A fax takes `s1` 6.2 s to render, so it can do 585 an hour, and gets 900.
-const OVERLOADED_RENDERER: &str = "length = '2 h'\n\
+const OVERLOADED_RENDERER: &str = "equipment = '1993'\n\
+    length = '2 h'\n\
     servers.s = { count = 3, lines = 24, disk = '10 GiB' }\nclients.pc.server = 's1'\n\
     documents.letter = { pages = ['itu1'], count = 3, resolution = 'fine' }\n\
     traffic = [{ stages = [{ at = '0 h', rate = '900 /h' }, { at = '1 h', rate = '0 /h' }] }]";
@@ -134,7 +135,8 @@ fn renderer_with_a_queue_asks_for_no_help_while_all_lines_are_busy() {
 /// fax in less than a minute.
 #[test]
 fn slow_worker_of_the_shared_queue_takes_one_fax_at_a_time() {
-    let text = "length = '1 h'\nservers.fax1.lines = 8\nservers.fax2.lines = 1\n\
+    let text = "equipment = '1993'\n\
+        length = '1 h'\nservers.fax1.lines = 8\nservers.fax2.lines = 1\n\
         clients.pc.server = 'fax2'\ndocuments.letter.pages = ['itu1']\n\
         traffic = [{ at = '2 min', batch = 8 }]\n\
         faults = [{ part = 'fax1.imaging', at = '1 min', slows-to = 0.01 }]";
@@ -146,7 +148,8 @@ fn slow_worker_of_the_shared_queue_takes_one_fax_at_a_time() {
 /// Each office can carry its own faxes. After the power cut, both have full disks.
 #[test]
 fn offices_on_a_thin_link_recover_from_a_power_cut() {
-    let text = "length = '16 h'\nlans.east = {}\nlans.west = {}\n\
+    let text = "equipment = '1993'\n\
+        length = '16 h'\nlans.east = {}\nlans.west = {}\n\
         bridges.link = { joins = ['east', 'west'], rate = '128 kbit/s' }\n\
         servers.e = { lan = 'east', lines = 4, disk = '8 MiB' }\n\
         servers.w = { lan = 'west', lines = 4, disk = '8 MiB' }\n\

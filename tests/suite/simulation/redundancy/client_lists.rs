@@ -13,9 +13,9 @@ fn a_client_uses_its_second_server_under_every_policy() {
     );
     for policy in POLICIES {
         let results = run_with(&site, &[&format!("policy={policy}")], &mut ());
-        assert_eq!(metric(&results, "outgoing.delivered"), 3.0, "{policy}");
-        assert_eq!(metric(&results, "late"), 0.0, "{policy}");
-        assert_eq!(metric(&results, "outgoing.availability"), 1.0, "{policy}");
+        assert!((metric(&results, "outgoing.delivered") - 3.0).abs() < 1e-9, "{policy}");
+        assert!(metric(&results, "late").abs() < 1e-9, "{policy}");
+        assert!((metric(&results, "outgoing.availability") - 1.0).abs() < 1e-9, "{policy}");
     }
 }
 
@@ -27,5 +27,5 @@ fn a_polling_client_finds_the_fax_that_its_second_server_took() {
         fault("a", 65, 80)
     );
     let results = run_with(&site, &["policy=conventional"], &mut ());
-    assert_eq!(metric(&results, "internal.delivered"), 1.0);
+    assert!((metric(&results, "internal.delivered") - 1.0).abs() < 1e-9);
 }

@@ -69,7 +69,7 @@ impl Workload {
     fn to_toml(&self) -> String {
         let Self { lines, turnaround, retry_interval, faxes_per_call, .. } = self;
         let mut text = format!(
-            "{INSTANT_SERVER}lines = {lines}\nturnaround-before-dial = '{turnaround} ms'\n\
+            "setup-time = '{BUSY_CALL} ms'\n{INSTANT_SERVER}lines = {lines}\nturnaround-before-dial = '{turnaround} ms'\n\
              redial-after-busy = '{retry_interval} ms'\ndials = {MAX_DIALS}\nfaxes-per-call = {faxes_per_call}\n\
              hold-number-during-retry = {}\nretry-changes-priority = {}\n",
             self.holds_number, self.changes_priority

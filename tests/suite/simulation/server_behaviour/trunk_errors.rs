@@ -141,7 +141,8 @@ fn carrier_that_rejects_calls_rejects_only_those_over_the_limit() {
 }
 
 /// Three servers on one trunk, with a LAN on which a commit takes noticeable time.
-const THREE_SERVERS: &str = "length = '12 h'\n[lans.lan]\nrate = '1 Mbit/s'\n\
+const THREE_SERVERS: &str = "equipment = '1993'\n\
+    length = '12 h'\n[lans.lan]\nrate = '1 Mbit/s'\n\
     [servers.s]\ncount = 3\nlines = 4\nstorage = '500 MiB'\nimaging-rate = '300 Mbit/s'\n\
     [terminals.pc]\nserver = 's1'\n[facsimiles.far]\nlines = 100\n\
     [documents.letter]\npages = ['itu1']\ncount = 4\n[trunks.sip]\nchannels = 30\n\

@@ -39,9 +39,10 @@ fn assumed_parts_fail_only_on_request_or_with_their_domain() {
 }
 
 #[test]
-fn a_lan_is_assumed_unless_the_file_declares_it() {
+fn only_the_default_lan_is_assumed() {
     assert!(!is_tried(&analyse(&TestDir::new(SITE), " --set lan.efficiency=0.5"), "lan"));
-    assert!(is_tried(&analyse(&TestDir::new(&format!("{SITE}[lans.lan]")), ""), "lan"));
+    assert!(!is_tried(&analyse(&TestDir::new(&format!("{SITE}[lans.lan]")), ""), "lan"));
+    assert!(is_tried(&analyse(&TestDir::new(&format!("{SITE}[lans.office]")), ""), "office"));
 }
 
 #[test]

@@ -83,7 +83,8 @@ fn each_side_has_the_figures_of_its_file_alone() {
 fn more_lines_are_worse_at_neither_of_two_peaks() {
     let site = |lines: u32| {
         format!(
-            "rules = 'conventional'\nfailover = true\nlength = '8 h'\n\
+            "equipment = '1993'\n\
+             rules = 'conventional'\nfailover = true\nlength = '8 h'\n\
              servers.s = {{ count = 2, lines = {lines} }}\n\
              [[traffic]]\nstages = [{{ at = '1 h', rate = '200 /h' }}, {{ at = '2 h', rate = '10 /h' }}]\n\
              [[traffic]]\nfrom = 'remote'\n\

@@ -136,9 +136,9 @@ fn failures_are_ranked_and_agree_with_erlang_b() {
 
 #[test]
 fn second_sentence_names_every_single_point() {
-    let output = failover(&TestDir::new(&format!("{OUTBOUND}\n[lans.lan]")), "--replications|2");
+    let output = failover(&TestDir::new(&format!("{OUTBOUND}\n[lans.office]")), "--replications|2");
     let line = output.stdout.lines().nth(1).unwrap();
-    for part in ["fax", "fax.disk", "fax.modem", "sip", "lan"] {
+    for part in ["fax", "fax.disk", "fax.modem", "sip", "office"] {
         assert!(line.split([' ', ',']).any(|word| word == part), "{line}");
     }
 }

@@ -18,7 +18,7 @@ const EXAMPLE: &str = include_str!("../../../../../scenarios/two-data-centres.to
 /// Returns a small site in which `servers` share the traffic of one number.
 fn site(servers: u32, lines: u32, extra: &str) -> String {
     format!(
-        "rules = 'conventional'\nlength = '3 h'\nlans.lan.rate = '1 Gbit/s'\n\
+        "rules = 'conventional'\nlength = '3 h'\nlans.office.rate = '1 Gbit/s'\n\
          servers.fax = {{ count = {servers}, lines = {lines}, storage = '1 GiB', imaging-rate = '400 Mbit/s' }}\n\
          hunt-groups.main.servers = ['fax']\n\
          terminals.pc = {{ count = {servers}, server = 'fax', number = 'main' }}\n\
@@ -109,7 +109,7 @@ fn changes_hold_when_their_command_is_run() {
         }
         assert!(failures(&after, Some("missed")).is_empty(), "{servers} servers: {after}");
         // Nothing replaces the only LAN.
-        assert_eq!(before["proposal"]["assumed_redundant"], serde_json::json!(["lan"]));
+        assert_eq!(before["proposal"]["assumed_redundant"], serde_json::json!(["office"]));
         assert!(failures(&before, Some("missed")).len() > 1);
     }
 }

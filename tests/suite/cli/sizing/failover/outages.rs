@@ -274,8 +274,8 @@ fn retries_on_a_dead_trunk_are_attributed_to_it() {
         assert_contains_all(
             report,
             &[
-                "10 outgoing faxes were undelivered: the retries ran out",
-                "Without the outage of trunk sip, 0 faxes are undelivered instead of 10",
+                "8 outgoing faxes were undelivered: the retries ran out",
+                "Without the outage of trunk sip, 0 faxes are undelivered instead of 8",
             ],
         );
         assert!(

@@ -16,7 +16,7 @@ use crate::support::size::{first_if_quick, quick_or_full};
 const TARGETS: &str =
     "targets = ['calls.incoming.answered >= 90 %', 'outgoing.within(10 min) >= 85 %']\n";
 
-const ONE_SERVER: &str = "# Our site.\nrules = 'conventional'\nlength = '2 h'\n\
+const ONE_SERVER: &str = "# Our site.\nrules = 'conventional'\nequipment = '1993'\nlength = '2 h'\n\
     traffic = [{ rate = '40 /h' }, { from = 'remote', rate = '60 /h' }]\n\n\
     [servers.fax]  # in the cellar\nlines = 2  # too few\nstorage = '1 GiB'\n";
 
@@ -102,7 +102,8 @@ fn terminal_page_json_and_file_agree() {
 #[test]
 fn a_crash_is_said_to_fail_faxes_only_if_it_does() {
     let dir = TestDir::new(
-        "policy = 'conventional'\nlength = '2 h'\nfailover = true\n\
+        "equipment = '1993'\n\
+         policy = 'conventional'\nlength = '2 h'\nfailover = true\n\
          targets = ['outgoing.within(30 min) >= 99.9 %']\ndesign.keep = ['lines']\n\
          servers.fax = { count = 2, lines = 80, disk = '20 GiB', modem = '4800 V.27ter', after-crash = 'hylafax' }\n\
          documents.letter.pages = ['itu4']\ntraffic = [{ rate = '120 /h' }]\n",

@@ -49,7 +49,7 @@ fn generate_site(seed: u64) -> Site {
          targets = ['calls.busy < {percent} %']\n\
          servers.fax = {{ lines = {lines}, storage = '20 GiB' }}\n\
          documents.letter = {{ pages = ['itu1'], holding-time = '{minutes} min' }}\n\
-         traffic = [{{ name = 'in{seed}', from = 'remote', rate = '{daily_calls} /d', redials = 0 }}]\n\
+         traffic = [{{ name = 'in{seed}', from = 'remote', stages = [{{ at = '0 s', rate = '{daily_calls} /d' }}], redials = 0 }}]\n\
          expect = [{{ that = 'calls.busy < {percent} %', replications = {runs} }}]\n"
     );
     Site { text, lines, hourly_calls, runs, blocking: erlang_b(lines, erlangs), limit }

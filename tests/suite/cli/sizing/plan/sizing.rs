@@ -154,7 +154,7 @@ const OFFICE_HOURS_TRAFFIC: &str = "every = \"day\"\nstages = [{ at = \"08:00\",
 
 #[test]
 fn calls_that_spread_over_the_day_need_5_lines() {
-    let dir = line_limited_dir("6 h", "rate = \"5000 /d\"");
+    let dir = line_limited_dir("6 h", "stages = [{ at = \"0 s\", rate = \"5000 /d\" }]");
     let text = run_plan(&dir, "s.lines=4..5", &[DELIVERY_TARGET], "").expect_success();
     assert!(
         text.contains("\ns.lines = 5 is the minimum that meets outgoing.within(5 min) "),
@@ -471,10 +471,12 @@ fn design_search_says_that_its_values_have_gaps() {
 #[test]
 fn warning_covers_capacity_that_only_may_be_spare() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '8 h'\nservers = { rx.lines = 8, tx.lines = 8 }\n\
+        "equipment = '1993'\n\
+         rules = 'conventional'\nlength = '8 h'\nservers = { rx.lines = 8, tx.lines = 8 }\n\
          trunks.inward = { channels = 8, servers = ['rx'] }\n\
          trunks.outward = { channels = 8, servers = ['tx'] }\n\
-         terminals = { desk.server = 'rx', billing.server = 'tx' }\nfacsimiles.remote.lines = 10000\n\
+         terminals = { desk.server = 'rx', billing.server = 'tx' }\n\
+         facsimiles.remote = { modem = '9600 V.29', ecm = false }\n\
          traffic = [{ from = 'billing', to = 'remote', rate = '200 /h' },\n\
          { from = 'remote', to = 'desk', rate = '40 /h' }]\n",
     );

@@ -34,7 +34,8 @@ fn answered_calls_do_not_meet_the_targets_if_their_faxes_never_arrive() {
 #[test]
 fn lost_and_unreadable_faxes_are_named_without_changing_the_verdict() {
     let dir = TestDir::new(
-        "rules = 'hardened'\nfailover = true\nlength = '6 h'\n\
+        "equipment = '1993'\n\
+         rules = 'hardened'\nfailover = true\nlength = '6 h'\n\
          servers.fax = { count = 2, lines = 8, storage = '1 GiB' }\n\
          terminals.desk = { server = 'fax1', read-after = '30 min' }\n\
          traffic = [{ from = 'remote', rate = '40 /h' }]",
