@@ -51,7 +51,7 @@ const FAILURE_CASES: [(&str, Impact); 17] = [
     ("lan-breaks", Harmless),
     ("bridge-breaks", Harmless),
     ("slow-imaging", Harmless),
-    ("drain", Harmless),
+    ("drain", HarmsPatent),
 ];
 
 /// Runs of each failure case under each policy. The rarest harm, that of `no-room`, needs about 17 on average.
