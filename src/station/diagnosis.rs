@@ -141,7 +141,10 @@ impl<W: Environment> EventContext<'_, W> {
             }
             _ => false,
         };
-        let spare_lines = if lacks_channels { 0 } else { self.spare_lines() };
+        // A server without a trunk still dials its own faxes, but would only use up the attempts of a peer's.
+        let is_useless_to_peer = readings.lines_in_service == 0
+            && matches!(subject, DiagnosisReason::Peer { about: RequestTopic::Trouble(_), .. });
+        let spare_lines = if lacks_channels || is_useless_to_peer { 0 } else { self.spare_lines() };
         let mut idle_lines = volatile.reservable_lines(spare_lines);
         let imaging_works = match readings.imaging {
             ImagingState::Ready => true,
