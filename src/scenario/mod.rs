@@ -156,13 +156,16 @@ impl LoadedScenario {
     pub(crate) fn to_toml(&self) -> String {
         let format_entry =
             |entry: &tree::Entry| format!("{} = {}\n", entry.key, entry.node.to_toml());
-        self.root().entries.iter().map(format_entry).collect()
+        defaults::without_derived_values(self.root()).entries.iter().map(format_entry).collect()
     }
 
     /// Returns the scenario as self-contained text. Replayed logs are inlined as CSV rows, which
     /// omit the phone numbers and user names of the original logs.
     pub(crate) fn text_with_inline_logs(&self) -> String {
-        inline_logs::to_standalone_text(&self.scenario, self.root().clone())
+        inline_logs::to_standalone_text(
+            &self.scenario,
+            defaults::without_derived_values(self.root()),
+        )
     }
 
     /// Returns the page images of each document type, in the order of [`DocumentSpec::pages`]. A

@@ -137,6 +137,23 @@ pub(in crate::scenario) fn complete_default_entities(root: &mut Table) {
     }
 }
 
+/// Returns `root` without the values that follow from its other keys, so that they follow again when its text
+/// is changed and read. The `lan` of a part stays, because it has no default once there are other LANs.
+pub(in crate::scenario) fn without_derived_values(root: &Table) -> Table {
+    let is_of_era = |entry: &Entry| entry.node.location == SourceLocation::Equipment;
+    let mut root = root.clone();
+    root.entries.retain(|entry| !is_of_era(entry));
+    for kind in [EntityKind::Facsimile, EntityKind::Bridge] {
+        entities_mut(&mut root, kind).for_each(|part| part.entries.retain(|it| !is_of_era(it)));
+    }
+    for kind in [EntityKind::Server, EntityKind::Trunk, EntityKind::Lan] {
+        for part in entities_mut(&mut root, kind) {
+            part.entries.retain(|entry| !entry.node.location.is_default() || entry.key == "lan");
+        }
+    }
+    root
+}
+
 /// Adds to `table` those keys of `preset` that it does not set. Their values are TOML.
 pub(crate) fn apply_preset(table: &mut Table, preset: &[(&str, &str)], origin: &SourceLocation) {
     for (key, value) in preset {
@@ -447,10 +464,7 @@ fn entities(root: &Table, kind: EntityKind) -> impl Iterator<Item = (&str, &Tabl
 }
 
 /// Returns the tables of all entities of `kind`, including those of individual group members.
-pub(in crate::scenario) fn entities_mut(
-    root: &mut Table,
-    kind: EntityKind,
-) -> impl Iterator<Item = &mut Table> {
+pub(super) fn entities_mut(root: &mut Table, kind: EntityKind) -> impl Iterator<Item = &mut Table> {
     let entry = root.entries.iter_mut().find(|entry| entry.key == kind.key());
     let entries = match entry.map(|entry| &mut entry.node.value) {
         Some(Value::Table(entities)) => &mut entities.entries[..],

@@ -10,7 +10,7 @@ use super::kind::EntityKind;
 use super::relocation::Relocation;
 use super::spelling::use_spelling_of_file;
 use super::tree::{Entry, Node, Table, Value};
-use crate::scenario::sections::defaults::entities_mut;
+use crate::scenario::sections::defaults::without_derived_values;
 use crate::scenario::sections::policy_names::PATENT;
 use crate::scenario::{DESCRIPTION, LoadedScenario, Overrides, parse};
 
@@ -61,7 +61,7 @@ pub(super) fn with_line_endings_of(original: &str, document: &DocumentMut) -> St
 /// Marks as overrides the default entities that the file must list. Defaults exist only while it
 /// has no entity of their kind.
 fn with_needed_defaults(root: &Table, lists_clients: bool) -> Table {
-    let mut root = root.clone();
+    let mut root = without_derived_values(root);
     for kind in EntityKind::ALL {
         let is_needed = root.get(kind.key()).is_some_and(has_override)
             || lists_clients && kind == EntityKind::Terminal;
@@ -72,12 +72,6 @@ fn with_needed_defaults(root: &Table, lists_clients: bool) -> Table {
             if entity.node.location == SourceLocation::Default {
                 entity.node.location = SourceLocation::SetOption(0);
             }
-        }
-    }
-    // A part is written without its default values, apart from its LAN.
-    for kind in [EntityKind::Server, EntityKind::Trunk, EntityKind::Facsimile, EntityKind::Lan] {
-        for part in entities_mut(&mut root, kind) {
-            part.entries.retain(|entry| !entry.node.location.is_default() || entry.key == "lan");
         }
     }
     // Unless a log names its clients, it gets default ones.

@@ -1,6 +1,8 @@
 //! The defaults of a scenario: stating one changes nothing, a table merges into the default part that it
 //! names, and the equipment takes the time that the manual gives.
 
+use faxsim::internals::verify::fuzz::generator;
+use faxsim::internals::verify::fuzz::plan::BaseNetwork;
 use faxsim::scenario::{self, LoadedScenario, Overrides};
 use faxsim::units::{Span, Time};
 use rand::SeedableRng as _;
@@ -177,4 +179,16 @@ fn load_scales_batches_but_not_single_faxes() {
     for (load, faxes) in [("load=1", 51), ("load=1.4", 71), ("load=0.01", 2), ("load=0", 1)] {
         assert_eq!(simulate(site, &[load]).0.record.outgoing.delivered, faxes, "{load}");
     }
+}
+
+/// The fuzzer and saved studies write a scenario as text, and change that text later.
+#[test]
+fn profile_still_overrides_the_equipment_in_a_plan_of_the_fuzzer() {
+    let text = "equipment = '1993'\nservers.fax = {}\ntraffic = [{ rate = '20 /h' }]";
+    let network = BaseNetwork::new("site.toml", &load(text, &[]));
+    let mut plan = generator::plan(&network, 1);
+    plan.actions.clear();
+    let profile = ["fax.profile=hylafax".to_owned()];
+    let written = load(&network.text(&plan, "plan"), &profile).scenario;
+    assert_eq!(written.servers, load(text, &profile).scenario.servers);
 }
