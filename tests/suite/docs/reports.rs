@@ -101,7 +101,7 @@ fn published_capacity_plan_for_an_office() {
 fn published_first_picture_matches_its_caption() {
     let command = ["compare", "scenarios/failed-modem.toml"];
     let report = generate_and_publish(&command, 0, "reports/failed-modem");
-    let Some(observed) = browser::animation::observe(&report.path().join("index.html"), &[8_840.0])
+    let Some(observed) = browser::animation::observe(&report.path().join("index.html"), &[8_340.0])
     else {
         return;
     };

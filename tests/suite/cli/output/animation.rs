@@ -27,6 +27,7 @@ const POLICIES: [&str; 8] = [
 /// One overloaded server, whose modem fails, and a server that stops. A fax spends next to no time on the LAN
 /// or in rendering, so that one that is in no call waits for a line or for the end of an outage.
 const SITE: &str = r#"
+equipment = "1993"
 length = "12 min"
 [lans.lan]
 rate = "10 Gbit/s"
@@ -37,6 +38,8 @@ disk = "10 GiB"
 imaging-rate = "800 Gbit/s"
 [facsimiles.remote]
 lines = 100
+modem = "9600 V.29"
+ecm = false
 [[traffic]]
 from = "clients1"
 rate = "400 /h"

@@ -261,7 +261,7 @@ fn sites_with_a_batch_get_a_confirmed_design() {
 #[ignore = "takes a minute"]
 fn search_that_spends_its_budget_still_confirms_its_design() {
     let site = fs::read_to_string(repository().join("benches/speed/small-mailing.toml")).unwrap();
-    let (proposal, _) = propose(&TestDir::new(&site), "");
+    let (proposal, _) = propose(&TestDir::new(&format!("equipment = '1993'\n{site}")), "");
     assert!(proposal["verdict"] == "met" && proposal["cut_short"] == true, "{proposal}");
     assert!(proposal["cost"].as_f64().unwrap() <= 11.0, "{proposal}");
 }

@@ -198,7 +198,7 @@ fn kept_parts_and_keys_stay() {
     let error = one_server("[design]\nkeep = ['fax.line']\n")
         .faxsim("failover office.toml")
         .expect_error(2);
-    assert!(error.contains("office.toml:11:9") && error.contains("`fax.lines`"), "{error}");
+    assert!(error.contains("office.toml:12:9") && error.contains("`fax.lines`"), "{error}");
     let dir = one_server("[trunks.design]\nchannels = 3\n[design]\nkeep = ['design']\n");
     assert!(
         dir.faxsim("explain office.toml --set design.channels=77").stdout.contains("channels = 77")

@@ -10,7 +10,7 @@ use serde_json::Value as Json;
 use crate::cli::TestDir;
 use crate::support::size::quick_or_full;
 
-const SITE: &str = "policy = 'conventional'\nlength = '2 h'\nservers.fax.lines = 1\nclients.pc = {}\nfacsimiles.far.lines = 9\n\
+const SITE: &str = "equipment = '1993'\nlength = '2 h'\nservers.fax.lines = 1\nclients.pc = {}\nfacsimiles.far.lines = 9\n\
     targets = ['outgoing.spent.line < 30 s']\n";
 
 fn headroom(dir: &TestDir) -> Vec<Json> {
