@@ -361,6 +361,7 @@ impl<O: Outbox> StepContext<'_, O> {
         } else if self.server.waits_for_line(id) {
             self.leave_queue(id);
             self.send_locally(id);
+            self.promote_first_queued_fax();
         }
     }
 
