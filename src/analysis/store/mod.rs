@@ -44,6 +44,8 @@ pub(crate) struct RunStore {
     pub(super) may_be_exact: bool,
     log: Mutex<RunLog>,
     saved_runs: Mutex<SavedRuns>,
+    /// The keys of the runs in the log that have been counted as used.
+    counted: Mutex<CompactSet<String>>,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -66,6 +68,7 @@ impl RunStore {
             may_be_exact: true,
             log: Mutex::default(),
             saved_runs: Mutex::default(),
+            counted: Mutex::default(),
         }
     }
 
@@ -108,6 +111,7 @@ impl RunStore {
         for (case, run) in cases.iter().zip(runs) {
             let Some(build) = self.first_use(case, run) else { continue };
             lock(&self.saved_runs).used += 1;
+            lock(&self.counted).insert(log_key(case, Some(run.seed())));
             if may_be_outdated(build) {
                 let subject = RunSubject::of(slice::from_ref(run.scenario()));
                 doubtful.push((case, run, subject, build));
@@ -127,8 +131,19 @@ impl RunStore {
         })
     }
 
+    /// Notes that a journal has supplied `run`, so that its copy in the log needs no check. A run that
+    /// `was_saved` in both counts as used only once.
+    pub(crate) fn note_run_from_journal<R: KeyedRun>(&self, run: &R, was_saved: bool) {
+        let case = run.case_key();
+        self.first_use(&case, run);
+        let is_counted = lock(&self.counted).remove(&log_key(&case, Some(run.seed())));
+        if is_counted && was_saved {
+            lock(&self.saved_runs).used -= 1;
+        }
+    }
+
     /// Returns the build of `run` if the log has it from an earlier command, but only once.
-    pub(crate) fn first_use<R: KeyedRun>(&self, case: &str, run: &R) -> Option<Build> {
+    fn first_use<R: KeyedRun>(&self, case: &str, run: &R) -> Option<Build> {
         let mut log = lock(&self.log);
         let keys = [log_key(case, Some(run.seed())), log_key(case, None)];
         let key = keys.iter().find(|key| log.contains(key))?;

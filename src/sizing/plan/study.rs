@@ -176,9 +176,8 @@ impl RunSource<RunSpec<'_>, RunObservation, AnalysisError> for JournalRuns<'_> {
         let new_units = self.runs.missing(&units);
         let batch = Batch { study, store, runs, units: &units, new_units };
         self.runs.complete(&units, ["replications", status], &batch)?;
-        // The log's copies of these runs need no second check, and do not count again.
-        for run in runs {
-            store.first_use(&run.case_key(), run);
+        for (run, unit) in runs.iter().zip(&units) {
+            store.note_run_from_journal(run, !batch.new_units.contains(unit));
         }
         let mut observations = Vec::new();
         for (run, unit) in runs.iter().zip(units) {
