@@ -223,7 +223,7 @@ fn another_model_revision_prints_the_saved_answer() {
 /// Returns a site that replays incoming calls, and the most of them that overlap.
 fn replayed_site(random: &mut ChaCha8Rng) -> (TestDir, usize) {
     let dir = TestDir::new(
-        "policy = 'conventional'\nsetup-time = '0 s'\nservers.fax = { lines = 2, turnaround-after-receiving = '0 s' }\n\
+        "policy = 'conventional'\nsetup-time = '0 s'\nservers.fax = { lines = 2, disk = '1 GiB' }\n\
          documents.letter.pages = ['itu5']\nfacsimiles.far.lines = 99\n\
          traffic = [{ name = 'calls', log = 'calls.csv' }]\ntargets = ['calls.incoming.answered >= 100 %']",
     );
@@ -251,9 +251,12 @@ fn replay_needs_the_lines_of_its_peak_and_one_run_for_each_size() {
     for _ in 0..quick_or_full(3, 30) {
         let ((dir, peak), made) = (replayed_site(&mut random), Arc::new(AtomicU64::new(0)));
         let counter = Arc::clone(&made);
-        let site = Analysis::load(dir.path("office.toml"), &["fax.lines=12"])
-            .unwrap()
-            .jobs(NonZeroUsize::MIN);
+        let site = Analysis::load(
+            dir.path("office.toml"),
+            &["fax.lines=12", "fax.turnaround-after-receiving=0 s"],
+        )
+        .unwrap()
+        .jobs(NonZeroUsize::MIN);
         let site = site.on_progress(move |runs| {
             counter.store(runs, Ordering::Relaxed);
             true

@@ -150,7 +150,7 @@ fn second_copy_as_a_remedy_does_not_stop_the_service() {
 #[test]
 fn last_server_without_a_second_copy_is_explained() {
     for (servers, part, is_explained) in
-        [(2, "fax1", true), (2, "fax1.storage", true), (2, "lan", false), (3, "fax1", false)]
+        [(2, "fax1", true), (2, "fax1.storage", true), (2, "office", false), (3, "fax1", false)]
     {
         let dir = TestDir::new(&site(servers, 3, "failover = true"));
         let options = "--policy hardened --set settings.hardened.copies=2 --replications 3";
@@ -192,7 +192,7 @@ fn headline_agrees_with_the_verdict_without_a_failure() {
     let dir = TestDir::new(&site(2, 1, ""));
     let analyse = |limit: f64, options: &str| {
         dir.faxsim(&format!(
-            "failover office.toml --part lan --replications 20 --target calls.incoming.answered>{limit} {options}"
+            "failover office.toml --part office --replications 20 --target calls.incoming.answered>{limit} {options}"
         ))
     };
     let mean = analyse(0.1, "--json").json()["baseline"]["targets"][0]["mean"].as_f64().unwrap();
