@@ -81,7 +81,7 @@ impl Turnaround {
 pub(crate) enum HoldingTime {
     /// Its document has a `holding-time`.
     Stated,
-    /// It follows from the pages, or from a logged duration.
+    /// The duration is computed from the pages, or taken from a log.
     Computed,
 }
 

@@ -104,7 +104,11 @@ impl Core<'_, '_> {
     pub(crate) fn release_channels(&mut self, grants: [Option<ChannelGrant>; 2]) {
         for grant in grants.into_iter().flatten() {
             let servers = self.telephony.trunks.servers_if_scarce(grant.trunk());
-            if let Some(&server) = servers.iter().find(|&&it| self.is_short_of_channels(it)) {
+            let needs_channel = |&&server: &&ServerId| {
+                self.telephony.trunks.tried_by(server).contains(&grant.trunk())
+                    && self.is_short_of_channels(server)
+            };
+            if let Some(&server) = servers.iter().find(needs_channel) {
                 self.context.follow_ups.push_back(FollowUp::AssignLines(server));
             }
             self.telephony.trunks.release(self.context.now, grant);

@@ -264,7 +264,7 @@ impl TrunkTable {
         self.by_server.get(server.index()).map_or(&[], |trunks| &trunks.all)
     }
 
-    fn tried_by(&self, server: ServerId) -> &[TrunkId] {
+    pub(super) fn tried_by(&self, server: ServerId) -> &[TrunkId] {
         self.by_server.get(server.index()).map_or(&[], |trunks| &trunks.tried)
     }
 

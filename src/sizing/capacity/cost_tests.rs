@@ -44,8 +44,9 @@ fn large_site_is_planned_in_few_runs() {
     // of channels meets the default targets.
     let targets =
         ["calls.incoming.answered.busiest_hour >= 99 %", "outgoing.within(10 min) >= 95 %"];
-    let (plan, [verdict, total]) =
-        plan_with_cost(include_str!("../../../benches/large-site.toml"), &targets);
+    // The Erlang figure below is for the call times of that equipment.
+    let site = concat!("equipment = '1993'\n", include_str!("../../../benches/large-site.toml"));
+    let (plan, [verdict, total]) = plan_with_cost(site, &targets);
     assert!(verdict <= 25.0 && total <= 100.0, "{verdict}, {total}");
     // Erlang B gives 127 channels.
     let [fewest, enough] = plan.situations[0].needed.range().unwrap();
