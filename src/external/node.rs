@@ -245,7 +245,10 @@ impl ExternalNode {
             match (action, &mut self.spooler) {
                 (Action::Output(output), _) => out.put(output),
                 (Action::HandOver(job, to), Some(spooler)) => spooler.hand_over(job, to, out),
-                (Action::FinishHandover(job), Some(spooler)) => spooler.let_go(job, out),
+                (Action::FinishHandover(job), Some(spooler)) => {
+                    step_log::name_release(job, "finish-handover");
+                    spooler.let_go(job, out);
+                }
                 (Action::CancelHandover(job), Some(spooler)) => spooler.take_back(job, out),
                 (_, None) => unreachable!("a reply is checked against the declaration"),
             }

@@ -8,7 +8,7 @@ use std::cell::RefCell;
 use super::DynNode;
 use crate::ids::{JobId, ServerId};
 use crate::ordering::CompactMap;
-use crate::protocol::Input;
+use crate::protocol::{Input, Output};
 use crate::units::Time;
 
 thread_local! {
@@ -19,6 +19,8 @@ thread_local! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Detail {
     Crashes,
+    /// The copies of faxes that a node deletes.
+    Deletions,
     States,
     StandardError,
 }
@@ -39,6 +41,8 @@ struct Recorder {
     /// The step in progress, and the lines that it has added.
     step: Option<(Time, ServerId, Input)>,
     lines: Vec<String>,
+    /// The faxes that the step lets go of, each with the action by which it does.
+    releases: Vec<(JobId, &'static str)>,
     states: CompactMap<ServerId, String>,
     notes: Vec<StepNote>,
 }
@@ -48,9 +52,9 @@ pub(crate) struct StepLog(());
 
 impl StepLog {
     pub(crate) fn start(detail: Detail) -> Self {
-        let (lines, states, notes) = Default::default();
+        let (lines, releases, states, notes) = Default::default();
         let now = Some(Time::ZERO);
-        RECORDER.set(Some(Recorder { detail, now, step: None, lines, states, notes }));
+        RECORDER.set(Some(Recorder { detail, now, step: None, lines, releases, states, notes }));
         Self(())
     }
 
@@ -100,8 +104,15 @@ pub(crate) fn add_line(text: String) {
     }
 }
 
-/// Ends the step in progress, which has left `node` behind.
-pub(crate) fn end_step(node: &DynNode) {
+/// Names the `action` by which the step in progress may delete its copy of `job`.
+pub(crate) fn name_release(job: JobId, action: &'static str) {
+    if wants(Detail::Deletions) {
+        with_recorder(|recorder| recorder.releases.push((job, action)));
+    }
+}
+
+/// Ends the step in progress, which has emitted `outputs` and left `node` behind.
+pub(crate) fn end_step<'o>(node: &DynNode, outputs: impl Iterator<Item = &'o Output>) {
     let state = wants(Detail::States).then(|| format!("state: {node:?}"));
     with_recorder(|recorder| {
         let Some((at, server, input)) = recorder.step.take() else { return };
@@ -111,6 +122,9 @@ pub(crate) fn end_step(node: &DynNode) {
             recorder.lines.push(state);
         }
         recorder.flush(at, server, input.job());
+        if recorder.detail >= Detail::Deletions {
+            recorder.add_deletions(at, server, outputs);
+        }
     });
 }
 
@@ -124,6 +138,22 @@ pub(super) fn fail_step() {
 }
 
 impl Recorder {
+    fn add_deletions<'o>(
+        &mut self,
+        at: Time,
+        server: ServerId,
+        outputs: impl Iterator<Item = &'o Output>,
+    ) {
+        let releases = std::mem::take(&mut self.releases);
+        for output in outputs {
+            let Output::Discard(job) = *output else { continue };
+            let action = releases.iter().find(|(released, _)| *released == job);
+            let action = action.map_or_else(String::new, |(_, name)| format!(" (`{name}`)"));
+            let text = format!("deletes its copy of job {}{action}.", job.0);
+            self.notes.push(StepNote { at, server, job: Some(job), text });
+        }
+    }
+
     fn flush(&mut self, at: Time, server: ServerId, job: Option<JobId>) {
         self.notes.extend(self.lines.drain(..).map(|text| StepNote { at, server, job, text }));
     }

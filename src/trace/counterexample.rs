@@ -60,7 +60,11 @@ pub(crate) fn events(story: &[String]) -> &[String] {
 fn start_step_log(policy: &Rules, violation: &Violation) -> StepLog {
     let shows_states =
         policy.program().is_some() && policy.own_invariants().contains(&violation.law);
-    StepLog::start(if shows_states { Detail::States } else { Detail::Crashes })
+    StepLog::start(match violation.law {
+        _ if shows_states => Detail::States,
+        NO_JOB_LOST => Detail::Deletions,
+        _ => Detail::Crashes,
+    })
 }
 
 /// Returns the comment that opens a counterexample's file if a program implements `policy`.
@@ -193,7 +197,7 @@ fn regression_expectation(invariant: &str, scenario: &Scenario) -> String {
         _ => None,
     };
     if let Some(metric) = metric.filter(|metric| is_above_zero(metric, scenario)) {
-        return format!("\n[[expect]]\nthat = \"{metric} == 0\"\n");
+        return format!("\n[[expect]]\nthat = \"{metric} == 0\"\nreplications = 1\n");
     }
     let checked = scenario_trial::run(scenario, Scope::All, &mut |_| true);
     let is_violated = checked.is_ok_and(|checked| checked.trial.result.broken.is_some());

@@ -219,15 +219,12 @@ impl Core<'_, '_> {
         step_log::begin_step(server, input);
         let mut outbox = StepOutbox { server, step_state: &mut self.step_state };
         self.servers[server].station.node_mut().step_for(server, *input, &mut outbox);
-        step_log::end_step(self.servers.node(server));
+        let outputs = self.step_state.actions[first_action..].iter().filter_map(output_of);
+        step_log::end_step(self.servers.node(server), outputs);
         self.check_addresses(first_action);
         let StepState { actions, longest_own_timer, chain_guard, .. } = &mut self.step_state;
         if let Some(guard) = chain_guard {
-            let outputs = actions[first_action..].iter().filter_map(|action| match action {
-                DispatcherAction::At(_, output) => Some(output),
-                DispatcherAction::Move { .. } => None,
-            });
-            guard.follow(server, input, outputs);
+            guard.follow(server, input, actions[first_action..].iter().filter_map(output_of));
         }
         for action in &actions[first_action..] {
             if let DispatcherAction::At(_, output @ Output::Arm { span, .. }) = action
@@ -510,5 +507,12 @@ impl Environment for SimEnvironment<'_> {
 
     fn destination_lines(&self, to: FacsimileId) -> u32 {
         self.scenario.facsimiles[to.index()].lines
+    }
+}
+
+const fn output_of(action: &DispatcherAction) -> Option<&Output> {
+    match action {
+        DispatcherAction::At(_, output) => Some(output),
+        DispatcherAction::Move { .. } => None,
     }
 }

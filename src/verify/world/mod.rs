@@ -462,7 +462,7 @@ impl World {
         }
         step_log::begin_step(server, input);
         self.dispatch_event_with(server, Event::Input(input), outputs, choose);
-        step_log::end_step(self.site(server).logic());
+        step_log::end_step(self.site(server).logic(), outputs.iter());
         self.drop_misaddressed(outputs);
         if instant_timer(outputs).is_some_and(|timer| self.is_timer_loop(server, timer)) {
             self.invalid_request = Some(ENDLESS_LOOP);

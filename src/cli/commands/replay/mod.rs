@@ -175,7 +175,7 @@ impl Replay {
         if self.states {
             trace::check_states_option(is_story, policy)?;
         }
-        let detail = if self.states { Detail::StandardError } else { Detail::Crashes };
+        let detail = if self.states { Detail::StandardError } else { Detail::Deletions };
         Ok((is_story && policy.is_custom()).then(|| StepLog::start(detail)))
     }
 

@@ -169,7 +169,10 @@ fn check_finds_the_same_bug_as_in_rust_and_passes_after_the_fix() {
         output.stdout.lines().filter(|it| !it.ends_with("s elapsed")).collect::<Vec<_>>().join("\n")
     };
     let found = without_time(dir.run_node("check --policy ring --jobs 3"));
-    assert!(found.contains("is interrupted.\nViolated: no fax is lost."), "{found}");
+    let ending = "s0 deletes its copy of job 1 (`finish-handover`).\nViolated: no fax is lost.";
+    assert!(found.contains(ending), "{found}");
+    // Only a program has named actions.
+    let found = found.replace(" (`finish-handover`)", "");
     assert_eq!(found, without_time(dir.run_example("check --policy ring --jobs 1")));
     fs::write(dir.path("node.py"), fixed_ring()).unwrap();
     assert!(
