@@ -28,7 +28,7 @@ impl StoreError {
     }
 
     /// The refusal to replace the user's file at `path`.
-    pub(super) fn in_the_way(path: &Path) -> Self {
+    pub(crate) fn in_the_way(path: &Path) -> Self {
         let reason = if inputs::contains(path) {
             inputs::REFUSAL
         } else {

@@ -69,6 +69,25 @@ pub(crate) fn check_journals(folder: &Path) -> Result<(), StoreError> {
     Ok(())
 }
 
+pub(crate) fn first_journal(folder: &Path) -> Result<Option<PathBuf>, StoreError> {
+    Ok(journal_paths(folder)?.into_iter().next())
+}
+
+/// Returns whether `folder` has the runs of a search that needs no manifest.
+pub(crate) fn has_search(folder: &Path) -> bool {
+    !run_logs(folder).is_empty()
+}
+
+/// Fails if a user's file has the name of the log of a search.
+pub(crate) fn check_run_log(folder: &Path) -> Result<(), StoreError> {
+    let log = folder.join(run_log::FILE);
+    if user_files::is_replaceable(&log, &[], run_log::SIGNATURE) {
+        Ok(())
+    } else {
+        Err(StoreError::in_the_way(&log))
+    }
+}
+
 /// Fails if the user has added to the `existing` manifest in `folder`.
 pub(crate) fn check_manifest(folder: &Path, existing: &StudyManifest) -> Result<(), StoreError> {
     let Some(key) = existing.unknown_key() else { return Ok(()) };
@@ -82,7 +101,7 @@ pub(crate) fn check_manifest(folder: &Path, existing: &StudyManifest) -> Result<
 /// unedited scenarios of the `existing` study.
 pub(crate) fn check_scenario_copies(
     folder: &Path,
-    existing: &StudyManifest,
+    existing: Option<&StudyManifest>,
     new: &StudyManifest,
     texts: &[String],
 ) -> Result<(), StoreError> {
@@ -90,7 +109,9 @@ pub(crate) fn check_scenario_copies(
         let path = folder.join(name);
         let is_known = fs::read_to_string(&path).is_ok_and(|copy| {
             hashes::of_text(&copy) == hashes::of_text(text)
-                || !inputs::contains(&path) && existing.could_be_scenario(name, &copy, fingerprint)
+                || !inputs::contains(&path)
+                    && existing
+                        .is_some_and(|study| study.could_be_scenario(name, &copy, fingerprint))
         });
         if path.symlink_metadata().is_ok() && !is_known {
             return Err(StoreError::in_the_way(&path));

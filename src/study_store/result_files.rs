@@ -13,6 +13,7 @@ use tempfile::{NamedTempFile, TempPath};
 
 use super::StoreError;
 use super::manifest::{MANIFEST_FILE, write_atomically};
+use crate::report::origin::{self, Origin};
 use crate::user_files::{self, Signature, hashes, staging};
 
 const HASHES_FILE: &str = "result-hashes.json";
@@ -29,13 +30,16 @@ pub(crate) struct ResultFiles<'f> {
 impl<'f> ResultFiles<'f> {
     pub(crate) fn open(folder: &'f Path) -> Result<Self, StoreError> {
         let (lock, path) = (lock(folder), folder.join(HASHES_FILE));
-        let mut hashes: BTreeMap<String, _> = match fs::read(&path) {
+        let mut hashes: BTreeMap<String, Vec<String>> = match fs::read(&path) {
             Ok(bytes) => {
                 serde_json::from_slice(&bytes).map_err(|_| StoreError::in_the_way(&path))?
             }
             Err(error) if error.kind() == ErrorKind::NotFound => BTreeMap::new(),
             Err(error) => return Err(StoreError::reading(&path, error)),
         };
+        for (name, hash) in files_of_other_report(folder) {
+            hashes.entry(name).or_insert(vec![hash]);
+        }
         // The folder may come from someone else, and must not name files outside itself.
         hashes.retain(|name, _| {
             Path::new(name).file_name() == Some(name.as_ref()) && folder.join(name).exists()
@@ -130,6 +134,20 @@ impl<'f> ResultFiles<'f> {
         let text = serde_json::to_string_pretty(hashes).expect("strings are serializable") + "\n";
         write_atomically(&path, &text)
     }
+}
+
+/// Returns the names and hashes of the files that a command without a study has written into `folder`. The
+/// study's results replace them.
+fn files_of_other_report(folder: &Path) -> BTreeMap<String, String> {
+    let text = fs::read_to_string(folder.join(origin::FILE)).unwrap_or_default();
+    // The report of a plan belongs to the runs beside it.
+    let is_of_plan =
+        |report: &Origin| report.command.words.first().is_some_and(|word| word == "plan");
+    let Some(mut report) = Origin::from_json(&text).filter(|report| !is_of_plan(report)) else {
+        return BTreeMap::new();
+    };
+    report.hashes.insert(origin::FILE.to_owned(), hashes::of_text(&text));
+    report.hashes
 }
 
 /// Waits for other processes that work on the results, where the file system supports locks.

@@ -2,7 +2,7 @@
 
 use std::fs::File;
 use std::io::{self, Read as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use blake3::Hasher;
 
@@ -19,6 +19,11 @@ pub(crate) fn of_file(path: &Path) -> io::Result<String> {
             length => update(&mut hasher, &buffer[..length]),
         }
     }
+}
+
+/// Returns the hidden file for the hash of `path`, if that has no manifest and no room for a checksum.
+pub(crate) fn path_beside(path: &Path) -> PathBuf {
+    path.with_file_name(format!(".{}.faxsim-hash", path.file_name().unwrap_or_default().display()))
 }
 
 /// Returns the hash that a file with this `text` has.

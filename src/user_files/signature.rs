@@ -8,7 +8,7 @@ use std::path::Path;
 
 use serde::de::IgnoredAny;
 
-use super::hashes::{XML_MARK, has_valid_checksum};
+use super::hashes::{self, XML_MARK, has_valid_checksum};
 
 /// The resolution of PNG figures.
 pub(crate) const PNG_DPI: f32 = 300.0;
@@ -41,6 +41,8 @@ pub(crate) enum Signature {
     },
     /// Text that ends with its checksum.
     Checksum,
+    /// Any contents whose hash is in a [hidden file](hashes::path_beside) beside them.
+    HashBeside,
     /// A log that grows as runs finish. The function judges its first line, which may be cut short.
     Log(fn(&str) -> bool),
     Pdf,
@@ -50,12 +52,6 @@ pub(crate) enum Signature {
 }
 
 impl Signature {
-    pub(crate) const FAX_RECORDS: Self = Self::Table {
-        header: "variation,rules,replication,job,direction,terminal,server,pages,arrived_s,ended_s,\
-                 outcome,dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by",
-        added: "",
-        last: Some("source"),
-    };
     pub(crate) const JUNIT: Self = Self::Markup {
         start: "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"faxsim test\" ",
         marks: &["<testsuite "],
@@ -165,6 +161,9 @@ impl Signature {
                 is_whole && text.starts_with(start) && marks.iter().any(|mark| text.contains(mark))
             }
             Self::Checksum => has_valid_checksum(&fs::read_to_string(path)?),
+            Self::HashBeside => {
+                fs::read_to_string(hashes::path_beside(path))?.trim() == hashes::of_file(path)?
+            }
             Self::Log(is_first_line) => {
                 let mut line = String::new();
                 BufReader::new(File::open(path)?).read_line(&mut line)?;

@@ -16,7 +16,7 @@ use crate::study_store::manifest::{MANIFEST_FILE, StudyManifest};
 use crate::study_store::ownership::{self, Outputs};
 use crate::study_store::run_log::{self, RunLog};
 use crate::study_store::shard::Shard;
-use crate::user_files::staging::{is_ignorable, is_read_only};
+use crate::user_files::staging::is_read_only;
 
 /// Where and how runs are saved. By default, they are not.
 #[derive(Clone, Default)]
@@ -56,25 +56,18 @@ impl Storage {
         let Some(folder) = &self.folder else { return Ok(None) };
         let _deferral = store.monitor.defer_exit();
         fs::create_dir_all(folder).map_err(|error| StoreError::writing(folder, error))?;
-        let refusal = match StudyManifest::read(folder)? {
-            Some(study) if self.force => {
-                ownership::check_journals(folder)?;
-                ownership::check_manifest(folder, &study)?;
-                ownership::remove_study(folder, &study)?;
-                let path = folder.join(MANIFEST_FILE);
-                fs::remove_file(&path).map_err(|error| StoreError::writing(&path, error))?;
-                lock(&store.saved_runs).has_discarded = true;
-                None
+        if let Some(study) = StudyManifest::read(folder)? {
+            if !self.force {
+                return Err(holds_different_study(folder));
             }
-            Some(_) => {
-                Some("holds a different study; choose another folder, or replace it with --force")
-            }
-            None if folder.join(run_log::FILE).exists() || is_empty_folder(folder)? => None,
-            None => Some("is not empty and holds no study; choose another folder"),
-        };
-        if let Some(reason) = refusal {
-            return Err(invalid(format_args!("{} {reason}", folder.display())));
+            ownership::check_journals(folder)?;
+            ownership::check_manifest(folder, &study)?;
+            ownership::remove_study(folder, &study)?;
+            let path = folder.join(MANIFEST_FILE);
+            fs::remove_file(&path).map_err(|error| StoreError::writing(&path, error))?;
+            lock(&store.saved_runs).has_discarded = true;
         }
+        ownership::check_run_log(folder)?;
         if self.force && ownership::discard_unverified_runs(folder, None)? {
             lock(&store.saved_runs).has_discarded = true;
         }
@@ -184,18 +177,14 @@ impl StudyDir {
         let _deferral = store.monitor.defer_exit();
         fs::create_dir_all(folder).map_err(|error| StoreError::writing(folder, error))?;
         manifest.place_in(folder, scenarios);
-        let mut existing = StudyManifest::read(folder)?;
-        if existing.is_none() && !is_empty_folder(folder)? {
-            // Another shard may have started the study in the meantime.
-            existing = Some(StudyManifest::read(folder)?.ok_or_else(|| {
-                let message = format_args!(
-                    "{} is not empty and holds no study; choose another folder",
-                    folder.display()
-                );
-                invalid(message)
-            })?);
-        }
+        let existing = read_study(folder)?;
         let (mut may_be_rejected, mut is_replaced) = (false, false);
+        if existing.is_none() && ownership::has_search(folder) {
+            if !force {
+                return Err(holds_different_study(folder));
+            }
+            is_replaced = true;
+        }
         if let Some(existing) = &existing {
             ownership::check_journals(folder)?;
             let headers = read_headers(folder, &existing.default_journal_metrics())?;
@@ -221,19 +210,18 @@ impl StudyDir {
         let mut dir = Self::of_study(folder, &manifest);
         let texts = manifest.copies(scenarios);
         let writes_manifest = existing.as_ref() != Some(&manifest) && !is_read_only_study;
-        if let Some(existing) = &existing {
-            ownership::check_results(folder, &manifest, outputs)?;
-            if writes_manifest {
-                ownership::check_manifest(folder, existing)?;
-                ownership::check_scenario_copies(folder, existing, &manifest, &texts)?;
-            }
-            if is_replaced {
-                ownership::remove_study(folder, existing)?;
-            }
-            if is_replaced || force && dir.discard_unverified(existing, storage.shard)? {
-                lock(&store.saved_runs).has_discarded = true;
-            }
+        ownership::check_results(folder, &manifest, outputs)?;
+        if writes_manifest {
+            existing.iter().try_for_each(|existing| ownership::check_manifest(folder, existing))?;
+            ownership::check_scenario_copies(folder, existing.as_ref(), &manifest, &texts)?;
         }
+        let mut has_discarded = is_replaced;
+        if is_replaced {
+            ownership::remove_study(folder, existing.as_ref().unwrap_or(&manifest))?;
+        } else if let Some(existing) = existing.as_ref().filter(|_| force) {
+            has_discarded = dir.discard_unverified(existing, storage.shard)?;
+        }
+        lock(&store.saved_runs).has_discarded |= has_discarded;
         if writes_manifest {
             if may_be_rejected {
                 dir.pending_manifest = Some(Box::new(PendingManifest { manifest, texts }));
@@ -247,14 +235,19 @@ impl StudyDir {
     }
 }
 
-/// Returns whether `folder` is empty, apart from staging directories and `lost+found`.
-fn is_empty_folder(folder: &Path) -> Result<bool, AnalysisError> {
-    let write_failure = |error| StoreError::writing(folder, error);
-    for entry in fs::read_dir(folder).map_err(write_failure)? {
-        let name = entry.map_err(write_failure)?.file_name();
-        if !is_ignorable(&name.to_string_lossy()) {
-            return Ok(false);
-        }
+/// Reads the manifest in `folder`. Without one, fails if there are journals, which would be taken for runs.
+fn read_study(folder: &Path) -> Result<Option<StudyManifest>, StoreError> {
+    // A shard writes the manifest before its journal, so the journals must be listed first.
+    let journal = ownership::first_journal(folder)?;
+    match (StudyManifest::read(folder)?, journal) {
+        (None, Some(path)) => Err(StoreError::in_the_way(&path)),
+        (manifest, _) => Ok(manifest),
     }
-    Ok(true)
+}
+
+fn holds_different_study(folder: &Path) -> AnalysisError {
+    invalid(format_args!(
+        "{} holds a different study; choose another folder, or replace it with --force",
+        folder.display()
+    ))
 }

@@ -10,7 +10,7 @@ use tempfile::NamedTempFile;
 use crate::cli::exit::{Failure, usage};
 use crate::cli::interrupts;
 use crate::scenario::is_device;
-use crate::user_files::{self, Signature, inputs, staging};
+use crate::user_files::{self, Signature, hashes, inputs, staging};
 
 /// The longest chain of symbolic links that is followed, as on Linux.
 const MAX_LINKS: usize = 40;
@@ -85,7 +85,18 @@ impl OutputFile {
         if follow_links(&self.path).is_some() {
             Self::check(&self.path, self.kind, self.signature)?;
         }
-        self.deliver().map_err(|error| Failure::writing(&self.path, error))
+        self.deliver()
+            .and_then(|()| self.record_hash())
+            .map_err(|error| Failure::writing(&self.path, error))
+    }
+
+    fn record_hash(&self) -> io::Result<()> {
+        match (&self.target, self.signature) {
+            (Some(file), Signature::HashBeside) => {
+                staging::write(&hashes::path_beside(file), &(hashes::of_file(file)? + "\n"))
+            }
+            _ => Ok(()),
+        }
     }
 
     fn deliver(&mut self) -> io::Result<()> {

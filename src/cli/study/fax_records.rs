@@ -24,7 +24,7 @@ const RUNS_PER_THREAD: usize = 8;
 
 /// Prepares to write the records to `path`.
 pub(in crate::cli) fn create(path: &Path) -> Result<OutputFile, Failure> {
-    OutputFile::create(path, "table of fax records", Signature::FAX_RECORDS)
+    OutputFile::create(path, "table of fax records", Signature::HashBeside)
 }
 
 /// Writes the faxes of all `replications` of each variation.

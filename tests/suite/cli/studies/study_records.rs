@@ -36,7 +36,7 @@ fn fax_records_add_up_to_the_metrics() {
     for refused in ["study/runs.csv", "office.toml", "other.csv --batches 2"] {
         dir.faxsim(&format!("{STUDY} --fax-records {refused}")).expect_error(2);
     }
-    assert_eq!(dir.file_names(), ["faxes.csv", "office.toml", "study"]);
+    assert_eq!(dir.file_names(), [".faxes.csv.faxsim-hash", "faxes.csv", "office.toml", "study"]);
 }
 
 #[test]
