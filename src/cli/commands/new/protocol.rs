@@ -19,7 +19,8 @@ const EXAMPLE_POLICY: &str = "ring";
 const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
 /// The options with which two versions of a protocol are compared: in time, load balance and messages.
-const STUDY_OPTIONS: &str = "--policy {name} --set restart.active=true --metric outgoing.delivery_time.p95,jain.line_utilisation,messages.lan";
+const STUDY_OPTIONS: &str =
+    "--policy {name} --metric outgoing.delivery_time.p95,jain.line_utilisation,messages.lan";
 
 /// Default sources of faxsim, in order of preference. The first is the repository, named by
 /// `FAXSIM_REPOSITORY` at build time or else by the package manifest. The second is the folder that

@@ -27,6 +27,8 @@ jobs:
             new_version "${study[@]}" --against "$RUNNER_TEMP/saved" --list > /dev/null; then
             new_version "${study[@]}" --against "$RUNNER_TEMP/saved" --fail-if-worse
           else
+            # The step fails here if the new version cannot run the comparison either.
+            GITHUB_STEP_SUMMARY='' new_version "${study[@]}" --replications 2 > /dev/null
             reason="The target branch cannot run this scenario, perhaps for a new setting, or has another model revision."
             echo "::warning::Nothing was compared. $reason"
             echo "Nothing was compared. $reason" >> "$GITHUB_STEP_SUMMARY"
