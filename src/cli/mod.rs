@@ -150,7 +150,13 @@ fn run_command_line(mut arguments: Vec<OsString>) -> Exit {
         parsed = parse(arguments);
     }
     let result = match parsed {
-        Ok((cli, matches)) => {
+        Ok((mut cli, matches)) => {
+            match &mut cli.command {
+                Command::Run(run) => run.add_report_to_open(),
+                Command::Compare(compare) => compare.add_report_to_open(),
+                Command::Failover(failover) => failover.add_report_to_open(),
+                _ => {}
+            }
             let prepared =
                 if let Command::Test(test) = &cli.command { test.prepare() } else { Ok(()) };
             let command = || policy_option::run(cli.command, &matches);

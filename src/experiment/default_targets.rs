@@ -28,15 +28,15 @@ pub(crate) fn voice_metrics(scenario: &Scenario) -> Vec<String> {
     trunks.map(|trunk| format!("{}{BLOCKED_VOICE}", trunk.name)).collect()
 }
 
-/// Returns the file's `targets`, and the default one of each `deadline` whose source has no time limit there.
-pub(crate) fn file_targets(scenario: &Scenario) -> Vec<String> {
-    let (mut targets, defaults) = (scenario.targets().to_vec(), default_targets(scenario));
+/// Returns the `stated` targets, and the default one of each `deadline` whose source has no time limit there.
+pub(crate) fn with_deadline_targets(stated: &[String], scenario: &Scenario) -> Vec<String> {
+    let (mut targets, defaults) = (stated.to_vec(), default_targets(scenario));
     for traffic in scenario.active_traffic().filter(|traffic| traffic.deadline.is_some()) {
         let limits_source = |target: &&String| {
             target.trim_start().split('.').next() == Some(&traffic.name)
                 && target.contains(".within(")
         };
-        if !scenario.targets().iter().any(|target| limits_source(&target)) {
+        if !stated.iter().any(|target| limits_source(&target)) {
             targets.extend(defaults.iter().filter(limits_source).cloned());
         }
     }

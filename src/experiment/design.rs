@@ -22,7 +22,6 @@ use crate::record::window::WindowedMetric;
 use crate::scenario::content_hash::{SimulatedSite, SiteWithoutProtocol, hash_of};
 use crate::scenario::{Axis, Combine, Constraint, Scenario, ScenarioFile, hint, unquote};
 use crate::simulation::{self, RunStopped};
-use crate::units::Span;
 
 /// A study that is ready to run: all of its scenarios have been parsed and validated.
 #[derive(Clone, Debug)]
@@ -76,12 +75,12 @@ impl Design {
     pub(crate) fn of_files(
         files: &[(&str, ScenarioFile<'_>)],
         variations: Vec<Variation>,
-        rules: &[&str],
+        policies: &[&str],
         baseline: usize,
-        metrics: &[&str],
+        metric_names: &[&str],
     ) -> Result<Self, StudyError> {
-        let metrics: Vec<_> = metrics.iter().map(|name| canonical_name(name)).collect();
-        let rules = rules.iter().map(|&policy| policy.to_owned()).collect();
+        let metrics: Vec<_> = metric_names.iter().map(|name| canonical_name(name)).collect();
+        let rules = policies.iter().map(|&policy| policy.to_owned()).collect();
         let mut plan = StudyPlan { variations, rules, baseline, metrics: Vec::new(), batches: 1 };
         // The first variation of each file shows which metrics there are.
         let (mut scenarios, mut samples, mut sampled_files) =
@@ -104,6 +103,14 @@ impl Design {
                 samples.extend_from_slice(&by_policy);
             }
             scenarios.push(by_policy);
+        }
+        // All alternatives share the longest default length.
+        let lengths = scenarios.iter().flatten().filter(|scenario| scenario.has_default_length());
+        let lengths: CompactSet<_> = lengths.map(|scenario| scenario.length).collect();
+        if let Some(&longest) = lengths.iter().max().filter(|_| lengths.len() > 1) {
+            let files: Vec<_> =
+                files.iter().map(|(name, file)| (*name, file.with_min_length(longest))).collect();
+            return Self::of_files(&files, plan.variations, policies, baseline, metric_names);
         }
         let (mut metrics, metric_names) = if scenarios.is_empty() {
             Default::default()
@@ -241,11 +248,17 @@ impl Design {
     }
 
     /// Returns a hash for each of [`Self::all_scenarios`], which every version of its protocol shares.
+    /// It is empty for a saved version, which is no baseline for a further study.
     pub(crate) fn site_hashes(&self) -> Vec<String> {
-        let scenarios = self.all_scenarios().into_iter();
-        scenarios
-            .map(|scenario| hash_of(&[&SiteWithoutProtocol(scenario), &self.plan.batches]))
-            .collect()
+        let mut hashes = Vec::new();
+        for by_policy in &self.scenarios {
+            for (policy, scenario) in by_policy.iter().enumerate() {
+                let is_saved = policy == 0 && !self.saved.is_empty();
+                let hash = || hash_of(&[&SiteWithoutProtocol(scenario), &self.plan.batches]);
+                hashes.push(if is_saved { String::new() } else { hash() });
+            }
+        }
+        hashes
     }
 
     /// Runs `unit` and returns the values of the plan's metrics. Fails if `should_continue`
@@ -371,19 +384,16 @@ pub(super) fn run_scenario(
 }
 
 /// Looks up the metrics called `names`. Also returns the names of all available metrics, with
-/// `names` first. To find out which metrics are available, this runs each of `scenarios` (one for
-/// each policy) for 1 ns.
+/// `names` first. `scenarios` has one for each policy.
 fn resolve_metrics(
     names: Vec<String>,
     scenarios: &[Scenario],
 ) -> Result<(Vec<StudyMetric>, Vec<String>), StudyError> {
-    let length = Span::from_nanos(1);
     let mut values = Vec::new();
     for scenario in scenarios {
-        let scenario = Scenario { length, warm_up: Span::ZERO, ..scenario.clone() };
-        let run = simulation::try_run(&scenario, &mut (), &mut |_| true)
+        let results = simulation::initial_results(scenario)
             .map_err(|stopped| stopped.into_limit_error().expect("nothing cancels this run"))?;
-        values.extend(run.results(&scenario).values());
+        values.extend(results.values());
     }
     let weights: Vec<_> = values.iter().filter_map(|value| weight_of(&value.name)).collect();
     let metric = |name: &String| {

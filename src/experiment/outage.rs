@@ -4,7 +4,9 @@ use std::fmt::Write as _;
 
 use crate::ids::Part;
 use crate::record::window::Window;
+use crate::scenario::calendar::DAY;
 use crate::scenario::calendar::Moment;
+use crate::scenario::run_length::length_covering;
 use crate::scenario::{Fault, FaultSchedule, Scenario};
 use crate::units::{Span, Time};
 
@@ -94,7 +96,12 @@ impl Outage {
         ];
         let needed = options.into_iter().filter(|(is_needed, _)| *is_needed);
         let needed = needed.map(|(_, option)| option.to_owned());
-        needed.chain([format!("faults=[{}]", faults.join(","))]).collect()
+        // Other faults would mean another default length.
+        let own_length =
+            if faults.is_empty() { DAY } else { length_covering(self.at, self.duration) };
+        let length = (scenario.has_default_length() && own_length != scenario.length)
+            .then(|| format!("length={}", scenario.length));
+        needed.chain(length).chain([format!("faults=[{}]", faults.join(","))]).collect()
     }
 }
 

@@ -2,9 +2,14 @@
 
 use crate::engine::chance;
 use crate::ordering::CompactMap;
-use crate::record::study::{ReplicationValues, SAVED_SUFFIX, StudyPlan, Variation};
+use crate::record::study::{
+    ReplicationValues, SAVED_AND_CURRENT, SAVED_SUFFIX, StudyPlan, Variation,
+};
 use crate::scenario::content_hash::has_content;
 use crate::scenario::display_policy_name;
+
+/// Precedes the policy in the variations of a study that compares several with their saved versions.
+pub(crate) const POLICY_CHOICE: &str = "policy=";
 
 /// The runs of one policy in one variation.
 #[derive(Clone, Debug)]
@@ -42,11 +47,11 @@ pub(super) fn pair_with_saved(plan: &StudyPlan) -> StudyPlan {
         paired.rules = vec![format!("{policy}{SAVED_SUFFIX}"), policy.clone()];
         return paired;
     }
-    paired.rules = vec!["saved".to_owned(), "current".to_owned()];
+    paired.rules = SAVED_AND_CURRENT.map(str::to_owned).into();
     paired.variations.clear();
     for variation in &plan.variations {
         for policy in &plan.rules {
-            let choice = format!("policy={}", display_policy_name(policy));
+            let choice = format!("{POLICY_CHOICE}{}", display_policy_name(policy));
             let name = match variation.varied().next() {
                 Some(_) => format!("{}, {choice}", variation.name),
                 None => choice.clone(),
@@ -60,4 +65,19 @@ pub(super) fn pair_with_saved(plan: &StudyPlan) -> StudyPlan {
         metric.exact = None;
     }
     paired
+}
+
+/// Returns the policies that the study of `plan` has simulated itself.
+pub(crate) fn simulated_policies(plan: &StudyPlan) -> Vec<&str> {
+    let mut policies = plan.policies();
+    if plan.rules == SAVED_AND_CURRENT {
+        policies.clear();
+        for variation in &plan.variations {
+            let policy = variation.set.last().and_then(|choice| choice.strip_prefix(POLICY_CHOICE));
+            policies.extend(policy.filter(|policy| !policies.contains(policy)));
+        }
+    } else if plan.has_saved_baseline() {
+        policies.remove(0);
+    }
+    policies
 }

@@ -37,7 +37,8 @@ pub(crate) fn warm_up(
             let seed = i64::MAX as u64 - pilot;
             let scenario = Scenario { seed, warm_up: Span::ZERO, ..scenario.clone() };
             let mut deliveries = DeliveryObserver::default();
-            simulation::try_run(&scenario, &mut deliveries, &mut |_| should_continue())?;
+            simulation::Simulation::new(&scenario, &mut deliveries)
+                .run(&mut |_| should_continue())?;
             match deliveries.warm_up_length() {
                 Some(length) => longest = longest.max(length).min(limit),
                 None if limit < Span::from_nanos(scenario.length.as_nanos() / 2) => longest = limit,

@@ -2,7 +2,9 @@
 //! Records of revision 2 do not name their revision.
 
 use serde::Deserialize;
-use toml::Table;
+use toml::{Table, Value};
+
+use super::metrics::upgrade_name;
 
 /// From this revision on, the `spent` metrics attribute the time of faxes to root causes.
 const ROOT_CAUSE_REVISION: u32 = 4;
@@ -35,7 +37,11 @@ struct Version1 {
 /// Converts the keys of a golden file as far as possible.
 pub(crate) fn upgrade(mut file: Table) -> Result<GoldenFile, toml::de::Error> {
     if file.contains_key("version") {
-        file.entry("revision").or_insert(2.into());
+        let revision = file.entry("revision").or_insert(2.into()).as_integer();
+        let revision = revision.and_then(|number| u32::try_from(number).ok());
+        if let Some(Value::String(measures)) = file.get_mut("measures") {
+            *measures = upgrade_measures(measures, revision);
+        }
         return Ok(GoldenFile::Transcript(file));
     }
     let Version1 { outcome, messages } = file.try_into()?;
@@ -44,6 +50,15 @@ pub(crate) fn upgrade(mut file: Table) -> Result<GoldenFile, toml::de::Error> {
         outcome: parse_digest(&outcome)?,
         messages: parse_digest(&messages)?,
     }))
+}
+
+/// Renames the metrics in lines of the form `name = value`.
+fn upgrade_measures(lines: &str, revision: Option<u32>) -> String {
+    let upgrade_line = |line: &str| match line.split_once(" = ") {
+        Some((name, value)) => format!("{} = {value}", upgrade_name(name, revision)),
+        None => line.to_owned(),
+    };
+    lines.split_inclusive('\n').map(upgrade_line).collect()
 }
 
 fn parse_digest(hex: &str) -> Result<u64, toml::de::Error> {

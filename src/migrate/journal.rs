@@ -7,6 +7,7 @@
 //! | 3 to 7 | `revision,N,metrics,NAMES`. Revision 5 may have `all-counts,` before `metrics` |
 //! | from 8 | `revision,N,build,HASH,metrics,NAMES` |
 
+use super::metrics::upgrade_name;
 use crate::record::metrics;
 
 const REVISION_LABEL: &str = "revision,";
@@ -29,7 +30,9 @@ pub(crate) fn upgrade_headers(first_lines: &[String], default_metrics: &[String]
             None => (stated.unwrap_or(1), format!("{METRICS_LABEL}{}", default_metrics.join(","))),
         };
         let build = if rest.starts_with(METRICS_LABEL) { UNKNOWN_BUILD } else { "" };
-        headers.push(format!("{REVISION_LABEL}{revision},{build}{rest}"));
+        let cells: Vec<_> =
+            rest.trim_end().split(',').map(|cell| upgrade_name(cell, Some(revision))).collect();
+        headers.push(format!("{REVISION_LABEL}{revision},{build}{}", cells.join(",")));
     }
     headers
 }

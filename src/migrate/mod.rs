@@ -8,6 +8,7 @@
 //! | `golden` | Golden records |
 //! | `journal` | The journals and run logs of a study |
 //! | `live` | The journals of `faxsim live` |
+//! | `metrics` | The names of metrics in all stored results |
 //! | `scenario` | The keys and defaults of scenarios |
 //! | `story` | The sentences of `.story` files |
 //! | `study` | `study.json` |
@@ -19,6 +20,7 @@ pub(crate) mod failover;
 pub(crate) mod golden;
 pub(crate) mod journal;
 pub(crate) mod live;
+pub(crate) mod metrics;
 pub(crate) mod scenario;
 pub(crate) mod story;
 pub(crate) mod study;

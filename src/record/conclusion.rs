@@ -41,8 +41,13 @@ pub(crate) const DEFAULT_BALANCE: &str = "jain.line_utilisation";
 /// The harms among named metrics, from most to least severe. Each is matched against the part of a
 /// metric's name after the last dot. `doubled` counts duplicates, and `given_up` counts faxes whose
 /// outcome is unknown.
-const HARM_METRICS: [&str; 7] =
-    ["lost", "doubled", "refused", "abandoned", "given_up", "blocked", "late"];
+const HARM_METRICS: [&str; 8] =
+    ["lost", "doubled", "refused", "abandoned", "given_up", "blocked", "late", "late_results"];
+
+/// Returns the default metric whose part `name` plays. Stored studies may have `late_results` for `late`.
+fn default_role(name: &str) -> &str {
+    if name == "late_results" { "late" } else { name }
+}
 
 const LOAD_BALANCE_PREFIXES: [&str; 3] = ["jain.", "cv.carried", "max_to_mean.carried"];
 
@@ -166,7 +171,7 @@ impl<'a> FindingsTable<'a> {
     }
 
     pub(crate) fn has_default_metrics(&self) -> bool {
-        let mut names = self.plan.metrics.iter().map(|metric| &metric.name);
+        let mut names = self.plan.metrics.iter().map(|metric| default_role(&metric.name));
         names.by_ref().take(DEFAULT_METRICS.len()).eq(DEFAULT_METRICS)
             && names.next().is_none_or(|name| name == DELIVERED_SHARE)
     }
@@ -177,7 +182,7 @@ impl<'a> FindingsTable<'a> {
         if !self.has_default_metrics() {
             return named_harm_rank(name);
         }
-        let own_rank = DEFAULT_HARMS.iter().position(|harm| harm == name);
+        let own_rank = DEFAULT_HARMS.iter().position(|&harm| harm == default_role(name));
         own_rank.or(named_harm_rank(name).map(|rank| DEFAULT_HARMS.len() + rank))
     }
 
@@ -198,6 +203,7 @@ impl<'a> FindingsTable<'a> {
     fn default_order(&self) -> Vec<usize> {
         let mut names = vec![DELIVERED_SHARE];
         names.extend(DEFAULT_HARMS);
+        names.push("late_results");
         names.extend(self.targets.iter().map(String::as_str));
         names.extend(self.plan.metrics[DEFAULT_METRICS.len()..].iter().map(|metric| &*metric.name));
         names.push(DEFAULT_BALANCE);

@@ -369,6 +369,30 @@ pub enum TraceEvent {
     WarmUpOver,
 }
 
+impl TraceEvent {
+    /// Returns whether the event tells how a measured fax turns out, as opposed to the traffic that it causes.
+    #[inline]
+    pub(crate) const fn is_about_outcome(&self) -> bool {
+        matches!(
+            self,
+            Self::FirstDialled { .. }
+                | Self::Delivered(..)
+                | Self::Result(..)
+                | Self::NoResult(_)
+                | Self::Shown(_)
+                | Self::Doubled(_)
+                | Self::Settled(_)
+                | Self::GivenUp(_)
+                | Self::InDoubt { .. }
+                | Self::Adopted { .. }
+                | Self::Asked { .. }
+                | Self::Unhelped { .. }
+                | Self::Takeover(_)
+                | Self::TakenOver(_)
+        )
+    }
+}
+
 /// A detail that accompanies the [trace events](TraceEvent), for faxsim's own analyses, such as why faxes
 /// failed or were late.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -429,6 +453,10 @@ pub enum Annotation {
         /// The time from its offer until it was due.
         deferral: Span,
     },
+    /// A fax has no outcome yet when the run reaches its length.
+    InFlightAtEnd(Settlement),
+    /// A fax that was followed beyond the end of the run does not arrive, and waits until this time.
+    NeverDelivered(Settlement, Time),
     /// Accompanies [`TraceEvent::Doubled`].
     Duplicate {
         direction: Direction,
@@ -437,6 +465,24 @@ pub enum Annotation {
         /// A part that was down while the fax was in flight.
         failed_part: Option<FailingPart>,
     },
+}
+
+impl Annotation {
+    /// Like [`TraceEvent::is_about_outcome`]. This includes the outcome of a call that was dialled within
+    /// the `length` of the run.
+    pub(crate) fn is_about_outcome(&self, length: Span) -> bool {
+        match self {
+            Self::Unanswered(call) => call.dialled_at <= Time::ZERO + length,
+            Self::TimedFax { .. }
+            | Self::NeverDelivered(..)
+            | Self::Damaged(_)
+            | Self::OneCopy(_)
+            | Self::Duplicate { .. }
+            | Self::TookOver(..)
+            | Self::Returned(..) => true,
+            _ => false,
+        }
+    }
 }
 
 /// A fact about the calls, copies or result of a fax.

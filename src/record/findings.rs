@@ -37,43 +37,53 @@ pub(crate) struct RunFindings {
     pub(crate) caveats: Vec<String>,
 }
 
-/// The number of faxes with each outcome. `delivered`, `unread`, `in_flight`, `lost` and `failed`
-/// add up to `offered`.
+/// The number of faxes with each outcome. `delivered`, `unread`, `not_due`, `lost`, `rejected` and
+/// `failed` add up to `offered`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct FaxCounts {
     pub(crate) offered: u64,
     pub(crate) delivered: u64,
-    /// Faxes on a server's disk at the end of the run that their recipient has not viewed yet.
+    /// Faxes on a server's disk that their recipient does not view while they are followed.
     pub(crate) unread: u64,
-    pub(crate) in_flight: u64,
+    /// Faxes that wait for the time at which they may be sent.
+    pub(crate) not_due: u64,
     /// Faxes that got through with errors in a page.
     pub(crate) damaged: u64,
     pub(crate) lost: u64,
-    /// Faxes that were rejected, or abandoned with the sender's knowledge.
+    /// Faxes that no server accepted.
+    pub(crate) rejected: u64,
+    /// Faxes that the servers accepted and gave up, or that are stuck.
     pub(crate) failed: u64,
+    /// Faxes that were followed beyond the end of the run without arriving. The times include their wait.
+    pub(crate) never_arrived: u64,
     /// Deliveries beyond the first.
     pub(crate) duplicates: u64,
     /// Result reports to a sender beyond the first.
     pub(crate) duplicate_results: u64,
-    /// Faxes that took longer than `RunFindings::late_limits`, whether they were delivered or are
-    /// still in flight.
+    /// Faxes that took longer to arrive than `RunFindings::late_limits`.
     pub(crate) late: u64,
 }
 
 impl FaxCounts {
     /// Derives the counts from a record alone. A record does not distinguish unread faxes from
-    /// others in flight, nor say which faxes were late.
+    /// those that are not due.
     pub(crate) fn from_record(record: &Record) -> Self {
         let jobs = record.jobs();
         Self {
             offered: jobs.offered,
             delivered: jobs.delivered,
-            in_flight: jobs.in_flight,
+            not_due: jobs.pending,
             lost: jobs.lost,
-            failed: jobs.refused + jobs.abandoned,
+            rejected: jobs.refused,
+            failed: jobs.abandoned,
+            late: record.late,
             duplicates: record.doubled,
             ..Self::default()
         }
+    }
+
+    pub(crate) const fn undelivered(&self) -> u64 {
+        self.rejected + self.failed + self.lost
     }
 }
 
@@ -141,6 +151,7 @@ pub(crate) enum HarmKind {
     Lost,
     Duplicated,
     Failed,
+    Rejected,
     Late,
 }
 
@@ -151,6 +162,7 @@ impl HarmKind {
             Self::Lost => "lost",
             Self::Duplicated => "duplicated",
             Self::Failed => "failed",
+            Self::Rejected => "rejected",
             Self::Late => "late",
         }
     }

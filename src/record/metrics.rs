@@ -49,6 +49,8 @@ pub(crate) struct MetricSpec {
     pub(crate) better: Option<Better>,
     /// Whether the metric is meaningless in a run without jobs.
     needs_jobs: bool,
+    /// Whether the metric is the largest or the smallest of many values.
+    is_extremum: bool,
     accessor: Accessor,
     /// Reads the denominator, if the metric is pooled over runs.
     weight: Option<Accessor>,
@@ -64,7 +66,7 @@ pub(crate) enum ValueKind {
     /// A ratio that is not a fraction, such as a fairness index.
     Index,
     /// A duration. The text is appended to the metric's label to say which faxes it covers, such as
-    /// ", delivered faxes only". It may be empty.
+    /// ", without faxes that fail within the run". It may be empty.
     Time(&'static str),
     Octets,
     Erlang,
@@ -216,13 +218,9 @@ fn measured_time(name: &str) -> Option<&'static str> {
     spec.metric.name.rsplit('.').nth(1)
 }
 
-/// Returns whether a limit on the metric covers the faxes that are unfinished at the end of a run, which
-/// are then followed beyond it.
-pub(crate) fn is_followed(name: &str) -> bool {
-    is_time_of_faxes(name)
-        || span(name).is_some()
-        || template(name).ends_with("undelivered")
-        || name == DELIVERED_SHARE
+/// Returns whether the metric is the worst of many values in a run, so that a mean of runs would hide the worst.
+pub(crate) fn is_extremum(name: &str) -> bool {
+    MetricSpec::find(name).is_some_and(|spec| spec.is_extremum)
 }
 
 /// Returns whether `count` exceeds half of `total` by two binomial standard deviations.
@@ -234,7 +232,10 @@ pub(crate) fn is_clear_majority(count: f64, total: f64) -> bool {
 /// judged without its losses.
 pub(crate) fn needs_deliveries(metric: &str) -> bool {
     let is_time = MetricSpec::find(metric).is_some_and(|spec| spec.metric.unit == "s");
-    is_time && is_about_jobs(metric) && !template(metric).starts_with("TRAFFIC.wait.")
+    let counts_late_faxes = matches!(template(metric), "late" | "TRAFFIC.late");
+    (is_time || counts_late_faxes)
+        && is_about_jobs(metric)
+        && !template(metric).starts_with("TRAFFIC.wait.")
 }
 
 /// A value that leaves out more than this fraction of its faxes gets a note.
@@ -584,7 +585,10 @@ mod tests {
         assert!(is_count("server14.lines_busy.max") && !is_count("server14.lines_busy.share"));
         assert!(is_fraction("server14.lines_busy.share") && !is_fraction("fairness.traffic.jain"));
         // Here and below, `letters` is the name of a traffic source.
-        assert_eq!(population_suffix("letters.wait.mean"), ", dialled faxes only");
+        assert_eq!(
+            population_suffix("letters.wait.mean"),
+            ", without faxes that fail within the run"
+        );
         assert!(is_about_jobs("late") && !is_about_jobs("server14.running"));
         let metric_names =
             ["letters.blocked", "incoming.lost", "server14.pages", "letters.offered"];

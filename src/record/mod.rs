@@ -75,9 +75,10 @@ pub struct Record {
     pub internal: JobCounts,
     /// Duplicates: deliveries and result reports beyond the first.
     pub doubled: u64,
-    /// Jobs whose result took longer than the scenario's `late-after`, or is still missing after
-    /// that long.
+    /// Jobs that took longer to arrive than the scenario's `late-after`, or their source's deadline.
     pub late: u64,
+    /// Jobs whose client had no result within that time.
+    pub late_results: u64,
     /// The service level for each delivery time limit, in ascending order of limits.
     pub within: Vec<ServiceLevel>,
     /// The time from a job's offer until its document reached its destination.
@@ -213,8 +214,8 @@ pub(crate) struct Unobserved {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct FaxStats {
     pub(crate) jobs: JobCounts,
-    /// The faxes with a late result.
     pub(crate) late: u64,
+    pub(crate) late_results: u64,
     pub(crate) delivery_time: TimeStats,
     pub(crate) result_time: TimeStats,
     pub(crate) causes: CauseTotals,
@@ -234,7 +235,7 @@ pub struct ServersUp {
     pub all: f64,
 }
 
-/// Job counts by outcome. Each offered job is counted in exactly one of the other fields.
+/// Job counts by outcome. Each offered job is delivered, refused, abandoned, lost or pending.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct JobCounts {
     /// Jobs offered.
@@ -247,7 +248,9 @@ pub struct JobCounts {
     pub abandoned: u64,
     /// Jobs that the servers accepted, and of which no copy is left.
     pub lost: u64,
-    /// Jobs that were still unfinished when the run ended.
+    /// Jobs without an outcome, because they are not due yet or their recipient does not read them.
+    pub pending: u64,
+    /// Jobs that were unfinished when the run reached its length. Each is also counted by its outcome.
     pub in_flight: u64,
 }
 
@@ -260,14 +263,15 @@ impl std::ops::Add for JobCounts {
             refused: self.refused + other.refused,
             abandoned: self.abandoned + other.abandoned,
             lost: self.lost + other.lost,
+            pending: self.pending + other.pending,
             in_flight: self.in_flight + other.in_flight,
         }
     }
 }
 
 /// The number of jobs offered, and how many were delivered within a time limit. A document for a
-/// terminal counts as delivered once a server has stored all of it. Jobs still in flight at the end
-/// of the run are included by estimate, from the finished jobs that had taken as long.
+/// terminal counts as delivered once a server has stored all of it. It misses every limit if it
+/// is lost before it is read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ServiceLevel {

@@ -113,7 +113,7 @@ impl HarmClass {
 
     pub(crate) const fn of(harm: &Harm) -> Self {
         let outcome = match harm.kind {
-            HarmKind::Lost | HarmKind::Failed => HarmOutcome::Undelivered,
+            HarmKind::Lost | HarmKind::Failed | HarmKind::Rejected => HarmOutcome::Undelivered,
             HarmKind::Late => HarmOutcome::Late,
             HarmKind::Duplicated => HarmOutcome::Duplicated,
         };

@@ -15,6 +15,9 @@ pub(crate) const FILE_PREFIX: &str = "file=";
 /// Ends the name of a policy whose runs another version has saved.
 pub(crate) const SAVED_SUFFIX: &str = " (saved)";
 
+/// The policies of a study that compares each of several policies with its saved version.
+pub(crate) const SAVED_AND_CURRENT: [&str; 2] = ["saved", "current"];
+
 /// The variations, policies and metrics that a study compares.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct StudyPlan {
@@ -54,6 +57,11 @@ pub(crate) struct ExactValues {
 }
 
 impl StudyPlan {
+    /// Returns whether the first policy stands for the runs of another study, as with `--against`.
+    pub(crate) fn has_saved_baseline(&self) -> bool {
+        self.rules == SAVED_AND_CURRENT || self.rules[0].ends_with(SAVED_SUFFIX)
+    }
+
     /// Returns the key paths of the parameters that the study varies, or an empty list if the
     /// variations do not all vary the same ones.
     pub(crate) fn varied(&self) -> Vec<&str> {

@@ -72,4 +72,6 @@ pub(crate) struct StudyContext {
     /// The seconds per fax in each of the [`TIME_SEGMENTS`], for the faxes of this direction.
     pub(crate) times: Option<(Direction, Breakdown)>,
     pub(crate) collapse: Option<Collapse>,
+    /// Whether the question is that of `--fail-if-worse`, and not which alternative is best.
+    pub(crate) is_gate: bool,
 }

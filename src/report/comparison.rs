@@ -106,11 +106,11 @@ pub(super) fn partial_values_warning(table: FindingsTable<'_>) -> Option<String>
     );
     let mut names = table.partial.iter().map(|([.., metric], _)| &table.plan.metrics[*metric].name);
     if names.clone().any(|name| is_time_of_faxes(name)) {
-        warning += " A time covers no fax that failed or was unfinished at the end of a run; a metric \
+        warning += " A time covers no fax that failed within a run; a metric \
                     such as `within(10 min)` counts every fax.";
     }
     if names.any(|name| !is_time_of_faxes(name)) {
-        warning += " `within` has no value if a run ends before its limit with faxes unfinished; raise \
+        warning += " `within` has no value if a batch ends before its limit with faxes unfinished; raise \
                     `length`.";
     }
     Some(warning)

@@ -3,16 +3,16 @@
 
 use super::comparison::verdict_label;
 use super::file_changes::conditions_prefix;
-use super::format;
 use super::metric_labels::{DisplayUnit, metric_heading, metric_title};
 use super::sweep_verdict::SweepWording;
+use super::{format, regressions};
 use crate::ordering::StableSort as _;
 use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_HARMS, FindingIndex};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::{self, DELIVERED_SHARE};
 use crate::record::ranking::{
-    Aspect, Contrast, Gap, Place, RankedStudy, Ranking, Shortfall, StudyCriterion, Win,
+    Aspect, Contrast, Gap, Place, RankedStudy, Ranking, Shortfall, Standing, StudyCriterion, Win,
 };
 use crate::record::study::FILE_PREFIX;
 use crate::record::sweep_ranges::SweepRanges;
@@ -78,14 +78,9 @@ impl RankedStudy<'_> {
 
     /// Formats a mean with its unit, to the precision that its confidence interval supports.
     pub(super) fn format_mean(&self, at: FindingIndex) -> String {
-        self.format_mean_like(at, self.table.get(at).mean.and_then(|mean| mean.interval))
-    }
-
-    /// Like [`Self::format_mean`], to the precision of another `interval`.
-    pub(super) fn format_mean_like(&self, at: FindingIndex, interval: Option<Interval>) -> String {
         let Some(mean) = self.table.get(at).mean else { return "no value".to_owned() };
         let mark = if self.table.left_out(at).is_some() { "*" } else { "" };
-        self.display_unit(at[2]).format_with_suffix(mean.value, interval) + mark
+        self.display_unit(at[2]).format_with_suffix(mean.value, mean.interval) + mark
     }
 
     /// Chooses a unit that suits the magnitude of the metric's means.
@@ -124,6 +119,16 @@ impl RankedStudy<'_> {
     /// Returns a phrase such as "13 against 69", with enough digits to show the difference in `contrast`. The
     /// value of `first` comes first.
     pub(super) fn format_judged(&self, contrast: &Contrast, first: Alternative) -> String {
+        self.join_judged(contrast, first, "against")
+    }
+
+    /// Like [`Self::format_judged`], with another `word` between the values.
+    pub(super) fn join_judged(
+        &self,
+        contrast: &Contrast,
+        first: Alternative,
+        word: &str,
+    ) -> String {
         let Contrast { own, other, criterion, values, difference } = *contrast;
         let margin = difference
             .interval
@@ -133,12 +138,11 @@ impl RankedStudy<'_> {
         if first != own {
             sides.reverse();
         }
-        let texts =
-            match sides.map(|(member, _)| self.format_percentage_target(member, criterion)) {
-                [Some(left), Some(right)] if left != right => [left, right],
-                _ => sides
-                    .map(|(_, value)| self.format_against_limit(criterion, value.mean, resolution)),
-            };
+        let mut texts = sides.map(|(member, _)| self.format_as_in_tables(member, criterion));
+        if texts[0] == texts[1] {
+            texts = sides
+                .map(|(_, value)| self.format_against_limit(criterion, value.mean, resolution));
+        }
         let [left, right] = [0, 1].map(|side| {
             let (member, value) = sides[side];
             let is_partial = self.table.left_out(member.at(criterion.metric)).is_some()
@@ -147,23 +151,31 @@ impl RankedStudy<'_> {
             format!("{}{}", texts[side], if is_partial { "*" } else { "" })
         });
         match sides.map(|(_, value)| value.is_of_peak_hour) {
-            [true, true] => format!("{left} against {right}, in peak hours"),
-            [true, false] => format!("{left} in a peak hour against {right}"),
-            [false, true] => format!("{left} against {right} in a peak hour"),
-            [false, false] => format!("{left} against {right}"),
+            [true, true] => format!("{left} {word} {right}, in peak hours"),
+            [true, false] => format!("{left} in a peak hour {word} {right}"),
+            [false, true] => format!("{left} {word} {right} in a peak hour"),
+            [false, false] => format!("{left} {word} {right}"),
         }
     }
 
-    /// Formats the value of `member` as the scoreboard does, if `criterion` is a target for a percentage.
-    fn format_percentage_target(
-        &self,
-        member: Alternative,
-        criterion: StudyCriterion,
-    ) -> Option<String> {
-        criterion.limit()?;
-        let value = self.judged_value(member, criterion)?;
-        metrics::is_fraction(&self.table.plan.metrics[criterion.metric].name)
-            .then(|| self.format_score(criterion.metric, Some(criterion), value.mean))
+    /// Formats the value of `member` in `criterion` as the tables do.
+    fn format_as_in_tables(&self, member: Alternative, criterion: StudyCriterion) -> String {
+        match self.judged_value(member, criterion) {
+            Some(value) if matches!(criterion.aspect, Aspect::Target(_) | Aspect::Coverage) => {
+                self.format_score(criterion.metric, Some(criterion), value.mean)
+            }
+            _ => self.format_whole_run(member, criterion.metric).trim_end_matches('*').to_owned(),
+        }
+    }
+
+    /// Formats the mean of `metric` over the whole run, for a table or a sentence beside it.
+    pub(super) fn format_whole_run(&self, member: Alternative, metric: usize) -> String {
+        let Some(mean) = self.table.get(member.at(metric)).mean else {
+            return "no value".to_owned();
+        };
+        let target = self.target_values(member).find(|value| value.criterion.metric == metric);
+        let mark = if self.table.left_out(member.at(metric)).is_some() { "*" } else { "" };
+        self.format_score(metric, target.map(|value| value.criterion), mean) + mark
     }
 
     /// Formats a `value` of `criterion` to this `resolution`, or more finely if it would otherwise have one
@@ -232,7 +244,7 @@ impl RankedStudy<'_> {
     pub(super) fn ranking_rows(&self, ranking: &Ranking, limit: usize) -> Vec<Vec<String>> {
         let Ranking { group, places, behind, open_contests, .. } = ranking;
         let mut rows = Vec::new();
-        if behind.is_empty() && open_contests.is_empty() {
+        if self.context.is_gate || behind.is_empty() && open_contests.is_empty() {
             return rows;
         }
         for (index, member) in ranking.order(self.table).into_iter().enumerate().take(limit) {
@@ -265,13 +277,41 @@ impl RankedStudy<'_> {
 impl RankedStudy<'_> {
     /// Returns the headline and the supporting details. `changes` are those between the study's files.
     pub(crate) fn sentences(&self, changes: &[FileChanges]) -> [String; 2] {
-        let mut sentences = self.describe_result(Figures::InSentences);
-        let conditions = changes.iter().flat_map(FileChanges::conditions).collect();
-        [conditions_prefix(&conditions) + &sentences.remove(0), sentences.join(" ")]
+        let mut sentences = self.describe_result_of_files(Figures::InSentences, changes);
+        [sentences.remove(0), sentences.join(" ")]
+    }
+
+    /// Like [`Self::describe_result`], with a reservation if the `changes` are not only of the design.
+    pub(super) fn describe_result_of_files(
+        &self,
+        figures: Figures,
+        changes: &[FileChanges],
+    ) -> Vec<String> {
+        let mut sentences = self.describe_result(figures);
+        let reservation =
+            conditions_prefix(&changes.iter().flat_map(FileChanges::conditions).collect());
+        if !self.context.is_gate {
+            sentences[0].insert_str(0, &reservation);
+        } else if !reservation.is_empty() {
+            sentences.insert(1, reservation.trim_end().to_owned());
+        }
+        sentences
     }
 
     /// Returns the verdict, and then its details.
     pub(super) fn describe_result(&self, figures: Figures) -> Vec<String> {
+        let Some(standing) = self.gate_standing().filter(|_| self.context.is_gate) else {
+            return self.describe_comparison(figures);
+        };
+        let mut sentences = regressions::verdict(self, standing);
+        // A second verdict must not contradict the gate's.
+        if standing == Standing::NotWorse && !self.is_undecided() {
+            sentences.extend(self.describe_comparison(figures));
+        }
+        sentences
+    }
+
+    fn describe_comparison(&self, figures: Figures) -> Vec<String> {
         let mut worst = self.conclusion.worst_findings.clone();
         worst.retain(|at| !self.table.is_breakdown(at[2]));
         worst.stable_sort_by(|&first, &second| {
@@ -502,7 +542,7 @@ impl RankedStudy<'_> {
 
     fn describe_means(&self, group: &Group, metric: usize, members: [Alternative; 2]) -> String {
         let [first, second] = members.map(|member| {
-            format!("{} for {}", self.format_mean(member.at(metric)), self.name(group, member))
+            format!("{} for {}", self.format_whole_run(member, metric), self.name(group, member))
         });
         format!("{}: {first}, against {second}", self.title(metric))
     }
@@ -568,7 +608,7 @@ impl RankedStudy<'_> {
                     self.describe_contrast(&doubt.contrast)
                 ));
             }
-            sentences.push(advise_runs(ranking, doubt.multiple_needed) + ".");
+            sentences.push(advise_runs(self, ranking, doubt.multiple_needed) + ".");
         }
         sentences
     }
@@ -755,14 +795,23 @@ impl RankedStudy<'_> {
 }
 
 /// Says that the runs of `ranking` leave a question open, and that `multiple` times as many may decide it.
-pub(super) fn advise_runs(ranking: &Ranking, multiple: Option<u32>) -> String {
+pub(super) fn advise_runs(
+    study: &RankedStudy<'_>,
+    ranking: &Ranking,
+    multiple: Option<u32>,
+) -> String {
     let runs = pluralise(ranking.replications as u64, "replication", "replications");
     match multiple {
         Some(multiple) => {
             let advised = ranking.replications.max(1) * multiple as usize;
-            format!(
-                "The result is not certain after {runs}; `--replications {advised}` may decide it"
-            )
+            let advice = if study.table.plan.has_saved_baseline() {
+                format!(
+                    "save the baseline with `--replications {advised}`, and compare again with as many"
+                )
+            } else {
+                format!("`--replications {advised}` may decide it")
+            };
+            format!("The result is not certain after {runs}; {advice}")
         }
         None => format!(
             "The result is not certain after {runs}, and is too close to say how many would decide it"

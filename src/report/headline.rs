@@ -61,7 +61,7 @@ pub(crate) fn for_messages(results: &Results, scenario: &crate::scenario::Scenar
 }
 
 /// Describes the undelivered, duplicate, damaged and late faxes, then the delivered ones, then any that
-/// are unread or still in progress.
+/// are unread or not due yet.
 pub(crate) fn summarise_faxes(results: &Results) -> String {
     run_sentences(results).join(" ")
 }
@@ -83,7 +83,7 @@ fn fax_sentences(faxes: &FaxCounts, limits: &LateLimits) -> Vec<String> {
     let lost_among_them =
         format!("faxes were undelivered ({} of them lost)", format_thousands(faxes.lost));
     let harms = [
-        match (faxes.failed, faxes.lost) {
+        match (faxes.rejected + faxes.failed, faxes.lost) {
             (0, lost) => (lost, "fax was lost", "faxes were lost"),
             (failed, 0) => (failed, "fax was undelivered", "faxes were undelivered"),
             (failed, lost) => (failed + lost, "", &*lost_among_them),
@@ -104,7 +104,7 @@ fn fax_sentences(faxes: &FaxCounts, limits: &LateLimits) -> Vec<String> {
         (0, 1) if is_only_harm && faxes.lost > 0 => {
             return vec!["The only fax was lost.".to_owned()];
         }
-        (0, 1) if is_only_harm && faxes.failed > 0 => {
+        (0, 1) if is_only_harm && faxes.undelivered() > 0 => {
             return vec!["The only fax was undelivered.".to_owned()];
         }
         (0, 1) => "The fax was not delivered".to_owned(),
@@ -123,7 +123,7 @@ fn fax_sentences(faxes: &FaxCounts, limits: &LateLimits) -> Vec<String> {
     };
     let pending = [
         (faxes.unread, "is stored but unread", "are stored but unread"),
-        (faxes.in_flight, "is still in progress", "are still in progress"),
+        (faxes.not_due, "is not due yet", "are not due yet"),
     ];
     let harms = join_nonzero_counts(&harms).map(|harms| harms + ".");
     let pending =
@@ -271,16 +271,17 @@ mod tests {
         let counts = FaxCounts {
             delivered: 20,
             unread: 4,
-            in_flight: 1,
+            not_due: 1,
             lost: 3,
-            failed: 2,
+            rejected: 1,
+            failed: 1,
             late: 1,
             ..all_delivered
         };
         assert_eq!(
             summarise_faxes(&counts),
             "5 faxes were undelivered (3 of them lost) and 1 fax was late (over 30 min). \
-             20 of 30 faxes were delivered; 4 are stored but unread and 1 is still in progress."
+             20 of 30 faxes were delivered; 4 are stored but unread and 1 is not due yet."
         );
     }
 

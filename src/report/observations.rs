@@ -25,6 +25,10 @@ const MAX_NAMES: usize = 3;
 pub(super) fn harms(Results { record }: &Results) -> Vec<String> {
     let mut harms = record.findings.harms.clone();
     for harm in &mut harms {
+        if harm.kind == HarmKind::Rejected {
+            // The reason tells rejected faxes from failed ones.
+            harm.kind = HarmKind::Failed;
+        }
         if harm.kind == HarmKind::Late {
             // All late faxes of a direction form one group, whatever their longest wait.
             harm.reason = HarmReason::Delay(Cause::Call);
@@ -54,7 +58,7 @@ fn describe_harm(harm: &Harm, record: &Record, findings: &RunFindings) -> String
         pluralise(count, &format!("{direction} fax was"), &format!("{direction} faxes were"));
     let statement = match harm.kind {
         HarmKind::Lost => format!("{faxes} lost"),
-        HarmKind::Failed => format!("{faxes} undelivered"),
+        HarmKind::Failed | HarmKind::Rejected => format!("{faxes} undelivered"),
         HarmKind::Late => format!("{faxes} late"),
         HarmKind::Duplicated => {
             let verb = by_count(count, "was", "were");

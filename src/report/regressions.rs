@@ -1,6 +1,10 @@
 //! Words the result of `compare --fail-if-worse`.
 
 use super::conclusion::advise_runs;
+use super::metric_labels::metric_title;
+use crate::ordering::StableSort as _;
+use crate::record::alternatives::Alternative;
+use crate::record::metrics::with_preferred_names;
 use crate::record::ranking::{Aspect, Judgement, RankedStudy, Ranking, Standing};
 use crate::words::{join_with_and, pluralise};
 
@@ -15,10 +19,88 @@ fn judgements<'s>(study: &'s RankedStudy<'_>) -> Vec<(&'s Ranking, &'s Judgement
     judgements
 }
 
-/// Returns a line for each of the first judgements with this `standing`. There must be one.
-pub(crate) fn list(study: &RankedStudy<'_>, standing: Standing) -> String {
+/// Returns the judgements with this `standing`. What a time covers comes after the time itself.
+fn with_standing<'s>(
+    study: &'s RankedStudy<'_>,
+    standing: Standing,
+) -> Vec<(&'s Ranking, &'s Judgement)> {
     let mut listed = judgements(study);
     listed.retain(|(_, judgement)| judgement.standing == standing);
+    listed.stable_sort_by_key(|(_, judgement)| is_of_coverage(judgement));
+    listed
+}
+
+fn is_of_coverage(judgement: &Judgement) -> bool {
+    judgement.contrast.is_some_and(|contrast| contrast.criterion.aspect == Aspect::Coverage)
+}
+
+/// Returns the sentences that open the result of a gate with this `standing`.
+pub(super) fn verdict(study: &RankedStudy<'_>, standing: Standing) -> Vec<String> {
+    const MAX_SENTENCES: usize = 4;
+    let listed = with_standing(study, standing);
+    let (label, relation) = match standing {
+        Standing::NotWorse => {
+            let group = &listed[0].0.group;
+            return vec![format!(
+                "PASS: nothing is clearly worse than {}.",
+                study.name(group, group.baseline)
+            )];
+        }
+        Standing::Undecided => ("UNDECIDED", "may be worse than"),
+        Standing::Incomparable => ("NOT JUDGED", "cannot be compared with"),
+        Standing::Worse => ("FAIL", "is worse than"),
+    };
+    let (mut sentences, mut previous_subject) = (Vec::new(), String::new());
+    for &(Ranking { group, .. }, judgement) in &listed {
+        let [own, baseline] =
+            [judgement.member, group.baseline].map(|side| study.name(group, side));
+        let subject = format!("{own} {relation} {baseline}{}", study.condition(group));
+        let change = describe_change(study, group.baseline, judgement);
+        if sentences.iter().any(|known: &String| known.contains(&change)) {
+            continue;
+        }
+        sentences.push(if sentences.is_empty() {
+            format!("{label}: {subject} in {change}.")
+        } else if subject == previous_subject {
+            format!("Also in {change}.")
+        } else {
+            format!("{subject} in {change}.")
+        });
+        previous_subject = subject;
+    }
+    sentences.truncate(MAX_SENTENCES);
+    sentences.extend((standing == Standing::Undecided).then(|| advice(study, &listed) + "."));
+    sentences
+}
+
+/// Returns a phrase such as "late faxes: from 2 to 31".
+fn describe_change(
+    study: &RankedStudy<'_>,
+    baseline: Alternative,
+    judgement: &Judgement,
+) -> String {
+    let Judgement { member, metric, contrast, .. } = *judgement;
+    if let Some(contrast) = &contrast {
+        return format!(
+            "{}: from {}",
+            study.criterion_title(contrast),
+            study.join_judged(contrast, baseline, "to")
+        );
+    }
+    let [before, after] = [baseline, member].map(|side| study.format_whole_run(side, metric));
+    format!("{}: from {before} to {after}", metric_title(&study.table.plan.metrics[metric].name))
+}
+
+/// Says how many runs may decide the `undecided` judgements.
+fn advice(study: &RankedStudy<'_>, undecided: &[(&Ranking, &Judgement)]) -> String {
+    let multiples: Option<Vec<_>> =
+        undecided.iter().map(|(_, judgement)| judgement.multiple_needed).collect();
+    advise_runs(study, undecided[0].0, multiples.and_then(|multiples| multiples.into_iter().max()))
+}
+
+/// Returns a line for each of the first judgements with this `standing`. There must be one.
+pub(crate) fn list(study: &RankedStudy<'_>, standing: Standing) -> String {
+    let listed = with_standing(study, standing);
     let mut lines = Vec::new();
     for (ranking, judgement) in &listed {
         let line = describe(study, ranking, judgement);
@@ -31,10 +113,7 @@ pub(crate) fn list(study: &RankedStudy<'_>, standing: Standing) -> String {
         lines.push(format!("and {omitted} more"));
     }
     if standing == Standing::Undecided {
-        let multiples: Option<Vec<_>> =
-            listed.iter().map(|(_, judgement)| judgement.multiple_needed).collect();
-        let multiple = multiples.and_then(|multiples| multiples.into_iter().max());
-        lines.push(advise_runs(listed[0].0, multiple));
+        lines.push(advice(study, &listed));
     }
     lines.join("\n       ")
 }
@@ -51,18 +130,20 @@ fn describe(study: &RankedStudy<'_>, ranking: &Ranking, judgement: &Judgement) -
     let values = match &contrast {
         Some(contrast) => study.format_judged(contrast, member),
         None => [member, group.baseline]
-            .map(|side| study.format_mean(side.at(metric)))
+            .map(|side| study.format_whole_run(side, metric))
             .join(" against "),
     };
-    let is_coverage =
-        contrast.is_some_and(|contrast| contrast.criterion.aspect == Aspect::Coverage);
     format!(
         "{} {relation} {}{} in {}: {}",
         study.name(group, member),
         study.name(group, group.baseline),
         study.condition(group),
-        study.table.plan.metrics[metric].name,
-        if is_coverage { format!("its time covers {values} of the faxes") } else { values },
+        with_preferred_names(&study.table.plan.metrics[metric].name),
+        if is_of_coverage(judgement) {
+            format!("its time covers {values} of the faxes")
+        } else {
+            values
+        },
     )
 }
 
@@ -73,9 +154,9 @@ pub(crate) fn describe_pass(study: &RankedStudy<'_>) -> String {
     let mut left_out = Vec::new();
     for (index, metric) in study.table.plan.metrics.iter().enumerate() {
         if judgements.iter().any(|(_, judgement)| judgement.metric == index) {
-            judged.push(metric.name.clone());
+            judged.push(with_preferred_names(&metric.name));
         } else if !study.table.has_default_metrics() {
-            left_out.push(metric.name.clone());
+            left_out.push(with_preferred_names(&metric.name));
         }
     }
     let (Ranking { group, replications, .. }, _) = judgements[0];

@@ -4,8 +4,10 @@ use super::headline::{self, SentenceLimits};
 use super::screen::{Summary, Table, Tone, numbers};
 use super::{format, takeovers};
 use crate::ordering::{CompactMap, StableSort as _};
-use crate::record::Results;
+use crate::record::metrics::MAX_LEFT_OUT;
+use crate::record::{Record, Results};
 use crate::words::format_thousands;
+use crate::words::pluralise;
 
 /// The most servers and trunks that the table lists.
 const MAX_PARTS: usize = 4;
@@ -31,13 +33,29 @@ pub(crate) fn summary(results: &Results) -> Summary {
         format::policy_name(&record.rules),
         record.seed
     );
+    let mut directions = metrics.direction_table();
+    directions.note = describe_followed(record).unwrap_or_default();
     Summary {
-        tables: vec![metrics.direction_table(), parts],
+        tables: vec![directions, parts],
         details,
         warnings: findings.caveats.clone(),
         next_steps: vec![run],
         ..Summary::new(vec![headline::summarise_faxes(results)], tone)
     }
+}
+
+/// Says what became of the backlog at the end of the run, if it has a noticeable part in the times.
+fn describe_followed(record: &Record) -> Option<String> {
+    let (jobs, never_arrived) = (record.jobs(), record.findings.faxes.never_arrived);
+    let followed = jobs.in_flight.saturating_sub(record.findings.faxes.not_due);
+    let faxes = pluralise(followed, "unfinished fax was", "unfinished faxes were");
+    let note = format!("{faxes} followed beyond the end of the run");
+    if never_arrived > 0 {
+        return Some(format!(
+            "{note}; the times include the wait of {never_arrived} that never arrived"
+        ));
+    }
+    (followed as f64 > MAX_LEFT_OUT * jobs.offered as f64).then_some(note)
 }
 
 /// The values of a run by metric name.

@@ -441,8 +441,7 @@ impl BoardBuilder<'_> {
 }
 
 impl RankedStudy<'_> {
-    /// Formats a `mean` of `metric` for a table. It is rounded to the worse side, so that a miss never looks
-    /// like a pass. `judged_by` is its criterion, if it is a target or a coverage.
+    /// Formats a `mean` of `metric` for a table, or for a sentence beside one. `judged_by` is its criterion, if it is a target or a coverage.
     pub(super) fn format_score(
         &self,
         metric: usize,
@@ -453,8 +452,11 @@ impl RankedStudy<'_> {
         let limit = judged_by.and_then(StudyCriterion::limit);
         let is_coverage = judged_by.is_some_and(|criterion| criterion.aspect == Aspect::Coverage);
         if is_coverage || metrics::is_fraction(&study_metric.name) {
-            let better = judged_by.map(|criterion| criterion.better).or(study_metric.better);
-            let rounding = if better == Some(Better::Less) { Rounding::Up } else { Rounding::Down };
+            let rounding = match judged_by.map(|criterion| criterion.better) {
+                Some(Better::Less) => Rounding::Up,
+                Some(Better::More) => Rounding::Down,
+                None => Rounding::Nearest,
+            };
             return numbers::percentage(
                 mean.value,
                 numbers::margin(mean),

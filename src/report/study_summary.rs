@@ -2,7 +2,6 @@
 
 use super::comparison::{correlated_batches_warning, partial_values_warning};
 use super::conclusion::Figures;
-use super::file_changes::conditions_prefix;
 use super::metric_labels::metric_title;
 use super::scoreboard::{BoardBuilder, BoardSize, MISS_MARK, Scoreboard};
 use super::screen::{Cell, Summary, Table, Tone};
@@ -11,8 +10,7 @@ use crate::ordering::StableSort as _;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::{DEFAULT_HARMS, constant_value};
 use crate::record::file_changes::FileChanges;
-use crate::record::metrics::DELIVERED_SHARE;
-use crate::record::ranking::{Gap, RankedStudy, Ranking, StudyCriterion};
+use crate::record::ranking::{Gap, RankedStudy, Ranking, Standing, StudyCriterion};
 use crate::record::sweep_ranges::{Attainment, SweepRanges};
 use crate::words::{capitalise, join_with_or};
 
@@ -28,11 +26,15 @@ impl RankedStudy<'_> {
     /// `changes` are those between the study's files.
     pub(crate) fn summary(&self, changes: &[FileChanges]) -> Summary {
         let plan = self.table.plan;
-        let mut sentences = self.describe_result(Figures::InTable);
-        let conditions = changes.iter().flat_map(FileChanges::conditions).collect();
-        sentences[0].insert_str(0, &conditions_prefix(&conditions));
+        let mut sentences = self.describe_result_of_files(Figures::InTable, changes);
         let further = sentences.split_off(lead_end(&sentences));
-        let mut summary = Summary::new(sentences, Tone::Neutral);
+        let tone = match self.gate_standing().filter(|_| self.context.is_gate) {
+            None => Tone::Neutral,
+            Some(Standing::NotWorse) => Tone::Good,
+            Some(Standing::Undecided | Standing::Incomparable) => Tone::Doubtful,
+            Some(Standing::Worse) => Tone::Bad,
+        };
+        let mut summary = Summary::new(sentences, tone);
         let ranges = SweepRanges::of(self).filter(|ranges| ranges.asked_curves().len() > 1);
         let mut has_marks = summary.lead.concat().contains('*') || summary.verdict.contains('*');
         match (ranges, self.sole_ranking()) {
@@ -100,14 +102,22 @@ impl RankedStudy<'_> {
                     name = format!("{name}, {}", wording.panel_title(panel));
                 }
                 let mut row = vec![Cell::from(name)];
-                let attainments = ranges.attainments(curve);
                 for &position in &positions {
                     let is_best = panel.leads[position]
                         .as_ref()
                         .is_some_and(|lead| lead.curves.contains(&index));
-                    let value = curve.members[position]
-                        .map(|member| self.format_sweep_value(member, metric, target));
-                    row.push(sweep_cell(value.unwrap_or_default(), attainments[position], is_best));
+                    let member = curve.members[position];
+                    let value =
+                        member.map(|member| self.format_sweep_value(member, metric, target));
+                    // A mark is about the number beside it.
+                    let judged = member
+                        .zip(target)
+                        .and_then(|(member, target)| self.judged_value(member, target));
+                    row.push(sweep_cell(
+                        value.unwrap_or_default(),
+                        judged.map(Attainment::of),
+                        is_best,
+                    ));
                 }
                 table.push(row);
             }
@@ -118,7 +128,7 @@ impl RankedStudy<'_> {
             target.filter(|&target| ranges.has_peak_hours(target)).map(|_| " in the worst hour"),
         );
         note.extend((!unit.name.is_empty()).then(|| format!(", in {}", unit.name)));
-        let marks = [(MISS_MARK, "misses a target"), ("?", "borderline")];
+        let marks = [(MISS_MARK, "misses the target"), ("?", "borderline")];
         let used = marks.into_iter().filter(|(mark, _)| table.contains(mark));
         let legend: Vec<_> = used.map(|(mark, meaning)| format!("{mark} {meaning}")).collect();
         table.note = format!("{note}\n{}", legend.join("   "));
@@ -210,12 +220,7 @@ impl RankedStudy<'_> {
             let text = self.format_score(metric, Some(value.criterion), value.mean);
             return Cell::new(format!("{MISS_MARK} {text}"), Tone::Bad);
         }
-        // All means of a metric get the digits that the typical interval supports.
-        let findings = self.table.for_metric(metric);
-        let mut intervals: Vec<_> = findings.filter_map(|finding| finding.mean?.interval).collect();
-        intervals.stable_sort_by(|a, b| (a.high - a.low).total_cmp(&(b.high - b.low)));
-        let typical = intervals.get(intervals.len() / 2).copied();
-        Cell::new(self.format_mean_like(member.at(metric), typical), tone)
+        Cell::new(self.format_whole_run(member, metric), tone)
     }
 
     fn difference_cell(&self, gap: &Gap) -> Cell {
@@ -226,11 +231,6 @@ impl RankedStudy<'_> {
     /// Names the harms that no run had, as in "No fax was lost or late."
     fn describe_absent_harms(&self) -> Option<String> {
         if !self.table.has_default_metrics() {
-            return None;
-        }
-        // Faxes that are still under way at the end may yet suffer any of these harms.
-        let share = self.table.position(DELIVERED_SHARE);
-        if share.is_some_and(|metric| self.shown_metrics().contains(&metric)) {
             return None;
         }
         let mut states = Vec::new();

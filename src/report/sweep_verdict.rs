@@ -275,9 +275,12 @@ impl SweepWording<'_> {
             3.. if clauses.len() == 1 => "All".to_owned(),
             _ => self.names(&worst.curves),
         };
+        // The sentence that follows says where.
+        let reservation =
+            if worst.is_borderline.contains(&true) { ", except where borderline" } else { "" };
         Some(if worst.extent() > 0 {
             format!(
-                "{subject} {} {} {}.",
+                "{subject} {} {} {}{reservation}.",
                 worst.verb("meets", "meet"),
                 self.targets(),
                 self.everywhere()
@@ -285,7 +288,7 @@ impl SweepWording<'_> {
         } else {
             let scope = if self.ranges.asked_panels().len() > 1 { ", in some panel" } else { "" };
             format!(
-                "{subject} {} a target {}{scope}.",
+                "{subject} {} a target {}{scope}{reservation}.",
                 worst.verb("misses", "miss"),
                 self.everywhere()
             )

@@ -229,7 +229,7 @@ impl MetricTables {
         ];
         let mut total_columns = direction_columns.to_vec();
         total_columns.push(("duplicates", "doubled", format::count));
-        total_columns.push(("late result", "late", format::count));
+        total_columns.push(("late", "late", format::count));
         let mut rows: Vec<_> = self
             .directions()
             .map(|direction| self.row(direction, &format!("{direction}."), &direction_columns))
@@ -237,7 +237,7 @@ impl MetricTables {
         rows.push(self.row("all", "", &total_columns));
         Self::table("Faxes", &total_columns, rows)
             + "rejected = never accepted; failed = given up after acceptance;\n\
-               late result = no result within `late-after` or `deadline`; incoming faxes are in flight until read\n"
+               in flight = unfinished at the end, and followed further; late = beyond `late-after` or `deadline`\n"
     }
 
     /// Renders the fractions of offered faxes that were delivered within each time limit.
@@ -305,7 +305,7 @@ impl MetricTables {
         .filter(|(label, _)| self.has_internal() || !label.starts_with("internal"))
         .map(|(label, prefix)| self.row(label, prefix, &columns));
         Self::table("Times", &columns, rows)
-            + "delivery: delivered faxes only; result: until the client is told; reading: image retrieval\n"
+            + "delivery: not of faxes that fail within the run; result: until the client is told; reading: image retrieval\n"
     }
 
     /// Renders the line utilisation, fax counts and rendering utilisation of each server.

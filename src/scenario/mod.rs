@@ -30,6 +30,7 @@ pub(crate) mod hours;
 pub(crate) mod limits;
 pub(crate) mod logs;
 mod peers;
+pub(crate) mod run_length;
 pub(crate) mod sections;
 mod symmetry;
 pub(crate) mod syntax;
@@ -253,7 +254,12 @@ fn parse_file(
         let message = "the scenario is empty; `faxsim new` creates a starter scenario";
         return Err(ScenarioError::new(format!("{}:1:1", file.name), message));
     }
-    read_tree(file, overrides, source, root)
+    let loaded = read_tree(file, overrides, source, root)?;
+    let needed = loaded.scenario.needed_length();
+    if loaded.scenario.has_default_length() && needed > loaded.scenario.length {
+        return parse_file(&file.with_min_length(needed), overrides);
+    }
+    Ok(loaded)
 }
 
 /// Reads the scenario from `root`, the tree of `file`.
@@ -278,6 +284,8 @@ fn read_tree(
     logs.apply_defaults(&mut root, &source)?;
     defaults::complete_default_entities(&mut root);
     migrate::scenario::state_defaults(&mut root, file.revision);
+    let has_default_length = root.get("length").is_none();
+    run_length::add_default(&mut root, file.min_length);
     working_day::add_default_start(&mut root);
     groups::inherit_group_keys(&mut root, &source)?;
     server_behaviour::apply_profiles(&mut root);
@@ -298,6 +306,7 @@ fn read_tree(
     let reader = build_reader(&source, &expanded, groups, &logs)?;
     let mut scenario = Scenario::read(&expanded, &reader)?;
     migrate::scenario::restore_expiry(&mut scenario, file.revision);
+    scenario.notes.has_default_length = has_default_length;
     scenario.notes.removed_setting = removed_setting
         .map(|location| source.error_at(&location, migrate::scenario::REMOVED_SETTING_NOTE));
     scenario.design.check_names(&root, &reader)?;

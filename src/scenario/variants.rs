@@ -10,6 +10,7 @@ use super::syntax::tree::{Node, quote_string};
 use super::{LoadedScenario, Overrides, ScenarioError, build_reader, parse_file};
 use crate::ids::Part;
 use crate::record::revision::REVISION;
+use crate::units::Span;
 
 /// A scenario file without any overrides. However often it is loaded, each of its logs is read once.
 #[derive(Clone, Debug)]
@@ -20,11 +21,24 @@ pub(crate) struct ScenarioFile<'a> {
     pub(super) logs: SharedLogs,
     /// The model revision whose defaults apply. `None` is one from before stored data named it.
     pub(super) revision: Option<u32>,
+    /// The least [default length](super::run_length), which other variants need.
+    pub(super) min_length: Span,
 }
 
 impl<'a> ScenarioFile<'a> {
     pub(crate) fn new(name: &'a str, text: &'a str) -> Self {
-        Self { name, text, logs: SharedLogs::default(), revision: Some(REVISION) }
+        Self {
+            name,
+            text,
+            logs: SharedLogs::default(),
+            revision: Some(REVISION),
+            min_length: Span::ZERO,
+        }
+    }
+
+    /// Returns this file for runs that last at least `length`, unless it states their length.
+    pub(crate) fn with_min_length(&self, length: Span) -> Self {
+        Self { min_length: self.min_length.max(length), ..self.clone() }
     }
 
     pub(super) fn source(&self, overrides: &Overrides) -> ScenarioSource {
@@ -47,12 +61,18 @@ impl LoadedScenario {
         &self.source.set_options
     }
 
+    /// Returns the file, whose variants last at least as long as this one.
     pub(crate) fn file(&self) -> ScenarioFile<'_> {
         ScenarioFile {
             name: &self.source.name,
             text: self.text(),
             logs: self.logs.clone(),
             revision: self.revision,
+            min_length: if self.scenario.has_default_length() {
+                self.scenario.length
+            } else {
+                Span::ZERO
+            },
         }
     }
 
@@ -69,6 +89,25 @@ impl LoadedScenario {
     pub(crate) fn with_overrides(&self, set: &[String]) -> Result<Self, ScenarioError> {
         let set = self.source.set_options.iter().chain(set).cloned().collect();
         self.file().load(set)
+    }
+
+    /// Returns this scenario with the longest default length that any of its `variants` needs. Each is a list
+    /// of `--set` options. Invalid ones are left to whoever loads them.
+    pub(crate) fn with_length_of(&self, variants: &[Vec<String>]) -> Result<Self, ScenarioError> {
+        let mut longest = self.scenario.length;
+        for set in
+            variants.iter().filter(|set| self.scenario.has_default_length() && !set.is_empty())
+        {
+            if let Ok(Self { scenario, .. }) = self.with_overrides(set)
+                && scenario.has_default_length()
+            {
+                longest = longest.max(scenario.length);
+            }
+        }
+        if longest == self.scenario.length {
+            return Ok(self.clone());
+        }
+        self.file().with_min_length(longest).load(self.overrides().to_vec())
     }
 
     /// Returns a server that `original` lacks and that is on no trunk, although the first of its

@@ -9,6 +9,17 @@ use crate::protocol::{Assumptions, Input};
 use crate::scenario::Scenario;
 use crate::units::{Span, Time};
 
+/// How far a run has got.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum RunStage {
+    /// The run has not reached its length.
+    Running,
+    /// Its unfinished faxes are being [followed](super::metrics::aftermath).
+    Following,
+    /// Those that are left are being reported.
+    Closing,
+}
+
 /// Lets a subsystem schedule work without access to the other subsystems.
 ///
 /// The observer is not part of it. As an unsized field, it would make the offsets of all these
@@ -18,6 +29,7 @@ pub(crate) struct Context<'s> {
     /// The protocol's assumptions about its environment.
     pub(super) assumptions: Assumptions,
     pub(super) now: Time,
+    pub(super) stage: RunStage,
     pub(super) queue: EventQueue<SimEvent>,
     pub(super) follow_ups: VecDeque<FollowUp>,
     /// The run's fingerprint so far.
@@ -31,14 +43,16 @@ impl<'s> Context<'s> {
             scenario,
             assumptions,
             now: Time::ZERO,
+            stage: RunStage::Running,
             queue: EventQueue::new(),
             follow_ups: VecDeque::new(),
             digest: Digest::default(),
         }
     }
 
-    pub(super) fn is_warm_up_over(&self) -> bool {
-        self.now >= Time::ZERO + self.scenario.warm_up
+    /// Whether a fax that arrives now is measured: after the warm-up, and within the length of the run.
+    pub(super) fn measures_arrivals(&self) -> bool {
+        self.stage == RunStage::Running && self.now >= Time::ZERO + self.scenario.warm_up
     }
 
     /// Whether nodes get session feedback: they are told how their transfers and calls ended. See

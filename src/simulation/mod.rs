@@ -81,10 +81,13 @@ use crate::ids::{FacsimileId, JobId, LanId, ServerId, TerminalId, TrunkId};
 use crate::network::facsimile::{Coding, negotiate};
 use crate::network::lan::LanEvent;
 use crate::protocol::{ClusterLayout, Input, ServerSetup, Timer};
+use crate::record::Results;
+use crate::record::events::Annotation;
+use crate::record::window::Window;
 use crate::scenario::{PeerTopology, Scenario};
 use crate::systems::{DynNode, Rules};
 use crate::units::{Span, Time};
-use context::Context;
+use context::{Context, RunStage};
 use detection::Detection;
 use drain::schedule_drains;
 use faults::{Faults, schedule_background_traffic};
@@ -253,6 +256,8 @@ pub(crate) struct RunState<'s, O: ?Sized> {
     state_recorder: Option<Box<metrics::state_recorder::StateRecorder>>,
     /// Whether `observer` or `state_recorder` needs to be called at all.
     is_observed: bool,
+    /// Whether only the outcomes of faxes are reported, because traffic is measured over the run's length.
+    hides_traffic: bool,
     observer: O,
 }
 
@@ -280,8 +285,8 @@ impl FinishedRun<()> {
     }
 }
 
-/// Runs `scenario` to its end and collects metrics. `observer` receives every event; pass `&mut ()`
-/// to ignore them. Fails if `progress` cancels the run, or if the run exceeds a limit.
+/// Runs `scenario` and collects metrics. Faxes that are unfinished at its end are followed until they have
+/// an outcome. `observer` receives the events; pass `&mut ()` to ignore them. Fails if `progress` cancels the run, or if the run exceeds a limit.
 pub fn try_run(
     scenario: &Scenario,
     observer: &mut dyn Observer,
@@ -290,7 +295,21 @@ pub fn try_run(
     let mut simulation = Simulation::measured(scenario, observer);
     let core = simulation.core_mut();
     core.run_to_end(progress)?;
-    Ok(core.finish_measured())
+    core.finish_measured(progress)
+}
+
+/// Returns the results of the first instant of a run, which name all its metrics.
+pub(crate) fn initial_results(scenario: &Scenario) -> Result<Results, RunStopped> {
+    let length = Span::from_nanos(1);
+    results_without_following(&Scenario { length, warm_up: Span::ZERO, ..scenario.clone() })
+}
+
+fn results_without_following(scenario: &Scenario) -> Result<Results, RunStopped> {
+    let mut simulation = Simulation::measured(scenario, ());
+    let core = simulation.core_mut();
+    core.run_to_end(&mut |_| true)?;
+    let finished = core.finish();
+    Ok(finished.with_observer(core.take_collector()).results(scenario))
 }
 
 /// Like [`try_run`], but returns `None` instead of the reason.
@@ -350,6 +369,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             servers,
             collector,
             state_recorder: None,
+            hides_traffic: false,
             is_observed: !observer.ignores_everything(),
             observer,
         };
@@ -366,11 +386,21 @@ impl<'s, O: Observer> Simulation<'s, O> {
         &mut self.state
     }
 
-    /// Runs to the end of the scenario, calling `progress` periodically. Fails if `progress`
+    /// Runs for the length of the scenario, calling `progress` periodically. Fails if `progress`
     /// cancels the run, or if it exceeds a limit.
     pub fn run(mut self, progress: Progress) -> Result<FinishedRun<O>, RunStopped> {
         self.core_mut().run_to_end(progress)?;
         Ok(self.core_mut().finish().with_observer(self.state.observer))
+    }
+
+    /// Like [`Self::run`], but follows the unfinished faxes, and reports everything that happens meanwhile.
+    pub(crate) fn run_and_follow(mut self, progress: Progress) -> Result<(), RunStopped> {
+        let core = self.core_mut();
+        core.run_to_end(progress)?;
+        core.end_measurement();
+        metrics::aftermath::follow(core, None, progress)?;
+        core.report_remaining_faxes();
+        Ok(())
     }
 
     /// Handles the next event and all the work it triggers at the same instant. Returns `false` if
@@ -469,7 +499,7 @@ impl Core<'_, '_> {
         if !self.context.follow_ups.is_empty() || self.faxes.has_unreferenced() {
             self.run_follow_ups();
         }
-        if self.is_observed {
+        if self.is_observed && !self.hides_traffic {
             self.observer.after_event(self.context.now, self.event_count, &self.context.digest);
             if self.state_recorder.is_some() {
                 self.sample_state();
@@ -587,10 +617,7 @@ impl Core<'_, '_> {
             },
             FollowUp::Transmitted(token) => self.on_transmitted(token),
             FollowUp::Congestion(lan, congested) => {
-                self.emit_annotation(crate::record::events::Annotation::Congestion(
-                    lan,
-                    self.is_congested_by_load(lan),
-                ));
+                self.emit_annotation(Annotation::Congestion(lan, self.is_congested_by_load(lan)));
                 self.lans.on_congestion_changed(&mut self.context, lan, congested);
             }
             FollowUp::SpaceFreed(server) => self.on_space_freed(server),
@@ -632,11 +659,65 @@ impl Core<'_, '_> {
         self.service.reset(self.context.now);
     }
 
-    /// Ends the run: settles the jobs that are lost for good, reports the jobs still in flight to
-    /// the observer, completes the digest and reads the resource metrics.
+    /// Ends the run where it is.
     fn finish(&mut self) -> FinishedRun<()> {
+        let finished = self.end_measurement();
+        FinishedRun { ledger: self.report_remaining_faxes(), ..finished }
+    }
+
+    /// Ends a run that has reached its length, once its unfinished faxes have been followed. See
+    /// [`metrics::aftermath::follow`] for `outage`.
+    fn follow_and_finish(
+        &mut self,
+        outage: Option<Window>,
+        progress: Progress,
+    ) -> Result<FinishedRun<()>, RunStopped> {
+        let finished = self.end_measurement();
+        self.hides_traffic = true;
+        metrics::aftermath::follow(self, outage, progress)?;
+        Ok(FinishedRun { ledger: self.report_remaining_faxes(), ..finished })
+    }
+
+    /// Ends a run that [`Simulation::measured`] created.
+    fn finish_measured(
+        &mut self,
+        progress: Progress,
+    ) -> Result<FinishedRun<MetricsCollector>, RunStopped> {
+        let finished = self.follow_and_finish(None, progress)?;
+        Ok(finished.with_observer(self.take_collector()))
+    }
+
+    fn take_collector(&mut self) -> MetricsCollector {
+        *self.collector.take().expect("the run collects metrics")
+    }
+
+    /// Settles the jobs that are lost for good, and returns all that is measured over the length of the run.
+    fn end_measurement(&mut self) -> FinishedRun<()> {
         self.settle_lost_jobs();
         client_outages::count_held_faxes(self);
+        let in_flight = metrics::aftermath::in_flight(self).map(faxes::ledger::settlement);
+        for job in in_flight.collect::<Vec<_>>() {
+            self.emit_annotation(Annotation::InFlightAtEnd(job));
+        }
+        self.context.stage = RunStage::Closing;
+        let mut digest = self.context.digest;
+        let fault_streams = self.faults.streams();
+        for stream in
+            self.faxes.traffic_streams().chain(fault_streams).chain(self.step_state.used_streams())
+        {
+            stream.fold_into(&mut digest);
+        }
+        FinishedRun {
+            observer: (),
+            ledger: *self.faxes.stats().ledger(),
+            digest,
+            events: self.event_count,
+            parts: metrics::ResourceMetrics::read(self),
+        }
+    }
+
+    /// Reports the jobs that have no outcome or no result, and returns the final counts.
+    fn report_remaining_faxes(&mut self) -> Ledger {
         let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
         for id in unsettled.map(|job| job.id).collect::<Vec<_>>() {
             self.charge_final_backlog(id);
@@ -667,25 +748,7 @@ impl Core<'_, '_> {
             self.report_missing_result(job, self.context.now.since(arrived));
         }
         self.faxes.stats().ledger().audit();
-        let fault_streams = self.faults.streams();
-        for stream in
-            self.faxes.traffic_streams().chain(fault_streams).chain(self.step_state.used_streams())
-        {
-            stream.fold_into(&mut self.context.digest);
-        }
-        let resources = metrics::ResourceMetrics::read(self);
-        FinishedRun {
-            observer: (),
-            ledger: *self.faxes.stats().ledger(),
-            digest: self.context.digest,
-            events: self.event_count,
-            parts: resources,
-        }
-    }
-
-    /// Ends a run that [`Simulation::measured`] created.
-    fn finish_measured(&mut self) -> FinishedRun<MetricsCollector> {
-        self.finish().with_observer(*self.collector.take().expect("the run collects metrics"))
+        *self.faxes.stats().ledger()
     }
 }
 

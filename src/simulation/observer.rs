@@ -53,7 +53,8 @@ pub(super) fn is_crash_point(action: &DispatcherAction) -> bool {
     !matches!(action, DispatcherAction::At(_, output) if output.is_heartbeat_related())
 }
 
-/// Receives the events of a run.
+/// Receives the events of a run. After the run's length, these are only the events that tell how its
+/// unfinished faxes turn out.
 pub trait Observer {
     /// Called for every trace event.
     fn see(&mut self, now: Time, event: &TraceEvent);
@@ -83,8 +84,8 @@ pub trait Observer {
         true
     }
 
-    /// Called with a job's latency breakdown when the job settles (reaches its outcome), or at the
-    /// end of the run if it is still in flight.
+    /// Called with a job's latency breakdown when the job settles (reaches its outcome), or when the
+    /// run stops following it.
     #[doc(hidden)]
     fn reckon(&mut self, _now: Time, _job: &Settlement, _breakdown: &LatencyBreakdown) {}
 
@@ -109,6 +110,9 @@ impl Core<'_, '_> {
     /// Reports `event` to the metrics collector and the observer.
     #[inline(always)]
     pub(super) fn emit(&mut self, event: &TraceEvent) {
+        if !event.is_about_outcome() && self.hides_traffic {
+            return;
+        }
         if let Some(collector) = &mut self.collector {
             collector.see(self.context.now, event);
         }
@@ -120,6 +124,9 @@ impl Core<'_, '_> {
     /// Reports an annotation to the metrics collector and the observer.
     #[inline(always)]
     pub(super) fn emit_annotation(&mut self, annotation: Annotation) {
+        if self.hides_traffic && !annotation.is_about_outcome(self.context.scenario.length) {
+            return;
+        }
         if let Some(collector) = &mut self.collector {
             collector.annotate(self.context.now, &annotation);
         }

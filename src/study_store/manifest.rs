@@ -302,6 +302,12 @@ impl StudyManifest {
         self.metrics.iter().map(|it| it.name.clone()).collect()
     }
 
+    /// Returns today's names for what the metrics `names` meant when the study was made.
+    pub(crate) fn stored_meanings(&self, names: &[String]) -> Vec<String> {
+        let upgrade = |name: &String| migrate::metrics::upgrade_name(name, self.revision);
+        names.iter().map(upgrade).collect()
+    }
+
     /// Metric names to assume for journals that do not list their own.
     pub(crate) fn default_journal_metrics(&self) -> Vec<String> {
         self.headerless_metrics.clone().unwrap_or_else(|| self.metric_names())
@@ -367,6 +373,9 @@ impl StudyManifest {
             Some(difference) => difference,
             None if self.is_search() != existing.is_search() => "a different command",
             None if !has_same_texts => DIFFERENT_SCENARIO,
+            None if self.sites == existing.sites && self.sites.contains(&String::new()) => {
+                "another baseline"
+            }
             None => "different logs, mappings or images",
         })
     }

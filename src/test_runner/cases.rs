@@ -9,6 +9,7 @@ use super::Host;
 use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile, is_log};
 use super::protocol_cases::ProtocolCase;
 use super::runs::runs_of;
+use super::sampling::Sampling;
 use crate::ordering::CompactSet;
 use crate::record::metrics;
 use crate::record::verdict::{belongs_to_file, full_name};
@@ -49,7 +50,7 @@ pub(super) struct CheckSpec {
     pub(super) claim: usize,
     /// The index of the variant to run; `None` for the unmodified scenario.
     pub(super) variant: Option<usize>,
-    /// The number of replications; `None` for a single run with the scenario's own seed.
+    /// The number of replications, if the expectation states it.
     pub(super) replications: Option<u32>,
     /// Whether the check also limits the width of the mean's confidence interval. This is set under
     /// `--full` for claims that the mean agrees with an exact value from theory.
@@ -193,6 +194,7 @@ impl TestSuite {
                     .ensure_variant(host, &overrides, false)
                     .map_or_else(CaseKind::Invalid, to_kind);
                 let runs_text = replications
+                    .filter(|&count| count > 1)
                     .map_or(String::new(), |count| format!(", in each of {count} runs"));
                 let messages = expectation.messages.join(", then ");
                 let name = format!("a fax with {messages}{runs_text}{overrides_text}{policy_text}");
@@ -204,8 +206,10 @@ impl TestSuite {
                 let full = full && assertion.comparison == Comparison::Agrees;
                 let full_replications = scenario.full.replications.filter(|_| full);
                 let replications = full_replications.or(expectation.replications);
-                let mean_text =
-                    replications.map_or(String::new(), |count| format!(", mean of {count} runs"));
+                let runs_text =
+                    replications.filter(|&count| count > 1).map_or(String::new(), |count| {
+                        Sampling::of_replications(assertion).describe(count as usize)
+                    });
                 let kind = match self.ensure_variant(host, &overrides, full) {
                     Ok(variant) => {
                         let expectation = index;
@@ -220,7 +224,7 @@ impl TestSuite {
                     Err(problem) => CaseKind::Invalid(problem),
                 };
                 self.add_case(
-                    &format!("{assertion}{mean_text}{overrides_text}{policy_text}"),
+                    &format!("{assertion}{runs_text}{overrides_text}{policy_text}"),
                     loaded.line_of_claim(index, claim),
                     kind,
                 );
@@ -277,7 +281,7 @@ impl TestSuite {
         let mut notes = Vec::new();
         for case in &self.cases {
             if let CaseKind::Claim(spec) | CaseKind::Messages(spec) = &case.kind
-                && spec.replications.is_some()
+                && spec.replications > Some(1)
             {
                 notes.extend(self.scenario(spec.variant).unused_seed_note());
             }

@@ -47,7 +47,7 @@ impl FailedRun<'_> {
         let Some(mut finder) = SuspectFinder::new(&scenario, &claim.measure, is_too_high) else {
             return Ok(None);
         };
-        ScenarioRun::new(&scenario, self.host).observe_while(&mut finder, &|| true)?;
+        ScenarioRun::new(&scenario, self.host).follow_while(&mut finder, &|| true)?;
         Ok(finder.finish(Time::ZERO + scenario.length))
     }
 

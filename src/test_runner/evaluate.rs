@@ -3,19 +3,14 @@
 
 use super::cases::{CaseKind, CheckSpec, TestSuite};
 use super::culprit::FailedRun;
-use super::followed::FaxAccount;
 use super::protocol_checks::ProtocolChecker;
 use super::runs::{RunOutput, RunOutputs, runs_of, seeds};
-use super::{Host, TestError};
-use super::{golden, violations};
+use super::{Host, TestError, claims, golden, violations};
 use crate::ids::JobId;
-use crate::record::metrics::with_preferred_names;
 use crate::record::verdict::{CheckVerdict, ExactComparison};
-use crate::report::busy_calls::CallMetricNames;
 use crate::report::format::{self, shell_quote};
-use crate::scenario::{Comparison, MetricClaim, Scenario, ScenarioError};
-use crate::statistics::interval::{Interval, MeanEstimate};
-use crate::verify::expect::{self, Agreement};
+use crate::scenario::{Scenario, ScenarioError};
+use crate::verify::expect::Agreement;
 
 /// The result of one check.
 pub(super) struct CaseResult {
@@ -50,6 +45,25 @@ impl CaseResult {
         Self::new(verdict, summary, report)
     }
 
+    /// Turns a pass into a vacuous check if a scheduled fault has happened in none of its `runs`.
+    pub(super) fn requiring_faults(self, scenario: &Scenario, runs: &[&RunOutput]) -> Self {
+        if self.verdict != CheckVerdict::Passed {
+            return self;
+        }
+        let is_untriggered = runs.iter().all(|run| run.untriggered_faults > 0);
+        let (reason, remedy) = match scenario.unmeasured_faults() {
+            Some(reason) => (reason, "change `length`, `warm-up` or the fault's time"),
+            None if is_untriggered
+                && let Some(reason) = scenario.untriggered_fault_warning(1, 1) =>
+            {
+                (reason, "change the fault's trigger")
+            }
+            None => return self,
+        };
+        let advice = format!("{remedy}, or switch the fault off with `active = false`");
+        Self::with_advice(CheckVerdict::Vacuous, reason, &advice)
+    }
+
     /// Creates the result for a file that is missing or invalid.
     pub(super) fn invalid_file(report: impl Into<String>) -> Self {
         let report = report.into();
@@ -78,14 +92,17 @@ impl<'h> Evaluator<'h> {
         suite: &TestSuite,
         suite_index: usize,
         kind: &CaseKind,
-        runs: &RunOutputs,
+        runs: &mut RunOutputs,
     ) -> Result<CaseResult, TestError> {
         let Self { host, bless, .. } = *self;
+        if let CaseKind::Claim(spec) = *kind {
+            return claims::check(host, (suite_index, suite), spec, runs);
+        }
         let (variant, seeds) = runs_of(kind).unwrap_or_default();
         let output_for_seed = |seed| runs.get(suite_index, variant, seed);
         let own_runs: Vec<_> =
             seeds.into_iter().map(|seed| (seed, output_for_seed(seed))).collect();
-        match *kind {
+        let result = match *kind {
             CaseKind::Protocol(ref case) => match self
                 .protocol_checker
                 .check(suite, case, &own_runs)
@@ -96,14 +113,19 @@ impl<'h> Evaluator<'h> {
             _ if let Some(failure) = find_crash(suite, variant, &own_runs)? => Ok(failure),
             CaseKind::Invalid(ref problem) => Ok(invalid_scenario_result(suite, problem)),
             CaseKind::NoChecks => Ok(no_checks_result(suite)),
-            CaseKind::Claim(spec) => check_claim(host, suite, spec, &output_for_seed),
+            CaseKind::Claim(_) => unreachable!("claims choose their own runs"),
             CaseKind::Messages(spec) => check_messages(host, suite, spec, &output_for_seed),
             CaseKind::Golden => {
                 golden::check_golden_file(host, suite, output_for_seed(None), bless)
             }
             CaseKind::Letters => golden::check_letters(suite, output_for_seed(None), bless),
             CaseKind::Story => golden::check_story(host, suite, output_for_seed(None), bless),
+        }?;
+        if own_runs.is_empty() || bless {
+            return Ok(result);
         }
+        let outputs: Vec<_> = own_runs.iter().map(|&(_, output)| output).collect();
+        Ok(result.requiring_faults(suite.scenario(variant), &outputs))
     }
 }
 
@@ -149,127 +171,6 @@ fn no_checks_result(suite: &TestSuite) -> CaseResult {
         format::path_argument(&suite.file)
     );
     CaseResult::new(CheckVerdict::Vacuous, "there is nothing to check".to_owned(), report)
-}
-
-/// For a claim about blocked faxes, returns the note that counts the calls with a busy signal.
-fn busy_calls_note(
-    claim: &MetricClaim,
-    scenario: &Scenario,
-    spec: CheckSpec,
-    runs: &[&RunOutput],
-) -> Option<String> {
-    let counts = runs.iter().filter_map(|output| output.busy_calls(spec));
-    let total = counts.reduce(|sum, next| sum + next)?;
-    Some(CallMetricNames::for_blocked_metric(&claim.measure, scenario)?.claim_suffix(&total))
-}
-
-/// Evaluates a claim about a metric, such as `lost == 0`. `output_for_seed` returns the output of
-/// the run with a given seed.
-fn check_claim<'r>(
-    host: &dyn Host,
-    suite: &TestSuite,
-    spec: CheckSpec,
-    output_for_seed: &dyn Fn(Option<u64>) -> &'r RunOutput,
-) -> Result<CaseResult, TestError> {
-    let expectation = &suite.scenario(None).expect[spec.expectation];
-    let claim = &expectation.that[spec.claim];
-    let runs: Vec<_> = seeds(spec.replications).into_iter().map(output_for_seed).collect();
-    let mut values: Vec<_> =
-        runs.iter().filter_map(|output| Some((output.seed, output.value(spec)?))).collect();
-    if suite.scenario(spec.variant).is_scripted()
-        && values.iter().all(|(_, run)| *run == values[0].1)
-    {
-        // The runs repeat each other, so their calls are no sample.
-        for (_, run) in &mut values {
-            run.weight = None;
-        }
-    }
-    let is_mean_claim = spec.replications.is_some();
-    let is_exact_comparison = claim.comparison == Comparison::Agrees;
-    let max_half_width = expect::max_half_width(claim, expectation.within);
-    // The allowance is how far the exact value may lie outside the confidence interval.
-    let relative_allowance = expectation.allowance.unwrap_or(0.0);
-    let allowance = relative_allowance * claim.limit;
-    let mut evaluation = if is_exact_comparison {
-        expect::evaluate_pooled_agreement(
-            claim,
-            relative_allowance,
-            spec.limits_interval_width.then_some(max_half_width),
-            &values,
-        )
-    } else {
-        expect::evaluate_pooled(claim, is_mean_claim, &values)
-    };
-    let account = FaxAccount::total(runs.iter().filter_map(|output| output.account(spec)));
-    if account.are_most_undelivered(claim) {
-        evaluation.verdict = CheckVerdict::Failed;
-    }
-    let mut summary = match evaluation.mean {
-        Some(mean) if is_mean_claim => {
-            format_mean(claim, mean) + format::per_run_note(&claim.measure)
-        }
-        Some(mean) => format_value(claim, mean.value),
-        None if !runs.iter().any(|output| output.has_jobs) => "no faxes were submitted".to_owned(),
-        None => format!("{} has no value", claim.measure),
-    };
-    let note = match evaluation.verdict {
-        CheckVerdict::Passed => account.note_on_pass(claim),
-        _ => account.note_on_miss(claim, runs.len()),
-    };
-    summary.extend(note.map(|note| format!("; {note}")));
-    summary.extend(busy_calls_note(claim, suite.scenario(spec.variant), spec, &runs));
-    summary.extend(claim.triviality_error().map(|reason| format!(" (warning: {reason})")));
-    let worst = evaluation.worst.filter(|_| is_mean_claim);
-    let mean_text =
-        spec.replications.map_or(String::new(), |count| format!(", the mean of {count} runs"));
-    let options = suite.options(spec.variant);
-    let policy = options.iter().find_map(|option| option.strip_prefix("rules="));
-    let policy_text =
-        policy.map_or(String::new(), |policy| format!(", under {}", format::policy_name(policy)));
-    let mut lines = vec![
-        format!("expected  {}{mean_text}{policy_text}", with_preferred_names(&claim.to_string())),
-        format!("seen      {summary}"),
-    ];
-    if let Some((seed, value)) = worst {
-        lines.push(format!("worst     {}, with seed {seed}", format_value(claim, value)));
-    }
-    if evaluation.verdict == CheckVerdict::Undecided {
-        lines.push(if is_exact_comparison {
-            let max_half_width_text = format_precise(claim, max_half_width);
-            format!(
-                "fix       use more or longer runs: the confidence interval must be within {max_half_width_text}"
-            )
-        } else {
-            "fix       raise `replications`, or move the limit away from the mean".to_owned()
-        });
-    }
-    let worst_seed = worst.map(|(seed, _)| seed);
-    lines.push(format!("replay    {}", replay_command(&suite.file, worst_seed, &options)));
-    let mut report = lines.join("\n") + "\n";
-    let mut culprit = None;
-    if let (CheckVerdict::Failed, false, Some((_, value))) =
-        (evaluation.verdict, is_exact_comparison, evaluation.worst)
-    {
-        let failed_run = FailedRun { host, suite, variant: spec.variant, seed: worst_seed };
-        let followed = output_for_seed(worst_seed).account(spec).and_then(|own| own.culprit);
-        let suspect = match followed {
-            Some(job) => Some(job),
-            None => failed_run.find_culprit(claim, value)?,
-        };
-        if let Some(job) = suspect {
-            report += &failed_run.format_story(job)?;
-            culprit = Some((spec.variant, worst_seed, job));
-        }
-    }
-    let exact = evaluation.mean.and_then(|MeanEstimate { value: mean, interval, .. }| {
-        let Interval { low, high } = interval?;
-        Some(ExactComparison { value: claim.limit, mean, low, high, allowance })
-    });
-    Ok(CaseResult {
-        agreement: evaluation.agreement.zip(exact),
-        culprit,
-        ..CaseResult::new(evaluation.verdict, summary, report)
-    })
 }
 
 /// Checks that every run has a fax whose messages include the expected sequence.
@@ -320,41 +221,8 @@ fn check_messages<'r>(
     Ok(CaseResult { culprit, ..CaseResult::new(verdict, summary, report) })
 }
 
-fn format_mean(claim: &MetricClaim, MeanEstimate { value, interval, .. }: MeanEstimate) -> String {
-    let (format, confidence_percent): (fn(&MetricClaim, f64) -> String, _) = match claim.comparison
-    {
-        Comparison::Agrees => (format_precise, 99),
-        _ => (format_value, 95),
-    };
-    let mean = format(claim, value);
-    let Some(Interval { low, high }) = interval else {
-        return format!("{mean}, from a single run");
-    };
-    format!(
-        "{mean}, {confidence_percent} % interval {} to {}",
-        // No metric can be negative.
-        format(claim, low.max(0.0)),
-        format(claim, high)
-    )
-}
-
-/// Formats `value` with its unit and five significant digits, or more if the integer part is
-/// longer.
-fn format_precise(claim: &MetricClaim, value: f64) -> String {
-    let magnitude = if value == 0.0 { 0.0 } else { libm::floor(libm::log10(value.abs())) };
-    let decimals = (4.0 - magnitude).clamp(0.0, 12.0) as usize;
-    let number = format!("{value:.decimals$}");
-    // The unit "1" marks a dimensionless metric.
-    if claim.unit == "1" { number } else { format!("{number} {}", claim.unit) }
-}
-
-/// Formats a value of the claim's metric.
-fn format_value(claim: &MetricClaim, value: f64) -> String {
-    format::value_against_limit(value, claim.unit, claim.limit, &claim.limit_text)
-}
-
 /// Returns the command that repeats a run.
-fn replay_command(file: &str, seed: Option<u64>, options: &[String]) -> String {
+pub(super) fn replay_command(file: &str, seed: Option<u64>, options: &[String]) -> String {
     format!("{} {}", format::command("run"), run_arguments(file, seed, options))
 }
 
@@ -373,24 +241,6 @@ pub(super) fn run_arguments(file: &str, seed: Option<u64>, options: &[String]) -
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn values_have_as_many_decimals_as_they_need() {
-        let formatted = |unit, value| {
-            let measure = String::new();
-            let comparison = crate::scenario::Comparison::Less;
-            format_value(
-                &MetricClaim { measure, unit, comparison, limit: 0.0, limit_text: String::new() },
-                value,
-            )
-        };
-        assert_eq!(formatted("s", 143.217_4), "143.217 s");
-        assert_eq!(formatted("s", 120.0), "120 s");
-        assert_eq!(formatted("B", 1_000.0), "1000 B");
-        assert_eq!(formatted("1", 100.0), "100");
-        assert_eq!(formatted("1", 0.123_45), "0.1235");
-        assert_eq!(formatted("erlang", 1.5), "1.5 erlang");
-    }
 
     #[test]
     fn replay_command_is_quoted_for_the_shell() {

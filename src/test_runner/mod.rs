@@ -7,15 +7,17 @@
 
 mod cases;
 mod charts;
+mod claims;
 mod culprit;
 mod diff;
 mod evaluate;
+mod fax_account;
 mod find;
-mod followed;
 mod golden;
 mod protocol_cases;
 mod protocol_checks;
 mod runs;
+mod sampling;
 mod saved_logs;
 mod schedule;
 mod violations;

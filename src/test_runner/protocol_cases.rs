@@ -93,7 +93,9 @@ impl TestSuite {
         let mut cases = Vec::new();
         if checks.invariants == Some(true) {
             let replications = loaded.scenario.expect[index].replications;
-            let runs = replications.map(|count| format!(", in each of {count} runs"));
+            let runs = replications
+                .filter(|&count| count > 1)
+                .map(|count| format!(", in each of {count} runs"));
             let case =
                 ProtocolCase::Invariants { variant, seeds: seeds(replications), scope: Scope::All };
             cases.push(("invariants", runs.unwrap_or_default(), case));

@@ -4,17 +4,18 @@
 use std::time::{Duration, Instant};
 
 use super::cases::{CaseKind, CheckSpec, TestSuite};
-use super::followed::{FaxAccount, FollowedRun, follows_faxes};
+use super::fax_account::FaxAccount;
 use super::protocol_cases::ProtocolCase;
-use super::{Host, TestError};
+use super::{Host, RunConsumer, TestError};
+use crate::engine::chance;
 use crate::ordering::{CompactMap, CompactSet};
 use crate::record::Results;
-use crate::record::metrics::{self, MetricValue};
+use crate::record::metrics;
 use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::report::format::Timestamp;
 use crate::report::story::{self, Sentence};
 use crate::scenario::Scenario;
-use crate::simulation::{self, Observer, Progress, RunStopped, TraceEvent};
+use crate::simulation::{self, Observer, Progress, RunStopped, Simulation, TraceEvent};
 use crate::statistics::estimate::Observation;
 use crate::systems::crash;
 use crate::trace::listener::TraceObserver;
@@ -52,6 +53,10 @@ struct RequiredOutputs {
 }
 
 impl RequiredOutputs {
+    fn needs_messages(&self) -> bool {
+        self.golden || self.story || self.letters || !self.sequence_expectations.is_empty()
+    }
+
     fn add(&mut self, kind: &CaseKind) {
         match *kind {
             CaseKind::Golden => self.golden = true,
@@ -75,14 +80,16 @@ pub(crate) struct RunOutput {
     pub(super) has_crashed: bool,
     pub(super) checked: Option<Box<ScenarioTrial>>,
     pub(super) seed: u64,
+    /// Whether another seed may give another result.
+    pub(super) is_random: bool,
     /// Whether any fax was submitted.
     pub(super) has_jobs: bool,
     /// The value of each claim's metric.
     values: CompactMap<ClaimKey, Option<Observation>>,
-    /// What became of the faxes of each claim that [follows](follows_faxes) them.
+    /// What became of the faxes of each limit on their times.
     accounts: CompactMap<ClaimKey, FaxAccount>,
-    /// Whether a fault never happened, because its trigger was not reached.
-    pub(super) lacks_fault: bool,
+    /// The faults that never happened, because their triggers were not reached.
+    pub(super) untriggered_faults: u64,
     /// Counts of calls that got a busy signal, for claims about blocked faxes.
     busy_calls: CompactMap<ClaimKey, BusyCallCounts>,
     /// For each expected message sequence, keyed by the index of its expectation: the fax that
@@ -105,7 +112,7 @@ impl RunOutput {
         self.values[&(spec.expectation, spec.claim)]
     }
 
-    /// Returns what became of the claim's faxes, if it follows them.
+    /// Returns what became of the claim's faxes, if it limits their times.
     pub(super) fn account(&self, spec: CheckSpec) -> Option<&FaxAccount> {
         self.accounts.get(&(spec.expectation, spec.claim))
     }
@@ -173,6 +180,8 @@ impl RunPlan {
 #[derive(Default)]
 pub(super) struct RunOutputs {
     by_key: CompactMap<RunKey, RunOutput>,
+    /// For each suite and variant, the runs that were added to the one with its own seed.
+    added: CompactMap<(usize, Option<usize>), Vec<RunOutput>>,
     /// The number of runs before the first that has not ended.
     pub(super) complete_count: usize,
 }
@@ -211,25 +220,74 @@ impl RunOutputs {
         seeds.into_iter().map(&mut take_time).sum()
     }
 
-    /// Returns the warnings about faults that never happened in the runs of a check.
-    pub(super) fn fault_warnings(
-        &self,
+    /// Returns the first `count` runs of a claim without `replications`: that of the scenario's own seed, and
+    /// then the seeds 1, 2, 3 and so on. Makes the runs that are missing.
+    pub(super) fn sample(
+        &mut self,
+        host: &dyn Host,
         (suite_index, suite): (usize, &TestSuite),
-        kind: &CaseKind,
-    ) -> Vec<String> {
-        let Some((variant, seeds)) = runs_of(kind) else { return Vec::new() };
-        let scenario = suite.scenario(variant);
-        let lacking =
-            seeds.iter().filter(|&&seed| self.get(suite_index, variant, seed).lacks_fault);
-        let untriggered = scenario.untriggered_fault_warning(lacking.count(), seeds.len());
-        scenario.late_events_caveat().into_iter().chain(untriggered).collect()
+        variant: Option<usize>,
+        count: usize,
+    ) -> Result<Vec<&RunOutput>, TestError> {
+        let added = self.added.entry((suite_index, variant)).or_default();
+        if added.len() + 1 < count {
+            let scenario = suite.scenario(variant);
+            let other_seeds = (1..).filter(|&seed| seed != scenario.seed);
+            let seeds: Vec<u64> = other_seeds.take(count - 1).skip(added.len()).collect();
+            let required = outputs_of_added_runs(suite, variant);
+            let run = |index: usize, progress: Progress| {
+                execute_run(
+                    &Scenario { seed: seeds[index], ..scenario.clone() },
+                    &required,
+                    progress,
+                )
+            };
+            let mut outputs = CollectedOutputs::default();
+            host.run_all(seeds.len(), &run, &mut outputs)?;
+            added.extend(outputs.0.into_values());
+        }
+        let own = &self.by_key[&(suite_index, variant, None)];
+        Ok(std::iter::once(own).chain(&added[..count - 1]).collect())
     }
 }
 
-/// Returns the seeds of the runs that a check needs: 1 to `n` for `n` replications, or else a
+/// Returns what the runs that claims add to `variant` must record. All its claims share those runs.
+fn outputs_of_added_runs(suite: &TestSuite, variant: Option<usize>) -> RequiredOutputs {
+    let has_invariants = !suite.scenario(variant).policy().own_invariants().is_empty();
+    let mut required = RequiredOutputs {
+        scope: has_invariants.then_some(Scope::Own),
+        ..RequiredOutputs::default()
+    };
+    for case in &suite.cases {
+        if matches!(case.kind, CaseKind::Claim(spec) if spec.variant == variant) {
+            required.add(&case.kind);
+        }
+    }
+    required
+}
+
+/// The outputs of runs, by their index.
+#[derive(Default)]
+struct CollectedOutputs(CompactMap<usize, RunOutput>);
+
+impl RunConsumer for CollectedOutputs {
+    fn accept(&mut self, index: usize, output: RunOutput) -> bool {
+        self.0.insert(index, output);
+        false
+    }
+
+    fn evaluate(&mut self) -> Result<(), TestError> {
+        Ok(())
+    }
+}
+
+/// Returns the seeds of the runs that a check needs: 1 to `n` for several replications, or else a
 /// single `None`, which stands for the scenario's own seed.
 pub(super) fn seeds(replications: Option<u32>) -> Vec<Option<u64>> {
-    replications.map_or(vec![None], |count| (1..=u64::from(count)).map(Some).collect())
+    match replications {
+        None | Some(1) => vec![None],
+        Some(count) => (1..=u64::from(count)).map(Some).collect(),
+    }
 }
 
 /// Returns the variant and the seeds of the runs that a check needs, if it needs any.
@@ -268,7 +326,10 @@ fn execute_run(
     let start = Instant::now();
     let (mut output, crash) = match crash::catch(|| record_run(scenario, required, progress)) {
         Ok(output) => (output?, None),
-        Err(crash) => (RunOutput { has_crashed: true, ..RunOutput::default() }, Some(crash)),
+        Err(crash) => (
+            RunOutput { has_crashed: true, seed: scenario.seed, ..RunOutput::default() },
+            Some(crash),
+        ),
     };
     // The invariants need a run of their own, which sees the nodes and may last longer.
     if let Some(scope) = required.scope.or(output.has_crashed.then_some(Scope::None)) {
@@ -287,6 +348,25 @@ fn record_run(
     required: &RequiredOutputs,
     progress: Progress,
 ) -> Result<RunOutput, RunStopped> {
+    let (finished, is_random) = chance::detect(|| simulation::try_run(scenario, &mut (), progress));
+    let results = finished?.results(scenario);
+    let mut output = measure_claims(scenario, &required.claims, &results);
+    output.is_random = is_random;
+    if required.needs_messages() {
+        record_messages(scenario, required, &results, &mut output, progress)?;
+    }
+    Ok(output)
+}
+
+/// Repeats the run that had these `results`, and adds the records of its messages to `output`. They cover the
+/// length of the run.
+fn record_messages(
+    scenario: &Scenario,
+    required: &RequiredOutputs,
+    results: &Results,
+    output: &mut RunOutput,
+    progress: Progress,
+) -> Result<(), RunStopped> {
     let mut lines = Vec::new();
     let on_sentence = |at, sentence: &Sentence<'_>| {
         lines.push((at, story::line_with_clock(None, Timestamp::Instant(at), sentence)));
@@ -303,80 +383,50 @@ fn record_run(
     let sequence_matcher =
         SequenceMatcher::new(scenario, required.sequence_expectations.iter().copied());
     let mut observers = ((golden_recorder, message_recorder), (story_observer, sequence_matcher));
-    let finished = simulation::try_run(scenario, &mut observers, progress)?;
-    let results = finished.results(scenario);
-    let (record, values) = (&results.record, results.values());
+    Simulation::new(scenario, &mut observers as &mut dyn Observer).run(progress)?;
     let ((golden_recorder, message_recorder), (story_observer, sequence_matcher)) = observers;
     // Finishing the narrator flushes its buffered sentences into `lines`.
     let has_story = story_observer.map(|observer| observer.listener.finish()).is_some();
-    let golden = golden_recorder.0.map(|recorder| recorder.finish(&results));
-    let named_golden = golden_recorder.1.map(|recorder| recorder.finish(&results));
-    let claims = measure_claims(scenario, &required.claims, &results, &values, progress)?;
-    let busy_calls = |&(expectation, claim): &ClaimKey| {
-        let assertion = &scenario.expect[expectation].that[claim];
-        Some((
-            (expectation, claim),
-            CallMetricNames::for_blocked_metric(&assertion.measure, scenario)?
-                .counts_in_run(&values)?,
-        ))
-    };
-    Ok(RunOutput {
-        busy_calls: required.claims.iter().filter_map(busy_calls).collect(),
-        seed: record.seed,
-        lacks_fault: values
-            .iter()
-            .any(|metric| metric.name == metrics::UNTRIGGERED_FAULTS && metric.value > Some(0.0)),
-        has_jobs: record.jobs().offered > 0,
-        best_matches: required
-            .sequence_expectations
-            .iter()
-            .copied()
-            .zip(sequence_matcher.finish())
-            .collect(),
-        golden,
-        named_golden,
-        story: has_story.then_some(lines),
-        letters: message_recorder.map(|message_recorder| message_recorder.lines),
-        ..claims
-    })
+    output.story = has_story.then_some(lines);
+    output.golden = golden_recorder.0.map(|recorder| recorder.finish(results));
+    output.named_golden = golden_recorder.1.map(|recorder| recorder.finish(results));
+    output.letters = message_recorder.map(|message_recorder| message_recorder.lines);
+    let expectations = required.sequence_expectations.iter().copied();
+    output.best_matches = expectations.zip(sequence_matcher.finish()).collect();
+    Ok(())
 }
 
-/// Returns an output with only the values and accounts of the claims `keys`. `results` and `values`
-/// describe the run of `scenario` as it ended.
+/// Returns an output with what the claims `keys` need of `results`.
 fn measure_claims(
     scenario: &Scenario,
     keys: &CompactSet<ClaimKey>,
     results: &Results,
-    values: &[MetricValue],
-    progress: Progress,
-) -> Result<RunOutput, RunStopped> {
-    // `that` holds the expectation's claims.
-    let claim_at = |&(expectation, claim): &ClaimKey| &scenario.expect[expectation].that[claim];
-    let following: Vec<_> =
-        keys.iter().map(claim_at).filter(|claim| follows_faxes(claim)).collect();
-    let mut followed = None;
-    if !following.is_empty() && results.record.jobs().in_flight > 0 {
-        followed = Some(FollowedRun::simulate(scenario, &following, progress)?);
-    }
-    let mut output = RunOutput::default();
-    for key in keys {
-        let claim = claim_at(key);
+) -> RunOutput {
+    let (record, values) = (&results.record, results.values());
+    let mut output = RunOutput {
+        seed: record.seed,
+        untriggered_faults: record.untriggered_faults,
+        has_jobs: record.jobs().offered > 0,
+        ..RunOutput::default()
+    };
+    for &key @ (expectation, position) in keys {
+        // `that` holds the expectation's claims.
+        let claim = &scenario.expect[expectation].that[position];
         let weight_name = metrics::weight_of(&claim.measure);
         let weights = results.values_of(weight_name.as_deref().as_slice());
-        let (values, weights) = match &followed {
-            Some(run) if follows_faxes(claim) => (&run.values[..], &run.values),
-            _ => (values, &weights),
-        };
         let weight = weights.iter().find(|weight| Some(&weight.name) == weight_name.as_ref());
         let weight = weight.and_then(|weight| weight.value);
-        let value = expect::find_metric_value(claim, values);
-        output.values.insert(*key, value.map(|value| Observation { value, weight }));
+        let value = expect::find_metric_value(claim, &values);
+        output.values.insert(key, value.map(|value| Observation { value, weight }));
+        if let Some(account) = FaxAccount::new(claim, results) {
+            output.accounts.insert(key, account);
+        }
+        let call_metrics = CallMetricNames::for_blocked_metric(&claim.measure, scenario);
+        if let Some(counts) = call_metrics.and_then(|names| names.counts_in_run(&values)) {
+            output.busy_calls.insert(key, counts);
+        }
     }
-    for key in keys.iter().filter(|key| follows_faxes(claim_at(key))) {
-        let account = FaxAccount::new(scenario, claim_at(key), values, followed.as_ref());
-        output.accounts.insert(*key, account);
-    }
-    Ok(output)
+    output
 }
 
 /// Records one line for each message that is sent.

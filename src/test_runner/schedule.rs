@@ -75,11 +75,8 @@ impl Schedule<'_> {
         let suite = &self.suites[suite_index];
         let run_time = self.outputs.take_wall_time(suite_index, &case.kind);
         let start = Instant::now();
-        let CaseResult { verdict, mut summary, report, agreement, culprit } =
-            self.evaluator.evaluate(suite, suite_index, &case.kind, &self.outputs)?;
-        for warning in self.outputs.fault_warnings((suite_index, suite), &case.kind) {
-            summary = format!("{summary} (warning: {warning})");
-        }
+        let CaseResult { verdict, summary, report, agreement, culprit } =
+            self.evaluator.evaluate(suite, suite_index, &case.kind, &mut self.outputs)?;
         let (agreement, exact) = agreement.unzip();
         let check = CheckRecord {
             file: suite.file.clone(),

@@ -30,7 +30,7 @@ pub(crate) fn headline(
             Some(Outcome::Refused) => "was rejected",
             Some(Outcome::Abandoned) => "could not be delivered",
             Some(Outcome::Lost) => "was lost",
-            None => "was still in progress when the run ended",
+            None => "is not due or not read yet",
         };
     Ok(Headline { result: format!("Fax {job} {outcome_text}."), cause: String::new() })
 }

@@ -81,6 +81,31 @@ impl<'s> ScenarioRun<'s> {
         })
     }
 
+    /// Like [`Self::observe_while`], but goes on until the unfinished faxes have an outcome.
+    pub(crate) fn follow_while(
+        &self,
+        observer: &mut dyn Observer,
+        should_continue: &dyn Fn() -> bool,
+    ) -> Result<(), RunError> {
+        self.driver.drive(self.scenario, &mut |progress| {
+            Simulation::new(self.scenario, &mut *observer)
+                .run_and_follow(&mut |now| progress(now) && should_continue())
+        })
+    }
+
+    /// Observes the length of the run, or follows `job` to its end if one is given.
+    fn observe_job(
+        &self,
+        job: Option<JobId>,
+        observer: &mut dyn Observer,
+        should_continue: &dyn Fn() -> bool,
+    ) -> Result<(), RunError> {
+        match job {
+            Some(_) => self.follow_while(observer, should_continue),
+            None => self.observe_while(observer, should_continue),
+        }
+    }
+
     /// Runs the scenario with `observer`, calling `inspect` at the start and after every event.
     /// Stops when `inspect` returns false.
     pub(super) fn observe_each_step(
@@ -130,7 +155,7 @@ impl<'s> ScenarioRun<'s> {
     /// Returns `None` if the run reports none.
     pub(crate) fn settlement(&self, job: JobId) -> Result<Option<Settlement>, RunError> {
         let mut finder = SettlementFinder { job, settlement: None };
-        self.observe_while(&mut finder, &|| true)?;
+        self.follow_while(&mut finder, &|| true)?;
         Ok(finder.settlement)
     }
 }
@@ -158,7 +183,8 @@ impl TraceSource for ScenarioRun<'_> {
     ) -> Result<(), TraceError> {
         // With `true`, a run without messages yields no rows.
         let mut row_builder = RowBuilder::new(self.scenario, job, true, on_row);
-        self.observe_while(
+        self.observe_job(
+            job,
             &mut TraceObserver::new(self.scenario, &mut row_builder),
             should_continue,
         )?;
@@ -175,10 +201,12 @@ impl TraceSource for ScenarioRun<'_> {
         narrator: &mut Narrator<'s, impl FnMut(Time, &Sentence<'s>)>,
         write_error: &WriteErrorSlot,
     ) -> Result<(), TraceError> {
-        self.observe(
+        self.observe_job(
+            narrator.selected_job(),
             &mut TraceObserver::with_early_call_reports(self.scenario, narrator),
-            write_error,
-        )
+            &|| write_error.borrow().is_none(),
+        )?;
+        write_error.take().map(TraceError::Write).map_or(Ok(()), Err)
     }
 }
 

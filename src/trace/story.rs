@@ -147,6 +147,10 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> TraceListener<'r> for Narrator<'r, F> {
 }
 
 impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
+    pub(super) fn selected_job(&self) -> Option<JobId> {
+        self.job.map(JobId)
+    }
+
     /// Adds `sentence` to the story if it is relevant to the selected job.
     pub(crate) fn push(&mut self, now: Time, sentence: Sentence<'r>) {
         self.flush(Some(now));

@@ -138,7 +138,7 @@ pub(crate) fn find_metric_value(claim: &MetricClaim, values: &[MetricValue]) -> 
     Some(if is_at_limit { claim.limit } else { value })
 }
 
-/// Evaluates a claim about one run, or about the mean of several. `values` holds each run's seed
+/// Evaluates a claim about each run, or about their mean. `values` holds each run's seed
 /// and value.
 pub(crate) fn evaluate(
     claim: &MetricClaim,
@@ -158,8 +158,8 @@ pub(crate) fn evaluate_pooled(
     let mean = estimate.at_confidence(DEFAULT_CONFIDENCE);
     let verdict = match mean {
         None => CheckVerdict::Vacuous,
-        Some(MeanEstimate { value, .. }) if !is_about_mean => {
-            let met = claim.comparison.holds(value, claim.limit);
+        Some(_) if !is_about_mean => {
+            let met = runs.iter().all(|(_, run)| claim.comparison.holds(run.value, claim.limit));
             if met { CheckVerdict::Passed } else { CheckVerdict::Failed }
         }
         Some(_) => match single_test(claim, &estimate) {

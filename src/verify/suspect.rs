@@ -5,14 +5,21 @@ use std::collections::BTreeMap;
 
 use crate::ids::JobId;
 use crate::protocol::Node;
+use crate::record::causes::LatencyBreakdown;
+use crate::record::events::Annotation;
+use crate::record::findings::HarmKind;
+use crate::record::lateness::LateLimits;
 use crate::record::metrics;
 use crate::scenario::Scenario;
-use crate::simulation::{CallParties, Direction, Observer, Outcome, Settlement, TraceEvent};
+use crate::simulation::{
+    CallParties, Direction, Observer, Outcome, Settlement, TraceEvent, classify_harm,
+};
 use crate::units::{Span, Time};
 
 /// Observes a run to find an example fax for a metric.
 pub(crate) struct SuspectFinder {
     criterion: Criterion,
+    late_limits: LateLimits,
     /// Restricts the search to one direction, if the metric is specific to one.
     direction: Option<Direction>,
     /// Restricts the search to one traffic source, by its index in the scenario, if the metric is
@@ -33,6 +40,9 @@ enum Criterion {
     FirstSettlement(fn(&Settlement) -> bool),
     /// The first fax that is not delivered within this time.
     FirstOverdue(Span),
+    /// The first fax that is unfinished when the run reaches its length.
+    FirstInFlight,
+    FirstLate,
     /// The first fax that the function extracts from an event.
     FirstEvent(fn(&TraceEvent) -> Option<JobId>),
     /// The fax with the longest delivery time.
@@ -58,7 +68,9 @@ impl Criterion {
             ("undelivered", true) => {
                 Self::FirstSettlement(|job| matches!(job.outcome, Some(Lost | Refused | Abandoned)))
             }
-            ("in_flight", true) => Self::FirstSettlement(|it| it.outcome.is_none()),
+            ("in_flight", true) => Self::FirstInFlight,
+            ("pending", true) => Self::FirstSettlement(|it| it.outcome.is_none()),
+            ("late", true) => Self::FirstLate,
             ("delivered", false) => Self::FirstSettlement(|it| it.outcome != Some(Delivered)),
             ("blocked", true) => Self::FirstSettlement(|it| it.blocked),
             ("stranded", true) => Self::FirstSettlement(|it| it.stranded),
@@ -89,7 +101,7 @@ impl Criterion {
                 _ => None,
             }),
             ("delivery_time", true) => Self::SlowestDelivery,
-            ("result_time" | "late", true) => Self::SlowestResult,
+            ("result_time" | "late_results", true) => Self::SlowestResult,
             ("wait", true) => Self::LongestWait,
             _ => return None,
         })
@@ -115,7 +127,14 @@ impl SuspectFinder {
             return None;
         }
         let source_index = source_index.map(|index| index as u32);
-        Some(Self { criterion, direction, source_index, timestamps: BTreeMap::new(), best: None })
+        Some(Self {
+            criterion,
+            late_limits: scenario.late_limits(),
+            direction,
+            source_index,
+            timestamps: BTreeMap::new(),
+            best: None,
+        })
     }
 
     /// Returns the selected fax, once the run has ended at `now`.
@@ -174,6 +193,29 @@ impl SuspectFinder {
 }
 
 impl Observer for SuspectFinder {
+    fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
+        if matches!(self.criterion, Criterion::FirstLate)
+            && self.matches_filter(job.direction, job.flow)
+            && let Some((HarmKind::Late, _)) =
+                classify_harm(job, breakdown, self.late_limits.of(job.flow))
+        {
+            self.consider(Span::ZERO, job.job);
+        }
+    }
+
+    fn annotate(&mut self, _: Time, annotation: &Annotation) {
+        let (job, span) = match (self.criterion, annotation) {
+            (Criterion::FirstInFlight, Annotation::InFlightAtEnd(job)) => (job, Span::ZERO),
+            (Criterion::SlowestDelivery, Annotation::NeverDelivered(job, until)) => {
+                (job, until.since(job.arrived))
+            }
+            _ => return,
+        };
+        if self.matches_filter(job.direction, job.flow) {
+            self.consider(span, job.job);
+        }
+    }
+
     fn see(&mut self, now: Time, event: &TraceEvent) {
         match (self.criterion, event) {
             (Criterion::FirstEvent(extract_job), _) => {

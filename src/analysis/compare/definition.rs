@@ -93,7 +93,10 @@ impl CompareRequest {
                     "the baseline `{baseline}` is not among the policies; add it to --policy"
                 ))
             })?;
-        let names = self.listed_metrics(&study, &loaded.scenario)?;
+        let mut names = self.listed_metrics(&study, &loaded.scenario)?;
+        if let Some(saved) = analysis.storage.outdated_study() {
+            names = saved.stored_meanings(&names);
+        }
         let metrics: Vec<_> = names.iter().map(String::as_str).collect();
         let mut variations =
             self.variations(&study, loaded.overrides(), monitor).map_err(invalid)?;

@@ -304,9 +304,7 @@ impl Analysis {
         let mut manifest = manifest.clone();
         if self.storage.folder.is_some() {
             manifest.identify(design.content_hash(), &design.plan.policies());
-            if design.saved_replications().is_none() {
-                manifest.sites = design.site_hashes();
-            }
+            manifest.sites = design.site_hashes();
         }
         let dir = StudyDir::new(&self.storage, manifest, &scenarios, &self.store)?;
         let metrics = recorded_metrics(design, &dir);

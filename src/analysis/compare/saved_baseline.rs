@@ -1,11 +1,11 @@
 //! Reads the baseline of `compare --against` from the folder of another study, without changing that folder.
 
 use std::fmt::Display;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::experiment::design::{Design, WorkUnit};
-use crate::experiment::saved_version::SavedVersion;
+use crate::experiment::saved_version::{POLICY_CHOICE, SavedVersion, simulated_policies};
 use crate::record::revision::REVISION;
 use crate::record::study::StudyPlan;
 use crate::record::study_targets::StudyTarget;
@@ -35,6 +35,12 @@ impl SavedBaseline {
                 "this folder has no baseline; save one with `faxsim compare FILE --out DIR`",
             )
         };
+        if !folder.exists() {
+            return Err(refusal(
+                folder,
+                "no such folder; save a baseline with `faxsim compare FILE --out DIR`",
+            ));
+        }
         let manifest = StudyManifest::read(folder)?.ok_or_else(no_study)?;
         if own_folder.is_some_and(|own| is_within(own, folder)) {
             return Err(refusal(
@@ -59,7 +65,7 @@ impl SavedBaseline {
     }
 
     pub(super) fn policies(&self) -> Vec<String> {
-        self.plan.policies().into_iter().map(str::to_owned).collect()
+        simulated_policies(&self.plan).into_iter().map(str::to_owned).collect()
     }
 
     /// Returns a warning if the code of the policies of `design` is the code that was saved.
@@ -129,15 +135,18 @@ impl SavedBaseline {
         let sites = &self.manifest.sites;
         let mut matches: Vec<_> = (0..sites.len()).filter(|&index| sites[index] == hash).collect();
         if matches.len() > 1 {
-            matches
-                .retain(|index| self.plan.variations[index / self.plan.rules.len()].name == name);
+            let policy_suffix = format!(", {POLICY_CHOICE}");
+            matches.retain(|index| {
+                let saved_name = &self.plan.variations[index / self.plan.rules.len()].name;
+                saved_name.split(&policy_suffix).next() == Some(name)
+            });
         }
         matches.first().copied()
     }
 
     fn mismatch(&self, policy: &str) -> AnalysisError {
-        if !self.plan.policies().contains(&policy) {
-            let policy = format::policy_name(policy);
+        let policy = format::policy_name(policy);
+        if self.policies().iter().all(|saved| format::policy_name(saved) != policy) {
             return refusal(
                 &self.folder,
                 format_args!(
@@ -169,7 +178,15 @@ impl SavedBaseline {
 
 /// Returns whether `path`, which need not exist, is `folder` or lies in it.
 fn is_within(path: &Path, folder: &Path) -> bool {
-    let existing =
-        path.ancestors().find_map(|ancestor| Path::new(".").join(ancestor).canonicalize().ok());
-    existing.zip(folder.canonicalize().ok()).is_some_and(|(path, folder)| path.starts_with(folder))
+    // Folders that do not exist yet are created on the way, so a later `..` leads back out of them.
+    let mut resolved = std::env::current_dir().unwrap_or_default();
+    for component in path.components() {
+        if component == Component::ParentDir {
+            resolved.pop();
+        } else {
+            resolved.push(component);
+        }
+        resolved = resolved.canonicalize().unwrap_or(resolved);
+    }
+    folder.canonicalize().is_ok_and(|folder| resolved.starts_with(folder))
 }

@@ -1,6 +1,6 @@
 //! The targets that a comparison ranks by.
 
-use crate::experiment::default_targets::{default_targets, file_targets};
+use crate::experiment::default_targets::{default_targets, with_deadline_targets};
 use crate::record::metrics;
 use crate::record::study_targets::{Bound, StudyTarget};
 use crate::scenario::{Comparison, LoadedScenario};
@@ -12,7 +12,7 @@ pub(crate) fn of_site(site: &LoadedScenario) -> Vec<StudyTarget> {
     let texts = if scenario.targets().is_empty() {
         default_targets(scenario)
     } else {
-        file_targets(scenario)
+        with_deadline_targets(scenario.targets(), scenario)
     };
     let claims: Result<Vec<_>, _> = texts.iter().map(|text| site.claim(text)).collect();
     let mut targets = Vec::new();

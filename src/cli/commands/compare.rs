@@ -113,7 +113,7 @@ pub(in crate::cli) struct Compare {
     /// Write one CSV row for each fax of each run to this file, for a notebook. The runs are simulated a second time
     #[arg(long, value_name = "FILE", conflicts_with_all = ["shard", "list"])]
     fax_records: Option<PathBuf>,
-    /// Open the report in your browser. Without --report, it goes to a temporary folder
+    /// Open the report in your browser. Without --report, it goes to the folder of --out or a temporary one
     #[arg(long, requires = "report")]
     open: bool,
     /// Run one shard of the study: K/N with K from 0, or `slurm` or `kubernetes/N` in an array job. `faxsim merge`
@@ -203,6 +203,13 @@ fn hold_against_baseline(
 }
 
 impl Compare {
+    /// Lets `--open` write its page into the folder of `--out`.
+    pub(in crate::cli) fn add_report_to_open(&mut self) {
+        if self.open && self.report.is_none() {
+            self.report = self.study.out.take();
+        }
+    }
+
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         self.check_baseline_is_named()?;
         let (figures, request) = (self.figures.resolve()?, self.request());
@@ -254,6 +261,7 @@ impl Compare {
         for ((_, path), given) in ranked.context.files.iter_mut().zip(&self.files) {
             *path = given.to_string_lossy().into_owned();
         }
+        ranked.context.is_gate = self.fail_if_worse;
         if let Some(folder) = &self.report
             && self.open
         {
@@ -289,13 +297,6 @@ impl Compare {
         }
         let status =
             if self.fail_if_worse { hold_against_baseline(&ranked, status) } else { status };
-        if self.against.is_some()
-            && status.as_ref().is_err_and(|failure| failure.exit() == Exit::Undecided)
-        {
-            scenario_notes::print_new(&[
-                "further replications must first be saved for the baseline",
-            ]);
-        }
         self.report_to_github(&results, &ranked, &status);
         status
     }

@@ -83,7 +83,8 @@ pub(in crate::cli) fn run_with(
         || matches!(options.try_get_one("list"), Ok(Some(&true)));
     let was_cut_short =
         matches!(result.as_ref().map_err(Failure::exit), Err(Exit::Usage | Exit::Interrupted));
-    if !only_describes && !was_cut_short {
+    // `test` reports them among its checks.
+    if !only_describes && !was_cut_short && subcommand != "test" {
         warn_of_unused_nodes(subcommand, options);
     }
     result
@@ -94,14 +95,8 @@ fn warn_of_unused_nodes(subcommand: &str, options: &ArgMatches) {
     let selected: Vec<_> = policies.into_iter().flatten().map(String::as_str).collect();
     for name in external::unused_policies() {
         let advice = match subcommand {
-            "test" if selected.contains(&name) => {
-                "--policy skips golden records, and applies only to an [[expect]] table without a `policy`".to_owned()
-            }
             _ if selected.contains(&name) => "nothing was run under it".to_owned(),
             "replay" => "the log names another policy".to_owned(),
-            "test" => {
-                format!("select it with --policy {name}, or give it the name that a saved log has")
-            }
             _ => format!("select it with --policy {name}"),
         };
         let _ = writeln!(

@@ -18,7 +18,7 @@ const OTHER_AMOUNT: Threshold = Threshold { absolute: 1e-9, relative: 0.01 };
 
 /// The default metrics that precede the targets, and those that follow them.
 const BEFORE_TARGETS: [&str; 3] = [DELIVERED_SHARE, "undelivered", "lost"];
-const AFTER_TARGETS: [&str; 2] = ["doubled", "late"];
+const AFTER_TARGETS: [&str; 3] = ["doubled", "late", "late_results"];
 
 /// These metrics rank nothing, since a better policy may need more messages. A new version of the
 /// same policy should not.

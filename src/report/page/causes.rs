@@ -30,7 +30,7 @@ fn bars(findings: &RunFindings) -> Vec<Bar> {
     let own = findings.faxes;
     let mut bars = vec![Bar {
         label: "This run".to_owned(),
-        faxes: [own.failed + own.lost, own.late, own.duplicates],
+        faxes: [own.undelivered(), own.late, own.duplicates],
         helps: false,
     }];
     for rerun in &findings.causes.reruns {

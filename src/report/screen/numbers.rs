@@ -4,11 +4,14 @@ use crate::report::format;
 use crate::statistics::interval::MeanEstimate;
 use crate::words::format_thousands;
 
-/// The side to which a value is rounded: the worse one, so that a miss never looks like a pass.
+/// The side to which a value is rounded. Against a target it is the worse one, so that a miss never looks like
+/// a pass.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Rounding {
     Down,
     Up,
+    /// But never to 0 or 100 %.
+    Nearest,
 }
 
 /// Returns half the width of the interval of `mean`, or 0 if it has none.
@@ -40,6 +43,9 @@ pub(crate) fn percentage(fraction: f64, margin: f64, limit: f64, rounding: Round
     let digits = match rounding {
         Rounding::Down => (scaled(fraction, decimals) + TOLERANCE).floor(),
         Rounding::Up => (scaled(fraction, decimals) - TOLERANCE).ceil(),
+        Rounding::Nearest => {
+            scaled(fraction, decimals).round().clamp(1.0, scaled(1.0, decimals) - 1.0)
+        }
     };
     format!("{:.*} %", decimals as usize, digits / f64::from(10_u32.pow(decimals)))
 }

@@ -104,7 +104,7 @@ impl Scenario {
     }
 
     /// Names the faults, drains, disturbances and traffic that start too late to have an effect.
-    pub(crate) fn late_events_caveat(&self) -> Option<String> {
+    fn late_events_caveat(&self) -> Option<String> {
         let end = Time::ZERO + self.length;
         let mut late = Vec::new();
         for fault in self.active_faults() {
@@ -145,32 +145,30 @@ impl Scenario {
         Some(format!("The run ends at {end}, before the start of {late}."))
     }
 
+    /// Returns a sentence about the scheduled faults, drains and disturbances that no run can measure.
+    pub(crate) fn unmeasured_faults(&self) -> Option<String> {
+        let end = Time::ZERO + self.length;
+        let late = self.scheduled_events().into_iter().filter(|event| event.first_start >= end);
+        let late: Vec<_> = late
+            .map(|event| format!("{} (at {})", event.name, self.time_label(event.first_start)))
+            .collect();
+        if late.is_empty() {
+            return self.early_events_caveat();
+        }
+        Some(format!(
+            "The run ends at {}, before the start of {}.",
+            self.time_label(end),
+            short_list(late)
+        ))
+    }
+
     /// Names the faults, drains and disturbances that are over before anything is measured.
     fn early_events_caveat(&self) -> Option<String> {
-        let is_covered =
-            |start: Time, duration: Span| start + duration <= Time::ZERO + self.warm_up;
+        let measured_from = Time::ZERO + self.warm_up;
         let mut covered = Vec::new();
-        for fault in self.active_faults() {
-            let (last_start, duration) = match fault.when {
-                FaultSchedule::At { ref instants, repair_after } => {
-                    (instants.last().copied(), repair_after)
-                }
-                FaultSchedule::Between { latest, repair_after, .. } => (Some(latest), repair_after),
-                FaultSchedule::Random { .. } | FaultSchedule::Outputs { .. } => continue,
-            };
-            if last_start.zip(duration).is_some_and(|(start, duration)| is_covered(start, duration))
-            {
-                covered.push(fault.name.clone());
-            }
-        }
-        for drain in &self.drains {
-            if drain.active && is_covered(drain.at, drain.r#for) {
-                covered.push(drain.name.clone());
-            }
-        }
-        for disturbance in &self.disturbances {
-            if disturbance.active && is_covered(disturbance.at, disturbance.r#for) {
-                covered.push(disturbance.name.clone());
+        for event in self.scheduled_events() {
+            if event.duration.is_some_and(|duration| event.last_start + duration <= measured_from) {
+                covered.push(event.name.to_owned());
             }
         }
         if covered.is_empty() || self.warm_up == Span::ZERO {

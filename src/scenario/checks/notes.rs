@@ -19,6 +19,7 @@ use crate::scenario::syntax::tree::Value;
 pub(crate) struct Notes {
     send_windows: Vec<ScenarioError>,
     pub(in crate::scenario) removed_setting: Option<ScenarioError>,
+    pub(in crate::scenario) has_default_length: bool,
     v34: V34Effect,
     unusable_parts: Vec<UnusablePart>,
     truncations: Vec<ScenarioError>,
@@ -54,6 +55,7 @@ impl Notes {
         Self {
             send_windows: send_windows.collect(),
             removed_setting: None,
+            has_default_length: false,
             v34: V34Effect::of(scenario, reader),
             unusable_parts: unusable::find(scenario, reader),
             truncations: truncation_warnings(scenario, reader),

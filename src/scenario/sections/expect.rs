@@ -33,10 +33,10 @@ section! {
         /// Messages that some fax must have in this order, with any others in between. Write each
         /// as `faxsim trace --format letters` prints it, or as its letter, as in `["a", "d"]`.
         messages: Vec<String> = one_or_many(MessageParser).at_least(0), default "[]";
-        /// Tests the mean of this many runs, with random seeds 1, 2, 3 and so on. It passes if the
-        /// whole 95 % confidence interval meets the limit, and fails if none of it does. Default:
-        /// one run with the scenario's random seed.
-        replications: Option<u32> = integer(2, 100_000), optional;
+        /// The number of runs, with random seeds 1, 2, 3 and so on; 1 runs the scenario's own seed. A limit
+        /// on a maximum must hold in each run. Any other passes if the whole 95 % confidence interval of the
+        /// mean meets it. Default: 20 to 200 runs for a limit or `== 0` on a random scenario, or else one.
+        replications: Option<u32> = integer(1, 100_000), optional;
         /// The policies to test. Default: the scenario's own.
         rules: Option<Vec<&'static str>> = one_or_many(PolicyNameParser), optional;
         /// Overrides for its runs, each `path=value` as for `--set`.
@@ -105,7 +105,7 @@ fn check_expectation(
             "a counterexample names its own policy and settings; remove this key",
         );
     }
-    if uses_approx_operator && replications.is_none() {
+    if uses_approx_operator && *replications < Some(2) {
         return error_at(
             "that",
             "comparing a mean with an exact value needs several runs; add `replications = 20`",
@@ -371,8 +371,7 @@ fn percentage_limit_message(metric: &str, limit: &str, reader: &ScenarioReader) 
     let (prefix, suffix) = metric.rsplit_once('.').unwrap_or(("", metric));
     let suggestion = match (prefix, WordKind::Metric.older(suffix)) {
         ("", "late") => {
-            // `late` counts the faxes whose outcome is still unknown after `late-after`, which
-            // defaults to 30 minutes.
+            // `late-after` defaults to 30 minutes.
             let late_after = reader.root.get("late-after").and_then(|node| match &node.value {
                 Value::Text(text) => text.parse::<Span>().ok(),
                 _ => None,

@@ -61,7 +61,8 @@ section! {
         pub(crate) equipment: Era = choice_of(&Era::ALL), default r#""current""#;
         /// The random seed.
         pub seed: u64 = integer(0, i64::MAX as u64), default "1";
-        /// Simulated duration of a run.
+        /// Simulated duration of a run. By default, it grows by whole days to cover the scheduled faults
+        /// and their repairs.
         pub length: Span = quantity("1 ms", "36525 d"), default r#""1 d""#;
         /// Initial period that is excluded from metrics.
         pub(crate) warm_up: Span = quantity("0 s", "36525 d"), default r#""0 s""#;
@@ -71,7 +72,7 @@ section! {
         /// Weekday and time of day at the start. A run with a `rate` per day starts at 07:00 by default.
         pub(crate) start: Clock = clock(), default r#""Mon 00:00""#;
         /// A fax that takes longer than this to arrive is late, unless its source has a `deadline`. The
-        /// metric `late` applies the same limit to the time until the client has a result.
+        /// metric `late_results` applies the same limit to the time until the client has a result.
         pub(crate) late_after: Span = quantity("1 s", "36525 d"), default r#""30 min""#;
         /// A fax that waits longer than this for its first call counts towards `wait.too_long`.
         pub(crate) acceptable_wait: Span = quantity("0 s", "36525 d"), default r#""20 s""#;

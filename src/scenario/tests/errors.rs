@@ -65,7 +65,7 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("delivery_time.p95 < 2 min", "delivery_time.p95"),
     ("that = \"delivery_time.p95 < 2 min\"", "that = 120"),
     ("that = \"delivery_time.p95 < 2 min\"\n", ""),
-    ("replications = 20", "replications = 1"),
+    ("replications = 20", "replications = 0"),
     ("rules = [\"seed\", \"hardened\"]", "rules = [\"sede\"]"),
     // Constraints between keys.
     ("ecm = true\ncoding", "ecm = false\ncoding"),

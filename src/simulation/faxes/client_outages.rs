@@ -57,7 +57,7 @@ pub(super) fn withholds(run: &mut Core<'_, '_>, id: JobId) -> bool {
 }
 
 fn count_fax(run: &mut Core<'_, '_>) {
-    if run.context.is_warm_up_over() {
+    if run.context.measures_arrivals() {
         run.emit_annotation(Annotation::NotSubmitted);
     }
 }
@@ -124,7 +124,7 @@ pub(crate) fn resume(run: &mut Core<'_, '_>) {
         (fax.due, fax.expires) =
             due_and_expiry(context.scenario, fax.flow, fax.direction, fax.due.max(context.now));
         (fax.is_withheld, fax.arrived, fax.counted) =
-            (false, context.now, context.is_warm_up_over());
+            (false, context.now, context.measures_arrivals());
         fax.options.deferred = fax.due > context.now;
         run.record_arrival(id);
         run.start_submission(id);

@@ -14,6 +14,7 @@ use crate::record::causes::{CauseTracker, LatencyBreakdown};
 use crate::record::events::{Annotation, CallFact};
 use crate::scenario::Scenario;
 use crate::simulation::Core;
+use crate::simulation::context::RunStage;
 use crate::simulation::observer::{Settlement, TraceEvent};
 use crate::units::{Span, Time};
 
@@ -224,6 +225,11 @@ impl Core<'_, '_> {
         self.emit_if_counted(counted, TraceEvent::Settled(settlement));
         if counted {
             self.emit_latency(&settlement, &breakdown);
+            if matches!(outcome, Outcome::Refused | Outcome::Abandoned)
+                && self.context.stage == RunStage::Following
+            {
+                self.emit_annotation(Annotation::NeverDelivered(settlement, self.context.now));
+            }
         }
     }
 

@@ -86,7 +86,7 @@ impl Core<'_, '_> {
         let job = self.faxes.get(next);
         let (due, expires) =
             due_and_expiry(self.context.scenario, job.flow, job.direction, self.context.now);
-        let (now, counted) = (self.context.now, self.context.is_warm_up_over());
+        let (now, counted) = (self.context.now, self.context.measures_arrivals());
         let job = self.faxes.get_mut(next);
         job.sender = holder;
         (job.arrived, job.counted, job.due) = (now, counted, due);

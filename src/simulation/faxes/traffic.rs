@@ -401,7 +401,7 @@ impl Faxes {
             deferred: due > context.now,
             expires: expires.is_some(),
         };
-        let counted = context.is_warm_up_over();
+        let counted = context.measures_arrivals();
         self.add(&NewJob {
             flow,
             direction,

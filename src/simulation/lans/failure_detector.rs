@@ -307,7 +307,7 @@ impl Core<'_, '_> {
                         && group.last_received.0 + interval >= at
                 })
         };
-        if self.observer.needs_heartbeats_in_order()
+        if self.observer.needs_heartbeats_in_order() && !self.hides_traffic
             || !servers.iter().all(&mut is_steady)
             || servers.iter().any(|&from| self.servers.node(from).heartbeat().is_none())
         {
@@ -337,6 +337,9 @@ impl Core<'_, '_> {
                     group.peers.len() as u32,
                     repeats,
                 );
+                if self.hides_traffic {
+                    continue;
+                }
                 if let Some(collector) = &mut self.collector {
                     (0..repeats).for_each(|_| collector.heartbeats(at, from, &group.peers));
                 }
@@ -360,11 +363,13 @@ impl Core<'_, '_> {
                 self.lans.schedule_group_timeout(&mut self.context, index);
                 continue;
             }
-            if let Some(collector) = &mut self.collector {
-                collector.heartbeats(now, from, &group.peers);
-            }
-            if self.is_observed {
-                self.observer.heartbeats(now, from, &group.peers);
+            if !self.hides_traffic {
+                if let Some(collector) = &mut self.collector {
+                    collector.heartbeats(now, from, &group.peers);
+                }
+                if self.is_observed {
+                    self.observer.heartbeats(now, from, &group.peers);
+                }
             }
             let lans = [self.servers[from].lan, group.key.0];
             let peer_count = group.peers.len() as u32;

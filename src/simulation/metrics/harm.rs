@@ -30,8 +30,7 @@ pub(super) struct HarmCounts {
     delays: BTreeMap<Part, OutageDelays>,
     /// For each direction, the time until faxes were delivered or stored, by cause.
     delivery_times: [CauseTotals; 3],
-    /// The number of faxes that were stored on a server but had not been read by the end of the
-    /// run.
+    /// The number of faxes that were stored on a server but were never read.
     unread: u64,
     /// The number of duplicate result reports that clients received.
     duplicate_results: u64,
@@ -83,7 +82,7 @@ struct OutageDelays {
     lacked_copy: u64,
 }
 
-/// Returns the kind of harm and its immediate reason if a fax was lost, failed or late, and `None`
+/// Returns the kind of harm and its immediate reason if a fax was undelivered or late, and `None`
 /// otherwise. Does not cover duplicates. A fax is late if it takes longer than `late_after` from
 /// its due time to reach its destination.
 #[inline]
@@ -96,7 +95,8 @@ pub(crate) fn classify_harm(
     let reason = breakdown.end.map_or(HarmReason::Protocol, HarmReason::Failure);
     match job.outcome {
         Some(Outcome::Lost) => Some((HarmKind::Lost, reason)),
-        Some(Outcome::Refused | Outcome::Abandoned) => Some((HarmKind::Failed, reason)),
+        Some(Outcome::Refused) => Some((HarmKind::Rejected, reason)),
+        Some(Outcome::Abandoned) => Some((HarmKind::Failed, reason)),
         Some(Outcome::Delivered) | None => {
             let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);
             let is_late = job.arrived + spent.total() > breakdown.due + late_after;
@@ -110,14 +110,20 @@ pub(crate) fn classify_harm(
 }
 
 impl HarmCounts {
-    /// Counts a fax that is settled, or still in flight at the end of the run.
-    pub(super) fn add(&mut self, job: &Settlement, breakdown: &LatencyBreakdown, late_after: Span) {
+    /// Counts a fax that is settled or no longer followed. Returns its harm.
+    pub(super) fn add(
+        &mut self,
+        job: &Settlement,
+        breakdown: &LatencyBreakdown,
+        late_after: Span,
+    ) -> Option<HarmKind> {
         let direction = job.direction as usize;
         if let Some(spent) = &breakdown.spent_until_destination {
             self.delivery_times[direction].add_time(spent);
             self.unread += u64::from(job.outcome.is_none());
         }
-        if let Some((kind, reason)) = classify_harm(job, breakdown, late_after) {
+        let harm = classify_harm(job, breakdown, late_after);
+        if let Some((kind, reason)) = harm {
             let key = (kind, direction, reason, breakdown.failed_part, breakdown.saturated_part);
             self.harms.entry(key).or_default().add(job, breakdown, reason);
         }
@@ -131,6 +137,7 @@ impl HarmCounts {
             delays.delay_secs += outage_delay.as_secs_f64();
             delays.lacked_copy += u64::from(outage.lacked_second_copy);
         }
+        harm.map(|(kind, _)| kind)
     }
 
     /// Counts a duplicated fax, or a duplicated result report if `is_result_report` is set.
@@ -161,10 +168,9 @@ impl HarmCounts {
         let from_record = FaxCounts::from_record(record);
         let faxes = FaxCounts {
             unread: self.unread,
-            in_flight: from_record.in_flight - self.unread,
+            not_due: from_record.not_due - self.unread,
             duplicates: count(HarmKind::Duplicated),
             duplicate_results: self.duplicate_results,
-            late: count(HarmKind::Late),
             ..from_record
         };
         let outage = |&(part, downtime): &(Part, Downtime)| {
@@ -180,7 +186,7 @@ impl HarmCounts {
         };
         let mut outages: Vec<_> = downtimes.iter().map(outage).collect();
         outages.stable_sort_by(|a, b| b.delay.total_cmp(&a.delay));
-        let times = self.time_breakdowns(record);
+        let times = self.time_breakdowns();
         let disks_filled_by =
             times.first().and_then(|times| bottleneck_behind_full_disks(times, record));
         let failed_domains = (downtimes.iter())
@@ -228,17 +234,12 @@ impl HarmCounts {
     }
 
     /// Returns, for each direction, the mean delivery time and its causes, largest first.
-    fn time_breakdowns(&self, record: &Record) -> Vec<TimeBreakdown> {
+    fn time_breakdowns(&self) -> Vec<TimeBreakdown> {
         let breakdown = |(direction, delivery_times): (Direction, &CauseTotals)| {
             let causes = Cause::ALL.iter().filter_map(|&it| Some((it, delivery_times.mean(it)?)));
             let mut causes: Vec<_> = causes.filter(|(_, seconds)| *seconds > 0.0).collect();
             causes.stable_sort_by(|a, b| b.1.total_cmp(&a.1));
-            let mean = match direction {
-                // Use the recorded mean instead of the sum of the causes. It also includes faxes
-                // delivered after they were abandoned.
-                Direction::Outgoing => record.delivery_time.outgoing.mean,
-                _ => causes.iter().map(|(_, seconds)| seconds).sum(),
-            };
+            let mean = causes.iter().map(|(_, seconds)| seconds).sum();
             let faxes = delivery_times.faxes;
             (!causes.is_empty()).then_some(TimeBreakdown { direction, faxes, mean, causes })
         };

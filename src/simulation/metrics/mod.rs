@@ -34,7 +34,7 @@ use crate::ids::{JobId, Part as FailingPart, ServerId};
 use crate::protocol::{Medium, Message, Part};
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::Annotation;
-use crate::record::findings::{Downtime, RunFindings};
+use crate::record::findings::{Downtime, HarmKind, RunFindings};
 use crate::record::service::ServiceRecord;
 use crate::record::spans::{SpanSample, by_direction};
 use crate::record::time_series::DeliveryTimeCdf;
@@ -95,6 +95,8 @@ pub struct MetricsCollector {
     not_submitted: u64,
     faxes_in_doubt: BTreeSet<JobId>,
     damaged: u64,
+    /// Followed faxes that did not arrive.
+    never_arrived: u64,
     /// The calls that each trunk has dropped.
     dropped_by_trunk: Vec<u64>,
     /// The finished calls that each trunk has carried.
@@ -114,7 +116,7 @@ pub struct MetricsCollector {
     blocking: BlockingCounter,
     /// Faxes that were delivered, or are stored on a server and waiting to be read.
     delivered_or_stored: u64,
-    /// Faxes that are unfinished at the end, but [on schedule](Self::is_on_schedule).
+    /// Faxes that have no outcome, but are [on schedule](Self::is_on_schedule).
     on_schedule: u64,
     /// Faxes that were offered before the measured outage, and that it made fail.
     earlier_failures: u64,
@@ -170,6 +172,7 @@ impl MetricsCollector {
             not_submitted: 0,
             faxes_in_doubt: BTreeSet::new(),
             damaged: 0,
+            never_arrived: 0,
             dropped_by_trunk: vec![0; scenario.trunks.len()],
             carried_by_trunk: vec![0; scenario.trunks.len()],
             voice_by_trunk: vec![record::VoiceCalls::default(); scenario.trunks.len()],
@@ -207,13 +210,16 @@ impl MetricsCollector {
     /// there when it is `given_up_at`.
     fn record_time_without_delivery(&mut self, job: &Settlement, given_up_at: Time) {
         let waited = given_up_at.since(job.arrived);
+        self.never_arrived +=
+            u64::from(job.direction == Direction::Outgoing || job.stored.is_none());
         self.outcomes.announce_duration(job.flow, Span::ZERO);
         self.outcomes.add_delivery(job.direction, waited);
         if job.direction == Direction::Incoming && job.stored.is_none() {
             self.stored_time.record(waited);
         }
         if job.direction == Direction::Outgoing && job.dials == 0 {
-            self.record_first_dial(job.flow, given_up_at.since(job.coded.unwrap_or(job.arrived)));
+            // Its settlement counts it among the faxes that have waited.
+            self.record_wait(job.flow, given_up_at.since(job.coded.unwrap_or(job.arrived)));
         }
         // The client of a fax that has failed at a server is told so, which has its own time.
         let has_expired_at_client = job.outcome == Some(Outcome::Refused)
@@ -235,13 +241,17 @@ impl MetricsCollector {
 
     #[inline(never)]
     fn record_first_dial(&mut self, flow: u32, waited: Span) {
-        self.first_dial_wait.record(waited);
+        self.record_wait(flow, waited);
         self.waited_too_long += u64::from(waited > self.acceptable_wait);
         let has_waited = u64::from(waited > Span::ZERO);
         self.waited += has_waited;
+        self.traffic[flow as usize].waited += has_waited;
+    }
+
+    fn record_wait(&mut self, flow: u32, waited: Span) {
+        self.first_dial_wait.record(waited);
         let traffic = &mut self.traffic[flow as usize];
         traffic.dialled += 1;
-        traffic.waited += has_waited;
         traffic.wait_total += waited.as_secs_f64();
     }
 
@@ -308,7 +318,10 @@ impl Observer for MetricsCollector {
             self.on_schedule += 1;
         }
         self.outcomes.add_causes(job, breakdown);
-        self.harm.add(job, breakdown, self.outcomes.limits.of(job.flow));
+        let harm = self.harm.add(job, breakdown, self.outcomes.limits.of(job.flow));
+        if harm == Some(HarmKind::Late) {
+            self.outcomes.add_late_fax(job);
+        }
         self.taken_over.settle(job.job, job.direction);
         let is_stored = job.direction != Direction::Outgoing && job.stored.is_some();
         self.delivered_or_stored += u64::from(match job.outcome {
@@ -332,6 +345,10 @@ impl Observer for MetricsCollector {
             | Annotation::V34Call(_) => {}
             Annotation::TimedFax { flow, deferral } => {
                 self.outcomes.announce_duration(flow, deferral);
+            }
+            Annotation::InFlightAtEnd(ref job) => self.outcomes.add_in_flight(job),
+            Annotation::NeverDelivered(ref job, until) => {
+                self.record_time_without_delivery(job, until);
             }
             Annotation::VoiceCall(trunk, _) => self.voice_by_trunk[trunk.index()].carried += 1,
             Annotation::VoiceBlocked(trunk) => self.voice_by_trunk[trunk.index()].blocked += 1,
@@ -651,6 +668,7 @@ impl MetricsCollector {
         }
         record.findings = self.harm.findings(&record, &resources.downtimes, scenario);
         record.findings.faxes.damaged = self.damaged;
+        record.findings.faxes.never_arrived = self.never_arrived;
         let runs_without_fault = usize::from(resources.untriggered_faults > 0);
         record.findings.caveats.extend(scenario.untriggered_fault_warning(runs_without_fault, 1));
         Results { record }
@@ -719,7 +737,8 @@ impl MetricsCollector {
             incoming: directions[Direction::Incoming as usize].jobs,
             internal: directions[Direction::Internal as usize].jobs,
             doubled: self.duplicates,
-            late: self.outcomes.late,
+            late: directions.iter().map(|totals| totals.late).sum(),
+            late_results: self.outcomes.late_results,
             within: self.on_time.results(),
             delivery_time: by_direction(directions.map(|totals| &totals.delivery_time)),
             result_time: by_direction(directions.map(|totals| &totals.result_time)),

@@ -1,7 +1,7 @@
 //! Counts how many of the offered faxes are delivered within given time limits. Each fax is timed
 //! from its due time, the earliest time at which it may be sent.
 //!
-//! A fax still in flight at the end of the run is right-censored. Its probability of being on time
+//! A fax still in flight at the end of a batch is right-censored. Its probability of being on time
 //! is estimated as the on-time fraction of the finished faxes that took longer than its current
 //! age. With this estimate, a longer limit never yields a smaller on-time fraction.
 
@@ -37,8 +37,8 @@ pub(crate) struct OnTimeCounter {
     sources: Vec<Option<[DirectionCounts; 3]>>,
     /// See [`sole_directions`].
     sole_directions: Vec<Option<Direction>>,
+    /// Whether the run goes on until each job has an outcome.
     follows_jobs: bool,
-    ignores_later_losses: bool,
 }
 
 /// The counts for the jobs of one direction.
@@ -88,8 +88,7 @@ impl OnTimeCounter {
                 .map(|sole| sole.is_none().then(Default::default))
                 .collect(),
             sole_directions,
-            follows_jobs: false,
-            ignores_later_losses: false,
+            follows_jobs: true,
             limits,
         }
     }
@@ -97,22 +96,11 @@ impl OnTimeCounter {
     /// Counts only jobs that become due between `from` and `until`, and treats `until` as the end
     /// of the run.
     pub(crate) fn set_interval(&mut self, from: Time, until: Time) {
-        (self.from, self.until) = (from, until);
+        (self.from, self.until, self.follows_jobs) = (from, until, false);
     }
 
     pub(super) fn ignore_sources(&mut self) {
         self.sources.fill(None);
-    }
-
-    /// Declares that the run goes on until each job has met or missed its limit.
-    pub(super) const fn follow_jobs(&mut self) {
-        self.follows_jobs = true;
-    }
-
-    /// Counts a received job as delivered even if a failure destroys it, because that is reported
-    /// separately.
-    pub(super) const fn ignore_later_losses(&mut self) {
-        self.ignores_later_losses = true;
     }
 
     /// Returns the earliest time at which `job` could be sent.
@@ -136,7 +124,6 @@ impl OnTimeCounter {
             Some(Outcome::Delivered) if is_outgoing => Some(now),
             Some(Outcome::Delivered) => job.stored.or(Some(now)),
             None if !is_outgoing => job.stored,
-            Some(Outcome::Lost) if !is_outgoing && self.ignores_later_losses => job.stored,
             _ => None,
         };
         let observed = if self.follows_jobs { Span::MAX } else { self.until.since(due) };

@@ -28,6 +28,8 @@ pub(super) fn sole_directions(scenario: &Scenario) -> Vec<Option<Direction>> {
 #[derive(Clone, Debug, Default)]
 pub(super) struct FaxTotals {
     pub(super) jobs: JobCounts,
+    /// The faxes that arrived after their limit.
+    pub(super) late: u64,
     pub(super) delivery_time: SpanSample,
     /// The time until the client was notified of the result or of the received fax.
     pub(super) result_time: SpanSample,
@@ -41,7 +43,7 @@ pub(super) struct OutcomeCounter {
     sources: Vec<(FaxTotals, u64)>,
     sole_directions: Vec<Option<Direction>>,
     /// The faxes with a late result.
-    pub(super) late: u64,
+    pub(super) late_results: u64,
     pub(super) limits: LateLimits,
     /// The source and the deferral of the fax whose duration comes next. An observer that wraps the
     /// collector may leave them out.
@@ -54,7 +56,7 @@ impl OutcomeCounter {
             directions: Default::default(),
             sources: vec![Default::default(); scenario.traffic.len()],
             sole_directions: sole_directions(scenario),
-            late: 0,
+            late_results: 0,
             limits: scenario.late_limits(),
             timed_fax: None,
         }
@@ -76,7 +78,16 @@ impl OutcomeCounter {
         self.update(direction, Some(flow), |totals| totals.jobs.offered += 1);
     }
 
-    /// Counts a fax that is settled or still in flight, and became due at `due`.
+    /// Counts a fax that has no outcome when the run reaches its length.
+    pub(super) fn add_in_flight(&mut self, job: &Settlement) {
+        self.update(job.direction, Some(job.flow), |totals| totals.jobs.in_flight += 1);
+    }
+
+    pub(super) fn add_late_fax(&mut self, job: &Settlement) {
+        self.update(job.direction, Some(job.flow), |totals| totals.late += 1);
+    }
+
+    /// Counts a fax that is settled or no longer followed, and became due at `due`.
     pub(super) fn add_settlement(
         &mut self,
         now: Time,
@@ -88,7 +99,7 @@ impl OutcomeCounter {
             Some(Outcome::Refused) => jobs.refused += 1,
             Some(Outcome::Abandoned) => jobs.abandoned += 1,
             Some(Outcome::Lost) => jobs.lost += 1,
-            None => jobs.in_flight += 1,
+            None => jobs.pending += 1,
         });
         if job.outcome.is_none() && !job.has_result {
             self.announce_duration(job.flow, due().max(job.arrived).since(job.arrived));
@@ -125,13 +136,13 @@ impl OutcomeCounter {
 
     pub(super) fn add_wait_for_result(&mut self, waited: Span) {
         let Some((flow, deferral)) = self.timed_fax.take() else {
-            self.late += u64::from(waited > self.limits.late_after);
+            self.late_results += u64::from(waited > self.limits.late_after);
             return;
         };
         if waited > self.limits.for_result(flow, deferral) {
-            self.late += 1;
-            if let Some((_, late)) = self.sources.get_mut(flow as usize) {
-                *late += 1;
+            self.late_results += 1;
+            if let Some((_, late_results)) = self.sources.get_mut(flow as usize) {
+                *late_results += 1;
             }
         }
     }
@@ -139,7 +150,7 @@ impl OutcomeCounter {
     /// Returns the figures of each source, unless they are ignored. `record` has those of the directions.
     pub(super) fn by_source(&self, on_time: &OnTimeCounter, record: &Record) -> Vec<FaxStats> {
         let mut stats = Vec::new();
-        for (flow, (own, late)) in self.sources.iter().enumerate() {
+        for (flow, (own, late_results)) in self.sources.iter().enumerate() {
             let (totals, [delivery_time, result_time]) = match self.sole_directions[flow] {
                 Some(direction) => (
                     &self.directions[direction as usize],
@@ -151,7 +162,8 @@ impl OutcomeCounter {
             };
             stats.push(FaxStats {
                 jobs: totals.jobs,
-                late: *late,
+                late: totals.late,
+                late_results: *late_results,
                 delivery_time,
                 result_time,
                 causes: totals.causes.clone(),

@@ -64,13 +64,13 @@ impl<'s> TimeSeriesRecorder<'s> {
         }
     }
 
-    /// Returns the index of the interval that contains `now`, or `None` during the warm-up.
+    /// Returns the index of the interval that contains `now`, or `None` if that time is not measured.
     fn interval_index(&self, now: Time) -> Option<usize> {
         let Scenario { warm_up, length, .. } = *self.scenario;
         let elapsed = now.since(Time::ZERO).as_nanos().checked_sub(warm_up.as_nanos())?;
         let total = length.as_nanos() - warm_up.as_nanos();
         let index = u128::from(elapsed) * INTERVAL_COUNT as u128 / u128::from(total.max(1));
-        Some((index as usize).min(INTERVAL_COUNT - 1))
+        (elapsed <= total).then_some((index as usize).min(INTERVAL_COUNT - 1))
     }
 
     /// Stores `outage` and returns its index, or `None` if `MAX_OUTAGES` are already stored.
@@ -283,7 +283,7 @@ fn run_sampled(
     if let Some(history) = history {
         *history = simulation.take_state_history();
     }
-    let finished = simulation.core_mut().finish_measured();
+    let finished = simulation.core_mut().finish_measured(progress)?;
     let results = finished.results(scenario);
     let interval_nanos = measured_nanos as f64 / INTERVAL_COUNT as f64;
     let sites = scenario.sites();

@@ -24,6 +24,7 @@ pub(crate) struct TimelineRecorder {
     timeline: RunTimeline,
     start_secs: f64,
     interval_secs: f64,
+    end: Time,
     /// The current number of busy lines of each server.
     busy_lines: Vec<u32>,
     /// For each fax that a peer has taken over, the server that first handled it.
@@ -49,6 +50,7 @@ impl TimelineRecorder {
         Self {
             start_secs,
             interval_secs: (scenario.length.as_secs_f64() - start_secs) / INTERVAL_COUNT as f64,
+            end: Time::ZERO + scenario.length,
             timeline: RunTimeline {
                 // One count for each `DeliveryClass`.
                 faxes: vec![[0; 4]; INTERVAL_COUNT],
@@ -182,7 +184,7 @@ impl Observer for TimelineRecorder {
         };
         let interval = self.interval_index(job.arrived.as_secs_f64());
         self.timeline.faxes[interval][class as usize] += 1;
-        if !is_outgoing && job.outcome == Some(Outcome::Refused) {
+        if !is_outgoing && job.outcome == Some(Outcome::Refused) && now <= self.end {
             let interval = self.interval_index(now.as_secs_f64());
             self.timeline.servers[job.home.index()].gave_up[interval] += 1;
         }

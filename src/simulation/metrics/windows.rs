@@ -1,9 +1,7 @@
 //! Measures the calls and faxes offered in given time windows of one run.
 
-use std::mem;
 use std::ops::{ControlFlow, RangeInclusive};
 
-use super::aftermath::{self, Aftermath, UntilEnd};
 use super::{MetricsCollector, ResourceMetrics};
 use crate::ids::{JobId, ServerId};
 use crate::record::Results;
@@ -12,12 +10,9 @@ use crate::record::events::{Annotation, Takeover};
 use crate::record::metrics::{self, MetricSpec, MetricValue};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
-use crate::scenario::traffic_load::scope::FaxScope;
 use crate::simulation::faxes::jobs::Outcome;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
-use crate::simulation::{
-    Core, FinishedRun, Progress, RunStopped, Simulation, StateSummary, try_run,
-};
+use crate::simulation::{Core, Progress, RunStopped, Simulation, StateSummary, try_run};
 use crate::units::{Span, Time};
 
 /// Runs a scenario and returns the value of each of `probes`. A probe is a metric with an optional
@@ -26,8 +21,8 @@ use crate::units::{Span, Time};
 /// If `outage` is given, time-weighted means such as the number of busy lines cover only that
 /// window. The service metrics, such as `availability`, always cover the window of their probe.
 ///
-/// Unfinished faxes are [followed beyond the end of the run](super::aftermath). They count in every
-/// window, but over the whole run only in the [metrics that follow them](metrics::is_followed).
+/// Unfinished faxes are [followed beyond the end of the run](super::aftermath). They count in the
+/// window in which they were offered.
 pub(crate) fn measure_probes(
     scenario: &Scenario,
     probes: &[WindowedMetric],
@@ -39,7 +34,7 @@ pub(crate) fn measure_probes(
     measure_with_checkpoints(scenario, (probes, outage), observer, checkpoints, progress)
 }
 
-/// Makes an ordinary run, and also returns the value of each of `probes`. No fax is followed beyond its end.
+/// Makes an ordinary run, and also returns the value of each of `probes`.
 pub(crate) fn run_with_probes(
     scenario: &Scenario,
     probes: &[WindowedMetric],
@@ -90,8 +85,7 @@ pub(crate) fn measure_with_checkpoints(
 ) -> Result<Vec<Option<f64>>, RunStopped> {
     let end = Time::ZERO + scenario.length;
     let (mut collectors, indices) = ScopedCollectors::for_probes(scenario, probes, outage);
-    collectors.scoped.iter_mut().for_each(|scoped| scoped.metrics.on_time.follow_jobs());
-    let mut run = Simulation::new(scenario, (&mut collectors, UntilEnd { observer, end }));
+    let mut run = Simulation::new(scenario, (&mut collectors, observer));
     let simulation = run.core_mut();
     let watch_service = |probe: &WindowedMetric| {
         let (get, measured) =
@@ -112,14 +106,10 @@ pub(crate) fn measure_with_checkpoints(
         resources = Some(ResourceMetrics::read(simulation));
     }
     let is_at_end = checkpoints.run_until(simulation, end, progress)?.is_continue();
-    let mut in_flight = vec![None; probes.len()];
-    let may_follow = is_at_end && (!probes.is_empty() || outage.is_some());
-    let finished = match may_follow.then(|| Aftermath::of(simulation, probes, outage)).flatten() {
-        None => simulation.finish(),
-        Some(aftermath) => {
-            in_flight = probes.iter().map(|probe| count_in_flight(simulation, probe)).collect();
-            finish_after(&aftermath, &mut run, progress)?
-        }
+    let finished = if is_at_end && (!probes.is_empty() || outage.is_some()) {
+        simulation.follow_and_finish(outage, progress)?
+    } else {
+        simulation.finish()
     };
     drop(run);
     if let Some(resources) = &mut resources {
@@ -135,45 +125,9 @@ pub(crate) fn measure_with_checkpoints(
         if let Some((get, window)) = service_probes[position] {
             return get(&service_records[window?]);
         }
-        in_flight[position].or(values[position])
+        values[position]
     };
     Ok((0..probes.len()).map(probe_value).collect())
-}
-
-/// Ends a `run` that has reached its length, once the faxes of its `aftermath` have been followed.
-fn finish_after(
-    aftermath: &Aftermath,
-    run: &mut Simulation<'_, (&mut ScopedCollectors, UntilEnd<'_>)>,
-    progress: Progress,
-) -> Result<FinishedRun<()>, RunStopped> {
-    let parts = ResourceMetrics::read(run.core());
-    let events = run.state.event_count;
-    aftermath.leave_out_later_faxes(run.core_mut());
-
-    let mut scoped = mem::take(&mut run.state.observer.0.scoped);
-    for collector in scoped.iter_mut().filter(|collector| collector.scope.ends_with_run) {
-        aftermath::report_end(run.core(), &mut collector.metrics);
-        collector.is_closed = true;
-    }
-    run.state.observer.0.scoped = scoped;
-
-    run.state.observer.0.times_failures = true;
-    aftermath.run(run.core_mut(), progress)?;
-    run.state.observer.0.times_failures = false;
-    for (job, given_up_at) in aftermath.open_faxes(run.core()) {
-        run.state.observer.0.add_time_without_delivery(&job, given_up_at);
-    }
-    aftermath.fail_stuck_faxes(run.core_mut());
-    Ok(FinishedRun { events, parts, ..run.core_mut().finish() })
-}
-
-/// Returns the present value of `probe` if it counts the faxes in flight for a window.
-fn count_in_flight(run: &Core<'_, '_>, probe: &WindowedMetric) -> Option<f64> {
-    probe.metric.strip_suffix("in_flight")?;
-    let scope = FaxScope::of_metric(run.context.scenario, &probe.metric);
-    let until = probe.window?.until;
-    let jobs = aftermath::in_flight(run).filter(|job| job.arrived < until && !job.has_no_copy());
-    Some(jobs.filter(|job| scope.includes(job.flow as usize, job.direction)).count() as f64)
 }
 
 /// Returns whether `metric` follows from the offers, dials and outcomes of calls and faxes alone. These are
@@ -199,28 +153,19 @@ struct MetricScope {
     /// Whether an outage starts in the window. The on-time and delivery time metrics then include
     /// the earlier faxes that the outage holds up.
     opens_outage: bool,
-    /// Whether the metrics are those of the run itself, whatever happens to its faxes after the end.
-    ends_with_run: bool,
 }
 
 impl MetricScope {
-    fn of(metric: &str, window: Option<Window>, outages: &[Window], end: Time) -> Self {
-        let whole_run = Window { from: Time::ZERO, until: end + Span::from_nanos(1) };
+    fn of(metric: &str, window: Option<Window>, outages: &[Window]) -> Self {
         let mut scope = Self {
-            window: window.unwrap_or(whole_run),
+            window: window.unwrap_or(Window { from: Time::ZERO, until: Time::MAX }),
             earliest_arrival: Time::ZERO,
             opens_outage: false,
-            ends_with_run: false,
         };
-        match window {
-            // A count also includes the faxes that are already in flight when the window opens.
-            Some(_) if metrics::is_count(metric) => {}
-            Some(window) => {
-                scope.earliest_arrival = window.from;
-                scope.opens_outage = outages.iter().any(|outage| window.contains(outage.from));
-            }
-            // Offers and dials after the end are in no scope, so they need no collector of their own.
-            None => scope.ends_with_run = !metrics::is_followed(metric) && !is_basic_metric(metric),
+        // A count also includes the faxes that are already in flight when the window opens.
+        if let Some(window) = window.filter(|_| !metrics::is_count(metric)) {
+            scope.earliest_arrival = window.from;
+            scope.opens_outage = outages.iter().any(|outage| window.contains(outage.from));
         }
         scope
     }
@@ -240,8 +185,6 @@ struct ScopedCollector {
     /// Whether any of the metrics to be read is not a [basic metric](is_basic_metric). If none
     /// is, all the other metrics stay incomplete.
     needs_all_events: bool,
-    /// Whether its metrics are final, although the simulation goes on.
-    is_closed: bool,
 }
 
 impl ScopedCollector {
@@ -282,6 +225,11 @@ impl ScopedCollector {
         match *annotation {
             Annotation::Unanswered(ref call) => window.contains(call.dialled_at),
             Annotation::TimedFax { .. } => true,
+            Annotation::InFlightAtEnd(ref job) => self.scope.includes_arrival(job.arrived),
+            Annotation::NeverDelivered(ref job, _) => {
+                let is_held_up = self.scope.opens_outage && job.arrived < window.from;
+                self.scope.includes_arrival(job.arrived) || is_held_up
+            }
             Annotation::TookOver(..) | Annotation::Returned(..) => false,
             Annotation::Damaged(job) | Annotation::OneCopy(job) | Annotation::Referred(job) => {
                 now >= window.from && self.has_job(job)
@@ -317,10 +265,14 @@ impl ScopedCollector {
         let is_failed_by_outage =
             breakdown.failed_part.is_some() && !breakdown.is_dropped_by_trunk();
         let missed_limits = match job.outcome {
-            Some(Outcome::Lost) if breakdown.spent_until_destination.is_none() => age..Span::MAX,
+            // A received fax that is lost before it is read has met no limit.
+            Some(Outcome::Lost) if breakdown.spent_until_destination.is_some() => {
+                Span::ZERO..Span::MAX
+            }
+            Some(Outcome::Lost) => age..Span::MAX,
             Some(Outcome::Refused | Outcome::Abandoned) if is_failed_by_outage => age..Span::MAX,
             Some(Outcome::Refused | Outcome::Abandoned) => return,
-            Some(Outcome::Delivered | Outcome::Lost) | None => {
+            Some(Outcome::Delivered) | None => {
                 let duration =
                     (job.arrived + spent.total()).max(breakdown.due).since(breakdown.due);
                 age.max(duration.saturating_sub(spent.on(Cause::Down)))..duration
@@ -340,8 +292,6 @@ struct ScopedCollectors {
     scoped: Vec<ScopedCollector>,
     /// Whether any of the collectors needs all events.
     needs_all_events: bool,
-    /// Whether a fax that fails now counts in the delivery times.
-    times_failures: bool,
 }
 
 impl ScopedCollectors {
@@ -355,19 +305,13 @@ impl ScopedCollectors {
         let mut outages = scenario.scheduled_outages();
         outages.extend(outage);
         let template = MetricsCollector::new(scenario);
-        let mut collectors =
-            Self { scoped: Vec::new(), needs_all_events: false, times_failures: false };
+        let mut collectors = Self { scoped: Vec::new(), needs_all_events: false };
         let mut indices = vec![None; probes.len()];
         for (probe, index) in probes.iter().zip(&mut indices) {
             let metric = metrics::without_weight(&probe.metric);
             if metrics::service_accessor(metric).is_none() {
-                let scope =
-                    MetricScope::of(metric, probe.window, &outages, Time::ZERO + scenario.length);
-                let added =
-                    *index.insert(collectors.add(scope, metric, || template.fresh(scenario)));
-                if probe.window.is_some() {
-                    collectors.scoped[added].metrics.on_time.ignore_later_losses();
-                }
+                let scope = MetricScope::of(metric, probe.window, &outages);
+                *index = Some(collectors.add(scope, metric, || template.fresh(scenario)));
             }
         }
         let is_of_source = |probe: &WindowedMetric| {
@@ -393,7 +337,6 @@ impl ScopedCollectors {
                 jobs: None,
                 metrics,
                 needs_all_events: false,
-                is_closed: false,
             });
             self.scoped.len() - 1
         });
@@ -422,29 +365,10 @@ impl ScopedCollectors {
         probes.iter().zip(indices).map(probe_value).collect()
     }
 
-    fn open(&mut self) -> impl Iterator<Item = &mut ScopedCollector> {
-        self.scoped.iter_mut().filter(|scoped| !scoped.is_closed)
-    }
-
     #[inline(never)]
     fn forward(&mut self, now: Time, event: &TraceEvent) {
-        self.open().for_each(|scoped| scoped.on_event(now, event));
-        if self.times_failures
-            && let TraceEvent::Settled(job) = event
-            && matches!(job.outcome, Some(Outcome::Refused | Outcome::Abandoned))
-        {
-            self.add_time_without_delivery(job, now);
-        }
-    }
-
-    /// Counts a followed fax that never arrives with its time until it is `given_up_at`.
-    fn add_time_without_delivery(&mut self, job: &Settlement, given_up_at: Time) {
-        for scoped in self.open() {
-            let scope = scoped.scope;
-            let is_held_up = scope.opens_outage && job.arrived < scope.window.from;
-            if scope.includes_arrival(job.arrived) || is_held_up {
-                scoped.metrics.record_time_without_delivery(job, given_up_at);
-            }
+        for scoped in &mut self.scoped {
+            scoped.on_event(now, event);
         }
     }
 }
@@ -459,7 +383,7 @@ impl Observer for ScopedCollectors {
     }
 
     fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
-        for scoped in self.open().filter(|it| it.scope.window.contains(now)) {
+        for scoped in self.scoped.iter_mut().filter(|it| it.scope.window.contains(now)) {
             scoped.metrics.heartbeats(now, from, peers);
         }
     }
@@ -469,7 +393,7 @@ impl Observer for ScopedCollectors {
     }
 
     fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
-        for scoped in self.open() {
+        for scoped in &mut self.scoped {
             let MetricScope { window, opens_outage, .. } = scoped.scope;
             if opens_outage && breakdown.due < window.from && window.from <= now {
                 scoped.add_earlier_fax(now, job, breakdown);
@@ -486,7 +410,7 @@ impl Observer for ScopedCollectors {
         if !self.needs_all_events && !is_basic {
             return;
         }
-        for scoped in self.open().filter(|it| it.covers_annotation(now, annotation)) {
+        for scoped in self.scoped.iter_mut().filter(|it| it.covers_annotation(now, annotation)) {
             scoped.metrics.annotate(now, annotation);
         }
     }
@@ -555,7 +479,6 @@ mod tests {
     }
 
     /// Small disks, a lossy trunk and failing servers, so that the rarer counts are above zero.
-    /// The faxes of the outages end within the run, so probes need not follow them any further.
     const TROUBLED_SITE: &str = r#"
         rules = "hardened"
         length = "8 h"
@@ -645,11 +568,10 @@ mod tests {
         assert!(values.iter().any(|it| it.name == "within(5 min)" && it.value > Some(0.0)));
         let probes: Vec<_> = values.iter().map(|it| probe(&it.name, None)).collect();
         let basic_values = measure(&probes);
-        // A probe follows the faxes whose punctuality the run itself only estimates.
         let with_all_events = measure(&[&probes[..], &[probe("undelivered", None)]].concat());
         assert_eq!(basic_values, with_all_events[..probes.len()]);
         for (measured, expected) in basic_values.into_iter().zip(&values) {
-            assert!(metrics::is_followed(&expected.name) || measured == expected.value);
+            assert_eq!(measured, expected.value, "{}", expected.name);
         }
 
         let at = |hours: u64| Time::ZERO + Span::from_secs(hours * 3_600);

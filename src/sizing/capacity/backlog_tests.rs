@@ -19,7 +19,8 @@ fn site(tables: &str) -> String {
     )
 }
 
-/// Returns the fraction of calls that fail the first target at `capacity`, over many full runs.
+/// Returns the fraction of calls that fail the first target at `capacity` in its worst period, over many
+/// full runs.
 fn failing_fraction(request: &CapacityRequest, capacity: u32) -> f64 {
     let situation = &request.situations[0];
     let mut scenario = situation.scenario().clone();
@@ -27,9 +28,16 @@ fn failing_fraction(request: &CapacityRequest, capacity: u32) -> f64 {
     let simulate =
         |seed| situation.run(0, &scenario, Extent::Full, seed).simulate(&mut || true).unwrap();
     let runs: Vec<_> = (1_001..=quick_or_full(1_020, 1_400)).map(simulate).collect();
-    let sample = situation.criteria.estimate(&situation.criteria.checks[0], &runs).moments;
-    let value = sample.mean().unwrap();
-    if situation.criteria.claims[0].is_upper_bound() { value } else { 1.0 - value }
+    let mut worst = 0.0_f64;
+    for check in &situation.criteria.checks {
+        let value = situation.criteria.estimate(check, &runs).moments.mean().unwrap();
+        worst = worst.max(if situation.criteria.claims[0].is_upper_bound() {
+            value
+        } else {
+            1.0 - value
+        });
+    }
+    worst
 }
 
 /// Asserts that the capacity called enough, and the one called too small, are so to within the
@@ -37,7 +45,7 @@ fn failing_fraction(request: &CapacityRequest, capacity: u32) -> f64 {
 #[track_caller]
 fn assert_agrees_with_full_runs(text: &str, target: &str) {
     let request = CapacityRequest {
-        limit: RunLimit::fixed(quick_or_full(8, 200)),
+        limit: RunLimit::fixed(quick_or_full(40, 200)),
         ..build_request(text, &[target], &[])
     };
     let needed = solve(&request).situations.remove(0).needed;

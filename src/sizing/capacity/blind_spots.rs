@@ -217,7 +217,7 @@ fn counts_failures(metric: &str, direction: Direction) -> bool {
     let suffix = metrics::without_busy_hour(name).rsplit('.').next().unwrap_or(name);
     let direction_specific: &[&str] = match direction {
         Direction::Incoming => &["answered", "blocked", "refused", "accessibility"],
-        Direction::Outgoing | Direction::Internal => &["late", "too_long"],
+        Direction::Outgoing | Direction::Internal => &["late_results", "too_long"],
     };
     let counts_all_failures =
         ["within", "delivered"].contains(&suffix) || direction_specific.contains(&suffix);

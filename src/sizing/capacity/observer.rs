@@ -490,6 +490,8 @@ impl Observer for CapacityObserver {
             | Annotation::OneCopy(_)
             | Annotation::NotSubmitted
             | Annotation::TimedFax { .. }
+            | Annotation::InFlightAtEnd(_)
+            | Annotation::NeverDelivered(..)
             | Annotation::Backlog(_)
             | Annotation::Congestion(..)
             | Annotation::PeerCallOver(_)

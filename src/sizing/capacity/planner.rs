@@ -211,9 +211,6 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
             result.needed = needed;
         }
         self.needed_so_far.set(self.needed_so_far.get().max(result.needed.min_sufficient));
-        if let Some(needed) = result.needed.min_sufficient.filter(|&needed| needed != current) {
-            result.missed_peaks_if_changed = self.trial(index, needed).0.missed_peaks();
-        }
         let total = |capacity| f64::from(request.resource.total(capacity));
         let staffing = result.needed.min_sufficient.and_then(|needed| {
             Staffing::new(result.at_current_capacity.peak_use()[0], total(needed))
@@ -552,7 +549,6 @@ impl SituationResult {
                 max_tried: current,
             },
             blind_spots_if_reduced: Vec::new(),
-            missed_peaks_if_changed: Vec::new(),
             milder_times: Vec::new(),
             limiting_target: 0,
             curve: Vec::new(),

@@ -114,7 +114,6 @@ impl CapacityRequest {
         CapacityPlan {
             resource: self.resource.noun(),
             sized_part,
-            averages_over_run: baseline_situation.criteria.averages_over_run(),
             trunks,
             servers: self.resource.server_count(),
             current: self.current_capacity(),

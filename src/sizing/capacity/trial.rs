@@ -135,8 +135,6 @@ pub(crate) struct Situation {
     pub(super) day_start: Time,
     /// Extra measurements that reveal poor service which the targets do not cover.
     pub(crate) blind_spots: BlindSpotProbes,
-    /// The peak hours of the targets that cover only the whole run. They are measured, but not judged.
-    unjudged_peaks: Option<Criteria>,
     /// The probe for the faults that never happened, if any can fail to.
     pub(crate) untriggered_probe: Option<usize>,
     /// The judge of a search along one key, if verdicts must be those of that search. Such a search
@@ -165,11 +163,9 @@ impl Situation {
         let mut cases = cases::expand(&kind, scenario.clone())?;
         let repair_hours: Vec<_> =
             cases.iter().flat_map(|case| case.scenario.repair_hours()).collect();
-        for &hour in repair_hours.iter().filter(|_| outage.is_some() || targets.are_default()) {
+        for &hour in &repair_hours {
             criteria.add_repair_hour(&scenario, hour);
         }
-        let unjudged_peaks =
-            outage.is_none().then(|| criteria.observe_peak_hours(&scenario, targets)).flatten();
         let mut blind_spots = BlindSpotProbes::new(&mut criteria, &scenario, outage);
         if outage.is_none() {
             blind_spots.observe_voice(&mut criteria, &scenario);
@@ -194,7 +190,6 @@ impl Situation {
             resource,
             day_start,
             blind_spots,
-            unjudged_peaks,
             untriggered_probe,
             search_judge: None,
             known_answer: None,
@@ -502,18 +497,6 @@ impl<'s> Trial<'s> {
         Ok(Evaluation { verdict, targets: self.target_results() })
     }
 
-    /// Returns the worst result of each target that is met, but not in a peak hour.
-    pub(super) fn missed_peaks(&self) -> Vec<TargetResult> {
-        let Some(peaks) = &self.situation.unjudged_peaks else { return Vec::new() };
-        let in_peaks =
-            Evaluator::measure(peaks, self.scenario(0), self.evaluator.runs(0).iter().collect());
-        let results = in_peaks.into_iter().zip(self.target_results());
-        results
-            .filter(|(peak, whole)| peak.slack < 0.0 && whole.slack >= 0.0)
-            .map(|(peak, _)| peak)
-            .collect()
-    }
-
     fn fault_warning(&self, runs: &[RunObservation]) -> Option<String> {
         let probe = self.situation.untriggered_probe?;
         let lacking = runs.iter().filter(|run| run.values[probe] > Some(0.0)).count();
@@ -546,7 +529,6 @@ impl<'s> Trial<'s> {
                 .any(|claim| claim.measure.rsplit('.').next() == Some("late"))
                 .then(|| situation.scenario().late_limits()),
             blind_spots: situation.blind_spots.find(self),
-            missed_peaks: self.missed_peaks(),
             fault_warning: self.fault_warning(observations),
             counts,
             main_wait: None,

@@ -20,45 +20,29 @@ const MAX_OUTAGES: usize = 32;
 
 const LARGE_BATCH: f64 = 50.0;
 
-/// The service targets for capacity planning.
+/// The service targets for capacity planning. They hold over the whole run. Fractions and times also hold
+/// in each peak hour, and during the scenario's scheduled outages.
 #[derive(Clone, Debug)]
 pub(crate) struct Targets {
     /// The targets, each a limit on one metric, such as `calls.busy <= 2 %`.
     pub(crate) claims: Vec<MetricClaim>,
-    pub(crate) origin: TargetOrigin,
     /// The indices of the claims that hold only while nothing fails.
     pub(crate) without_outage: Vec<usize>,
     /// For the site without a failure in a failure analysis: the times of the outages with which it is
-    /// compared. Targets must hold in these and in each peak hour; those of a command, only there.
+    /// compared. Targets must hold in these and in each peak hour.
     pub(crate) compared_windows: Option<Vec<Window>>,
     /// If an outage is tried at several times, the highest of their [loads](Criteria::loads).
     pub(crate) highest_loads: Vec<f64>,
 }
 
-/// The place where targets were given, which decides where they hold apart from added outages.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum TargetOrigin {
-    /// Like those of a file, but they also hold during the scenario's scheduled outages.
-    Default,
-    /// They hold over the whole run. Fractions and times also hold in each peak hour.
-    File,
-    /// They hold over the whole run.
-    Command,
-}
-
 impl Targets {
-    pub(crate) const fn new(claims: Vec<MetricClaim>, origin: TargetOrigin) -> Self {
+    pub(crate) const fn new(claims: Vec<MetricClaim>) -> Self {
         Self {
             claims,
-            origin,
             without_outage: Vec::new(),
             compared_windows: None,
             highest_loads: Vec::new(),
         }
-    }
-
-    pub(crate) fn are_default(&self) -> bool {
-        self.origin == TargetOrigin::Default
     }
 
     /// Returns the targets for an outage that is tried in each of the windows `outages`.
@@ -201,12 +185,14 @@ impl Criteria {
         let scenario = &*scenario.with_timed_batches();
         let has_whole_run = !matches!(period, Period::Outage(_));
         let mut outages = Vec::from_iter(period.outage());
-        if has_whole_run && targets.are_default() {
+        if has_whole_run {
             outages.extend(scenario.scheduled_outages().into_iter().take(MAX_OUTAGES));
         }
         let windows = TargetWindows::new(scenario);
         for (target, claim) in targets.claims.iter().enumerate() {
-            if !targets.without_outage.contains(&target) {
+            // The whole run already has all that a scheduled outage adds to a count.
+            let has_outages = !has_whole_run || is_diluted_by_time(&claim.measure);
+            if has_outages && !targets.without_outage.contains(&target) {
                 for &outage in &outages {
                     for window in windows.of_outage(claim, outage) {
                         self.add_outage_check(scenario, (targets, target), outage, window);
@@ -282,28 +268,6 @@ impl Criteria {
             }
         }
         self.checks[first..].iter_mut().for_each(|check| check.is_of_repair = true);
-    }
-
-    /// If `targets` cover only the whole run, adds probes for their peak hours, and returns the criteria
-    /// that would judge those.
-    pub(crate) fn observe_peak_hours(
-        &mut self,
-        scenario: &Scenario,
-        targets: &Targets,
-    ) -> Option<Self> {
-        let is_whole_run =
-            targets.origin == TargetOrigin::Command && targets.compared_windows.is_none();
-        if !is_whole_run {
-            return None;
-        }
-        let (mut peaks, windows) = (self.with_checks(Vec::new()), TargetWindows::new(scenario));
-        for (target, claim) in targets.claims.iter().enumerate() {
-            for hour in windows.peak_hours(&claim.measure) {
-                peaks.add_check(target, metrics::without_busy_hour(&claim.measure), Some(hour));
-            }
-        }
-        self.probes.clone_from(&peaks.probes);
-        Some(peaks)
     }
 
     /// Marks the checks of large batches, and the [minor hours](Self::mark_minor_hours) of an outage.
@@ -437,14 +401,6 @@ impl Criteria {
         let counts_trials = !self.may_repeat || pairs.any(|(a, b)| a.weight != b.weight);
         let is_fraction = metrics::is_fraction(&self.probes[check.value_probe].metric);
         observations.collect::<PooledSample>().estimate(is_fraction && counts_trials)
-    }
-
-    /// Returns whether every check covers the whole run.
-    pub(crate) fn averages_over_run(&self) -> bool {
-        let mut probes = self.checks.iter().map(|check| &self.probes[check.value_probe]);
-        probes.all(|probe| {
-            probe.window.is_none() && metrics::without_busy_hour(&probe.metric) == probe.metric
-        })
     }
 
     /// Returns whether `check` does not apply in the `case`: its senders are down, or no batch waits for

@@ -18,7 +18,7 @@ mod moved_numbers;
 pub(crate) mod outage_windows;
 mod parts;
 mod requirements;
-mod situations;
+pub(crate) mod situations;
 pub(crate) mod times;
 mod work_peaks;
 

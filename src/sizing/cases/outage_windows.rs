@@ -1,13 +1,12 @@
 //! Chooses the time windows in which a target must hold in a situation, with or without an outage.
 
 use crate::experiment::target_windows::{HOUR, TargetWindows, is_diluted_by_time};
-use crate::record::events::Direction;
 use crate::record::metrics::{self, canonical_name};
 use crate::record::window::{Window, WindowedMetric};
+use crate::scenario::MetricClaim;
 use crate::scenario::calendar::DAY;
 use crate::scenario::traffic_load::scope::FaxScope;
-use crate::scenario::{MetricClaim, Scenario};
-use crate::sizing::cases::criteria::{TargetOrigin, Targets};
+use crate::sizing::cases::criteria::Targets;
 use crate::units::Span;
 
 /// Unless a target has a time limit, a fax counts as unfinished for this long.
@@ -68,26 +67,16 @@ impl TargetWindows<'_> {
             (self.scenario, self.scenario.measured_window(), canonical_name(&claim.measure));
         let (all_hours_metric, scope) =
             (metrics::without_busy_hour(&metric), FaxScope::of_metric(scenario, &metric));
-        let is_of_command = targets.origin == TargetOrigin::Command;
-        let has_own_window = targets.are_default()
-            && metrics::span(&metric).is_some()
-            && (scope.source.is_some() || needs_own_window(scenario, &metric));
-        let (whole_run, mut probes) = (has_own_window.then_some(run), Vec::new());
+        let (mut probes, mut windows) = (Vec::new(), Vec::new());
         let is_idle_source =
             metrics::span(&metric).is_some() && scope.source.is_some() && !scope.has_faxes(run);
-        if !is_idle_source && (!is_of_command || targets.compared_windows.is_none()) {
-            probes.push(WindowedMetric { metric: metric.clone(), window: whole_run });
+        if !is_idle_source {
+            probes.push(WindowedMetric { metric: metric.clone(), window: None });
+            if scenario.active_traffic().any(|traffic| !traffic.is_stationary()) {
+                windows.push(None);
+            }
         }
-        let mut windows = Vec::new();
-        if targets.are_default()
-            && scenario.active_traffic().any(|traffic| !traffic.is_stationary())
-            && !is_idle_source
-        {
-            windows.push(whole_run);
-        }
-        if !is_of_command || targets.compared_windows.is_some() {
-            windows.extend(self.peak_hours(&metric).into_iter().map(Some));
-        }
+        windows.extend(self.peak_hours(&metric).into_iter().map(Some));
         for &outage in targets.compared_windows.iter().flatten() {
             windows.extend(self.of_outage(claim, outage).into_iter().map(Some));
         }
@@ -135,16 +124,4 @@ fn with_unfinished_faxes(
         }
     }
     changed
-}
-
-/// Returns whether a default target on the arrival of incoming faxes takes the whole run as a window.
-/// Unlike a run's metric, that of a window counts a fax as arrived even if a failure destroys it later.
-fn needs_own_window(scenario: &Scenario, metric: &str) -> bool {
-    let direction = metrics::direction(metric);
-    let (Some(limit), Some(Direction::Incoming)) = (metrics::span(metric), direction) else {
-        return false;
-    };
-    let run = scenario.measured_window();
-    let early = Window { until: run.from + run.length().saturating_sub(limit * 2), ..run };
-    scenario.has_faults() || !scenario.has_traffic(early, direction)
 }

@@ -3,11 +3,11 @@
 use super::error::CaseError;
 use super::{situations, times};
 use crate::experiment::default_targets::{
-    VOICE_BLOCKING, default_targets, file_targets, voice_metrics,
+    VOICE_BLOCKING, default_targets, voice_metrics, with_deadline_targets,
 };
 use crate::scenario::calendar::Moment;
 use crate::scenario::{Comparison, LoadedScenario, MetricClaim};
-use crate::sizing::cases::criteria::{Criteria, Period, TargetOrigin, Targets};
+use crate::sizing::cases::criteria::{Criteria, Period, Targets};
 use crate::sizing::results::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::units::{Span, Time};
 
@@ -27,16 +27,16 @@ impl Requirements<'_> {
     /// Returns the targets of all situations that have none of their own.
     pub(crate) fn targets(&self, loaded: &LoadedScenario) -> Result<Targets, CaseError> {
         let scenario = &loaded.scenario;
-        let (texts, origin) = match (self.targets, scenario.targets()) {
-            ([], []) => (default_targets(scenario), TargetOrigin::Default),
-            ([], _) => (file_targets(scenario), TargetOrigin::File),
-            (texts, _) => (texts.to_vec(), TargetOrigin::Command),
+        let texts = match (self.targets, scenario.targets()) {
+            ([], []) => default_targets(scenario),
+            ([], stated) => with_deadline_targets(stated, scenario),
+            (given, _) => with_deadline_targets(given, scenario),
         };
         if texts.is_empty() {
             return Err(CaseError::NoDefaultTarget);
         }
         let texts: Vec<_> = texts.iter().map(String::as_str).collect();
-        Ok(Targets::new(parse_targets(&texts, loaded)?, origin))
+        Ok(Targets::new(parse_targets(&texts, loaded)?))
     }
 
     /// Returns whether a part fails at a time that is not given.
@@ -112,12 +112,9 @@ impl Requirements<'_> {
             }
         };
         for text in self.situations {
-            let (kinds, mut own_targets) = self.parse_situation(text, loaded).map_err(|cause| {
+            let (kinds, own_targets) = self.parse_situation(text, loaded).map_err(|cause| {
                 CaseError::InSituation { text: text.clone(), cause: Box::new(cause) }
             })?;
-            if let Some(targets) = &mut own_targets {
-                add_voice_targets(targets, loaded);
-            }
             add(kinds, own_targets.as_ref().unwrap_or(&targets));
         }
         listed.extend(at_further_times);
@@ -132,16 +129,12 @@ impl Requirements<'_> {
     ) -> Result<(Vec<SituationKind>, Option<Targets>), CaseError> {
         let (kinds, target_texts) = situations::parse(text, loaded, self)?;
         let claims = parse_targets(&target_texts, loaded)?;
-        Ok((kinds, (!claims.is_empty()).then(|| Targets::new(claims, TargetOrigin::Command))))
+        Ok((kinds, (!claims.is_empty()).then(|| Targets::new(claims))))
     }
 }
 
-/// Adds the target that a plan has for the voice calls of each trunk, unless `targets` limit those already
-/// or are the options of a command.
+/// Adds the target that a plan has for the voice calls of each trunk, unless `targets` limit those already.
 pub(crate) fn add_voice_targets(targets: &mut Targets, loaded: &LoadedScenario) {
-    if targets.origin == TargetOrigin::Command {
-        return;
-    }
     for metric in voice_metrics(&loaded.scenario) {
         if targets.claims.iter().all(|claim| claim.measure != metric) {
             let claim = loaded.claim(&format!("{metric} <= {} %", 100.0 * VOICE_BLOCKING));

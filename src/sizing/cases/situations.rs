@@ -27,6 +27,17 @@ pub(super) fn parse<'t>(
     Ok((parse_kinds(description.trim(), baseline, requirements)?, targets.collect()))
 }
 
+/// Returns the `--set` options of each of the situations `texts`.
+pub(crate) fn overrides_of(texts: &[String]) -> Vec<Vec<String>> {
+    let mut variants = Vec::new();
+    for text in texts {
+        let (description, _) = text.split_once(": ").unwrap_or((text, ""));
+        let clauses = description.split(" and ").filter(|clause| clause.contains('='));
+        variants.push(clauses.map(|clause| clause.trim().to_owned()).collect());
+    }
+    variants
+}
+
 /// Parses a situation without its targets: one change, or several that are joined by "and".
 fn parse_kinds(
     description: &str,

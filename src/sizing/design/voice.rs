@@ -9,7 +9,7 @@ use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::simulation;
 use crate::sizing::cases::add_voice_targets;
-use crate::sizing::cases::criteria::{Criteria, Period, TargetOrigin, Targets};
+use crate::sizing::cases::criteria::{Criteria, Period, Targets};
 use crate::sizing::cases::evaluation::Evaluator;
 use crate::sizing::failures::RunValues;
 use crate::sizing::results::capacity::TargetResult;
@@ -40,7 +40,7 @@ pub(crate) struct VoiceGuard {
 impl VoiceGuard {
     /// Returns `None` if `site` has no voice calls.
     pub(crate) fn of(site: &LoadedScenario) -> Option<Self> {
-        let mut targets = Targets::new(Vec::new(), TargetOrigin::File);
+        let mut targets = Targets::new(Vec::new());
         add_voice_targets(&mut targets, site);
         let trunks = site.scenario.trunks.iter();
         let calls_per_hour = trunks

@@ -66,10 +66,8 @@ impl FailoverRequest {
         let Some(relaxed) = RelaxedBatches::of(&site, &self.options.targets)? else {
             return Ok(None);
         };
-        let mut targets = Requirements { targets: &relaxed.targets, ..Requirements::default() }
+        let targets = Requirements { targets: &relaxed.targets, ..Requirements::default() }
             .targets(&relaxed.site)?;
-        // Here, the targets of a command hold in the peak hours.
-        targets.compared_windows = (!relaxed.targets.is_empty()).then(Vec::new);
         let situation =
             Situation::new(SituationKind::Baseline, relaxed.site.scenario, &targets, None)?;
         let verdict =

@@ -26,7 +26,7 @@ use crate::scenario::{
 };
 use crate::simulation::RunStopped;
 use crate::sizing::cases::CaseError;
-use crate::sizing::cases::criteria::{Criteria, TargetOrigin, Targets};
+use crate::sizing::cases::criteria::{Criteria, Targets};
 use crate::sizing::cases::evaluation::has_uneven_runs;
 use crate::sizing::cases::evaluation::worst_time::PILOT_RUNS;
 use crate::sizing::cases::times::{self, TimeHints};
@@ -557,10 +557,9 @@ impl<'a> FailoverDesign<'a> {
 
 impl FailureQuery<'_> {
     /// Returns the windows, besides its peaks, in which the site without a failure is judged. With
-    /// the site's own targets and the default times there are none, so that its verdict is that of `faxsim plan`.
+    /// the default times there are none, so that its verdict is that of `faxsim plan`.
     pub(crate) fn compared_windows(&self, outages: &[Window]) -> Option<Vec<Window>> {
-        (self.targets.origin == TargetOrigin::Command || self.at.is_some())
-            .then(|| outages.to_vec())
+        self.at.is_some().then(|| outages.to_vec())
     }
 
     fn measurements(

@@ -71,7 +71,8 @@ impl Observer for &RefCell<HarmTally> {
             classify_harm(job, breakdown, tally.late_limits.of(job.flow)).map(|(kind, _)| kind);
         let (outage, end) = (tally.outage, tally.backlog.window.until);
         let [missed, late, lost, _, unfinished, unreadable, through @ .., _] = &mut tally.counts;
-        *missed += u32::from(matches!(harm, Some(HarmKind::Failed | HarmKind::Lost)));
+        *missed +=
+            u32::from(matches!(harm, Some(HarmKind::Rejected | HarmKind::Failed | HarmKind::Lost)));
         *late += u32::from(harm == Some(HarmKind::Late));
         *lost += u32::from(harm == Some(HarmKind::Lost));
         *unfinished += u32::from(job.outcome.is_none() || now > end);

@@ -45,6 +45,7 @@ use crate::sizing::capacity::resource::SizedResource;
 use crate::sizing::capacity::{PlanRuns, RemedyRuns};
 use crate::sizing::cases::Requirements;
 use crate::sizing::cases::evaluation::{FaxBudget, RunLimit};
+use crate::sizing::cases::situations;
 use crate::sizing::report::capacity::{format_capacity, parts as part_wording};
 use crate::sizing::report::failover::set_options;
 use crate::sizing::results::capacity::Prices;
@@ -162,8 +163,15 @@ impl Analysis {
             }
         }
         self.store.monitor.notes_for_choices(loaded, &ends_of(&axes));
+        let mut variants = situations::overrides_of(&request.also);
+        variants.extend(ends_of(&axes));
+        let loaded = &loaded.with_length_of(&variants)?;
         let limit = RunLimit::new(request.replications, &loaded.scenario);
-        let work_peaks = self.work_peaks(request)?;
+        let work_peaks = if request.requirements(&[]).has_open_time() {
+            self.store.work_peaks(&loaded.scenario)?
+        } else {
+            Vec::new()
+        };
         let requirements = request.requirements(&work_peaks);
         let search = PlanSearch {
             work_peaks: &work_peaks,
@@ -202,15 +210,6 @@ impl Analysis {
                 resource.noun()
             ));
             axis.values = valid;
-        }
-    }
-
-    /// Measures the peaks of work, if they add to the times of an outage.
-    fn work_peaks(&self, request: &PlanRequest) -> Result<Vec<Time>, AnalysisError> {
-        if request.requirements(&[]).has_open_time() {
-            self.store.work_peaks(&self.site().scenario)
-        } else {
-            Ok(Vec::new())
         }
     }
 }

@@ -156,8 +156,6 @@ impl SizedTrunk {
 /// The result of capacity planning for all situations.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct CapacityPlan {
-    /// Whether the targets cover no peak hour by itself.
-    pub(crate) averages_over_run: bool,
     /// The plural noun for the resource being sized: "lines" or "channels".
     pub(crate) resource: &'static str,
     /// If capacities are stated per server, the number of servers. 1 if they are stated in total.
@@ -252,8 +250,6 @@ pub(crate) struct SituationResult {
     pub(crate) needed: RequiredCapacity,
     /// The baseline's blind spots, each with a capacity below the current one that may be enough.
     pub(crate) blind_spots_if_reduced: Vec<(u32, BlindSpot)>,
-    /// The [missed peaks](Assessment::missed_peaks) at the least capacity that is enough.
-    pub(crate) missed_peaks_if_changed: Vec<TargetResult>,
     /// The other starts of the outage that were tried, and need no more.
     pub(crate) milder_times: Vec<Time>,
     /// The index of the limiting target: the one that rules out a smaller capacity than `needed`.
@@ -284,11 +280,9 @@ pub(crate) struct Assessment {
     pub(crate) busy_hours: Vec<Window>,
     /// The single hours in which targets are evaluated apart from any outage.
     pub(crate) peak_hours: Vec<Window>,
-    /// Set if a target counts late results.
+    /// Set if a target counts late faxes.
     pub(crate) late_limits: Option<LateLimits>,
     pub(crate) blind_spots: Vec<BlindSpot>,
-    /// The results of the targets that cover only the whole run, in a peak hour that misses them.
-    pub(crate) missed_peaks: Vec<TargetResult>,
     /// Set if a fault never happened, because its trigger was not reached.
     pub(crate) fault_warning: Option<String>,
     /// Means over the runs.

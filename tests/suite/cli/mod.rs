@@ -7,6 +7,7 @@
 
 mod analysis;
 mod checking;
+mod one_verdict;
 mod output;
 mod records;
 mod scenarios;

@@ -682,6 +682,7 @@ fn earlier_comparison_of_files_keeps_its_default_policy_and_metrics() {
     let command = "compare no-policy.toml other.toml --replications 2 --out both --format csv";
     files.faxsim(command, 0);
     let summary = files.read("both/summary.csv").replace("conventional", "seed");
+    let summary = summary.replace(",late,", ",late_results,");
     for name in ["both/study.json", "both/journal-0-of-1.csv"] {
         let mut text = files.read(name).replace("conventional", "seed");
         for label in ["\"revision\": ", "revision,"] {

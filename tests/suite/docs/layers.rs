@@ -31,12 +31,13 @@ const WITHOUT_IO: [&str; 7] = [
 ];
 
 /// Each part of `migrate` with the files that may call it, which are the readers of its data.
-const MIGRATE_CALLERS: [(&str, &[&str]); 8] = [
+const MIGRATE_CALLERS: [(&str, &[&str]); 9] = [
     ("commands", &["analysis/mod.rs", "cli/study/answers.rs", "study_store/manifest.rs"]),
     ("failover", &["cli/commands/failover/mod.rs", "cli/commands/failover/saved.rs"]),
     ("golden", &["verify/golden/file.rs", "verify/golden/transcript.rs"]),
     ("journal", &["study_store/journal.rs", "study_store/run_log.rs", "study_store/run_values.rs"]),
     ("live", &["cli/commands/replay/journals.rs"]),
+    ("metrics", &["study_store/manifest.rs"]),
     ("scenario", &["scenario/action_log.rs", "scenario/mod.rs", "scenario/syntax/overrides.rs"]),
     // The unit tests of `report` check the earlier wording of each sentence.
     ("story", &["test_runner/golden.rs", "report/story/message.rs", "report/story/news/tests.rs"]),
@@ -167,6 +168,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "test_runner",
         &[
             "units",
+            "engine",
             "ids",
             "protocol",
             "systems",

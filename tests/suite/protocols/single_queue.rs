@@ -52,13 +52,11 @@ fn a_failed_call_moves_a_bulk_fax_behind_younger_ones() {
         [[traffic]]\nto = 'engaged'\npriority = 200\nat = '1 min'\n\
         [[traffic]]\nto = 'far'\npriority = 200\nat = ['3 min', '4 min']\n";
     for policy in ["policy=conventional", "policy=shared-queue", "policy=ideal-pool"] {
-        for (changes_priority, failed) in [(false, 1.0), (true, 0.0)] {
+        // Unless it falls behind, the first fax has had its last call when the run ends.
+        for (changes_priority, unfinished) in [(false, 1.0), (true, 2.0)] {
             let key = format!("s.retry-changes-priority={changes_priority}");
             let results = run_with(site, &[policy, &key], &mut ());
-            assert!(
-                (metric(&results, "outgoing.abandoned") - failed).abs() < 1e-9,
-                "{policy} {key}"
-            );
+            assert!((metric(&results, "in_flight") - unfinished).abs() < 1e-9, "{policy} {key}");
         }
     }
 }

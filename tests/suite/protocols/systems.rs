@@ -263,9 +263,8 @@ fn waiting_time_is_equal_in_shared_and_local_queues() {
         assert!((record.wait.mean - (9.0 + 18.0) * 60.0 / 4.0).abs() < 5.0, "{:?}", record.wait);
         assert!((record.waiting_mean - 27.0 / 180.0).abs() < 0.001, "{}", record.waiting_mean);
     }
-    // Only two faxes are dialled before this run ends. The third is still queued, but counts as
-    // having waited too.
+    // Only two faxes are dialled before this run ends. The third is followed until it is dialled.
     let short_run =
         run(ONE_LINE, 1, &["rules=shared-queue", "length=15 min", "acceptable-wait=5 min"]);
-    assert_eq!((short_run.wait.count, short_run.waited, short_run.waited_too_long), (2, 2, 2));
+    assert_eq!((short_run.wait.count, short_run.waited, short_run.waited_too_long), (3, 2, 2));
 }

@@ -119,8 +119,15 @@ fn minutes(minutes: u64) -> Span {
 }
 
 /// The counts for a single job that is delivered.
-const ONE_DELIVERED: JobCounts =
-    JobCounts { offered: 1, delivered: 1, refused: 0, abandoned: 0, lost: 0, in_flight: 0 };
+const ONE_DELIVERED: JobCounts = JobCounts {
+    offered: 1,
+    delivered: 1,
+    refused: 0,
+    abandoned: 0,
+    lost: 0,
+    pending: 0,
+    in_flight: 0,
+};
 
 #[test]
 fn several_lines_fail_at_once_and_are_repaired_together() {

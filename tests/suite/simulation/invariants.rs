@@ -301,8 +301,9 @@ fn run_and_cross_check(text: &str) -> (Ledger, String) {
     let digest = finished.digest.to_string();
     let record = finished.results(&loaded.scenario).record;
     let jobs = record.jobs();
-    assert_eq!(jobs.offered, finished.ledger.offered, "the record and the ledger agree");
-    assert_eq!(jobs.in_flight, finished.ledger.in_flight);
+    let outcomes = [jobs.delivered, jobs.refused, jobs.abandoned, jobs.lost];
+    assert_eq!(outcomes, finished.ledger.settled, "the record and the ledger agree");
+    assert_eq!(jobs.offered, outcomes.iter().sum::<u64>() + jobs.pending);
     (finished.ledger, digest)
 }
 

@@ -81,8 +81,11 @@ fn incoming_fax_is_delivered_once_displayed() {
 #[test]
 fn unread_incoming_fax_is_in_flight() {
     let record = run(&[INCOMING_FAX], &["pc52.read-after=2 h"]);
-    assert_eq!(record.incoming, JobCounts { offered: 1, in_flight: 1, ..JobCounts::default() });
-    assert_eq!(record.late, 0, "the client was notified in time");
+    assert_eq!(
+        record.incoming,
+        JobCounts { offered: 1, delivered: 1, in_flight: 1, ..JobCounts::default() }
+    );
+    assert_eq!(record.late_results, 0, "the client was notified in time");
 }
 
 /// The three pages take about 750 KiB as bitmaps.
@@ -244,9 +247,9 @@ fn fully_confirmed_fax_survives_a_restart() {
 
 /// The fax is delivered, but the LAN fails before the client can be notified of the result.
 #[test]
-fn missing_result_counts_as_late() {
+fn missing_result_counts_as_a_late_result() {
     let lan_fault = "[[faults]]\npart = \"lan11\"\nat = \"40 s\"\n";
     let record = run(&[OUTGOING_FAX, lan_fault], &[]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
-    assert_eq!((record.result_time.all.count, record.late), (0, 1));
+    assert_eq!((record.result_time.all.count, record.late, record.late_results), (0, 0, 1));
 }

@@ -371,11 +371,7 @@ fn documents_queue_for_a_channel_as_for_a_line() {
         let set = [&policy, "s.waiting-room=100000", "length=4 h", "out.expires-after=1 d"];
         let record = run(SHARED_TRUNK, &set);
         let JobCounts { offered, delivered, in_flight, .. } = record.outgoing;
-        assert!(
-            delivered + in_flight == offered && in_flight < 40,
-            "{policy}: {:?}",
-            record.outgoing
-        );
+        assert!(delivered == offered && in_flight < 40, "{policy}: {:?}", record.outgoing);
         assert_eq!(record.trunks[0].busy_max, 3, "{policy}");
         if !policy.contains("queue") && !policy.contains("pool") {
             let [first_sent, second_sent] =

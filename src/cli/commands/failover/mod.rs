@@ -71,7 +71,7 @@ pub(in crate::cli) struct Failover {
     report: Option<PathBuf>,
     #[command(flatten)]
     figures: FigureArguments,
-    /// Open the report in your browser. Without --report, it goes to a temporary folder
+    /// Open the report in your browser. Without --report, it goes to the folder of --out or a temporary one
     #[arg(long, requires = "report")]
     open: bool,
     /// Run one shard of the failures: K/N with K from 0, or `slurm` or `kubernetes/N` in an array job. `faxsim merge`
@@ -115,6 +115,13 @@ struct AnalysisOptions {
 }
 
 impl Failover {
+    /// Lets `--open` write its page into the folder of `--out`.
+    pub(in crate::cli) fn add_report_to_open(&mut self) {
+        if self.open && self.report.is_none() {
+            self.report = self.study.out.take();
+        }
+    }
+
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         if self.figures.is_given() && self.files.len().max(self.options.rules.len()) == 1 {
             return Err(usage(

@@ -202,8 +202,8 @@ fn replay_advice(site: &SiteLog, overall: &SiteSummary, replay_command: &str) ->
         _ => (", if all servers share them", String::new()),
     };
     format!(
-        "The logged calls need {about}{} for {percent} % blocking{sharing}. To size by replay, run `{replay_command}`, \
-         then `faxsim plan {REPLAY_FILE} --target \"blocked < {percent} %\"{options}`.",
+        "The logged calls need {about}{} for {percent} % blocking{sharing}. To size their peak hours too, run \
+         `{replay_command}`, then `faxsim plan {REPLAY_FILE} --target \"blocked < {percent} %\"{options}`.",
         format_count(lines, "line")
     )
 }

@@ -77,12 +77,19 @@ pub(in crate::cli) struct Run {
     report: Option<PathBuf>,
     #[command(flatten)]
     sliders: SliderArguments,
-    /// Open the report in your browser. Without --report, it goes to a temporary folder
+    /// Open the report in your browser. Without --report, it goes to the folder of --out or a temporary one
     #[arg(long, requires = "report")]
     open: bool,
 }
 
 impl Run {
+    /// Lets `--open` write its page into the folder of `--out`.
+    pub(in crate::cli) fn add_report_to_open(&mut self) {
+        if self.open && self.report.is_none() {
+            self.report = self.out.take();
+        }
+    }
+
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         let loaded = self.scenario.load()?;
         let scenario = &loaded.scenario;

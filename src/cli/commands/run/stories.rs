@@ -4,7 +4,7 @@
 use std::cell::RefCell;
 
 use crate::cli::exit::Failure;
-use crate::cli::runner;
+use crate::cli::runner::ConsoleDriver;
 use crate::ids::JobId;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::time_series::NotableJob;
@@ -12,6 +12,7 @@ use crate::report::format::Timestamp;
 use crate::report::story::{self, Sentence};
 use crate::scenario::Scenario;
 use crate::simulation::TraceEvent;
+use crate::trace::ScenarioRun;
 use crate::trace::listener::{TraceListener, TraceNotification, TraceObserver};
 use crate::trace::story::Narrator;
 use crate::units::{Span, Time};
@@ -43,7 +44,7 @@ pub(super) fn fill_in(
         scenario,
         JobDispatcher { narrators: narrators.collect() },
     );
-    runner::observe(scenario, &mut observer, &|| true)?;
+    ScenarioRun::new(scenario, &ConsoleDriver).follow_while(&mut observer, &|| true)?;
     for (_, narrator) in observer.listener.narrators {
         narrator.finish();
     }

@@ -7,6 +7,7 @@ use std::fs;
 use std::io::ErrorKind;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use clap::Args;
 
@@ -137,13 +138,16 @@ impl Test {
         check_results::expect(
             suites.iter().flat_map(|suite| suite.names().map(|_| suite.path.clone())).collect(),
         );
-        let culprit_faxes = test_runner::run_checks(&self.host(), &suites, self.bless).map_err(
-            |error| match error {
+        let mut culprit_faxes = test_runner::run_checks(&self.host(), &suites, self.bless)
+            .map_err(|error| match error {
                 TestError::HiddenState(_) => check_results::end_with_error(error.into()),
                 _ => error.into(),
-            },
-        )?;
+            })?;
         external::audit().map_err(|error| check_results::end_with_error(error.into()))?;
+        for node in external::unused_policies() {
+            check_results::add(self.unused_node_check(&suites[0], node), Duration::ZERO);
+            culprit_faxes.push(None);
+        }
         let checks = check_results::finish()?;
         if !is_env_set("CI") {
             // Report an error in saving the failed names, but let the checks decide the exit code.
@@ -157,6 +161,29 @@ impl Test {
         match exit_status(&checks) {
             Exit::Fine => Ok(()),
             exit => Err(Failure::silent(exit)),
+        }
+    }
+
+    /// Returns the result that keeps the command from passing although it has not tested `node`.
+    fn unused_node_check(&self, suite: &TestSuite, node: &str) -> CheckRecord {
+        let is_selected = self
+            .set
+            .iter()
+            .any(|option| option.split_once('=').is_some_and(|(_, value)| value == node));
+        let advice = if is_selected {
+            "--policy skips golden records, and applies only to an [[expect]] table without a `policy`".to_owned()
+        } else {
+            format!("select it with --policy {node}, or give it the name that a saved log has")
+        };
+        let seen = "no check ran under it".to_owned();
+        CheckRecord {
+            file: suite.path.display().to_string(),
+            line: None,
+            name: format!("the node {node} is used"),
+            verdict: CheckVerdict::Vacuous,
+            report: format!("seen      {seen}\nfix       {advice}\n"),
+            seen,
+            exact: None,
         }
     }
 

@@ -259,7 +259,7 @@ impl StudyCharts<'_> {
                 "With 95\u{a0}% confidence intervals. Crosses are exact values from theory."
             }
             _ if metrics::is_delivery_time(&spec.name) => {
-                "Delivered faxes only, with 95\u{a0}% confidence intervals."
+                "Without faxes that fail within the run, with 95\u{a0}% confidence intervals."
             }
             _ if spec.name.starts_with("jain.") => {
                 "1 is an even load. With 95\u{a0}% confidence intervals."

@@ -195,16 +195,14 @@ impl<'a> Duel<'a> {
         } } }
     }
 
-    /// Formats two means with the digits of the more precise one, so that they show their difference.
+    /// Formats two means as the table does, or with more digits if they would look the same.
     fn format_alike(&self, members: [Alternative; 2], metric: usize) -> [String; 2] {
-        let table = self.study.table;
-        let intervals =
-            members.iter().filter_map(|member| table.get(member.at(metric)).mean?.interval);
-        let narrowest =
-            intervals.filter(|interval| interval.low < interval.high).min_by(|first, second| {
-                (first.high - first.low).total_cmp(&(second.high - second.low))
-            });
-        members.map(|member| self.study.format_mean_like(member.at(metric), narrowest))
+        match members.map(|member| self.study.format_whole_run(member, metric)) {
+            [first, second] if first == second => {
+                members.map(|member| self.study.format_mean(member.at(metric)))
+            }
+            texts => texts,
+        }
     }
 
     fn tile_label(&self, metric: usize) -> String {

@@ -27,7 +27,7 @@ fn site(lines: u32, peak_hour: u32, extra_toml: &str) -> (Scenario, Criteria) {
     );
     let loaded = parse("site.toml", &text, &Overrides::default()).unwrap();
     let claims = vec![loaded.claim(BUSY_HOUR_TARGET).unwrap()];
-    let targets = Targets::new(claims, crate::sizing::cases::criteria::TargetOrigin::Default);
+    let targets = Targets::new(claims);
     let criteria = Criteria::new(&loaded.scenario, &targets, Period::WholeRun);
     (loaded.scenario, criteria)
 }

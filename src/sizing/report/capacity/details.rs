@@ -57,15 +57,6 @@ pub(crate) fn notes(plan: &CapacityPlan, situation: &SituationResult) -> Vec<Str
     if !hours.is_empty() {
         notes.push(format!("Service is worst {}.", join_with_and(&hours)));
     }
-    if situation.kind == SituationKind::Baseline
-        && !plan.busy_hours.is_empty()
-        && plan.averages_over_run
-    {
-        notes.push(
-            "Targets in the file, and those of `faxsim failover`, also hold in the peak hours."
-                .to_owned(),
-        );
-    }
     if !situation.milder_times.is_empty() {
         let times: Vec<_> =
             situation.milder_times.iter().map(|&time| clock.format_instant(time)).collect();
@@ -132,12 +123,10 @@ pub(crate) fn describe_windows(clock: RunClock, assessment: &Assessment) -> Stri
     if assessment.targets.iter().any(|result| result.is_in_outage) {
         windows.push("during the scenario\u{2019}s outages; the worst result is shown".to_owned());
     }
-    let limits = assessment.late_limits.as_ref().map(|limits| {
-        format!(
-            " A result is `late` after {}. Without a `deadline`, that includes any wait for `send-at` or `hours`.",
-            describe_late_limits(limits)
-        )
-    });
+    let limits = assessment
+        .late_limits
+        .as_ref()
+        .map(|limits| format!(" A fax is `late` after {}.", describe_late_limits(limits)));
     format!("Targets are evaluated {}.{}", windows.join(" and "), limits.unwrap_or_default())
 }
 

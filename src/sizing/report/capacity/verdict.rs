@@ -544,19 +544,6 @@ fn reduction_warnings(plan: &CapacityPlan) -> Vec<String> {
             warnings.push(describe_blind_spot(spot, &context));
         }
     }
-    for situation in plan
-        .situations
-        .iter()
-        .filter(|situation| situation.at_current_capacity.missed_peaks.is_empty())
-    {
-        let (clock, needed) =
-            (RunClock::for_plan(plan), situation.needed.min_sufficient.unwrap_or(plan.current));
-        let lead = format!("with {}, ", format_capacity(plan, needed));
-        let missed = situation.missed_peaks_if_changed.iter();
-        warnings.extend(
-            missed.filter_map(|result| describe_missed_peak(&lead, clock, &situation.kind, result)),
-        );
-    }
     warnings
 }
 
@@ -595,30 +582,7 @@ fn blind_spot_warnings(
     };
     let fault_warning =
         assessment.fault_warning.clone().filter(|_| *kind == SituationKind::Baseline);
-    let peaks = assessment
-        .missed_peaks
-        .iter()
-        .filter_map(|result| describe_missed_peak(lead, clock, kind, result));
-    peaks.chain(assessment.blind_spots.iter().map(sentence)).chain(fault_warning).collect()
-}
-
-fn describe_missed_peak(
-    lead: &str,
-    clock: RunClock,
-    kind: &SituationKind,
-    result: &TargetResult,
-) -> Option<String> {
-    let condition = if *kind == SituationKind::Baseline {
-        String::new()
-    } else {
-        describe_condition(clock, kind) + ", "
-    };
-    Some(format!(
-        "--target covers the whole run, but {lead}{condition}the peak hour {} misses it: {}. To size for the peak, \
-         put it in the file's `targets` instead.",
-        clock.format_window(result.window?),
-        result.result_against_target()?
-    ))
+    assessment.blind_spots.iter().map(sentence).chain(fault_warning).collect()
 }
 
 fn describe_blind_spot(BlindSpot { metric, fraction, .. }: &BlindSpot, context: &str) -> String {

@@ -105,14 +105,21 @@ impl Conclusions {
             }
         }
         verdicts.extend(single_point_sentence(findings));
-        if findings.verdict() != Some(TargetVerdict::No) && main.single_points().next().is_some() {
+        let names_loss =
+            findings.verdict() == Some(TargetVerdict::Yes) && describe_lost(main).is_some();
+        if findings.verdict() != Some(TargetVerdict::No)
+            && main.single_points().next().is_some()
+            && !names_loss
+        {
             verdicts.rotate_right(1);
         }
         verdicts.extend(batch_advice::sentences(findings.batch_advice.as_ref()));
         let mut figures = Vec::from_iter(describe_baseline_miss(findings));
         figures.push(describe_worst_failure(main, &under));
         let mut risks = Vec::from_iter(describe_fatal_pairs(main, &under));
-        risks.extend(describe_lost(main));
+        // Where the targets hold, the verdict has named the loss.
+        let loss = describe_lost(main).filter(|loss| !verdicts.concat().contains(loss));
+        risks.extend(loss.map(|loss| format!("If {loss}.")));
         risks.extend(
             main.failures.iter().find_map(|failure| describe_repair_hour(findings, failure)),
         );
@@ -229,7 +236,7 @@ fn describe_moved_numbers(policies: &[PolicyFindings]) -> Option<String> {
 pub(super) const MIN_NAMED_FAXES: f64 = 0.05;
 
 /// Gives the largest mean `count` with its failures, and counts the others that have such faxes. `states`
-/// complete the number, in the singular and the plural, as in "3 faxes are lost".
+/// complete the number, in the singular and the plural, as in "3 faxes are lost". The result follows an "if".
 fn describe_count(
     policy: &PolicyFindings,
     [singular, plural]: [&str; 2],
@@ -260,10 +267,10 @@ fn describe_count(
         [first, second] => format!("{} or {}", failure_title(first), failure_title(second)),
         _ => format!("{} or one of {} others", failure_title(&worst[0]), worst.len() - 1),
     };
-    Some(format!("If {subject} fails, {}{others}.", numbers::amount_of(mean, singular, plural)))
+    Some(format!("{subject} fails, {}{others}", numbers::amount_of(mean, singular, plural)))
 }
 
-/// Names the faxes that are lost, which no target need count.
+/// Names the faxes that are lost, which may be too few to miss a target.
 fn describe_lost(policy: &PolicyFindings) -> Option<String> {
     describe_count(policy, ["fax is lost", "faxes are lost"], |impact| impact.faxes.lost.value)
 }
@@ -278,7 +285,7 @@ fn describe_uncounted(policy: &PolicyFindings) -> Vec<String> {
         "faxes are not submitted, because their clients are down",
     ];
     let not_submitted = describe_count(policy, states, |impact| impact.not_submitted);
-    [unreadable, not_submitted].into_iter().flatten().collect()
+    [unreadable, not_submitted].into_iter().flatten().map(|harm| format!("If {harm}.")).collect()
 }
 
 /// Returns " under" and the name of `policy`, or nothing if there is no other.
@@ -307,9 +314,10 @@ fn target_sentence(policy: &PolicyFindings, under: &str) -> String {
         (Some(TargetVerdict::Undecided), None, None) => {
             format!("The targets are inconclusive{under} when nothing fails.")
         }
-        (Some(TargetVerdict::Yes), None, None) => {
-            format!("The targets hold{under} in every failure tried.")
-        }
+        (Some(TargetVerdict::Yes), None, None) => match describe_lost(policy) {
+            Some(loss) => format!("The targets hold{under} in every failure tried, but if {loss}."),
+            None => format!("The targets hold{under} in every failure tried."),
+        },
     }
 }
 

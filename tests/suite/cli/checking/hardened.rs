@@ -41,7 +41,7 @@ fn assert_passes(scenario: &str) {
 /// Adds `expectations` to `scenario` and asserts that `faxsim test` passes.
 #[track_caller]
 fn assert_meets(scenario: &str, expectations: &[&str]) {
-    assert_passes(&format!("{scenario}\n[[expect]]\nthat = {expectations:?}\n"));
+    assert_passes(&format!("{scenario}\n[[expect]]\nthat = {expectations:?}\nreplications = 1\n"));
 }
 
 #[test]

@@ -169,7 +169,7 @@ fn reruns_agree_with_runs_of_the_changed_scenario() {
     let healthy = TestDir::new(BACKLOG_SITE);
     let count_undelivered = |dir: &TestDir, command: &str| {
         let faxes = &dir.faxsim(&format!("{command} --json")).json()["faxes"];
-        faxes["failed"].as_u64().unwrap() + faxes["lost"].as_u64().unwrap()
+        ["rejected", "failed", "lost"].map(|name| faxes[name].as_u64().unwrap()).iter().sum::<u64>()
     };
     let (mut advised, mut rejected) = (0, 0);
     for (seed, policy) in (1..=quick_or_full(6, 24)).zip(POLICIES[1..4].iter().cycle()) {

@@ -111,7 +111,7 @@ fn slowdowns_fail_and_harmless_changes_pass() {
     ];
     for (edits, metric) in first_if_quick(1, cases) {
         let Some(dir) = project(edits) else { return };
-        let study = format!("compare office.toml --set restart.active=true --metric {METRICS}");
+        let study = format!("compare office.toml --metric {METRICS}");
         let saving = format!("{study} --policy new --replications 40 --out saved");
         assert_eq!(dir.run(saving.split(' ').chain(["--node", "new=python3 old.py"])).code, 0);
         let output = run(&dir, &format!("{study} --against saved --fail-if-worse"));
@@ -202,6 +202,12 @@ fn search_finds_an_incompatible_upgrade() {
 #[test]
 fn unused_node_that_is_selected_gets_other_advice() {
     let Some(dir) = project(&[]) else { return };
-    fs::write(dir.path("office.toml"), "[servers.fax]").unwrap();
+    let site = "servers.fax = {}
+traffic = [{ at = '0 s' }]
+[[expect]]
+that = 'lost == 0'
+policy = 'patent'";
+    fs::write(dir.path("office.toml"), site).unwrap();
     assert_result(&run(&dir, "test . --policy new"), 4, "--policy skips golden records");
+    assert_result(&run(&dir, "test ."), 4, "select it with --policy new");
 }

@@ -102,10 +102,7 @@ fn mean_is_checked_by_confidence_interval_and_names_worst_seed() {
     let text = dir.faxsim("test office.toml").expect_verdict(1);
     assert!(text.starts_with("ok    office.toml: offered > 10, mean of 10 runs: "), "{text}");
     let failure_report = text.split("\n\nFAIL ").nth(1).unwrap();
-    assert!(
-        failure_report.contains("\n  expected  offered > 500, the mean of 10 runs\n"),
-        "{text}"
-    );
+    assert!(failure_report.contains("\n  expected  offered > 500, mean of 10 runs\n"), "{text}");
     assert!(failure_report.contains(", 95 % interval "), "{text}");
     // The replay command reproduces the worst run.
     let worst = failure_report.lines().find_map(|line| line.strip_prefix("  worst     ")).unwrap();
@@ -122,7 +119,7 @@ fn mean_is_checked_by_confidence_interval_and_names_worst_seed() {
     let dir = TestDir::new(&with_expectations(&busy_office(), &[&inconclusive_expectation]));
     let text = dir.faxsim("test office.toml").expect_verdict(5);
     assert!(text.starts_with("NOT DECIDED  office.toml: "), "{text}");
-    assert!(text.contains("\n  fix       raise `replications`"), "{text}");
+    assert!(text.contains("\n  fix       set `replications` above 10"), "{text}");
     assert!(text.ends_with("\n1 not decided\n"), "{text}");
 }
 

@@ -13,9 +13,10 @@ use crate::support::size::quick_or_full;
 const DEAD_MODEM: &str = "policy = 'conventional'\nlength = '3 h'\nservers.fax.lines = 4\n\
     traffic = [{ rate = '60 /h' }]\nfaults = [{ part = 'fax.modem', at = '10 min' }]\n";
 
-/// Returns the result of `faxsim test` for `site` with one `claim`.
+/// Returns the result of `faxsim test` for `site` with one `claim`, in one run.
 fn check(site: &str, claim: &str) -> CommandOutput {
-    TestDir::new(&format!("{site}[[expect]]\nthat = '{claim}'\n")).faxsim("test office.toml")
+    TestDir::new(&format!("{site}[[expect]]\nthat = '{claim}'\nreplications = 1\n"))
+        .faxsim("test office.toml")
 }
 
 /// Returns the number with which the result of the first check starts.
@@ -26,9 +27,11 @@ fn seen_value(output: &CommandOutput) -> f64 {
 }
 
 #[test]
-fn stuck_faxes_fail_the_limits_on_service_and_leave_other_counts_alone() {
+fn stuck_faxes_fail_the_limits_on_service() {
     for claim in [
         "undelivered == 0",
+        "failed == 0",
+        "late == 0",
         "outgoing.undelivered <= 5",
         "delivery_time.p95 < 5 min",
         "delivery_time.max < 150 min",
@@ -37,10 +40,9 @@ fn stuck_faxes_fail_the_limits_on_service_and_leave_other_counts_alone() {
     ] {
         let output = check(DEAD_MODEM, claim);
         assert_eq!(output.code, 1, "{output:?}");
-        assert!(output.stdout.contains("unfinished faxes were followed"), "{output:?}");
     }
     for claim in
-        ["failed == 0", "lost <= 0", "in_flight > 100", "undelivered != 1", "delivered < 20"]
+        ["rejected == 0", "lost <= 0", "in_flight > 100", "undelivered != 1", "delivered < 20"]
     {
         check(DEAD_MODEM, claim).expect_success();
     }
@@ -90,7 +92,7 @@ fn batch_that_outlasts_the_runs_is_no_tie() {
     let text = dir
         .faxsim("compare office.toml --policy conventional --vary fax.lines=1,2 --replications 3")
         .stdout;
-    assert!(text.starts_with("The runs end too early"), "{text}");
+    assert!(text.contains("fax.lines=2 is best"), "{text}");
 }
 
 #[test]
@@ -118,7 +120,7 @@ fn passing_time_says_if_it_leaves_out_many_failed_faxes() {
              facsimiles.remote = {{ lines = 99, busy = {busy} }}\ntraffic = [{{ rate = '60 /h' }}]\n"
         );
         let text = check(&site, "delivery_time.p95 < 10 min").expect_success();
-        assert_eq!(text.contains("this leaves out"), is_noted, "{text}");
+        assert_eq!(text.contains("% of the faxes were not delivered"), is_noted, "{text}");
     }
 }
 
@@ -215,10 +217,20 @@ fn test_and_plan_measure_a_limit_alike() {
                 assert!(tested.stdout.contains("most faxes never arrive"), "{planned}\n{tested:?}");
                 continue;
             };
+            if tested.stdout.contains("most faxes never arrive") {
+                assert_eq!(planned["verdict"], "missed");
+                continue;
+            }
             let line = tested.stdout.lines().next().unwrap();
             let seen = line.split("runs: ").nth(1).unwrap().split([' ', ',']).next().unwrap();
             let scale = if claim.ends_with('%') { 100.0 } else { 1.0 };
             let seen = seen.parse::<f64>().unwrap() / scale;
+            if !planned["window_s"].is_null() {
+                // The plan shows a peak hour or an outage only if that is worse than the whole run.
+                let excess = if claim.contains('<') { value - seen } else { seen - value };
+                assert!(excess > -0.001, "{claim}: {seen}, but {planned}\n{site}");
+                continue;
+            }
             assert!((seen - value).abs() < 0.001, "{claim}: {seen}, not {value}\n{site}");
         }
     }

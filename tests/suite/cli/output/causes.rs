@@ -40,13 +40,13 @@ fn harmless_crash_is_not_blamed_for_a_small_trunk_in_any_output() {
     let dir = fixture("small-trunk");
     let found = run(&dir, "");
     assert_eq!(causes(&found), ["channels", "lines+channels"]);
-    let (harm, failed) = (&found["harms"][0], &found["faxes"]["failed"]);
+    let (harm, failed) = (&found["harms"][0], &found["faxes"]["rejected"]);
     assert_eq!(
         json!([harm["count"], harm["tested"], harm["failed_part"], harm["full_part"]]),
         json!([failed, true, null, "sip"])
     );
     let [ample, healthy] = ["sip.channels=192", "faults=[]"]
-        .map(|set| run(&dir, &format!("--causes none --set {set}"))["faxes"]["failed"].clone());
+        .map(|set| run(&dir, &format!("--causes none --set {set}"))["faxes"]["rejected"].clone());
     let text = dir.faxsim("run office.toml --report out").stdout;
     let [page, data] = ["out/index.html", "out/causes.csv"]
         .map(|file| fs::read_to_string(dir.path(file)).unwrap());

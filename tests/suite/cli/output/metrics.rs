@@ -85,9 +85,8 @@ fn undelivered_document_counts_as_not_in_time() {
     let metrics_override =
         "study.metrics=['outgoing.within(61 min)', 'within(7260 s)', 'within(3 h)']";
     let names = ["outgoing.within(61 min)", "within(121 min)", "within(3 h)", "within(1 min)"];
-    // `within(3 h)` has no value, because the run ends less than three hours after the faxes are
-    // submitted.
-    assert_eq!(metric_values(TEN_CALLS, &[metrics_override], names), ["0.1", "0.2", "", "0"]);
+    // The third fax is followed beyond the end of the run, but arrives just too late.
+    assert_eq!(metric_values(TEN_CALLS, &[metrics_override], names), ["0.1", "0.2", "0.2", "0"]);
     // Without a queue, every fax has an outcome by then.
     assert_eq!(
         metric_values(TEN_CALLS, &[metrics_override, "s.waiting-room=0"], names),
@@ -98,9 +97,9 @@ fn undelivered_document_counts_as_not_in_time() {
 #[test]
 fn incoming_fax_is_in_time_once_durably_stored() {
     let names = ["incoming.delivered", "incoming.within(1 min)", "outgoing.within(1 min)"];
-    // The incoming fax is stored at about minute 10. It is not read before the end of the run, so
-    // it is in time but not yet `delivered`.
-    assert_eq!(metric_values(OFFICE, &["pc52.read-after=1 h"], names), ["0", "1", "1"]);
+    // The incoming fax is stored at about minute 10. It is in time although it is read an hour later,
+    // unless it is lost before that.
+    assert_eq!(metric_values(OFFICE, &["pc52.read-after=1 h"], names), ["1", "1", "1"]);
     let with_crash = format!("{OFFICE}[[faults]]\npart = \"server14\"\nat = \"15 min\"\n");
     assert_eq!(metric_values(&with_crash, &["pc52.read-after=1 h"], names), ["0", "0", "1"]);
 }
@@ -285,5 +284,5 @@ fn values_are_printed_precisely_enough_to_compare_with_limits() {
     let dir =
         TestDir::new(&format!("{TEN_CALLS}[[expect]]\nthat = \"within(61 min) > 10.00001 %\"\n"));
     let output = dir.faxsim("test office.toml");
-    assert!(output.stdout.contains("\n  seen      10 %;"), "{output:?}");
+    assert!(output.stdout.contains("\n  seen      10 %\n"), "{output:?}");
 }

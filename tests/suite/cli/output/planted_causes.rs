@@ -122,7 +122,8 @@ fn harmed(run: &Value, effect: Option<&Value>) -> i64 {
     let mut count = 0;
     for harm in items(&run["harms"]) {
         let kind = harm["kind"].as_str().unwrap();
-        let kind = if ["lost", "failed"].contains(&kind) { "undelivered" } else { kind };
+        let kind =
+            if ["lost", "failed", "rejected"].contains(&kind) { "undelivered" } else { kind };
         if effect
             .is_none_or(|effect| effect["harm"] == kind && effect["direction"] == harm["direction"])
         {

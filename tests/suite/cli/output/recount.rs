@@ -141,7 +141,8 @@ impl JobRow {
     fn harm(&self) -> Option<&'static str> {
         match &*self.outcome {
             "lost" => Some("lost"),
-            _ if self.has_failed() => Some("failed"),
+            "refused" => Some("rejected"),
+            "abandoned" => Some("failed"),
             _ => (self.delivered_at_s().unwrap_or(LENGTH_S) - self.due_s > LATE_AFTER_S)
                 .then_some("late"),
         }
@@ -188,12 +189,12 @@ fn check_run_counts(seed: u64) -> bool {
     let in_flight = |is_stored| {
         count(&|job| job.outcome == "in_flight" && job.delivered_at_s().is_some() == is_stored)
     };
-    let [lost, failed, late] =
-        ["lost", "failed", "late"].map(|harm| count(&|job| job.harm() == Some(harm)));
+    let [lost, rejected, failed, late] =
+        ["lost", "rejected", "failed", "late"].map(|harm| count(&|job| job.harm() == Some(harm)));
     let faxes = &findings["faxes"];
     let recounted = json!({
         "offered": jobs.len(), "delivered": count(&|job| job.outcome == "delivered"), "unread": in_flight(true),
-        "under_way": in_flight(false), "lost": lost, "failed": failed, "late": late,
+        "under_way": in_flight(false), "lost": lost, "rejected": rejected, "failed": failed, "late": late,
         // `jobs.csv` has one row per fax however often it is delivered, so duplicates cannot be
         // recounted.
         "duplicates": faxes["duplicates"], "duplicate_results": faxes["duplicate_results"],

@@ -184,21 +184,21 @@ fn fit(calls: &[Call], direction: &str) -> (TestDir, String) {
     (dir, model)
 }
 
-/// Returns the lines that `faxsim plan` gives for 1 % blocking, and whether it warns.
+/// Returns the lines that `faxsim plan` gives for 1 % blocking over the whole run, and whether it warns.
+/// `options` start with the file.
 ///
-/// A missed peak hour is another question than the blocking of the whole run. That warning neither doubts a
-/// right answer nor excuses a wrong one.
+/// The target is a count, because a percentage would also have to hold in each peak hour.
 fn plan(dir: &TestDir, options: &str) -> (usize, bool) {
-    let arguments = ["plan", "--target", "blocked < 1 %"];
-    let output = dir.run(arguments.into_iter().chain(options.split_whitespace()));
+    let file = options.split_whitespace().next().unwrap();
+    let study =
+        format!("compare {file} --policy conventional --metric offered --replications 40 --json");
+    let offered = dir.faxsim(&study).json()["found"][0]["mean"].as_f64().unwrap();
+    let target = format!("undelivered < {}", offered / 100.0);
+    let output =
+        dir.run(["plan", "--target", &target].into_iter().chain(options.split_whitespace()));
     let answer = output.stdout.split_once("lines = ").unwrap_or_else(|| panic!("{output:?}")).1;
     let digits = answer.split(|c: char| !c.is_ascii_digit()).next().unwrap();
-    let text = super::without_inference(&output.stdout);
-    let mut warnings = text.lines().filter_map(|line| line.strip_prefix("Warning: "));
-    (
-        digits.parse().unwrap(),
-        warnings.any(|warning| !warning.starts_with("--target covers the whole run")),
-    )
+    (digits.parse().unwrap(), super::without_inference(&output.stdout).contains("Warning: "))
 }
 
 const SIZE_INCOMING: &str = "model.toml --set traffic.1.redials=0 --choose server1.lines=1..60";

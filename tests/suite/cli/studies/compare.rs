@@ -78,7 +78,7 @@ fn headline_names_better_policy_only_if_significant() {
         ),
         (
             format!("--policy seed --replications 3 --vary load=1,3 {metric}"),
-            "delivery time: 36 s for load=3, against 32.4 s for load=1.",
+            "delivery time: 35.5 s for load=3, against 32.4 s for load=1.",
         ),
         (
             format!("--policy seed --replications 3 {metric}"),
@@ -321,8 +321,8 @@ fn unrelated_output_folder_is_not_overwritten() {
     let study = "compare office.toml --policy seed --replications 2 --metric late";
     fs::create_dir(dir.path("mine")).unwrap();
     fs::File::create(dir.path("mine/notes")).unwrap().write_all(b"mine").unwrap();
-    let stderr = dir.faxsim(&format!("{study} --out mine")).expect_error(2);
-    assert_eq!(stderr, "error: mine is not empty and holds no study; choose another folder\n");
+    dir.faxsim(&format!("{study} --out mine")).expect_success();
+    assert_eq!(fs::read_to_string(dir.path("mine/notes")).unwrap(), "mine");
     dir.faxsim(&format!("{study} --out out")).expect_success();
     for (options, difference) in [
         ("--policy seed --metric late --set server14.lines=2", "different variations"),

@@ -36,7 +36,9 @@ pub(super) fn page(dir: &TestDir) -> String {
 #[test]
 fn headline_names_the_winner_and_its_advantage_in_either_order() {
     for policies in ["conventional,patent", "patent,conventional"] {
-        for (rate, advantage) in [(75, "delivers faxes sooner"), (200, "delivers more faxes")] {
+        for (rate, advantage) in
+            [(75, "delivers faxes sooner"), (200, "delivers more faxes on time")]
+        {
             let dir = TestDir::new(&one_busy_server(rate));
             dir.faxsim(&format!(
                 "compare office.toml --policy {policies} --replications 20 --report study"

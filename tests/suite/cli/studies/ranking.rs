@@ -64,7 +64,8 @@ fn headline_says_if_the_leader_in_a_named_metric_delivers_fewer_faxes() {
 
 /// One of two modems dies, and the run ends before any fax is late or has failed.
 const DEAD_MODEM: &str = "length = '30 min'\nservers.s = { count = 2, lines = 6 }\n\
-    traffic = [{ rate = '120 /h' }]\nfaults = [{ part = 's1.modem', at = '5 min' }]\n";
+    traffic = [{ stages = [{ at = '0 s', rate = '120 /h' }, { at = '20 min', rate = '0 /h' }], expires-after = '9 min' }]\n\
+    faults = [{ part = 's1.modem', at = '5 min' }]\n";
 
 /// Returns the field `name` of each of `rows`.
 fn texts<'j>(rows: &'j Json, name: &str) -> Vec<&'j str> {
@@ -72,7 +73,7 @@ fn texts<'j>(rows: &'j Json, name: &str) -> Vec<&'j str> {
 }
 
 #[test]
-fn stuck_faxes_put_a_policy_last_and_its_times_are_marked() {
+fn expired_faxes_put_a_policy_last_and_its_times_are_marked() {
     let dir = TestDir::new(DEAD_MODEM);
     let study = dir
         .faxsim("compare office.toml --policy conventional,hardened --replications 20 --json")
@@ -150,13 +151,13 @@ fn lines_for_callers_or_a_priority_beat_a_faster_batch() {
 }
 
 #[test]
-fn time_is_not_better_for_an_outage_that_outlasts_the_run() {
+fn time_is_worse_for_an_outage_that_outlasts_the_run() {
     let dir = TestDir::new(
         "policy = 'conventional'\nlength = '4 h'\nservers.s = { count = 2, lines = 4 }\n\
          traffic = [{ rate = '120 /h' }]\nfaults = [{ part = 's1', at = '1 h', repair-after = '1 h' }]\n",
     );
     for (repairs, verdict) in
-        [("40min,3h", "less"), ("3h,40min", "more"), ("40min,10min", "better")]
+        [("40min,3h", "worse"), ("3h,40min", "better"), ("40min,10min", "better")]
     {
         let command = format!(
             "compare office.toml --policy conventional --vary fault1.repair-after={repairs} \
@@ -167,7 +168,7 @@ fn time_is_not_better_for_an_outage_that_outlasts_the_run() {
         let differences = fs::read_to_string(dir.path("study/differences.csv")).unwrap();
         assert!(differences.contains(&format!(",{verdict},")), "{differences}");
         let chart = fs::read_to_string(dir.path("study/01-delivery_time.p95-means.svg")).unwrap();
-        assert_eq!(chart.contains("* leaves out"), verdict != "better");
+        assert!(!chart.contains("* leaves out"));
     }
 }
 

@@ -21,7 +21,8 @@ fn only_a_worse_alternative_fails() {
         ("office.toml --vary load=1,3 --policy conventional,patent", 0, "than conventional"),
         ("office.toml --vary load=1,3 --policy patent", 4, "nothing to judge"),
         ("office.toml small.toml --metric offered", 4, "nothing to judge"),
-        ("office.toml dead.toml --metric delivery_time.p95", 4, "dead.toml cannot be compared"),
+        ("office.toml dead.toml --metric delivery_time.p95", 1, "dead.toml is clearly worse"),
+        ("office.toml dead.toml --metric calls.busy", 4, "dead.toml cannot be compared"),
         ("office.toml dead.toml", 1, "in delivered.share"),
     ] {
         let output = dir.faxsim(&format!("compare {options} --replications 20 --fail-if-worse"));

@@ -109,7 +109,8 @@ fn baseline_that_does_not_fit_is_refused() {
     fs::copy(dir.path("office.toml"), dir.path("copy.toml")).unwrap();
     let saved = contents(&dir, "saved");
     for (options, reason) in [
-        ("--against missing", "has no baseline"),
+        ("--against missing", "no such folder"),
+        ("--against .", "has no baseline"),
         ("--against saved --set load=2", "differs from the saved one"),
         ("--against saved --set s1.lines=3", "differs from the saved one"),
         ("--against saved --batches 2", "differs from the saved one"),

@@ -237,7 +237,7 @@ fn reach_of_a_hung_modem_or_an_idle_dead_end_follows_the_load() {
              terminals.pc = {{ server = \"a\", number = \"main\" }}\n[documents.letter]\n\
              pages = [\"itu1\"]\nholding-time = \"2 min\"\n[[traffic]]\nfrom = \"remote\"\n\
              rate = \"{rate} /h\"\nredials = 0\n[hunt-groups.main]\nservers = [\"a\", \"b\"]\n{}\n",
-            2_000 / rate,
+            8_000 / rate,
             keys[seed as usize % 3],
         );
         let metrics = run(&text);

@@ -36,8 +36,10 @@ fn a_trunk_that_drops_every_call_stops_the_service_unless_it_overflows() {
             let carried = metrics.get("first.calls.carried") + metrics.get("second.calls.carried");
             let in_progress = metrics.get("calls.made") - carried;
             assert!((0.0..=8.0).contains(&in_progress), "{in_progress}");
-            let ended = metrics.get("offered") - metrics.get("in_flight");
-            assert_eq!(metrics.get("undelivered"), ended - metrics.get("delivered"));
+            assert_eq!(
+                metrics.get("undelivered"),
+                metrics.get("offered") - metrics.get("delivered")
+            );
             assert_eq!(metrics.get("undelivered"), metrics.get("outgoing.undelivered"));
         }
     }

@@ -46,7 +46,7 @@ fn a_client_that_stays_down_submits_and_reads_nothing() {
         ];
         let metrics = ["offered", "not_submitted", "delivered"];
         assert_eq!(metrics.map(|name| count(POWER_CUT, &set, name)), [8, 0, 8], "{policy}");
-        set.push("cut.repair-after=1 d");
+        set.push("cut.repair-after=100 d");
         assert_eq!(metrics.map(|name| count(POWER_CUT, &set, name)), [3, 5, 0], "{policy}");
     }
 }

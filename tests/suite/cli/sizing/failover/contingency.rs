@@ -155,7 +155,7 @@ fn replay_commands_reproduce_the_counts() {
                 command.replace("--seed 1", seed).replacen("faxsim", "\"$0\"", 1) + " --json";
             let mut shell = dir.command_for("sh", ["-c", &script, programs::faxsim_path()]);
             let faxes = &CommandOutput::from(shell.output().unwrap()).json()["faxes"];
-            number(&faxes["failed"]) + number(&faxes["lost"])
+            number(&faxes["rejected"]) + number(&faxes["failed"]) + number(&faxes["lost"])
         });
         let expected = number(&failure["missed"]) + number(&findings["baseline"]["missed"]);
         assert!((f64::midpoint(missed[0], missed[1]) - expected).abs() < 1e-6, "{command}");

@@ -15,6 +15,9 @@ use crate::cli::{CommandOutput, TestDir};
 use crate::support::repository;
 use crate::support::size::quick_or_full;
 
+/// The target that lines can meet. The unread faxes on a server that stays down miss another one.
+const ANSWERED: &str = "calls.incoming.answered >= 99 %";
+
 /// Creates a test directory with the failover fixture `name` as `office.toml`.
 fn fixture_dir(name: &str) -> TestDir {
     let path = repository().join(format!("tests/fixtures/failover/{name}.toml"));
@@ -130,7 +133,7 @@ fn failover_is_recommended_when_callers_dial_a_dead_server() {
     let remedied = &plan_situations(
         &fixture_dir("no-failover"),
         &["server down at 08:15"],
-        &["--set", "failover=true", "--replications", runs],
+        &["--set", "failover=true", "--target", ANSWERED, "--replications", runs],
     )[1];
     assert_eq!(remedied["verdict"], "met");
 }
@@ -178,8 +181,11 @@ fn counts_come_from_the_worst_case() {
 
 #[test]
 fn unread_faxes_and_headroom_are_reported_per_situation() {
-    let results =
-        plan_situations(&fixture_dir("four-servers"), &["fax1 down"], &["--replications", "200"]);
+    let results = plan_situations(
+        &fixture_dir("four-servers"),
+        &["fax1 down"],
+        &["--replications", "200", "--target", ANSWERED],
+    );
     let counts = &results[1]["counts"];
     // Three of the four servers remain, with 18 lines for 10 erlangs. The expected count is the
     // 1,125 calls during the outage times B(18, 10), plus five calls that are cut off.
@@ -302,7 +308,7 @@ fn a_short_outage_is_not_blamed_for_hours_of_blocked_callers() {
     // Twenty callers arrive during the two-minute outage. Their redials cause a few more callers to
     // be blocked.
     assert!(
-        json["faxes"]["failed"].as_u64() > Some(1_000) && (1..100).contains(&blamed_on_outage),
+        json["faxes"]["rejected"].as_u64() > Some(1_000) && (1..100).contains(&blamed_on_outage),
         "{blamed_on_outage}"
     );
 }

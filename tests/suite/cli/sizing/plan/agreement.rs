@@ -351,7 +351,7 @@ fn lines_and_channels_are_sized_together() {
          servers.fax = { count = 2, lines = 10 }\n\
          trunks.east = { channels = 10, servers = ['fax1'] }\ntrunks.west = { channels = 10, servers = ['fax2'] }\n\
          failure-domains.centre.parts = ['fax1', 'east']\nhunt-groups.main.servers = ['fax']\n\
-         terminals.desk = { server = 'fax2', number = 'main' }\n\
+         terminals.desk = { server = 'fax2', number = 'main', read-after = '10 s' }\n\
          documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
          traffic = [{ from = 'remote', rate = '300 /h', redials = 0 }]",
     );
@@ -501,8 +501,7 @@ fn upper_end_of_a_range_does_not_hide_the_answer() {
     );
     let targets =
         "--target=calls.incoming.answered >= 99 %;--target=outgoing.within(45 min) >= 95 %";
-    let rejecting = "--set=sip.channels=12;--set=sip.when-full=busy;--choose=tx.lines=1..";
-    let runs = quick_or_full(10, 30);
+    let rejecting = "--set=sip.channels=15;--set=sip.when-full=busy;--choose=tx.lines=1..";
     for (range, ends) in first_if_quick(
         1,
         [
@@ -511,7 +510,7 @@ fn upper_end_of_a_range_does_not_hide_the_answer() {
         ],
     ) {
         let [narrow, wide] = ends.map(|end| {
-            let options = format!("{targets};--replications={runs};--json;{range}{end}");
+            let options = format!("{targets};--replications=30;--json;{range}{end}");
             run(&dir, "plan", &options).json()["search"]["enough"].clone()
         });
         assert!(!narrow.is_null() && narrow == wide, "{range}: {narrow}, {wide}");

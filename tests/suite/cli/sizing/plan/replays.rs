@@ -67,7 +67,7 @@ fn generated_replay_uses_the_clients_and_fax_machines_that_it_declares() {
     fs::write(dir.path("calls.csv"), log).unwrap();
     dir.faxsim("new site.toml --replay --from-log calls.csv");
     for (set, delivered) in
-        [("others.busy=0", 20), ("others.busy=1", 10), ("clients-of-server1.read-after=1d", 10)]
+        [("others.busy=0", 20), ("others.busy=1", 10), ("clients-of-server1.read-after=9d", 10)]
     {
         let run =
             dir.faxsim(&format!("run site.toml --set server1.lines=20 --set {set} --json")).json();

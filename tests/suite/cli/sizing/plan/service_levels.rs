@@ -182,7 +182,7 @@ fn a_target_on_a_source_is_judged_when_that_source_sends() {
 }
 
 #[test]
-fn targets_of_the_file_hold_in_the_peak_and_those_of_the_command_warn() {
+fn targets_of_the_file_and_of_the_command_hold_in_the_peak() {
     let (target, command) = (
         "calls.incoming.answered >= 99 %",
         ["plan", "office.toml", "--json", "--choose", "fax.lines=3..9"],
@@ -193,11 +193,7 @@ fn targets_of_the_file_hold_in_the_peak_and_those_of_the_command_warn() {
         TestDir::new(SHORT_PEAK).run(command.into_iter().chain(["--target", target])).json();
     // Erlang B for 1.875 erlangs: 3.0 % with five lines, 0.93 % with six, and 0.25 % with seven.
     assert!(["6", "7"].contains(&of_file["search"]["enough"].as_str().unwrap()), "{of_file}");
-    assert_eq!(of_command["search"]["enough"], "5");
-    assert!(
-        of_command["warnings"].to_string().contains("peak hour from 10:00 to 11:00 misses"),
-        "{of_command}"
-    );
+    assert_eq!(of_command["search"], of_file["search"]);
 }
 
 #[test]

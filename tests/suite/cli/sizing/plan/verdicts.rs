@@ -134,12 +134,12 @@ fn short_run_counts_the_faxes_of_an_outage_like_a_long_one() {
 }
 
 #[test]
-fn stuck_faxes_count_as_undelivered_and_late() {
+fn stuck_faxes_count_as_undelivered_and_without_a_result() {
     let dir = TestDir::new(
         "rules = 'conventional'\nlength = '2 h'\nservers.fax.lines = 2\n\
          traffic = [{ at = ['10 min', '70 min', '90 min', '119 min'] }]",
     );
-    let options = "--also=fax down at 01:00;--target=undelivered < 1;--target=late < 1;--target=in_flight < 1";
+    let options = "--also=fax down at 01:00;--target=undelivered < 1;--target=late_results < 1;--target=in_flight < 1";
     for target in json(&dir, "plan", options)["situations"][1]["targets"].as_array().unwrap() {
         assert!(target["mean"] == 3.0 && target["verdict"] == "missed", "{target}");
     }

@@ -54,7 +54,7 @@ fn plan_keeps_the_channels_that_voice_needs_in_its_own_busy_hour() {
 }
 
 #[test]
-fn voice_decides_neither_an_outage_nor_the_targets_of_a_command() {
+fn voice_decides_no_outage_but_joins_the_targets_of_a_command() {
     let dir = TestDir::new(&(phones(4, "'6 erlang'") + "trunks.spare.channels = 4\n"));
     assert_eq!(dir.faxsim("failover office.toml --part spare --target undelivered<1").code, 0);
     let failover = dir.faxsim("failover office.toml --part pri --json").stdout;
@@ -66,7 +66,7 @@ fn voice_decides_neither_an_outage_nor_the_targets_of_a_command() {
     assert!(plan["situations"][1]["targets"][1]["verdict"].is_null(), "{plan}");
 
     let text = dir.faxsim("plan office.toml --replications 20 --target undelivered<1").stdout;
-    assert!(text.contains("are enough") && text.contains("do not count voice calls"), "{text}");
+    assert!(text.contains("are too few") && text.contains("voice calls not blocked"), "{text}");
 }
 
 #[test]

@@ -1,0 +1,301 @@
+//! Evaluates a claim about a metric, such as `lost == 0`, in as many runs as it needs.
+
+use super::cases::{CheckSpec, TestSuite};
+use super::culprit::FailedRun;
+use super::evaluate::{CaseResult, replay_command};
+use super::fax_account::FaxAccount;
+use super::runs::{RunOutput, RunOutputs, seeds};
+use super::sampling::{RUN_COUNTS, Sampling};
+use super::{Host, TestError, violations};
+use crate::record::metrics::{UNTRIGGERED_FAULTS, with_preferred_names};
+use crate::record::verdict::{CheckVerdict, ExactComparison};
+use crate::report::busy_calls::CallMetricNames;
+use crate::report::format;
+use crate::scenario::{Comparison, Expectation, MetricClaim, Scenario};
+use crate::statistics::interval::{Interval, MeanEstimate};
+use crate::verify::expect::{self, Evaluation};
+
+/// Evaluates the claim `spec` of a suite, which has this index in `outputs`. Adds runs if it needs them.
+pub(super) fn check(
+    host: &dyn Host,
+    (suite_index, suite): (usize, &TestSuite),
+    spec: CheckSpec,
+    outputs: &mut RunOutputs,
+) -> Result<CaseResult, TestError> {
+    let expectation = &suite.scenario(None).expect[spec.expectation];
+    let claim = &expectation.that[spec.claim];
+    let sampling = match spec.replications {
+        None if outputs.get(suite_index, spec.variant, None).is_random => {
+            Sampling::of_random_scenario(claim)
+        }
+        None | Some(1) => Sampling::OneRun,
+        Some(_) => Sampling::of_replications(claim),
+    };
+    let check = ClaimCheck { host, suite, spec, expectation, claim, sampling };
+    if spec.replications.is_some() || sampling == Sampling::OneRun {
+        let output_for_seed = |seed| outputs.get(suite_index, spec.variant, seed);
+        let runs: Vec<_> = seeds(spec.replications).into_iter().map(output_for_seed).collect();
+        return check.result(&runs);
+    }
+    let mut decisive_count = 0;
+    for count in RUN_COUNTS {
+        decisive_count = count;
+        let runs = outputs.sample(host, (suite_index, suite), spec.variant, count)?;
+        if runs.iter().any(|run| run.has_crashed)
+            || check.evaluate(&runs).verdict != CheckVerdict::Undecided
+        {
+            break;
+        }
+    }
+    check.result(&outputs.sample(host, (suite_index, suite), spec.variant, decisive_count)?)
+}
+
+struct ClaimCheck<'c> {
+    host: &'c dyn Host,
+    suite: &'c TestSuite,
+    spec: CheckSpec,
+    expectation: &'c Expectation,
+    claim: &'c MetricClaim,
+    sampling: Sampling,
+}
+
+impl ClaimCheck<'_> {
+    fn scenario(&self) -> &Scenario {
+        self.suite.scenario(self.spec.variant)
+    }
+
+    fn is_exact_comparison(&self) -> bool {
+        self.claim.comparison == Comparison::Agrees
+    }
+
+    fn max_half_width(&self) -> f64 {
+        expect::max_half_width(self.claim, self.expectation.within)
+    }
+
+    fn account(&self, runs: &[&RunOutput]) -> FaxAccount {
+        FaxAccount::total(runs.iter().filter_map(|output| output.account(self.spec)))
+    }
+
+    fn evaluate(&self, runs: &[&RunOutput]) -> Evaluation {
+        let Self { spec, claim, .. } = *self;
+        let mut values: Vec<_> =
+            runs.iter().filter_map(|output| Some((output.seed, output.value(spec)?))).collect();
+        if self.scenario().is_scripted() && values.iter().all(|(_, run)| *run == values[0].1) {
+            // The runs repeat each other, so their calls are no sample.
+            for (_, run) in &mut values {
+                run.weight = None;
+            }
+        }
+        let mut evaluation = if self.is_exact_comparison() {
+            let allowance = self.expectation.allowance.unwrap_or(0.0);
+            let max_half_width = spec.limits_interval_width.then(|| self.max_half_width());
+            expect::evaluate_pooled_agreement(claim, allowance, max_half_width, &values)
+        } else {
+            expect::evaluate_pooled(claim, self.sampling == Sampling::Mean, &values)
+        };
+        if self.account(runs).are_most_undelivered() {
+            evaluation.verdict = CheckVerdict::Failed;
+        }
+        evaluation
+    }
+
+    /// Returns the failure for the first of `runs` in which the protocol has crashed, or has broken an invariant
+    /// that no other check reports. That is so in the runs that a claim has added.
+    fn find_violation(&self, runs: &[&RunOutput]) -> Result<Option<CaseResult>, TestError> {
+        for (position, run) in runs.iter().enumerate() {
+            let is_added = self.spec.replications.is_none() && position > 0;
+            let seed = (is_added || self.spec.replications > Some(1)).then_some(run.seed);
+            if let Some(checked) = run.checked.as_ref().filter(|_| run.has_crashed || is_added)
+                && let Some(failure) = violations::in_scenario(
+                    self.suite,
+                    self.spec.variant,
+                    seed,
+                    &checked.trial.result,
+                )?
+            {
+                return Ok(Some(failure));
+            }
+        }
+        Ok(None)
+    }
+
+    fn result(&self, runs: &[&RunOutput]) -> Result<CaseResult, TestError> {
+        if let Some(failure) = self.find_violation(runs)? {
+            return Ok(failure);
+        }
+        let Self { host, suite, spec, claim, .. } = *self;
+        let evaluation = self.evaluate(runs);
+        let summary = self.summary(&evaluation, runs);
+        let worst = evaluation.worst.filter(|_| self.sampling != Sampling::OneRun);
+        let worst_seed = worst.map(|(seed, _)| seed);
+        let mut report = self.report(&summary, evaluation.verdict, worst, runs.len());
+        let mut culprit = None;
+        if let (CheckVerdict::Failed, Some((_, value))) = (evaluation.verdict, evaluation.worst) {
+            let failed_run = FailedRun { host, suite, variant: spec.variant, seed: worst_seed };
+            if let Some(job) = failed_run.find_culprit(claim, value)? {
+                report += &failed_run.format_story(job)?;
+                culprit = Some((spec.variant, worst_seed, job));
+            }
+        }
+        // The allowance is how far the exact value may lie outside the confidence interval.
+        let allowance = self.expectation.allowance.unwrap_or(0.0) * claim.limit;
+        let exact = evaluation.mean.and_then(|MeanEstimate { value: mean, interval, .. }| {
+            let Interval { low, high } = interval?;
+            Some(ExactComparison { value: claim.limit, mean, low, high, allowance })
+        });
+        let result = CaseResult {
+            agreement: evaluation.agreement.zip(exact),
+            culprit,
+            ..CaseResult::new(evaluation.verdict, summary, report)
+        };
+        // A claim about the faults that never happen expects them.
+        Ok(if claim.measure == UNTRIGGERED_FAULTS {
+            result
+        } else {
+            result.requiring_faults(self.scenario(), runs)
+        })
+    }
+
+    /// Describes what was seen, in one line.
+    fn summary(&self, evaluation: &Evaluation, runs: &[&RunOutput]) -> String {
+        let claim = self.claim;
+        let mut summary = match (evaluation.mean, self.sampling) {
+            (Some(mean), Sampling::OneRun) => format_value(claim, mean.value),
+            (Some(_), Sampling::EachRun) => self.describe_each_run(evaluation, runs),
+            (Some(mean), Sampling::Mean) => {
+                let text = format_mean(claim, mean) + format::per_run_note(&claim.measure);
+                // Otherwise the name of the check has the number of runs.
+                match self.spec.replications {
+                    None => text + &self.sampling.describe(runs.len()),
+                    Some(_) => text,
+                }
+            }
+            (None, _) if !runs.iter().any(|output| output.has_jobs) => {
+                "no faxes were submitted".to_owned()
+            }
+            (None, _) => format!("{} has no value", claim.measure),
+        };
+        summary.extend(self.account(runs).note().map(|note| format!("; {note}")));
+        summary.extend(busy_calls_note(claim, self.scenario(), self.spec, runs));
+        summary.extend(claim.triviality_error().map(|reason| format!(" (warning: {reason})")));
+        summary
+    }
+
+    fn describe_each_run(&self, evaluation: &Evaluation, runs: &[&RunOutput]) -> String {
+        let Self { claim, spec, .. } = *self;
+        let (_, worst) = evaluation.worst.expect("a run has a value");
+        let values: Vec<_> = runs.iter().filter_map(|run| Some(run.value(spec)?.value)).collect();
+        let misses = values.iter().filter(|&&value| !claim.comparison.holds(value, claim.limit));
+        let (worst_text, count) = (format_value(claim, worst), runs.len());
+        if values.len() == count && values.iter().all(|value| value.total_cmp(&worst).is_eq()) {
+            return format!("{worst_text} in each of {count} runs");
+        }
+        match misses.count() {
+            0 => format!("{worst_text} in the worst of {count} runs"),
+            failing => format!("{worst_text} in the worst of {count} runs; missed in {failing}"),
+        }
+    }
+
+    /// Returns the lines that say what was expected and seen in `count` runs, and how to repeat the `worst`.
+    fn report(
+        &self,
+        summary: &str,
+        verdict: CheckVerdict,
+        worst: Option<(u64, f64)>,
+        count: usize,
+    ) -> String {
+        let Self { suite, claim, .. } = *self;
+        let options = suite.options(self.spec.variant);
+        let policy = options.iter().find_map(|option| option.strip_prefix("rules="));
+        let policy_text = policy
+            .map_or(String::new(), |policy| format!(", under {}", format::policy_name(policy)));
+        let (condition, runs_text) =
+            (with_preferred_names(&claim.to_string()), self.sampling.describe(count));
+        let mut lines = vec![
+            format!("expected  {condition}{runs_text}{policy_text}"),
+            format!("seen      {summary}"),
+        ];
+        if let Some((seed, value)) = worst {
+            lines.push(format!("worst     {}, with seed {seed}", format_value(claim, value)));
+        }
+        if verdict == CheckVerdict::Undecided {
+            lines.push(if self.is_exact_comparison() {
+                let half_width = format_precise(claim, self.max_half_width());
+                format!("fix       use more or longer runs: the confidence interval must be within {half_width}")
+            } else {
+                format!("fix       set `replications` above {count}, or move the limit away from the mean")
+            });
+        }
+        let worst_seed = worst.map(|(seed, _)| seed);
+        lines.push(format!("replay    {}", replay_command(&suite.file, worst_seed, &options)));
+        lines.join("\n") + "\n"
+    }
+}
+
+/// For a claim about blocked faxes, returns the note that counts the calls with a busy signal.
+fn busy_calls_note(
+    claim: &MetricClaim,
+    scenario: &Scenario,
+    spec: CheckSpec,
+    runs: &[&RunOutput],
+) -> Option<String> {
+    let counts = runs.iter().filter_map(|output| output.busy_calls(spec));
+    let total = counts.reduce(|sum, next| sum + next)?;
+    Some(CallMetricNames::for_blocked_metric(&claim.measure, scenario)?.claim_suffix(&total))
+}
+
+fn format_mean(claim: &MetricClaim, MeanEstimate { value, interval, .. }: MeanEstimate) -> String {
+    let (format, confidence_percent): (fn(&MetricClaim, f64) -> String, _) = match claim.comparison
+    {
+        Comparison::Agrees => (format_precise, 99),
+        _ => (format_value, 95),
+    };
+    let mean = format(claim, value);
+    let Some(Interval { low, high }) = interval else {
+        return format!("{mean}, from a single run");
+    };
+    format!(
+        "{mean}, {confidence_percent} % interval {} to {}",
+        // No metric can be negative.
+        format(claim, low.max(0.0)),
+        format(claim, high)
+    )
+}
+
+/// Formats `value` with its unit and five significant digits, or more if the integer part is
+/// longer.
+fn format_precise(claim: &MetricClaim, value: f64) -> String {
+    let magnitude = if value == 0.0 { 0.0 } else { libm::floor(libm::log10(value.abs())) };
+    let decimals = (4.0 - magnitude).clamp(0.0, 12.0) as usize;
+    let number = format!("{value:.decimals$}");
+    // The unit "1" marks a dimensionless metric.
+    if claim.unit == "1" { number } else { format!("{number} {}", claim.unit) }
+}
+
+/// Formats a value of the claim's metric.
+fn format_value(claim: &MetricClaim, value: f64) -> String {
+    format::value_against_limit(value, claim.unit, claim.limit, &claim.limit_text)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_have_as_many_decimals_as_they_need() {
+        let formatted = |unit, value| {
+            let measure = String::new();
+            let comparison = crate::scenario::Comparison::Less;
+            format_value(
+                &MetricClaim { measure, unit, comparison, limit: 0.0, limit_text: String::new() },
+                value,
+            )
+        };
+        assert_eq!(formatted("s", 143.217_4), "143.217 s");
+        assert_eq!(formatted("s", 120.0), "120 s");
+        assert_eq!(formatted("B", 1_000.0), "1000 B");
+        assert_eq!(formatted("1", 100.0), "100");
+        assert_eq!(formatted("1", 0.123_45), "0.1235");
+        assert_eq!(formatted("erlang", 1.5), "1.5 erlang");
+    }
+}
