@@ -39,7 +39,7 @@ const EXAMPLES: &str = "  faxsim test office.toml
   faxsim test office.toml --set server1.lines=3
   faxsim test office.toml --bless
   faxsim test scenarios --rerun-failed
-  faxsim test office.toml --node \"ring=python3 node.py\"";
+  faxsim test office.toml --policy ring --node \"ring=python3 node.py\"";
 
 /// Check scenarios and protocols against their expectations and golden records
 ///

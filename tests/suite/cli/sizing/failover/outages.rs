@@ -219,9 +219,9 @@ fn erlang_formula_sizes_each_fax_number_separately() {
 
 #[test]
 fn remedy_is_lines_when_more_channels_do_not_help() {
-    let runs = ["--replications", quick_or_full("10", "30")];
+    let options = ["--replications", quick_or_full("10", "30"), "--target", ANSWERED];
     let remedy =
-        &plan_situations(&fixture_dir("afternoon-trunk"), &["server down"], &runs)[1]["remedy"];
+        &plan_situations(&fixture_dir("afternoon-trunk"), &["server down"], &options)[1]["remedy"];
     assert_eq!((&remedy["limit"], &remedy["capacity"]), (&json!("lines"), &json!(6)));
     assert_needs(&remedy["needed"], 10);
 }

@@ -402,7 +402,7 @@ fn hospital_needs_no_new_part() {
     assert!(changes(&proposal).iter().all(|change| change["kind"] != "new_part"), "{file}");
     assert_eq!(
         (&file["rules"], &file["assume-redundant"]),
-        (&json!("conventional"), &json!(["annex-lan", "main-lan"]))
+        (&json!("conventional"), &json!(["annex-lan", "main-lan", "main1.storage"]))
     );
     assert_eq!(dir.faxsim("failover better.toml").code, 0);
 }

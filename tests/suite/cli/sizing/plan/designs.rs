@@ -179,7 +179,8 @@ fn impossible_situations_are_errors() {
 #[ignore = "takes a minute without optimisation"]
 fn each_of_two_sites_needs_the_channels_for_all_calls() {
     let dir = TestDir::new(&fixture("two-sites"));
-    let output = plan(&dir, &["server down"], "--json").json();
+    let output =
+        plan(&dir, &["server down"], "--target calls.incoming.answered>=99% --json").json();
     let needed = &output["situations"][1]["needed"];
     assert_eq!(needed["trunks"], json!({ "sip-east": 18, "sip-west": 18 }), "{needed}");
     assert_eq!(output["trunks"], json!({ "sip-east": 12, "sip-west": 12 }));
@@ -216,7 +217,8 @@ fn larger_trunks_keep_their_size_unless_all_need_more() {
 #[ignore = "takes a minute without optimisation"]
 fn cheapest_design_survives_the_loss_of_a_server() {
     let dir = TestDir::new(&fixture("four-servers"));
-    let options = "--choose fax.count=2..4 --choose fax.lines=3..18:3 --server-cost 100 --line-cost 20 --json";
+    let options = "--choose fax.count=2..4 --choose fax.lines=3..18:3 --server-cost 100 --line-cost 20 \
+                   --target calls.incoming.answered>=99% --json";
     let output = plan(&dir, &["server down"], options).json();
     let enough = &output["designs"]["enough"];
     assert_eq!(values(enough, GROUP), [[3, 9], [4, 6], [2, 18]]);

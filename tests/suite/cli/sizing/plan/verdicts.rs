@@ -32,7 +32,7 @@ fn answered_calls_do_not_meet_the_targets_if_their_faxes_never_arrive() {
 }
 
 #[test]
-fn lost_and_unreadable_faxes_are_named_without_changing_the_verdict() {
+fn lost_faxes_miss_the_incoming_target_and_unreadable_ones_are_named() {
     let dir = TestDir::new(
         "equipment = '1993'\n\
          rules = 'hardened'\nfailover = true\nlength = '6 h'\n\
@@ -41,12 +41,12 @@ fn lost_and_unreadable_faxes_are_named_without_changing_the_verdict() {
          traffic = [{ from = 'remote', rate = '40 /h' }]",
     );
     let runs = quick_or_full("--replications=20", "");
-    for (part, harm) in first_if_quick(1, [("lan", "read"), ("fax1.storage", "lost")]) {
+    for (part, harm, code) in first_if_quick(1, [("lan", "read", 0), ("fax1.storage", "lost", 1)]) {
         let failover = run(&dir, "failover", &format!("--part={part};{runs}"));
         let plan = run(&dir, "plan", &format!("--also={part} down at 02:00 for 1 h;{runs}"));
         for output in [failover, plan] {
             let (verdict, _) = output.stdout.split_once("\n\n").unwrap();
-            assert!(output.code == 0 && verdict.contains(harm), "{output:?}");
+            assert!(output.code == code && verdict.contains(harm), "{output:?}");
         }
     }
 }
