@@ -13,7 +13,7 @@ use smallvec::SmallVec;
 use crate::engine::FastMap;
 use crate::ids::{JobId, ServerId};
 use crate::ordering::CollectByInsertion as _;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// How much free space a disk has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,20 +33,20 @@ pub(crate) type IncomingKey = (JobId, Option<ServerId>);
 /// The space accounting of one server's disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Storage {
-    capacity: Octets,
-    low_water: Octets,
+    capacity: Bytes,
+    low_water: Bytes,
     documents: DocumentSizes,
     /// The bytes received so far of each incomplete document. An earlier document of the same job
     /// is kept until the new one is complete.
-    incoming: BTreeMap<IncomingKey, Octets>,
+    incoming: BTreeMap<IncomingKey, Bytes>,
     /// Space reserved for data that has not arrived yet, by job and sending server.
-    reservations: BTreeMap<(JobId, ServerId), Octets>,
+    reservations: BTreeMap<(JobId, ServerId), Bytes>,
     /// Shared images, each identified by the first job that has the image.
     images: BTreeMap<JobId, SharedImage>,
     /// Bytes used by documents, complete or incoming.
-    used: Octets,
+    used: Bytes,
     /// The sum of `reservations`.
-    total_reserved: Octets,
+    total_reserved: Bytes,
     failed: bool,
 }
 
@@ -54,7 +54,7 @@ pub(crate) struct Storage {
 /// documents, and model checking, where very many disks hold a few each. It is therefore a hash
 /// map, whose keys are sorted only when their order matters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct DocumentSizes(FastMap<JobId, Octets>);
+struct DocumentSizes(FastMap<JobId, Bytes>);
 
 impl DocumentSizes {
     fn sorted_jobs(&self) -> SmallVec<[JobId; 8]> {
@@ -84,7 +84,7 @@ struct SharedImage {
 impl Storage {
     /// Creates an empty disk of size `capacity`. Space counts as low when `low_water` or less is
     /// free.
-    pub(crate) fn new(capacity: Octets, low_water: Octets) -> Self {
+    pub(crate) fn new(capacity: Bytes, low_water: Bytes) -> Self {
         Self {
             capacity,
             low_water,
@@ -92,14 +92,14 @@ impl Storage {
             incoming: BTreeMap::new(),
             reservations: BTreeMap::new(),
             images: BTreeMap::new(),
-            used: Octets::ZERO,
-            total_reserved: Octets::ZERO,
+            used: Bytes::ZERO,
+            total_reserved: Bytes::ZERO,
             failed: false,
         }
     }
 
     /// Returns the size of the disk.
-    pub(crate) const fn capacity(&self) -> Octets {
+    pub(crate) const fn capacity(&self) -> Bytes {
         self.capacity
     }
 
@@ -109,12 +109,12 @@ impl Storage {
     }
 
     /// Returns the space that is neither used nor reserved, or zero if the disk has failed.
-    pub(crate) fn free(&self) -> Octets {
-        if self.failed { Octets::ZERO } else { self.capacity - self.used - self.total_reserved }
+    pub(crate) fn free(&self) -> Bytes {
+        if self.failed { Bytes::ZERO } else { self.capacity - self.used - self.total_reserved }
     }
 
     /// Returns the bytes stored.
-    pub(crate) const fn used(&self) -> Octets {
+    pub(crate) const fn used(&self) -> Bytes {
         self.used
     }
 
@@ -125,7 +125,7 @@ impl Storage {
 
     /// Returns the bytes stored for `job`, or zero if it has no document here. A shared image
     /// counts only for the job that stores it; see also [`Self::size`].
-    pub(crate) fn stored_size(&self, job: JobId) -> Octets {
+    pub(crate) fn stored_size(&self, job: JobId) -> Bytes {
         self.documents.0.get(&job).copied().unwrap_or_default()
     }
 
@@ -150,74 +150,74 @@ impl Storage {
         self.documents.sorted_jobs().into_iter()
     }
 
-    /// Returns whether `octets` more bytes can be stored.
-    pub(crate) fn fits(&self, octets: Octets) -> bool {
-        !self.failed && octets <= self.free()
+    /// Returns whether `bytes` more bytes can be stored.
+    pub(crate) fn fits(&self, bytes: Bytes) -> bool {
+        !self.failed && bytes <= self.free()
     }
 
     /// Returns whether the document of `job` can be [replaced](Self::replace) by one of size
-    /// `octets`.
-    pub(crate) fn fits_in_place(&self, job: JobId, octets: Octets) -> bool {
-        !self.failed && octets <= self.free() + self.stored_size(job)
+    /// `bytes`.
+    pub(crate) fn fits_in_place(&self, job: JobId, bytes: Bytes) -> bool {
+        !self.failed && bytes <= self.free() + self.stored_size(job)
     }
 
-    /// Returns the space level that would result from storing `octets` more bytes.
-    pub(crate) fn space_level_after(&self, octets: Octets) -> SpaceLevel {
+    /// Returns the space level that would result from storing `bytes` more bytes.
+    pub(crate) fn space_level_after(&self, bytes: Bytes) -> SpaceLevel {
         let free = self.free();
-        if octets > free || free == Octets::ZERO {
+        if bytes > free || free == Bytes::ZERO {
             SpaceLevel::None
-        } else if free - octets <= self.low_water {
+        } else if free - bytes <= self.low_water {
             SpaceLevel::Low
         } else {
             SpaceLevel::Plenty
         }
     }
 
-    /// Grows the document of `job` by `octets`, creating it if necessary. Panics if the bytes do
+    /// Grows the document of `job` by `bytes`, creating it if necessary. Panics if the bytes do
     /// not fit.
     #[inline]
-    pub(crate) fn add(&mut self, job: JobId, octets: Octets) {
-        assert!(self.fits(octets), "no room for {octets:?} of {job:?}");
-        *self.documents.0.entry(job).or_default() += octets;
-        self.used += octets;
+    pub(crate) fn add(&mut self, job: JobId, bytes: Bytes) {
+        assert!(self.fits(bytes), "no room for {bytes:?} of {job:?}");
+        *self.documents.0.entry(job).or_default() += bytes;
+        self.used += bytes;
     }
 
-    /// Sets the size of the document of `job` to `octets`. Panics if it does not fit.
-    pub(crate) fn replace(&mut self, job: JobId, octets: Octets) {
+    /// Sets the size of the document of `job` to `bytes`. Panics if it does not fit.
+    pub(crate) fn replace(&mut self, job: JobId, bytes: Bytes) {
         let size = self.documents.0.entry(job).or_default();
-        self.used -= std::mem::replace(size, octets);
-        let fits = !self.failed && octets + self.used + self.total_reserved <= self.capacity;
-        assert!(fits, "no room for {octets:?} of {job:?}");
-        self.used += octets;
+        self.used -= std::mem::replace(size, bytes);
+        let fits = !self.failed && bytes + self.used + self.total_reserved <= self.capacity;
+        assert!(fits, "no room for {bytes:?} of {job:?}");
+        self.used += bytes;
     }
 
     /// Deletes the document of `job` and returns its size, or zero if there is none.
     #[inline]
-    pub(crate) fn remove(&mut self, job: JobId) -> Octets {
-        let octets = self.documents.0.remove(&job).unwrap_or_default();
-        self.used -= octets;
-        octets
+    pub(crate) fn remove(&mut self, job: JobId) -> Bytes {
+        let bytes = self.documents.0.remove(&job).unwrap_or_default();
+        self.used -= bytes;
+        bytes
     }
 
-    /// Reserves `octets` for the document of `job` that `from` may send, in addition to any
+    /// Reserves `bytes` for the document of `job` that `from` may send, in addition to any
     /// existing reservation. Panics if the space is not available.
-    pub(crate) fn reserve(&mut self, job: JobId, from: ServerId, octets: Octets) {
-        assert!(self.fits(octets), "no space to reserve {octets:?} for {job:?}");
-        *self.reservations.entry((job, from)).or_default() += octets;
-        self.total_reserved += octets;
+    pub(crate) fn reserve(&mut self, job: JobId, from: ServerId, bytes: Bytes) {
+        assert!(self.fits(bytes), "no space to reserve {bytes:?} for {job:?}");
+        *self.reservations.entry((job, from)).or_default() += bytes;
+        self.total_reserved += bytes;
     }
 
     /// Returns the space reserved for the document of `job` that `from` may send.
-    pub(crate) fn reserved_for(&self, job: JobId, from: ServerId) -> Octets {
+    pub(crate) fn reserved_for(&self, job: JobId, from: ServerId) -> Bytes {
         self.reservations.get(&(job, from)).copied().unwrap_or_default()
     }
 
     /// Releases the reservation for the document of `job` that `from` may send, and returns its
     /// size.
-    pub(crate) fn release_reservation(&mut self, job: JobId, from: ServerId) -> Octets {
-        let octets = self.reservations.remove(&(job, from)).unwrap_or_default();
-        self.total_reserved -= octets;
-        octets
+    pub(crate) fn release_reservation(&mut self, job: JobId, from: ServerId) -> Bytes {
+        let bytes = self.reservations.remove(&(job, from)).unwrap_or_default();
+        self.total_reserved -= bytes;
+        bytes
     }
 
     pub(crate) fn is_receiving(&self, document: IncomingKey) -> bool {
@@ -225,50 +225,50 @@ impl Storage {
     }
 
     /// Returns the bytes of `document` received so far, or zero if it is not being received.
-    pub(crate) fn received_size(&self, document: IncomingKey) -> Octets {
+    pub(crate) fn received_size(&self, document: IncomingKey) -> Bytes {
         self.incoming.get(&document).copied().unwrap_or_default()
     }
 
-    /// Returns whether `octets` more bytes of an incoming document fit into its reservation plus
+    /// Returns whether `bytes` more bytes of an incoming document fit into its reservation plus
     /// the free space.
-    pub(crate) fn fits_incoming(&self, (job, from): IncomingKey, octets: Octets) -> bool {
-        let reserved = from.map_or(Octets::ZERO, |from| self.reserved_for(job, from));
-        !self.failed && octets <= self.free() + reserved
+    pub(crate) fn fits_incoming(&self, (job, from): IncomingKey, bytes: Bytes) -> bool {
+        let reserved = from.map_or(Bytes::ZERO, |from| self.reserved_for(job, from));
+        !self.failed && bytes <= self.free() + reserved
     }
 
-    /// Stores `octets` more bytes of an incoming document, using up its reservation first. Panics
+    /// Stores `bytes` more bytes of an incoming document, using up its reservation first. Panics
     /// if they do not fit.
-    pub(crate) fn append_incoming(&mut self, document: IncomingKey, octets: Octets) {
-        assert!(self.fits_incoming(document, octets), "no room for {octets:?} of {document:?}");
+    pub(crate) fn append_incoming(&mut self, document: IncomingKey, bytes: Bytes) {
+        assert!(self.fits_incoming(document, bytes), "no room for {bytes:?} of {document:?}");
         let (job, from) = document;
         if let Some(from) = from {
-            let remaining = self.release_reservation(job, from).saturating_sub(octets);
-            if remaining > Octets::ZERO {
+            let remaining = self.release_reservation(job, from).saturating_sub(bytes);
+            if remaining > Bytes::ZERO {
                 self.reservations.insert((job, from), remaining);
                 self.total_reserved += remaining;
             }
         }
-        *self.incoming.entry(document).or_default() += octets;
-        self.used += octets;
+        *self.incoming.entry(document).or_default() += bytes;
+        self.used += bytes;
     }
 
     /// Completes an incoming document, which replaces anything stored for its job. Releases the
     /// rest of its reservation.
     pub(crate) fn complete_incoming(&mut self, document: IncomingKey) {
         let (job, from) = document;
-        let octets = self.abort_incoming(document);
+        let bytes = self.abort_incoming(document);
         if let Some(from) = from {
             self.release_reservation(job, from);
         }
-        self.replace(job, octets);
+        self.replace(job, bytes);
     }
 
     /// Discards a partly received document and returns the number of bytes that had arrived. The
     /// rest of its reservation is kept.
-    pub(crate) fn abort_incoming(&mut self, document: IncomingKey) -> Octets {
-        let octets = self.incoming.remove(&document).unwrap_or_default();
-        self.used -= octets;
-        octets
+    pub(crate) fn abort_incoming(&mut self, document: IncomingKey) -> Bytes {
+        let bytes = self.incoming.remove(&document).unwrap_or_default();
+        self.used -= bytes;
+        bytes
     }
 
     /// Marks the disk as failed, losing all documents and reservations. Returns the jobs of the
@@ -302,10 +302,10 @@ impl Storage {
     /// Checks the accounting. Panics unless the documents and reservations add up to their totals
     /// and fit on the disk.
     pub(crate) fn audit(&self) {
-        let documents: Octets = self.documents.0.values().copied().sum();
-        let stored: Octets = self.incoming.values().copied().sum::<Octets>() + documents;
+        let documents: Bytes = self.documents.0.values().copied().sum();
+        let stored: Bytes = self.incoming.values().copied().sum::<Bytes>() + documents;
         assert_eq!(stored, self.used, "document sizes must add up to the used space");
-        let reserved: Octets = self.reservations.values().copied().sum();
+        let reserved: Bytes = self.reservations.values().copied().sum();
         assert_eq!(reserved, self.total_reserved, "reservations must add up to their total");
         let committed = stored + reserved;
         assert!(committed <= self.capacity, "used and reserved space exceed the capacity");
@@ -325,11 +325,11 @@ impl Storage {
     /// [`Self::stored_size`], this counts the shared `image` even if another job's document stores
     /// it.
     #[inline]
-    pub(crate) fn size(&self, image: JobId, job: JobId) -> Octets {
+    pub(crate) fn size(&self, image: JobId, job: JobId) -> Bytes {
         if self.documents.0.contains_key(&job) {
             self.stored_size(self.image_holder(image, job))
         } else {
-            Octets::ZERO
+            Bytes::ZERO
         }
     }
 
@@ -368,7 +368,7 @@ impl Storage {
         image: JobId,
         job: JobId,
         is_encoded: bool,
-        header_size: Octets,
+        header_size: Bytes,
     ) -> bool {
         let new_image = || SharedImage { holder: job, sharers: BTreeSet::new(), is_encoded };
         let shared = self.images.entry(image).or_insert_with(new_image);
@@ -378,15 +378,15 @@ impl Storage {
         }
         shared.sharers.insert(job);
         let is_first_encoded_copy = is_encoded && !shared.is_encoded;
-        let octets = self.stored_size(job);
-        if octets <= header_size {
+        let bytes = self.stored_size(job);
+        if bytes <= header_size {
             return false;
         }
         self.replace(job, header_size);
         if is_first_encoded_copy {
             // The encoded form replaces the bitmap.
             self.mark_encoded(image);
-            self.replace(holder, octets);
+            self.replace(holder, bytes);
         }
         true
     }
@@ -394,7 +394,7 @@ impl Storage {
     /// Unregisters the document of `job` as a user of `image`, before the document is deleted. If
     /// that document stores the image and another document shares it, the image moves to the other
     /// document, and the document of `job` shrinks to `header_size`.
-    pub(crate) fn unshare_image(&mut self, image: JobId, job: JobId, header_size: Octets) {
+    pub(crate) fn unshare_image(&mut self, image: JobId, job: JobId, header_size: Bytes) {
         let Some(shared) = self.images.get_mut(&image) else { return };
         if shared.holder != job {
             shared.sharers.remove(&job);
@@ -403,9 +403,9 @@ impl Storage {
         match shared.sharers.pop_first() {
             Some(new_holder) => {
                 shared.holder = new_holder;
-                let octets = self.stored_size(job);
+                let bytes = self.stored_size(job);
                 self.replace(job, header_size);
-                self.replace(new_holder, octets);
+                self.replace(new_holder, bytes);
             }
             None => {
                 self.images.remove(&image);

@@ -22,9 +22,9 @@ pub struct Time(u64);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Span(u64);
 
-/// A size in octets (bytes).
+/// A size in bytes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Octets(u64);
+pub struct Bytes(u64);
 
 /// A rate in bits per second.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -127,16 +127,16 @@ impl Span {
     }
 }
 
-impl Octets {
+impl Bytes {
     /// A size of zero.
     pub const ZERO: Self = Self(0);
 
-    /// Creates a size of `count` octets.
+    /// Creates a size of `count` bytes.
     pub const fn new(count: u64) -> Self {
         Self(count)
     }
 
-    /// Returns the size in octets.
+    /// Returns the size in bytes.
     pub const fn get(self) -> u64 {
         self.0
     }
@@ -164,18 +164,18 @@ impl BitRate {
         self.0
     }
 
-    /// Returns the time to transmit `octets` at this rate, rounded up to a nanosecond. Returns
+    /// Returns the time to transmit `bytes` at this rate, rounded up to a nanosecond. Returns
     /// [`Span::MAX`] if the rate is 0.
-    pub(crate) const fn time_for(self, octets: Octets) -> Span {
+    pub(crate) const fn time_for(self, bytes: Bytes) -> Span {
         if self.0 == 0 {
             return Span::MAX;
         }
         // Use 64-bit division unless the numerator overflows, which is rare. It is several times
         // faster than 128-bit division.
-        if let Some(scaled_bits) = octets.bits().checked_mul(NANOS_PER_SECOND) {
+        if let Some(scaled_bits) = bytes.bits().checked_mul(NANOS_PER_SECOND) {
             return Span(scaled_bits.div_ceil(self.0));
         }
-        let nanos = (octets.bits() as u128 * NANOS_PER_SECOND as u128).div_ceil(self.0 as u128);
+        let nanos = (bytes.bits() as u128 * NANOS_PER_SECOND as u128).div_ceil(self.0 as u128);
         if nanos > u64::MAX as u128 { Span::MAX } else { Span(nanos as u64) }
     }
 }
@@ -241,20 +241,20 @@ impl Mul<u64> for Span {
     }
 }
 
-impl Add for Octets {
+impl Add for Bytes {
     type Output = Self;
     fn add(self, other: Self) -> Self {
         Self(self.0 + other.0)
     }
 }
 
-impl AddAssign for Octets {
+impl AddAssign for Bytes {
     fn add_assign(&mut self, other: Self) {
         self.0 += other.0;
     }
 }
 
-impl Sub for Octets {
+impl Sub for Bytes {
     type Output = Self;
     /// Panics if `other` is larger than `self`.
     fn sub(self, other: Self) -> Self {
@@ -262,14 +262,14 @@ impl Sub for Octets {
     }
 }
 
-impl SubAssign for Octets {
+impl SubAssign for Bytes {
     fn sub_assign(&mut self, other: Self) {
         *self = *self - other;
     }
 }
 
-impl std::iter::Sum for Octets {
-    fn sum<I: Iterator<Item = Self>>(octets: I) -> Self {
-        octets.fold(Self::ZERO, Add::add)
+impl std::iter::Sum for Bytes {
+    fn sum<I: Iterator<Item = Self>>(bytes: I) -> Self {
+        bytes.fold(Self::ZERO, Add::add)
     }
 }

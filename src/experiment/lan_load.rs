@@ -10,13 +10,13 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
     let end = Time::ZERO + scenario.length;
     let mut bits = vec![0.0; scenario.lans.len()];
     // Adds a transfer between a terminal and its primary server to the LANs at both ends.
-    let mut add_transfer = |terminal: usize, octets: f64| {
+    let mut add_transfer = |terminal: usize, bytes: f64| {
         let terminal = &scenario.terminals[terminal];
         let server = &scenario.servers[terminal.servers[0].index()];
         let (terminal_lan, server_lan) = (terminal.lan.id(), server.lan.id());
-        bits[terminal_lan.index()] += 8.0 * octets;
+        bits[terminal_lan.index()] += 8.0 * bytes;
         if server_lan != terminal_lan {
-            bits[server_lan.index()] += 8.0 * octets;
+            bits[server_lan.index()] += 8.0 * bytes;
         }
     };
     for traffic in scenario.traffic.iter().filter(|traffic| traffic.active) {
@@ -26,7 +26,7 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
                     let document = &scenario.documents[row.document];
                     add_transfer(
                         row.terminal.index(),
-                        document_octets(document, row.pages.map(f64::from)),
+                        document_bytes(document, row.pages.map(f64::from)),
                     );
                 }
                 continue;
@@ -36,20 +36,19 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
             | Arrivals::Renewal { mix, .. }
             | Arrivals::Sources { mix, .. } => mix,
         };
-        let octets =
-            traffic.expected_arrivals_until(scenario.load, end) * mean_octets(scenario, mix);
-        // Each entry is a group of terminals and the fraction of `octets` that the group transfers.
+        let bytes = traffic.expected_arrivals_until(scenario.load, end) * mean_bytes(scenario, mix);
+        // Each entry is a group of terminals and the fraction of `bytes` that the group transfers.
         let terminal_groups: &[(&[_], f64)] = match &mix.route {
             Route::ToFacsimile(terminals, _) | Route::ToTerminal(_, terminals) => {
                 &[(terminals, 1.0)]
             }
             Route::BetweenTerminals(from, to) => &[(from, 1.0), (to, 1.0)],
-            // A terminal submits a broadcast only once, but `octets` counts it once for each
+            // A terminal submits a broadcast only once, but `bytes` counts it once for each
             // recipient, so divide by their number.
             Route::ToAll(_, from, to) => &[(from, 1.0 / to.len() as f64)],
         };
         for &(terminals, fraction) in terminal_groups {
-            let per_terminal = octets * fraction / terminals.len() as f64;
+            let per_terminal = bytes * fraction / terminals.len() as f64;
             for &terminal in terminals {
                 add_transfer(terminal.index(), per_terminal);
             }
@@ -66,22 +65,22 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
 }
 
 /// Returns the mean uncompressed size of a document from `mix`.
-fn mean_octets(scenario: &Scenario, mix: &TrafficMix) -> f64 {
+fn mean_bytes(scenario: &Scenario, mix: &TrafficMix) -> f64 {
     let total_weight: f64 = mix.documents.iter().map(|(_, weight)| weight).sum();
     let documents = mix.documents.iter();
     documents
-        .map(|&(it, weight)| document_octets(&scenario.documents[it], None) * weight / total_weight)
+        .map(|&(it, weight)| document_bytes(&scenario.documents[it], None) * weight / total_weight)
         .sum()
 }
 
 /// Returns the mean uncompressed size of `document` with `pages` pages, or with its own mean page
 /// count if `pages` is `None`.
-fn document_octets(document: &DocumentSpec, pages: Option<f64>) -> f64 {
+fn document_bytes(document: &DocumentSpec, pages: Option<f64>) -> f64 {
     let listed_pages = document.pages.len() as f64;
     let mean_pages =
         document.count.as_ref().map_or(listed_pages, |distribution| distribution.mean().max(1.0));
-    let listed_octets: f64 = document.pages.iter().map(|page| page.raw.get() as f64).sum();
-    listed_octets / listed_pages * pages.unwrap_or(mean_pages)
+    let listed_bytes: f64 = document.pages.iter().map(|page| page.raw.get() as f64).sum();
+    listed_bytes / listed_pages * pages.unwrap_or(mean_pages)
 }
 
 #[cfg(test)]

@@ -8,12 +8,12 @@ use crate::record::events::Annotation;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, RunStopped, Simulation, TraceEvent};
-use crate::units::{Octets, Span, Time};
+use crate::units::{Bytes, Span, Time};
 
 /// A line count that is large enough for no server ever to run out of lines.
 pub(crate) const UNLIMITED_LINES: u32 = 10_000;
 /// A disk size that is large enough for no server ever to run out of space.
-pub(super) const UNLIMITED_STORAGE: Octets = Octets::new(1 << 50);
+pub(super) const UNLIMITED_STORAGE: Bytes = Bytes::new(1 << 50);
 /// Maximum time by which a run is extended past the measured period, so that calls in progress can
 /// finish.
 const MAX_RUN_EXTENSION: Span = Span::from_secs(3 * 3_600);

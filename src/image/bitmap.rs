@@ -9,7 +9,7 @@ pub(super) const MAX_PIXELS: u64 = 1 << 29;
 /// The maximum width and height in pixels: 8.5 m of paper at fine resolution.
 pub(super) const MAX_SIDE: u32 = 65_535;
 
-/// A black-and-white image. Each row starts on an octet boundary, the most significant bit is the
+/// A black-and-white image. Each row starts on a byte boundary, the most significant bit is the
 /// leftmost pixel, and 1 is black.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Bitmap {
@@ -53,11 +53,11 @@ impl Bitmap {
     }
 
     /// Returns the packed pixel data.
-    pub(crate) fn octets(&self) -> &[u8] {
+    pub(crate) fn bytes(&self) -> &[u8] {
         &self.pixels
     }
 
-    /// Returns the length of a row in octets.
+    /// Returns the length of a row in bytes.
     pub(super) const fn row_len(&self) -> usize {
         self.width.div_ceil(8) as usize
     }
@@ -154,12 +154,12 @@ fn black_runs(row: &[u8], width: u32) -> impl Iterator<Item = Range<u32>> {
 /// counts as white, so the first change is to black, the second to white, and so on.
 pub(super) fn colour_changes(row: &[u8], width: u32) -> Vec<u32> {
     let (mut changes, mut is_black) = (Vec::new(), false);
-    for (octet_index, &pixels) in (0..).zip(row) {
+    for (byte_index, &pixels) in (0..).zip(row) {
         // The bits of the remaining pixels that differ from the current colour.
         let mut differing = if is_black { !pixels } else { pixels };
         while differing != 0 {
             let bit_index = differing.leading_zeros();
-            changes.push(octet_index * 8 + bit_index);
+            changes.push(byte_index * 8 + bit_index);
             is_black = !is_black;
             differing = !differing & (0xFF >> bit_index);
         }
@@ -176,8 +176,8 @@ pub(super) fn fill_black(row: &mut [u8], start: u32, end: u32) {
     let (first, last) = ((start / 8) as usize, (end / 8) as usize);
     let (first_mask, last_mask) = (0xFF_u8 >> (start % 8), !(0xFF_u8 >> (end % 8)));
     if first == last {
-        if let Some(octet) = row.get_mut(first) {
-            *octet |= first_mask & last_mask;
+        if let Some(byte) = row.get_mut(first) {
+            *byte |= first_mask & last_mask;
         }
         return;
     }

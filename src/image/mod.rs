@@ -42,20 +42,20 @@ pub(crate) const MAX_PAGES: usize = 10_000;
 /// Reads a user's TIFF, PBM or PDF file, and passes one page at a time to `on_page`, each at the
 /// fax resolution closest to its own. Returns notes for the user, for example on damaged lines.
 pub(crate) fn read_each(
-    octets: &[u8],
+    bytes: &[u8],
     on_page: &mut dyn FnMut(PageImage),
 ) -> Result<Vec<String>, ImageError> {
     #[cfg(feature = "cli")]
-    if let Some(document) = pdf::find_document(octets) {
+    if let Some(document) = pdf::find_document(bytes) {
         return pdf::read(document, on_page);
     }
-    Ok(read_bitmaps(octets, on_page)?.into_sentences())
+    Ok(read_bitmaps(bytes, on_page)?.into_sentences())
 }
 
 /// Reads all pages of a TIFF or PBM file that must be intact, such as one that faxsim wrote.
-pub(crate) fn read(octets: &[u8]) -> Result<Vec<PageImage>, ImageError> {
+pub(crate) fn read(bytes: &[u8]) -> Result<Vec<PageImage>, ImageError> {
     let mut pages = Vec::new();
-    let notes = read_bitmaps(octets, &mut |page| pages.push(page))?;
+    let notes = read_bitmaps(bytes, &mut |page| pages.push(page))?;
     notes.first_damaged_page().map_or(Ok(pages), |page| Err(ImageError::Corrupt(page, None)))
 }
 
@@ -68,24 +68,24 @@ pub(crate) fn is_supported(start: &[u8]) -> bool {
     matches!(start, [b'I', b'I', ..] | [b'M', b'M', ..] | [b'P', b'1' | b'4', ..])
 }
 
-fn read_bitmaps(octets: &[u8], on_page: &mut dyn FnMut(PageImage)) -> Result<Notes, ImageError> {
-    match octets {
-        [b'I', b'I', ..] | [b'M', b'M', ..] => tiff::read(octets, on_page),
-        [b'P', b'1' | b'4', ..] => pbm::read(octets, on_page).map(|()| Notes::default()),
+fn read_bitmaps(bytes: &[u8], on_page: &mut dyn FnMut(PageImage)) -> Result<Notes, ImageError> {
+    match bytes {
+        [b'I', b'I', ..] | [b'M', b'M', ..] => tiff::read(bytes, on_page),
+        [b'P', b'1' | b'4', ..] => pbm::read(bytes, on_page).map(|()| Notes::default()),
         [b'P', b'2' | b'3' | b'5' | b'6', ..] => {
             Err(ImageError::UnsupportedFormat(Some(("a PGM or PPM image", Remedy::ImageMagick))))
         }
-        _ => Err(ImageError::UnsupportedFormat(find_format(octets))),
+        _ => Err(ImageError::UnsupportedFormat(find_format(bytes))),
     }
 }
 
-/// Describes the file format of `octets`, if their magic number is recognised.
-pub(crate) fn detect_format(octets: &[u8]) -> Option<&'static str> {
-    find_format(octets).map(|(name, _)| name)
+/// Describes the file format of `bytes`, if their magic number is recognised.
+pub(crate) fn detect_format(bytes: &[u8]) -> Option<&'static str> {
+    find_format(bytes).map(|(name, _)| name)
 }
 
-fn find_format(octets: &[u8]) -> Option<(&'static str, Remedy)> {
-    let format = MAGIC_NUMBERS.iter().find(|(magic, ..)| octets.starts_with(magic));
+fn find_format(bytes: &[u8]) -> Option<(&'static str, Remedy)> {
+    let format = MAGIC_NUMBERS.iter().find(|(magic, ..)| bytes.starts_with(magic));
     format.map(|&(_, name, remedy)| (name, remedy))
 }
 

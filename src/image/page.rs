@@ -5,7 +5,7 @@ use super::codec::{self, EncodingScheme};
 use super::error::ImageError;
 use crate::network::facsimile::Coding;
 use crate::network::page::{PageSizes, Resolution};
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// Pixels per scan line (T.4 §2.2).
 pub(crate) const WIDTH: u32 = 1_728;
@@ -40,11 +40,11 @@ impl PageImage {
 
     /// Decodes a transmitted page.
     pub(crate) fn decode(
-        octets: &[u8],
+        bytes: &[u8],
         coding: Coding,
         resolution: Resolution,
     ) -> Result<Self, ImageError> {
-        let bitmap = codec::decode(octets, scheme_for(coding, resolution), WIDTH, None)
+        let bitmap = codec::decode(bytes, scheme_for(coding, resolution), WIDTH, None)
             .map_err(|error| error.in_page(1))?;
         if bitmap.height() == 0 {
             Err(ImageError::Truncated(1, None))
@@ -55,9 +55,9 @@ impl PageImage {
 
     /// Returns the page's size as a raw bitmap and in each encoding.
     pub(crate) fn sizes(&self) -> PageSizes {
-        let encoded_size = |coding| Octets::new(self.encode(coding).len() as u64);
+        let encoded_size = |coding| Bytes::new(self.encode(coding).len() as u64);
         PageSizes {
-            raw: Octets::new(self.bitmap.octets().len() as u64),
+            raw: Bytes::new(self.bitmap.bytes().len() as u64),
             mh: encoded_size(Coding::Mh),
             mr: encoded_size(Coding::Mr),
             mmr: encoded_size(Coding::Mmr),

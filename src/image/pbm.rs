@@ -8,10 +8,10 @@ use super::page::PageImage;
 use super::scaling::fit_to_page;
 
 /// Passes each page to `on_page`.
-pub(super) fn read(octets: &[u8], on_page: &mut dyn FnMut(PageImage)) -> Result<(), ImageError> {
+pub(super) fn read(bytes: &[u8], on_page: &mut dyn FnMut(PageImage)) -> Result<(), ImageError> {
     // Parsing is much faster than scaling and measuring, so find errors in a pass of its own.
-    for_each_image(octets, |_, _| Ok(()))?;
-    for_each_image(octets, |bitmap, page_number| {
+    for_each_image(bytes, |_, _| Ok(()))?;
+    for_each_image(bytes, |bitmap, page_number| {
         on_page(fit_to_page(bitmap, None).ok_or(ImageError::TooLarge(page_number))?);
         Ok(())
     })
@@ -19,14 +19,14 @@ pub(super) fn read(octets: &[u8], on_page: &mut dyn FnMut(PageImage)) -> Result<
 
 /// Passes each image and its page number to `on_image`.
 fn for_each_image(
-    octets: &[u8],
+    bytes: &[u8],
     mut on_image: impl FnMut(Bitmap, usize) -> Result<(), ImageError>,
 ) -> Result<(), ImageError> {
-    let mut reader = PbmReader { octets, position: 0 };
+    let mut reader = PbmReader { bytes, position: 0 };
     for page_number in 1..=MAX_PAGES {
         on_image(reader.read_image(page_number)?, page_number)?;
         reader.skip_whitespace();
-        if reader.position == octets.len() {
+        if reader.position == bytes.len() {
             return Ok(());
         }
     }
@@ -34,13 +34,13 @@ fn for_each_image(
 }
 
 struct PbmReader<'a> {
-    octets: &'a [u8],
+    bytes: &'a [u8],
     position: usize,
 }
 
 impl PbmReader<'_> {
     fn read_image(&mut self, page_number: usize) -> Result<Bitmap, ImageError> {
-        let is_packed = match self.octets[self.position..] {
+        let is_packed = match self.bytes[self.position..] {
             [b'P', b'4', ..] => true,
             [b'P', b'1', ..] => false,
             _ => return Err(ImageError::Corrupt(page_number, None)),
@@ -70,7 +70,7 @@ impl PbmReader<'_> {
 
     /// Reads a row of packed bits that is as long as the rows of `bitmap`.
     fn read_packed_row(&mut self, bitmap: &Bitmap) -> Option<Vec<u8>> {
-        let row = self.octets.get(self.position..)?.get(..bitmap.row_len())?;
+        let row = self.bytes.get(self.position..)?.get(..bitmap.row_len())?;
         self.position += row.len();
         Some(row.to_vec())
     }
@@ -80,7 +80,7 @@ impl PbmReader<'_> {
         let mut row = vec![0; width.div_ceil(8) as usize];
         for at in 0..width as usize {
             self.skip_whitespace();
-            let digit = self.octets.get(self.position).filter(|it| matches!(it, b'0' | b'1'))?;
+            let digit = self.bytes.get(self.position).filter(|it| matches!(it, b'0' | b'1'))?;
             row[at / 8] |= (digit - b'0') << (7 - at % 8);
             self.position += 1;
         }
@@ -90,21 +90,21 @@ impl PbmReader<'_> {
     fn read_number(&mut self) -> Option<u32> {
         self.skip_whitespace();
         let digit_count =
-            self.octets[self.position..].iter().take_while(|it| it.is_ascii_digit()).count();
-        let text = str::from_utf8(&self.octets[self.position..][..digit_count]).ok()?;
+            self.bytes[self.position..].iter().take_while(|it| it.is_ascii_digit()).count();
+        let text = str::from_utf8(&self.bytes[self.position..][..digit_count]).ok()?;
         self.position += digit_count;
         text.parse().ok()
     }
 
     /// Skips whitespace and `#` comments.
     fn skip_whitespace(&mut self) {
-        while let Some(octet) = self.octets.get(self.position) {
-            match octet {
+        while let Some(byte) = self.bytes.get(self.position) {
+            match byte {
                 b'#' => {
-                    let rest = &self.octets[self.position..];
+                    let rest = &self.bytes[self.position..];
                     self.position += rest.iter().position(|&it| it == b'\n').unwrap_or(rest.len());
                 }
-                _ if octet.is_ascii_whitespace() => self.position += 1,
+                _ if byte.is_ascii_whitespace() => self.position += 1,
                 _ => return,
             }
         }

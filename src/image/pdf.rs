@@ -21,9 +21,9 @@ const OUTPUT: &str = "out.tif";
 
 /// Returns the file from its PDF header on, or `None` if it is not a PDF. Ghostscript would run a
 /// file without that header as a PostScript program.
-pub(super) fn find_document(octets: &[u8]) -> Option<&[u8]> {
+pub(super) fn find_document(bytes: &[u8]) -> Option<&[u8]> {
     // Web servers sometimes put a byte-order mark or blank lines before the header.
-    let document = octets.strip_prefix("\u{feff}".as_bytes()).unwrap_or(octets).trim_ascii_start();
+    let document = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes).trim_ascii_start();
     document.starts_with(b"%PDF-").then_some(document)
 }
 

@@ -99,12 +99,12 @@ pub(crate) fn read(path: &Path) -> Result<Vec<JournalEntry>, String> {
     parse(&file).map(|(entries, _)| entries)
 }
 
-/// Parses all complete lines. Returns their entries and their total length in octets.
+/// Parses all complete lines. Returns their entries and their total length in bytes.
 fn parse(mut file: &File) -> Result<(Vec<JournalEntry>, u64), String> {
-    let mut octets = Vec::new();
-    file.read_to_end(&mut octets).map_err(|error| error.to_string())?;
-    let complete_len = octets.iter().rposition(|&octet| octet == b'\n').map_or(0, |last| last + 1);
-    let text = String::from_utf8_lossy(&octets[..complete_len]);
+    let mut bytes = Vec::new();
+    file.read_to_end(&mut bytes).map_err(|error| error.to_string())?;
+    let complete_len = bytes.iter().rposition(|&byte| byte == b'\n').map_or(0, |last| last + 1);
+    let text = String::from_utf8_lossy(&bytes[..complete_len]);
     let entries = text.lines().enumerate().map(|(index, line)| {
         let (stored_checksum, text) = line.split_once(' ').unwrap_or_default();
         let entry = (stored_checksum == checksum(text))
@@ -154,7 +154,7 @@ mod tests {
         for cut in one_entry.len()..two_entries.len() {
             fs::write(&path, &two_entries[..cut]).unwrap();
             let (mut journal, entries) = Journal::open(&path, true, false).unwrap();
-            assert_eq!(entries, [entry_at(1)], "cut after {cut} octets");
+            assert_eq!(entries, [entry_at(1)], "cut after {cut} bytes");
             journal.append(&entry_at(3)).unwrap();
             assert_eq!(read(&path).unwrap(), [entry_at(1), entry_at(3)]);
         }

@@ -272,8 +272,8 @@ impl<'s> LiveServer<'s> {
             Input::Page { job, .. } => {
                 // Decode and persist the page on arrival, before the journal can record it as
                 // stored.
-                let [octets] = &pages[..] else { return Err("a page is missing".into()) };
-                let page = PageImage::decode(octets, entry.encoding(), entry.resolution());
+                let [bytes] = &pages[..] else { return Err("a page is missing".into()) };
+                let page = PageImage::decode(bytes, entry.encoding(), entry.resolution());
                 let file = store::encode_page(&page.map_err(|error| error.to_string())?);
                 self.store.write(job, entry.page, &file)?;
             }

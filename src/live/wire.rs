@@ -119,9 +119,9 @@ pub(super) fn receive<T: DeserializeOwned>(from: &mut impl Read) -> io::Result<O
 }
 
 fn read_length(from: &mut impl Read) -> io::Result<u32> {
-    let mut octets = [0; 4];
-    from.read_exact(&mut octets)?;
-    match u32::from_le_bytes(octets) {
+    let mut bytes = [0; 4];
+    from.read_exact(&mut bytes)?;
+    match u32::from_le_bytes(bytes) {
         length if length < MAX_LENGTH => Ok(length),
         _ => Err(io::Error::new(ErrorKind::InvalidData, "the peer is not a server of a live run")),
     }

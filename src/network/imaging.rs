@@ -7,7 +7,7 @@
 use std::collections::VecDeque;
 
 use super::gauge::TimeWeighted;
-use crate::units::{BitRate, Octets, Span, Time};
+use crate::units::{BitRate, Bytes, Span, Time};
 
 /// A server's image processor.
 ///
@@ -21,9 +21,9 @@ pub(crate) struct ImageProcessor {
     rate: BitRate,
     /// The (token, bitmap size, priority) of each task. The first task is in progress, unless the
     /// processor has failed.
-    queue: VecDeque<(u32, Octets, u8)>,
+    queue: VecDeque<(u32, Bytes, u8)>,
     /// The total size of the bitmaps in `queue`.
-    queued_size: Octets,
+    queued_size: Bytes,
     /// The time at which the current task ends.
     task_end: Time,
     failed: bool,
@@ -38,30 +38,30 @@ impl ImageProcessor {
             nominal_rate: rate,
             rate,
             queue: VecDeque::new(),
-            queued_size: Octets::ZERO,
+            queued_size: Bytes::ZERO,
             task_end: Time::ZERO,
             failed: false,
             busy: TimeWeighted::default(),
         }
     }
 
-    /// Queues the task `token`, whose bitmap has the size `octets`, ahead of all waiting tasks with
+    /// Queues the task `token`, whose bitmap has the size `bytes`, ahead of all waiting tasks with
     /// a larger (less urgent) priority number. Returns the task's end time if it starts at once.
     /// While the processor is down, tasks wait for the repair.
     pub(crate) fn submit_with_priority(
         &mut self,
         now: Time,
         token: u32,
-        octets: Octets,
+        bytes: Bytes,
         priority: u8,
     ) -> Option<Time> {
-        self.queued_size += octets;
+        self.queued_size += bytes;
         let waiting = self.queue.iter().skip(1).rev();
         let overtaken = waiting.take_while(|&&(.., other)| other > priority).count();
         if overtaken == 0 {
-            self.queue.push_back((token, octets, priority));
+            self.queue.push_back((token, bytes, priority));
         } else {
-            self.queue.insert(self.queue.len() - overtaken, (token, octets, priority));
+            self.queue.insert(self.queue.len() - overtaken, (token, bytes, priority));
         }
         if self.queue.len() == 1 { self.start_next(now) } else { None }
     }
@@ -71,8 +71,8 @@ impl ImageProcessor {
     /// Panics if no task is in progress.
     pub(crate) fn finish(&mut self, now: Time) -> (u32, Option<Time>) {
         assert!(!self.failed, "a failed image processor cannot finish a task");
-        let (token, octets, _) = self.queue.pop_front().expect("the imaging queue is not empty");
-        self.queued_size -= octets;
+        let (token, bytes, _) = self.queue.pop_front().expect("the imaging queue is not empty");
+        self.queued_size -= bytes;
         (token, self.start_next(now))
     }
 
@@ -80,7 +80,7 @@ impl ImageProcessor {
     pub(crate) fn fail(&mut self, now: Time) -> Vec<u32> {
         self.failed = true;
         self.busy.set(now, 0);
-        self.queued_size = Octets::ZERO;
+        self.queued_size = Bytes::ZERO;
         self.queue.drain(..).map(|(token, ..)| token).collect()
     }
 
@@ -119,21 +119,21 @@ impl ImageProcessor {
         !self.failed && self.rate == self.nominal_rate
     }
 
-    /// Returns how long a bitmap of the size `octets` takes at the present rate, without a queue.
-    pub(crate) const fn time_for(&self, octets: Octets) -> Span {
-        self.rate.time_for(octets)
+    /// Returns how long a bitmap of the size `bytes` takes at the present rate, without a queue.
+    pub(crate) const fn time_for(&self, bytes: Bytes) -> Span {
+        self.rate.time_for(bytes)
     }
 
     /// Returns the total size of the bitmaps in the queue, including all of the current one.
-    pub(crate) const fn queued_size(&self) -> Octets {
+    pub(crate) const fn queued_size(&self) -> Bytes {
         self.queued_size
     }
 
     /// Returns how long a working processor needs for its queue and a further bitmap of the size
-    /// `octets`, at the present rate.
-    pub(crate) fn time_with_queue(&self, now: Time, octets: Octets) -> Span {
-        let Some(&(_, current_size, _)) = self.queue.front() else { return self.time_for(octets) };
-        self.task_end.since(now) + self.time_for(self.queued_size - current_size + octets)
+    /// `bytes`, at the present rate.
+    pub(crate) fn time_with_queue(&self, now: Time, bytes: Bytes) -> Span {
+        let Some(&(_, current_size, _)) = self.queue.front() else { return self.time_for(bytes) };
+        self.task_end.since(now) + self.time_for(self.queued_size - current_size + bytes)
     }
 
     /// Returns the busy time in nanoseconds since the metrics were last reset.
@@ -152,8 +152,8 @@ impl ImageProcessor {
     fn start_next(&mut self, now: Time) -> Option<Time> {
         let first = if self.failed { None } else { self.queue.front() };
         self.busy.set(now, first.is_some().into());
-        let octets = first?.1;
-        self.task_end = now + self.rate.time_for(octets);
+        let bytes = first?.1;
+        self.task_end = now + self.rate.time_for(bytes);
         Some(self.task_end)
     }
 }
@@ -174,13 +174,13 @@ mod tests {
     #[test]
     fn tasks_run_in_submission_order() {
         let mut imaging = imaging();
-        assert_eq!(imaging.submit_with_priority(at(5), 1, Octets::new(10), u8::MAX), Some(at(15)));
-        assert_eq!(imaging.submit_with_priority(at(6), 2, Octets::new(20), u8::MAX), None);
-        assert_eq!(imaging.submit_with_priority(at(7), 3, Octets::ZERO, u8::MAX), None);
+        assert_eq!(imaging.submit_with_priority(at(5), 1, Bytes::new(10), u8::MAX), Some(at(15)));
+        assert_eq!(imaging.submit_with_priority(at(6), 2, Bytes::new(20), u8::MAX), None);
+        assert_eq!(imaging.submit_with_priority(at(7), 3, Bytes::ZERO, u8::MAX), None);
         assert_eq!(imaging.finish(at(15)), (1, Some(at(35))));
         assert_eq!(imaging.finish(at(35)), (2, Some(at(35))));
         assert_eq!(imaging.finish(at(35)), (3, None));
-        assert_eq!(imaging.submit_with_priority(at(40), 4, Octets::new(1), u8::MAX), Some(at(41)));
+        assert_eq!(imaging.submit_with_priority(at(40), 4, Bytes::new(1), u8::MAX), Some(at(41)));
         // The processor was busy from 5 to 35, and is busy from 40 on because task 4 was never
         // finished.
         assert_eq!(imaging.busy_integral(at(50)), 30 + 10);
@@ -189,11 +189,11 @@ mod tests {
     #[test]
     fn failure_drops_queue_and_new_tasks_wait_for_repair() {
         let mut imaging = imaging();
-        imaging.submit_with_priority(at(0), 1, Octets::new(10), u8::MAX);
-        imaging.submit_with_priority(at(0), 2, Octets::new(10), u8::MAX);
+        imaging.submit_with_priority(at(0), 1, Bytes::new(10), u8::MAX);
+        imaging.submit_with_priority(at(0), 2, Bytes::new(10), u8::MAX);
         assert_eq!(imaging.fail(at(4)), [1, 2]);
         assert!(imaging.is_failed());
-        assert_eq!(imaging.submit_with_priority(at(5), 3, Octets::new(10), u8::MAX), None);
+        assert_eq!(imaging.submit_with_priority(at(5), 3, Bytes::new(10), u8::MAX), None);
         assert_eq!(imaging.busy_integral(at(20)), 4);
         assert_eq!(imaging.repair(at(20)), Some(at(30)));
         assert_eq!(imaging.repair(at(21)), None);
@@ -206,17 +206,17 @@ mod tests {
         let mut imaging = imaging();
         assert!(imaging.fail(at(1)).is_empty());
         assert_eq!(imaging.repair(at(2)), None);
-        assert_eq!(imaging.submit_with_priority(at(3), 1, Octets::new(1), u8::MAX), Some(at(4)));
+        assert_eq!(imaging.submit_with_priority(at(3), 1, Bytes::new(1), u8::MAX), Some(at(4)));
     }
 
     #[test]
     fn current_task_continues_at_the_new_rate() {
         let mut imaging = imaging();
         assert_eq!(imaging.slow_to(at(0), 0.5), None, "no task is in progress");
-        assert_eq!(imaging.submit_with_priority(at(0), 1, Octets::new(10), u8::MAX), Some(at(20)));
+        assert_eq!(imaging.submit_with_priority(at(0), 1, Bytes::new(10), u8::MAX), Some(at(20)));
         assert_eq!(imaging.slow_to(at(10), 0.25), Some(at(30)), "half of the task remains");
         assert!(!imaging.is_healthy() && !imaging.is_failed());
-        assert_eq!(imaging.submit_with_priority(at(11), 2, Octets::new(10), u8::MAX), None);
+        assert_eq!(imaging.submit_with_priority(at(11), 2, Bytes::new(10), u8::MAX), None);
         assert_eq!(imaging.slow_to(at(22), 1.0), Some(at(24)));
         assert!(imaging.is_healthy());
         assert_eq!(imaging.finish(at(24)), (1, Some(at(34))));
@@ -226,11 +226,11 @@ mod tests {
     #[test]
     fn slowdown_persists_across_failure_and_repair() {
         let mut imaging = imaging();
-        imaging.submit_with_priority(at(0), 1, Octets::new(10), u8::MAX);
+        imaging.submit_with_priority(at(0), 1, Bytes::new(10), u8::MAX);
         imaging.slow_to(at(0), 0.5);
         assert_eq!(imaging.fail(at(4)), [1]);
         assert_eq!(imaging.slow_to(at(5), 0.1), None);
-        assert_eq!(imaging.submit_with_priority(at(6), 2, Octets::new(1), u8::MAX), None);
+        assert_eq!(imaging.submit_with_priority(at(6), 2, Bytes::new(1), u8::MAX), None);
         assert_eq!(imaging.repair(at(8)), Some(at(18)));
         assert!(!imaging.is_healthy());
     }
@@ -238,16 +238,16 @@ mod tests {
     #[test]
     fn predicted_time_is_that_at_which_a_further_task_ends() {
         let mut imaging = imaging();
-        imaging.submit_with_priority(at(0), 1, Octets::new(99), u8::MAX);
+        imaging.submit_with_priority(at(0), 1, Bytes::new(99), u8::MAX);
         imaging.fail(at(1));
         imaging.repair(at(2));
         for (token, size) in [(2, 10), (3, 20), (4, 30)] {
-            imaging.submit_with_priority(at(2), token, Octets::new(size), u8::MAX);
+            imaging.submit_with_priority(at(2), token, Bytes::new(size), u8::MAX);
         }
         imaging.finish(at(12));
         let mut task_end = imaging.slow_to(at(17), 0.5).expect("a task is in progress");
-        let predicted_end = at(20) + imaging.time_with_queue(at(20), Octets::new(5));
-        imaging.submit_with_priority(at(20), 5, Octets::new(5), u8::MAX);
+        let predicted_end = at(20) + imaging.time_with_queue(at(20), Bytes::new(5));
+        imaging.submit_with_priority(at(20), 5, Bytes::new(5), u8::MAX);
         while let (_, Some(next_end)) = imaging.finish(task_end) {
             task_end = next_end;
         }
@@ -258,14 +258,14 @@ mod tests {
     fn rate_never_drops_to_zero() {
         let mut imaging = ImageProcessor::new(BitRate::new(1_000));
         imaging.slow_to(at(0), 1e-300);
-        assert!(imaging.submit_with_priority(at(0), 1, Octets::new(1), u8::MAX).is_some());
+        assert!(imaging.submit_with_priority(at(0), 1, Bytes::new(1), u8::MAX).is_some());
         assert_eq!(imaging.slow_to(at(0), 1.0), Some(at(8_000_000)));
     }
 
     #[test]
     fn reset_clears_busy_time() {
         let mut imaging = imaging();
-        imaging.submit_with_priority(at(0), 1, Octets::new(10), u8::MAX);
+        imaging.submit_with_priority(at(0), 1, Bytes::new(10), u8::MAX);
         imaging.reset_measures(at(6));
         imaging.finish(at(10));
         assert_eq!(imaging.busy_integral(at(20)), 4);

@@ -43,13 +43,13 @@ impl Occupancy {
 mod tests {
     use super::*;
     use crate::ids::JobId;
-    use crate::units::Octets;
+    use crate::units::Bytes;
 
     /// Records that a disk of 100 bytes, which is low on space from 50 on, has `used` bytes from the
     /// time `nanos` on.
     fn set_used(occupancy: &mut Occupancy, nanos: u64, used: u64) {
-        let mut disk = storage::Storage::new(Octets::new(100), Octets::new(50));
-        disk.add(JobId(1), Octets::new(used));
+        let mut disk = storage::Storage::new(Bytes::new(100), Bytes::new(50));
+        disk.add(JobId(1), Bytes::new(used));
         occupancy.update(Time::from_nanos(nanos), &disk);
     }
 

@@ -6,7 +6,7 @@
 
 use std::fmt;
 
-use crate::units::{BitRate, Octets, Span};
+use crate::units::{BitRate, Bytes, Span};
 
 /// The audio in one G.711 packet, in seconds.
 const G711_PACKET: f64 = 0.02;
@@ -242,12 +242,12 @@ impl LossyCall {
         at_least_one(self.loss.gaps_per_second * seconds)
     }
 
-    fn image_seconds(self, page: Octets) -> f64 {
+    fn image_seconds(self, page: Bytes) -> f64 {
         self.rate.time_for(page).as_secs_f64()
     }
 
     /// Returns the mean number of retransmissions of `page`, and their image time in seconds.
-    fn retransmissions(self, page: Octets) -> (f64, f64) {
+    fn retransmissions(self, page: Bytes) -> (f64, f64) {
         let GapEffect::Resent { spoilt, .. } = self.mode.gaps else { return (0.0, 0.0) };
         let resent_fraction = self.gap_within(spoilt);
         let (mut count, mut seconds, mut last) = (0.0, 0.0, self.image_seconds(page));
@@ -266,7 +266,7 @@ impl LossyCall {
     }
 
     /// Returns the probability that the call drops in `page`.
-    pub(crate) fn fails_in_page(self, page: Octets) -> f64 {
+    pub(crate) fn fails_in_page(self, page: Bytes) -> f64 {
         let Mode { turn, share, page_power, .. } = *self.mode;
         let transmissions = 1.0 + self.retransmissions(page).0;
         let before_tail = (self.image_seconds(page) - self.loss.path.tail).max(0.0);
@@ -275,13 +275,13 @@ impl LossyCall {
     }
 
     /// Returns the probability that `page` is confirmed although it has errors.
-    pub(crate) fn damages_page(self, page: Octets) -> f64 {
+    pub(crate) fn damages_page(self, page: Bytes) -> f64 {
         let GapEffect::Damaging { damage, .. } = self.mode.gaps else { return 0.0 };
         self.gap_within(damage * self.image_seconds(page).min(self.loss.path.tail))
     }
 
     /// Returns the mean time that the loss adds to `page`.
-    pub(crate) fn extra_time(self, page: Octets) -> Span {
+    pub(crate) fn extra_time(self, page: Bytes) -> Span {
         Span::from_secs_f64(match self.mode.gaps {
             GapEffect::Resent { per_round, .. } => {
                 let (count, seconds) = self.retransmissions(page);
@@ -300,7 +300,7 @@ impl LossyCall {
 
     /// Returns the time from the start of `page` until the terminals give up on a call that drops
     /// in it.
-    pub(crate) fn time_to_drop_in_page(self, page: Octets) -> Span {
+    pub(crate) fn time_to_drop_in_page(self, page: Bytes) -> Span {
         Span::from_secs_f64(self.image_seconds(page) + self.mode.page_drop)
     }
 }

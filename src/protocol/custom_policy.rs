@@ -12,7 +12,7 @@ use super::parts::Part;
 use super::setup::ServerSetup;
 use crate::ids::ServerId;
 use crate::ordering::CompactSet;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// The criterion by which a custom policy ranks offers.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -107,7 +107,7 @@ pub(super) struct HelpRequest {
     /// The part (disk, line, fax modem or image processor) that the requester lacks.
     pub(super) shortage: Part,
     /// The size of the document, or of the pages received so far.
-    pub(super) size: Octets,
+    pub(super) size: Bytes,
 }
 
 /// A peer that has offered to help, as seen by the requester (the server that asked). When a policy
@@ -247,7 +247,7 @@ mod tests {
         };
         // The candidate is server 2, third in the peer list. `memory` is its free disk space, and
         // `memory_in_all` its disk size.
-        let (memory, memory_in_all) = (Octets::new(70), Octets::new(100));
+        let (memory, memory_in_all) = (Bytes::new(70), Bytes::new(100));
         let free = FreeCapacity {
             memory,
             memory_in_all,
@@ -257,7 +257,7 @@ mod tests {
             waiting: 6,
         };
         let format_values = |shortage, last_helper| {
-            let request = HelpRequest { shortage, size: Octets::new(8) };
+            let request = HelpRequest { shortage, size: Bytes::new(8) };
             let peer = Candidate { setup: &setup, request, last_helper, id: ServerId(2), free };
             let format_value = |variable: &PolicyVariable| {
                 format!("{} {}", variable.name, policy(variable.name).rank(&peer))

@@ -19,7 +19,7 @@ use super::message::{
 };
 use super::parts::{Part, Parts};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// The sender or destination of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -148,7 +148,7 @@ pub struct DiagnosisResult {
     /// The size received so far, including the pending page, of the document of the job that the
     /// diagnosis concerns.
     #[serde(rename = "size")]
-    pub size: Octets,
+    pub size: Bytes,
 }
 
 /// The way a call ended, as reported by the fax modem (ref. 63).
@@ -466,7 +466,7 @@ pub enum Output {
         /// The peer's request, which must be a [`DiagnosisReason::Peer`].
         subject: DiagnosisReason,
         /// The disk space to reserve, if `parts` includes [`Part::Storage`].
-        room: Octets,
+        room: Bytes,
     },
     /// Release whatever is still reserved for a peer's job.
     Free {

@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 
 use super::parts::{Part, Parts};
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// Identifies a round of requests for help with one job, and the handover that results from it.
 /// Each server counts from 1 and never reuses a number.
@@ -187,10 +187,10 @@ pub struct StateReport {
 pub struct FreeCapacity {
     /// Free disk space.
     #[serde(rename = "memory")]
-    pub memory: Octets,
+    pub memory: Bytes,
     /// Total disk space.
     #[serde(rename = "memory_in_all")]
-    pub memory_in_all: Octets,
+    pub memory_in_all: Bytes,
     /// The number of idle, unreserved lines.
     #[serde(rename = "lines")]
     pub lines: u32,
@@ -280,7 +280,7 @@ pub enum Message {
         /// The size of the document so far, which is the disk space that an offer reserves. Zero
         /// under the `patent` policy.
         #[serde(rename = "room")]
-        room: Octets,
+        room: Bytes,
     },
     /// The answer to a [`Message::Notice`]: **c**, **j** or **p** if positive, and **b**, **i** or
     /// **q** if negative.

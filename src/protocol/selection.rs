@@ -16,7 +16,7 @@ use super::parts::{Part, Parts};
 use super::setup::ServerSetup;
 use crate::ids::ServerId;
 use crate::ordering::StableSort as _;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// A strategy for selecting a helper. Strategies that compare free capacity break ties at random;
 /// the other built-in strategies break them in favour of the offer that arrived first.
@@ -101,7 +101,7 @@ impl SelectionStrategy {
         id: ServerId,
         free: FreeCapacity,
     ) -> i64 {
-        let request = HelpRequest { shortage, size: Octets::ZERO };
+        let request = HelpRequest { shortage, size: Bytes::ZERO };
         self.rank(&Candidate { setup, request, last_helper, id, free })
     }
 
@@ -376,7 +376,7 @@ mod tests {
 
     /// Returns the capacity of a server whose disk holds 100 bytes.
     const fn capacity(free_space: u64, idle_lines: u32, total_lines: u32) -> FreeCapacity {
-        let (free_space, disk_size) = (Octets::new(free_space), Octets::new(100));
+        let (free_space, disk_size) = (Bytes::new(free_space), Bytes::new(100));
         FreeCapacity {
             memory: free_space,
             memory_in_all: disk_size,
@@ -418,7 +418,7 @@ mod tests {
             (ServerId(3), capacity(20, 2, 4)),
         ]);
         let mut outbox = ScriptedOutbox(draws.to_vec());
-        let request = HelpRequest { shortage, size: Octets::ZERO };
+        let request = HelpRequest { shortage, size: Bytes::ZERO };
         selector.rank_offers(strategy, &setup, request, &mut offers, |&offer| offer, &mut outbox);
         assert!(outbox.0.is_empty(), "{strategy:?} must consume all scripted draws");
         offers.iter().map(|(helper, _)| helper.0).collect()

@@ -7,7 +7,7 @@ use super::parts::Part;
 use super::retries::RetryPolicy;
 use super::setup::ServerSetup;
 use crate::ids::ServerId;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// The extremes of the servers that can make an offer.
 #[derive(Clone, Copy, Debug)]
@@ -15,7 +15,7 @@ pub(crate) struct OfferLimits {
     pub(crate) servers: u32,
     pub(crate) most_lines: u32,
     /// The smallest and the largest disk.
-    pub(crate) storage: [Octets; 2],
+    pub(crate) storage: [Bytes; 2],
     /// The server with the highest `call-cost`.
     pub(crate) dearest: ServerId,
 }
@@ -72,7 +72,7 @@ fn capacities(limits: OfferLimits) -> Vec<FreeCapacity> {
     let mut capacities = Vec::new();
     for (lines, lines_in_all) in lines {
         for memory_in_all in limits.storage {
-            for memory in [memory_in_all.get(), memory_in_all.get() / 2, 1].map(Octets::new) {
+            for memory in [memory_in_all.get(), memory_in_all.get() / 2, 1].map(Bytes::new) {
                 let free = FreeCapacity {
                     memory,
                     memory_in_all,
@@ -93,7 +93,7 @@ fn candidates(setup: &ServerSetup, free: FreeCapacity, limits: OfferLimits) -> V
     let mut candidates = Vec::new();
     for shortage in [Part::Line, Part::Storage, Part::Unit, Part::Imaging] {
         // A peer makes no offer for a fax that it cannot store.
-        for size in [free.memory, Octets::new(1)] {
+        for size in [free.memory, Bytes::new(1)] {
             for id in [ServerId(0), ServerId(limits.servers - 1), limits.dearest] {
                 let request = HelpRequest { shortage, size };
                 let last_helpers = [None, Some(id)];

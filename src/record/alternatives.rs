@@ -8,7 +8,7 @@ use super::study::{FILE_PREFIX, StudyPlan, SweepAxis};
 use super::study_targets::StudyTarget;
 use crate::ordering::{CompactMap, CompactSet};
 use crate::units::text::Quantity;
-use crate::units::{BitRate, EventRate, Octets, Span};
+use crate::units::{BitRate, Bytes, EventRate, Span};
 
 /// The key that scales the traffic. It is a condition rather than a choice.
 pub(crate) const LOAD_KEY: &str = "load";
@@ -230,7 +230,7 @@ fn axis_of_quantities(key: &str, texts: &[&str]) -> Option<SweepAxis> {
     let seconds: Option<_> =
         texts.iter().map(|text| text.parse().ok().map(Span::as_secs_f64)).collect();
     let (unit, values) = (seconds.map(|values| ("s", values)))
-        .or_else(|| in_smallest_unit::<Octets>(texts))
+        .or_else(|| in_smallest_unit::<Bytes>(texts))
         .or_else(|| in_smallest_unit::<BitRate>(texts))
         .or_else(|| in_smallest_unit::<EventRate>(texts))?;
     Some(SweepAxis { path: key.to_owned(), unit: format!(" {unit}"), values })

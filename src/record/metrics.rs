@@ -68,7 +68,7 @@ pub(crate) enum ValueKind {
     /// A duration. The text is appended to the metric's label to say which faxes it covers, such as
     /// ", without faxes that fail within the run". It may be empty.
     Time(&'static str),
-    Octets,
+    Bytes,
     Erlang,
 }
 
@@ -77,7 +77,7 @@ impl ValueKind {
         match self {
             Self::Count | Self::Fraction | Self::Index => "1",
             Self::Time(_) => "s",
-            Self::Octets => "B",
+            Self::Bytes => "B",
             Self::Erlang => "erlang",
         }
     }

@@ -40,7 +40,7 @@ use self::findings::RunFindings;
 pub use self::metrics::MetricValue;
 use self::service::ServiceRecord;
 use self::takeovers::TakenFaxes;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// The results of one run.
 #[derive(Clone, Debug, PartialEq)]
@@ -385,7 +385,7 @@ pub struct ServerRecord {
     /// The peak number of busy lines.
     pub lines_busy_max: u32,
     /// The storage capacity.
-    pub storage: Octets,
+    pub storage: Bytes,
     /// The variance over time of the number of busy lines.
     pub lines_busy_variance: f64,
     /// The fraction of the time in which no line was busy.
@@ -402,10 +402,10 @@ pub struct ServerRecord {
     pub storage_short: f64,
     /// The time from the end of the warm-up until free space first fell to `low-water`, in seconds.
     pub storage_first_short: Option<f64>,
-    /// The time-averaged number of octets stored.
+    /// The time-averaged number of bytes stored.
     pub storage_mean: f64,
-    /// The peak number of octets stored.
-    pub storage_max: Octets,
+    /// The peak number of bytes stored.
+    pub storage_max: Bytes,
     /// The fraction of the time in which image processing was busy.
     pub imaging_busy: f64,
     /// The server's outbound calls, and the calls to the numbers that it answers.

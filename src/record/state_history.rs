@@ -2,7 +2,7 @@
 //! disk is, and which parts are impaired. Times are milliseconds since the start of the run, rounded up.
 
 use crate::ids::{JobId, Part, ServerId};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 #[derive(Clone, Debug)]
 pub(crate) struct StateHistory {
@@ -29,9 +29,9 @@ pub(crate) struct ServerHistory {
     pub(crate) name: String,
     /// An index into [`StateHistory::lans`].
     pub(crate) lan: usize,
-    pub(crate) capacity: Octets,
+    pub(crate) capacity: Bytes,
     /// The disk is low on space if no more than this is free.
-    pub(crate) low_water: Octets,
+    pub(crate) low_water: Bytes,
     /// The server's part of the backlog.
     pub(crate) waiting: Track<u32>,
     /// The waiting faxes of the server's clients that no server has taken from them.

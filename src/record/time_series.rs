@@ -37,7 +37,7 @@ pub(crate) struct ServerSeries {
     pub name: String,
     /// The mean number of busy lines in each interval.
     pub lines_busy: Vec<f64>,
-    /// The mean number of octets stored in each interval.
+    /// The mean number of bytes stored in each interval.
     pub stored: Vec<f64>,
     /// The mean number of documents waiting for a line in each interval.
     pub waiting: Vec<f64>,

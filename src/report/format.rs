@@ -192,10 +192,10 @@ pub(crate) fn availability(fraction: f64) -> String {
     format!("{:.decimals$} %", fraction * 100.0)
 }
 
-/// Formats a size in octets to three significant digits, with a binary unit.
-pub(crate) fn octets(octets: f64) -> String {
+/// Formats a size in bytes to three significant digits, with a binary unit.
+pub(crate) fn bytes(bytes: f64) -> String {
     const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
-    let (mut size, mut unit_index) = (octets, 0);
+    let (mut size, mut unit_index) = (bytes, 0);
     while size >= 999.5 && unit_index + 1 < UNITS.len() {
         size /= 1_024.0;
         unit_index += 1;
@@ -308,7 +308,7 @@ fn trimmed_decimal(number: f64, decimals: usize) -> String {
 pub(crate) fn sanitise_xml(text: &str) -> String {
     // Fast path: pages are long and rarely contain such characters, which a byte scan can rule out.
     // 0xef is the first UTF-8 byte of U+FFFE and U+FFFF.
-    let is_suspect = |octet: &u8| *octet < b' ' && !b"\t\n\r".contains(octet) || *octet == 0xef;
+    let is_suspect = |byte: &u8| *byte < b' ' && !b"\t\n\r".contains(byte) || *byte == 0xef;
     if !text.as_bytes().iter().any(is_suspect) {
         return text.to_owned();
     }
@@ -562,7 +562,7 @@ mod tests {
             (1e18, "909495 TiB"),
         ];
         for (size, expected) in cases {
-            assert_eq!(octets(size), expected, "{size}");
+            assert_eq!(bytes(size), expected, "{size}");
         }
     }
 

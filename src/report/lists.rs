@@ -46,10 +46,10 @@ pub(crate) fn keys(keys: &[[String; 4]], width: Option<u16>) -> String {
 /// Renders the estimated duration of a call that sends the pages of an image file. There is a row
 /// for each resolution and encoding, and a column for each modem mode.
 pub(crate) fn call_durations(calls: &CallEstimates) -> String {
-    let rows = calls.rows.iter().map(|(resolution_and_encoding, octets, times)| {
+    let rows = calls.rows.iter().map(|(resolution_and_encoding, bytes, times)| {
         let times = times.map(|time| format::span(time.as_secs_f64()));
         let resolution_and_encoding = resolution_and_encoding.map(str::to_owned);
-        resolution_and_encoding.into_iter().chain([octets.get().to_string()]).chain(times).collect()
+        resolution_and_encoding.into_iter().chain([bytes.get().to_string()]).chain(times).collect()
     });
     let modems = calls.modems.iter().map(String::as_str);
     let headings = ["Resolution", "encoding", "bytes"].into_iter().chain(modems);

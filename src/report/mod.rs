@@ -45,7 +45,7 @@ pub(crate) mod xferfaxlog;
 #[cfg(test)]
 fn sample_server() -> crate::record::ServerRecord {
     use crate::record::ServerRecord;
-    use crate::units::Octets;
+    use crate::units::Bytes;
     ServerRecord {
         name: "a, b".to_owned(),
         lines: 4,
@@ -67,9 +67,9 @@ fn sample_server() -> crate::record::ServerRecord {
         storage_short: 0.0,
         storage_first_short: None,
         lines_busy_max: 2,
-        storage: Octets::new(1 << 20),
+        storage: Bytes::new(1 << 20),
         storage_mean: 1_024.0,
-        storage_max: Octets::new(2_048),
+        storage_max: Bytes::new(2_048),
         imaging_busy: 0.25,
         ..ServerRecord::default()
     }

@@ -347,8 +347,8 @@ impl MetricTables {
     /// Renders the disk usage of each server, and how often it asked for help or helped a peer.
     fn storage_table(&self, record: &Record) -> String {
         let columns: [(&str, &str, FormatFn); 7] = [
-            ("used\nmean", "storage.mean", format::octets),
-            ("used\nmax", "storage.max", format::octets),
+            ("used\nmean", "storage.mean", format::bytes),
+            ("used\nmax", "storage.max", format::bytes),
             ("mean\nutil.", "storage.share", format::percentage),
             ("asked\npeers", "asked", format::count),
             ("no peer\nfree", "unhelped", format::count),
@@ -357,7 +357,7 @@ impl MetricTables {
         ];
         let utilisation = |server: &ServerRecord| self.value(&server.name, "storage.share");
         let (servers, note) = self.select_rows(&record.servers, utilisation, "the fullest");
-        let disk_size = |it: &ServerRecord| format::octets(it.storage.get() as f64);
+        let disk_size = |it: &ServerRecord| format::bytes(it.storage.get() as f64);
         let elements = servers.into_iter().map(|it| (&it.name, disk_size(it)));
         self.elements_table(["Servers", "disk"], &columns, elements) + &note
     }

@@ -34,7 +34,7 @@ pub(crate) struct CallRecord<'a> {
     pub(crate) connection_time: Span,
     /// The reason for failure; empty on success.
     pub reason: &'a str,
-    /// The octets of the T.30 DCS frame; empty if none was sent.
+    /// The bytes of the T.30 DCS frame; empty if none was sent.
     pub(crate) dcs: &'a str,
 }
 

@@ -302,14 +302,14 @@ impl ActionLog {
         self.source.error_at(node.map_or(&self.header.location, |node| &node.location), message)
     }
 
-    /// Creates an error that points at the byte range `octets` within the text of `line`.
+    /// Creates an error that points at the byte range `bytes` within the text of `line`.
     pub(crate) fn problem_of_line(
         &self,
         line: &LogLine,
-        octets: Range<usize>,
+        bytes: Range<usize>,
         message: impl Into<String>,
     ) -> ScenarioError {
-        let file_range = line.offset + octets.start..line.offset + octets.end;
+        let file_range = line.offset + bytes.start..line.offset + bytes.end;
         self.source.error_at(&SourceLocation::File(file_range), message)
     }
 }

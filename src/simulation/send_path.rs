@@ -84,8 +84,8 @@ impl Core<'_, '_> {
             Direction::Outgoing | Direction::Incoming => Request::Send(job.facsimile),
         };
         let (terminal, sender, options) = (job.terminal, job.sender, job.options);
-        let octets = job.raw_size(&self.context.scenario.documents);
-        if octets > self.servers.max_document_size(&self.context, server) {
+        let bytes = job.raw_size(&self.context.scenario.documents);
+        if bytes > self.servers.max_document_size(&self.context, server) {
             self.faxes.set_failure_reason(id, FailureReason::TooLarge);
             self.settle_as_refused(id);
             return self.faxes.release_client_copy(id);
@@ -100,7 +100,7 @@ impl Core<'_, '_> {
             Node::Terminal(sender),
             server,
             id,
-            octets,
+            bytes,
             Payload::Document(message),
         );
     }
@@ -195,12 +195,12 @@ impl Core<'_, '_> {
 
     /// Submits `job` to the image processor of `server`.
     pub(super) fn start_encoding(&mut self, server: ServerId, job: JobId) {
-        let octets = self.faxes.get(job).imaging_work(self.context.scenario);
+        let bytes = self.faxes.get(job).imaging_work(self.context.scenario);
         let priority = self.faxes.get(job).options.priority;
         let site = &mut self.servers[server];
         let token = site.imaging_jobs.insert(self.faxes.reference(job)) as u32;
         if let Some(end) =
-            site.imaging.submit_with_priority(self.context.now, token, octets, priority)
+            site.imaging.submit_with_priority(self.context.now, token, bytes, priority)
         {
             site.imaging_event =
                 Some(self.context.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
@@ -478,10 +478,10 @@ impl Core<'_, '_> {
                 self.telephony[call_id].is_duplicate =
                     is_last && call.pages_from_earlier_calls == 0 && self.faxes.get(job).has_result;
                 self.telephony.await_confirmation(&mut self.context, call_id);
-                let octets = self.faxes.page_size(self.context.scenario, &self.telephony[call_id]);
+                let bytes = self.faxes.page_size(self.context.scenario, &self.telephony[call_id]);
                 self.dispatch_event(
                     server,
-                    station::Event::PageReceived { job, octets, last: is_last },
+                    station::Event::PageReceived { job, bytes, last: is_last },
                 );
             }
             CallKind::Handover(_) => {

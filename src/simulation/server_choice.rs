@@ -146,13 +146,13 @@ impl<'r, 's> ServerChoice<'r, 's> {
         if !context.assumptions.refers_clients {
             return server;
         }
-        let octets = job.raw_size(&context.scenario.documents);
-        if octets <= servers.max_document_size(context, server) || self.is_known_down(server) {
+        let bytes = job.raw_size(&context.scenario.documents);
+        if bytes <= servers.max_document_size(context, server) || self.is_known_down(server) {
             return server;
         }
         let mut peers = servers.peers_of(server);
         peers.retain(|&peer| {
-            !servers.is_idle_standby(peer) && octets <= servers.max_document_size(context, peer)
+            !servers.is_idle_standby(peer) && bytes <= servers.max_document_size(context, peer)
         });
         peers.into_iter().min_by_key(|&peer| Reverse(self.state_of(peer))).unwrap_or(server)
     }

@@ -10,7 +10,7 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::{
     DiagnosisReason, DiagnosisResult, FreeCapacity, Input, Part, Parts, RequestTopic,
 };
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// A snapshot of a server's parts, taken for a diagnosis.
 #[derive(Clone, Copy, Debug)]
@@ -34,11 +34,11 @@ pub(crate) struct ResourceStatus {
     /// Total lines in service.
     pub(crate) lines_in_all: u32,
     /// Free disk space.
-    pub(crate) memory: Octets,
+    pub(crate) memory: Bytes,
     /// Total disk capacity.
-    pub(crate) memory_in_all: Octets,
+    pub(crate) memory_in_all: Bytes,
     /// The size of the job's document received so far, including the pending page.
-    pub size: Octets,
+    pub size: Bytes,
 }
 
 impl ResourceStatus {
@@ -98,11 +98,11 @@ impl<W: Environment> EventContext<'_, W> {
         let released = self.state.volatile.renew(&mut self.state.storage, (requester, job), topic);
         let findings = self.inspect(diagnosis, readings);
         self.emit(StationEffect::UsageChanged(job));
-        let space = if parts.has(Part::Storage) { space } else { Octets::ZERO };
+        let space = if parts.has(Part::Storage) { space } else { Bytes::ZERO };
         let needs_line = parts.has(Part::Line);
         if !findings.unusable.is_empty() {
             self.announce_released(released);
-        } else if space > Octets::ZERO || needs_line {
+        } else if space > Bytes::ZERO || needs_line {
             self.state.volatile.reserve(
                 &mut self.state.storage,
                 (requester, job),
@@ -168,7 +168,7 @@ impl<W: Environment> EventContext<'_, W> {
             lines_in_all: readings.lines_in_service,
             memory: storage.free().saturating_sub(readings.withheld_space),
             memory_in_all: storage.capacity(),
-            size: subject.own_job().map_or(Octets::ZERO, document_size)
+            size: subject.own_job().map_or(Bytes::ZERO, document_size)
                 + page_size.unwrap_or_default(),
         };
         status.findings(parts, &subject)
@@ -186,7 +186,7 @@ impl<W: Environment> EventContext<'_, W> {
     /// Announces that the lines and space of a released reservation are available again.
     fn announce_released(&mut self, reservation: Reservation) {
         self.announce_spare_lines(reservation.lines());
-        if reservation.room > Octets::ZERO {
+        if reservation.room > Bytes::ZERO {
             self.emit(StationEffect::SpaceFreed);
         }
     }
@@ -206,9 +206,9 @@ mod tests {
             idle_lines: 1,
             own_lines: 1,
             lines_in_all: 2,
-            memory: Octets::ZERO,
-            memory_in_all: Octets::ZERO,
-            size: Octets::ZERO,
+            memory: Bytes::ZERO,
+            memory_in_all: Bytes::ZERO,
+            size: Bytes::ZERO,
         };
         let (requester, job, round) = (ServerId(1), JobId(2), 3);
         let peer = |topic| DiagnosisReason::Peer { asker: requester, about: topic, job, round };

@@ -4,21 +4,21 @@
 use super::{DocumentInfo, Environment, EventContext, IncomingKey, ServerState, StationEffect};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Input, Part};
-use crate::units::Octets;
+use crate::units::Bytes;
 
 impl<W: Environment> EventContext<'_, W> {
-    /// Adds `octets` to a document in transfer, which counts as stored only once it is complete.
-    pub(super) fn on_chunk_received(&mut self, document: IncomingKey, octets: Octets) {
+    /// Adds `bytes` to a document in transfer, which counts as stored only once it is complete.
+    pub(super) fn on_chunk_received(&mut self, document: IncomingKey, bytes: Bytes) {
         let ServerState { volatile, storage, .. } = self.state;
-        volatile.receive_chunk(storage, document, octets);
+        volatile.receive_chunk(storage, document, bytes);
         self.emit(StationEffect::UsageChanged(document.0));
     }
 
-    /// Adds `octets` to the job's stored document directly, without waiting for a transfer to end.
+    /// Adds `bytes` to the job's stored document directly, without waiting for a transfer to end.
     #[expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
     #[inline(always)]
-    pub(super) fn store_chunk(&mut self, job: JobId, octets: Octets) {
-        self.state.storage.add(job, octets);
+    pub(super) fn store_chunk(&mut self, job: JobId, bytes: Bytes) {
+        self.state.storage.add(job, bytes);
         self.emit(StationEffect::UsageChanged(job));
     }
 
@@ -47,7 +47,7 @@ impl<W: Environment> EventContext<'_, W> {
     pub(super) fn on_transfer_aborted(&mut self, document: IncomingKey) {
         let received = self.state.storage.abort_incoming(document);
         self.emit(StationEffect::UsageChanged(document.0));
-        if received > Octets::ZERO {
+        if received > Bytes::ZERO {
             self.emit(StationEffect::PartialDeleted(document));
             self.emit(StationEffect::SpaceFreed);
         }
@@ -56,17 +56,17 @@ impl<W: Environment> EventContext<'_, W> {
     #[inline]
     pub(super) fn discard(&mut self, job: JobId) {
         if self.state.storage.has(job) {
-            self.truncate(job, Octets::ZERO);
+            self.truncate(job, Bytes::ZERO);
             self.emit(StationEffect::SpaceFreed);
             self.emit(StationEffect::Deleted(job));
         }
     }
 
-    /// Cuts the job's stored document to the size `octets`. A size of zero deletes it.
-    pub(super) fn truncate(&mut self, job: JobId, octets: Octets) {
+    /// Cuts the job's stored document to the size `bytes`. A size of zero deletes it.
+    pub(super) fn truncate(&mut self, job: JobId, bytes: Bytes) {
         let storage = &mut self.state.storage;
-        if octets > Octets::ZERO {
-            storage.replace(job, octets);
+        if bytes > Bytes::ZERO {
+            storage.replace(job, bytes);
         } else {
             storage.unshare_image(self.env.document(job).image, job, W::HEADER_SIZE);
             storage.remove(job);
@@ -77,7 +77,7 @@ impl<W: Environment> EventContext<'_, W> {
     /// Releases the space that was reserved for data of `job` from server `from`. Applies only to
     /// the shared store, the central disk of the `shared-queue` policy.
     pub(super) fn release_shared_store_space(&mut self, job: JobId, from: ServerId) {
-        if self.state.storage.release_reservation(job, from) > Octets::ZERO {
+        if self.state.storage.release_reservation(job, from) > Bytes::ZERO {
             self.emit(StationEffect::SpaceFreed);
         }
     }

@@ -9,7 +9,7 @@ use smallvec::SmallVec;
 use super::{DocumentInfo, Environment, EventContext, ServerState, StationEffect};
 use crate::ids::JobId;
 use crate::protocol::{Input, Part};
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// For each image being encoded, the jobs that are waiting for the result, not counting the job
 /// that started the encoding. Cleared when the server crashes. `J` is the value stored for each
@@ -72,13 +72,13 @@ impl<W: Environment> EventContext<'_, W> {
         }
     }
 
-    /// Replaces the stored bitmap with the encoded image of size `octets`, if that fits.
-    pub(super) fn on_image_replaced(&mut self, job: JobId, octets: Octets) {
+    /// Replaces the stored bitmap with the encoded image of size `bytes`, if that fits.
+    pub(super) fn on_image_replaced(&mut self, job: JobId, bytes: Bytes) {
         let (image, storage) = (self.env.document(job).image, &mut self.state.storage);
         let image_holder = storage.image_holder(image, job);
         storage.mark_encoded(image);
-        if storage.has(image_holder) && storage.fits_in_place(image_holder, octets) {
-            storage.replace(image_holder, octets);
+        if storage.has(image_holder) && storage.fits_in_place(image_holder, bytes) {
+            storage.replace(image_holder, bytes);
             self.emit(StationEffect::UsageChanged(image_holder));
             self.emit(StationEffect::SpaceFreed);
         }

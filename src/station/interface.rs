@@ -11,7 +11,7 @@ use crate::protocol::{
     CallEnd, DiagnosisReason, DispatcherAction, Input, Medium, Message, Node, Output, Part, Parts,
     Timer,
 };
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// An event that a station handles.
 #[derive(Clone, Copy, Debug)]
@@ -31,10 +31,10 @@ pub(crate) enum Event<'a, K = ()> {
 
     /// A chunk of a document has arrived. The document counts as stored only once it is complete.
     /// The storage must have space for the chunk.
-    ChunkReceived(IncomingKey, Octets),
+    ChunkReceived(IncomingKey, Bytes),
     /// A chunk of a document has arrived and counts as stored immediately. The storage must have
     /// space for the chunk.
-    ChunkStored(JobId, Octets),
+    ChunkStored(JobId, Bytes),
     TransferComplete {
         document: IncomingKey,
         is_encoded: bool,
@@ -43,10 +43,10 @@ pub(crate) enum Event<'a, K = ()> {
     TransferAborted(IncomingKey),
     /// A stored document is cut to the given size. The rest will be sent again, or has moved to
     /// another storage.
-    Truncated(JobId, Octets),
+    Truncated(JobId, Bytes),
     /// This station is the shared store, and reserves space for data that the given server has
     /// received.
-    ReserveSharedStoreSpace(JobId, ServerId, Octets),
+    ReserveSharedStoreSpace(JobId, ServerId, Bytes),
     ReleaseSharedStoreSpace(JobId, ServerId),
     /// Freed storage space is available to the node.
     SpaceAvailable,
@@ -54,7 +54,7 @@ pub(crate) enum Event<'a, K = ()> {
     /// A remote fax machine has sent a page and is waiting for its confirmation.
     PageReceived {
         job: JobId,
-        octets: Octets,
+        bytes: Bytes,
         last: bool,
     },
     /// The transfer of a received page to the helper has started.
@@ -75,7 +75,7 @@ pub(crate) enum Event<'a, K = ()> {
         is_encoded: bool,
     },
     /// The encoded image, of the given size, replaces the unencoded bitmap on the disk.
-    ImageReplaced(JobId, Octets),
+    ImageReplaced(JobId, Bytes),
     /// Image processing (reference numeral 62 in the patent) has finished with a document.
     Encoded(JobId),
 
@@ -175,9 +175,9 @@ pub(crate) enum StationEffect<K = ()> {
 
     Answer(JobId),
     /// The pending page has been stored.
-    PageStored(JobId, Octets),
+    PageStored(JobId, Bytes),
     /// Sends the pending page to the helper.
-    RelayPage(JobId, Octets),
+    RelayPage(JobId, Bytes),
     /// Keeps the facsimile waiting for its confirmation.
     HoldCaller(JobId),
     /// Confirms the page to the caller (T.30 MCF). `is_safe` is true if a server has the page, or
@@ -223,7 +223,7 @@ pub(crate) struct DiagnosisRequest {
     pub(crate) subject: DiagnosisReason,
     /// The disk space to reserve, or `None` to reserve nothing. If this is set and all of `parts`
     /// are usable, the space and any line in `parts` are reserved for the requesting peer.
-    pub(crate) reserve: Option<Octets>,
+    pub(crate) reserve: Option<Bytes>,
 }
 
 /// The inputs to a diagnosis that come from the environment rather than from the station's own
@@ -238,7 +238,7 @@ pub(crate) struct ResourceReadings {
     /// Space in the shared store that must not count as free, because it is held for data that
     /// servers have received and will forward to the store. Zero if the environment reserves that
     /// space with [`Event::ReserveSharedStoreSpace`] instead.
-    pub(crate) withheld_space: Octets,
+    pub(crate) withheld_space: Bytes,
 }
 
 /// The state of an image processor, as a diagnosis reads it.
@@ -276,13 +276,13 @@ pub(crate) trait Environment {
     type JobHandle;
     /// The disk space that a document takes for its metadata alone, when its image is stored under
     /// another job.
-    const HEADER_SIZE: Octets;
+    const HEADER_SIZE: Bytes;
     /// The amount by which the environment rounds document sizes up.
     ///
     /// A diagnosis subtracts it from the requested space before checking that space. The reason is
     /// that a reservation is granted only if some space stays free. Without the subtraction, a disk
     /// that holds exactly one page could not reserve one page.
-    const SIZE_ROUNDING: Octets;
+    const SIZE_ROUNDING: Bytes;
 
     /// Queues an effect.
     fn push_effect(&mut self, effect: StationEffect<Self::TimerKey>);
@@ -302,7 +302,7 @@ pub(crate) trait Environment {
     /// Returns whether the document is being transferred to a helper.
     fn is_handing_over(&self, job: JobId) -> bool;
     /// Returns the free space in the shared store, if the server forwards its documents to one.
-    fn shared_store_space(&self) -> Option<Octets>;
+    fn shared_store_space(&self) -> Option<Bytes>;
     fn imaging_works(&self) -> bool;
     /// Returns the number of idle lines, including reserved ones.
     fn idle_lines(&self) -> u32;

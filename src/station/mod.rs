@@ -168,23 +168,23 @@ impl<K, H> Station<K, H> {
             Event::TimerElapsed(timer) => context.on_timer_elapsed(timer),
             Event::Diagnosed(diagnosis, readings) => context.on_diagnosed(diagnosis, readings),
 
-            Event::ChunkReceived(document, octets) => context.on_chunk_received(document, octets),
-            Event::ChunkStored(job, octets) => context.store_chunk(job, octets),
+            Event::ChunkReceived(document, bytes) => context.on_chunk_received(document, bytes),
+            Event::ChunkStored(job, bytes) => context.store_chunk(job, bytes),
             Event::TransferComplete { document, is_encoded } => {
                 context.on_transfer_complete(document, is_encoded);
             }
             Event::TransferAborted(document) => context.on_transfer_aborted(document),
-            Event::Truncated(job, octets) => context.truncate(job, octets),
-            Event::ReserveSharedStoreSpace(job, from, octets) => {
-                context.state.storage.reserve(job, from, octets);
+            Event::Truncated(job, bytes) => context.truncate(job, bytes),
+            Event::ReserveSharedStoreSpace(job, from, bytes) => {
+                context.state.storage.reserve(job, from, bytes);
             }
             Event::ReleaseSharedStoreSpace(job, from) => {
                 context.release_shared_store_space(job, from);
             }
             Event::SpaceAvailable => context.on_space_available(),
 
-            Event::PageReceived { job, octets, last } => {
-                context.on_page_received(job, octets, last);
+            Event::PageReceived { job, bytes, last } => {
+                context.on_page_received(job, bytes, last);
             }
             Event::RelayStarted(job) => context.on_relay_started(job),
             Event::RelayDelayed(job) => context.on_relay_delayed(job),
@@ -193,7 +193,7 @@ impl<K, H> Station<K, H> {
             Event::InboundCallEnded(job) => _ = context.state.pages.remove(job),
 
             Event::EncodeForPool { job, is_encoded } => context.encode(job, Some(is_encoded)),
-            Event::ImageReplaced(job, octets) => context.on_image_replaced(job, octets),
+            Event::ImageReplaced(job, bytes) => context.on_image_replaced(job, bytes),
             Event::Encoded(job) => context.on_encoded(job),
 
             Event::Postponed(job) => context.yield_line(job),

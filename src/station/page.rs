@@ -5,7 +5,7 @@
 use super::{Environment, EventContext, ServerState, StationEffect};
 use crate::ids::JobId;
 use crate::protocol::Input;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// The location of a page that has not been confirmed yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -70,7 +70,7 @@ impl PageState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct PendingPage {
     state: PageState,
-    octets: Octets,
+    bytes: Bytes,
     /// Whether this is the last page of its document.
     last: bool,
 }
@@ -89,24 +89,24 @@ impl<K, H> ServerState<K, H> {
 
 impl<W: Environment> EventContext<'_, W> {
     #[inline]
-    pub(super) fn on_page_received(&mut self, job: JobId, octets: Octets, last: bool) {
-        self.state.pages.insert(job, PendingPage { state: PageState::Waits, octets, last });
+    pub(super) fn on_page_received(&mut self, job: JobId, bytes: Bytes, last: bool) {
+        self.state.pages.insert(job, PendingPage { state: PageState::Waits, bytes, last });
         self.notify_node(Input::Page { job, last });
     }
 
     /// Returns the size of the job's pending page, if that page still needs space.
     #[inline]
-    pub(super) fn unstored_page_size(&self, job: JobId) -> Option<Octets> {
+    pub(super) fn unstored_page_size(&self, job: JobId) -> Option<Bytes> {
         let pending = self.state.pages.get(job)?;
         let is_stored = pending.state == PageState::Stored && self.state.storage.has(job);
-        (!is_stored && !self.env.has_page(job)).then_some(pending.octets)
+        (!is_stored && !self.env.has_page(job)).then_some(pending.bytes)
     }
 
     /// Returns whether the shared store (the central disk of the `shared-queue` policy) has space
-    /// for `octets`. If not, emits [`StationEffect::SharedStoreFull`]. Returns `true` if there is
+    /// for `bytes`. If not, emits [`StationEffect::SharedStoreFull`]. Returns `true` if there is
     /// no shared store.
-    pub(super) fn check_shared_store_space(&mut self, octets: Octets) -> bool {
-        let fits = self.env.shared_store_space().is_none_or(|space| octets <= space);
+    pub(super) fn check_shared_store_space(&mut self, bytes: Bytes) -> bool {
+        let fits = self.env.shared_store_space().is_none_or(|space| bytes <= space);
         if !fits {
             self.emit(StationEffect::SharedStoreFull);
         }
@@ -117,12 +117,12 @@ impl<W: Environment> EventContext<'_, W> {
     /// used up since the protocol node checked it, the node is notified of the page again instead.
     pub(super) fn store_page(&mut self, job: JobId, confirm: bool) {
         let Some(&pending) = self.state.pages.get(job) else { return };
-        if let Some(octets) = self.unstored_page_size(job) {
-            if !(self.check_shared_store_space(octets) && self.state.storage.fits(octets)) {
+        if let Some(bytes) = self.unstored_page_size(job) {
+            if !(self.check_shared_store_space(bytes) && self.state.storage.fits(bytes)) {
                 return self.notify_node(Input::Page { job, last: pending.last });
             }
-            self.store_chunk(job, octets);
-            self.emit(StationEffect::PageStored(job, octets));
+            self.store_chunk(job, bytes);
+            self.emit(StationEffect::PageStored(job, bytes));
         }
         if confirm {
             self.state.pages.remove(job);
@@ -138,7 +138,7 @@ impl<W: Environment> EventContext<'_, W> {
             && self.env.is_handing_over(job)
         {
             pending.state.relay(confirm);
-            self.env.push_effect(StationEffect::RelayPage(job, pending.octets));
+            self.env.push_effect(StationEffect::RelayPage(job, pending.bytes));
             if confirm && pending.state == PageState::Stored {
                 self.confirm_page(job);
             }
@@ -155,9 +155,9 @@ impl<W: Environment> EventContext<'_, W> {
     /// its transfer and fits on the local disk, it is buffered there and confirmed now. Otherwise
     /// the facsimile is kept waiting.
     pub(super) fn on_relay_delayed(&mut self, job: JobId) {
-        let Some(&PendingPage { state, octets, .. }) = self.state.pages.get(job) else { return };
-        if state == (PageState::Relaying { confirm: true }) && self.state.storage.fits(octets) {
-            self.store_chunk(job, octets);
+        let Some(&PendingPage { state, bytes, .. }) = self.state.pages.get(job) else { return };
+        if state == (PageState::Relaying { confirm: true }) && self.state.storage.fits(bytes) {
+            self.store_chunk(job, bytes);
             self.confirm_page(job);
         } else {
             self.emit(StationEffect::HoldCaller(job));

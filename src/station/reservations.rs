@@ -9,14 +9,14 @@ use super::Storage;
 use crate::ids::{JobId, ServerId};
 use crate::ordering::CollectByInsertion as _;
 use crate::protocol::RequestTopic;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// The resources reserved for one job of a peer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub(crate) struct Reservation {
     /// Reserved storage space.
-    pub room: Octets,
+    pub room: Bytes,
     /// Whether an outbound line is reserved for sending the document.
     pub(crate) to_dial: bool,
     /// Whether an inbound line is reserved for the call that hands the document over.
@@ -54,7 +54,7 @@ impl Reservation {
     /// Adds `space` to the reservation. If `line` is true, also adds a line: an inbound one for
     /// [`RequestTopic::LineUse`], and an outbound one for a request for help
     /// ([`RequestTopic::Trouble`]).
-    pub(crate) fn add(&mut self, topic: RequestTopic, space: Octets, line: bool) {
+    pub(crate) fn add(&mut self, topic: RequestTopic, space: Bytes, line: bool) {
         self.room += space;
         match topic {
             RequestTopic::LineUse => self.to_be_called |= line,
@@ -98,7 +98,7 @@ impl Reservations {
     pub(crate) fn drop_space(&mut self) -> Vec<JobId> {
         let mut emptied = Vec::new();
         self.by_job.retain(|&(job, _), reservation| {
-            reservation.room = Octets::ZERO;
+            reservation.room = Bytes::ZERO;
             if reservation.lines() == 0 {
                 emptied.push(job);
             }
@@ -190,22 +190,22 @@ mod tests {
     /// line.
     const SHORTAGE: RequestTopic = RequestTopic::Trouble(Part::Line);
 
-    fn reserved_space(reservations: &Reservations) -> Octets {
+    fn reserved_space(reservations: &Reservations) -> Bytes {
         reservations.all().map(|(.., reservation)| reservation.room).sum()
     }
 
     #[test]
     fn renew_releases_only_the_resources_of_the_same_topic() {
         let mut reservations = Reservations::default();
-        let space = Octets::new(40);
+        let space = Bytes::new(40);
         reservations.change(REQUESTER, JOB, |reservation| reservation.add(SHORTAGE, space, true));
         reservations.change(REQUESTER, JOB, |reservation| {
-            reservation.add(RequestTopic::LineUse, Octets::ZERO, true);
+            reservation.add(RequestTopic::LineUse, Bytes::ZERO, true);
         });
         assert_eq!((reservations.lines(), reserved_space(&reservations)), (2, space));
         let released_for_call = reservations
             .change(REQUESTER, JOB, |reservation| reservation.renew(RequestTopic::LineUse));
-        assert_eq!((released_for_call.lines(), released_for_call.room), (1, Octets::ZERO));
+        assert_eq!((released_for_call.lines(), released_for_call.room), (1, Bytes::ZERO));
         let released_for_shortage =
             reservations.change(REQUESTER, JOB, |reservation| reservation.renew(SHORTAGE));
         assert_eq!((released_for_shortage.lines(), released_for_shortage.room), (1, space));
@@ -215,23 +215,23 @@ mod tests {
     #[test]
     fn storage_failure_removes_only_reservations_without_a_line() {
         let mut reservations = Reservations::default();
-        let space = Octets::new(40);
+        let space = Bytes::new(40);
         reservations.change(REQUESTER, JOB, |reservation| reservation.add(SHORTAGE, space, true));
         reservations
             .change(REQUESTER, JobId(8), |reservation| reservation.add(SHORTAGE, space, false));
         assert_eq!(reservations.drop_space(), [JobId(8)]);
-        assert_eq!((reservations.lines(), reserved_space(&reservations)), (1, Octets::ZERO));
+        assert_eq!((reservations.lines(), reserved_space(&reservations)), (1, Bytes::ZERO));
     }
 
     #[test]
     fn outbound_line_is_reserved_for_one_job() {
         let mut reservations = Reservations::default();
         reservations.change(REQUESTER, JOB, |reservation| {
-            reservation.add(RequestTopic::LineUse, Octets::ZERO, true);
+            reservation.add(RequestTopic::LineUse, Bytes::ZERO, true);
         });
         assert_eq!(reservations.line_to_dial(JOB), None, "only an inbound line is reserved");
         reservations
-            .change(REQUESTER, JOB, |reservation| reservation.add(SHORTAGE, Octets::ZERO, true));
+            .change(REQUESTER, JOB, |reservation| reservation.add(SHORTAGE, Bytes::ZERO, true));
         assert_eq!(
             (reservations.line_to_dial(JOB), reservations.line_to_dial(JobId(8))),
             (Some(REQUESTER), None)

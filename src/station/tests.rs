@@ -11,7 +11,7 @@ use crate::protocol::{
     Request, RequestTopic, RetryPolicy, ServerSetup,
 };
 use crate::systems::Rules;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 const LOCAL: ServerId = ServerId(0);
 const PEER: ServerId = ServerId(1);
@@ -19,12 +19,12 @@ const FAX: FacsimileId = FacsimileId(0);
 const TERMINAL: TerminalId = TerminalId(0);
 const JOB: JobId = JobId(1);
 const OTHER_JOB: JobId = JobId(2);
-const PAGE_SIZE: Octets = Octets::new(40);
+const PAGE_SIZE: Bytes = Bytes::new(40);
 const READINGS: ResourceReadings = ResourceReadings {
     imaging: ImagingState::Ready,
     lines_in_service: 1,
     client_only_lines: 0,
-    withheld_space: Octets::ZERO,
+    withheld_space: Bytes::ZERO,
 };
 
 #[derive(Default)]
@@ -40,8 +40,8 @@ struct TestEnvironment {
 impl Environment for TestEnvironment {
     type TimerKey = u32;
     type JobHandle = ();
-    const HEADER_SIZE: Octets = Octets::new(1);
-    const SIZE_ROUNDING: Octets = Octets::ZERO;
+    const HEADER_SIZE: Bytes = Bytes::new(1);
+    const SIZE_ROUNDING: Bytes = Bytes::ZERO;
 
     fn push_effect(&mut self, effect: StationEffect<u32>) {
         if !matches!(effect, StationEffect::UsageChanged(_)) {
@@ -83,7 +83,7 @@ impl Environment for TestEnvironment {
         self.is_handing_over
     }
 
-    fn shared_store_space(&self) -> Option<Octets> {
+    fn shared_store_space(&self) -> Option<Bytes> {
         None
     }
 
@@ -116,7 +116,7 @@ impl Fixture {
         };
         let rules = Rules::from(protocol::Rules::Conventional);
         let node = rules.nodes(&ClusterLayout::new(&[setup], &[LOCAL])).pop();
-        let station = Station::new(node, Storage::new(Octets::new(100), Octets::ZERO), None);
+        let station = Station::new(node, Storage::new(Bytes::new(100), Bytes::ZERO), None);
         Self { station, env: TestEnvironment::default() }
     }
 
@@ -239,10 +239,10 @@ fn queued_document_waits_until_its_destination_is_free_or_it_expires() {
 #[test]
 fn page_without_space_keeps_the_caller_waiting() {
     let mut fixture = Fixture::new();
-    fixture.handle(Event::ChunkStored(OTHER_JOB, Octets::new(70)));
+    fixture.handle(Event::ChunkStored(OTHER_JOB, Bytes::new(70)));
     assert_eq!(fixture.handle(Event::SpaceAvailable), [], "the node is not waiting for space");
     let page_notification =
-        fixture.handle(Event::PageReceived { job: JOB, octets: PAGE_SIZE, last: true });
+        fixture.handle(Event::PageReceived { job: JOB, bytes: PAGE_SIZE, last: true });
     let store_page = Output::Store { job: JOB, confirm: true };
     // The page does not fit, so the node is only notified of it again.
     assert_eq!(fixture.execute(store_page), page_notification);
@@ -259,7 +259,7 @@ fn page_without_space_keeps_the_caller_waiting() {
 #[test]
 fn page_is_stored_once_unless_it_was_deleted() {
     let mut fixture = Fixture::new();
-    fixture.handle(Event::PageReceived { job: JOB, octets: PAGE_SIZE, last: true });
+    fixture.handle(Event::PageReceived { job: JOB, bytes: PAGE_SIZE, last: true });
     let store_page = Output::Store { job: JOB, confirm: false };
     for _ in 0..2 {
         fixture.execute(Output::Discard(JOB));
@@ -298,7 +298,7 @@ fn relayed_page_becomes_unsafe_to_confirm_when_no_handover_remains() {
     for is_handing_over in [true, false] {
         let mut fixture = Fixture::new();
         fixture.env.is_handing_over = true;
-        fixture.handle(Event::PageReceived { job: JOB, octets: PAGE_SIZE, last: false });
+        fixture.handle(Event::PageReceived { job: JOB, bytes: PAGE_SIZE, last: false });
         assert_eq!(
             fixture.execute(Output::Relay { job: JOB, confirm: false }),
             [StationEffect::RelayPage(JOB, PAGE_SIZE)]
@@ -321,13 +321,13 @@ fn shared_image_is_stored_and_encoded_once() {
     assert_eq!(fixture.station.storage.used(), PAGE_SIZE + TestEnvironment::HEADER_SIZE);
     assert_eq!(fixture.execute(Output::Code(JOB)), [StationEffect::Encode(JOB)]);
     assert_eq!(fixture.execute(Output::Code(OTHER_JOB)), []);
-    fixture.handle(Event::ImageReplaced(JOB, Octets::new(5)));
+    fixture.handle(Event::ImageReplaced(JOB, Bytes::new(5)));
     assert_eq!(
         fixture.handle(Event::Encoded(JOB)),
         [JOB, OTHER_JOB].map(Input::Coded).map(queued_input)
     );
     fixture.execute(Output::Discard(JOB));
-    assert_eq!(fixture.station.storage.stored_size(OTHER_JOB), Octets::new(5));
+    assert_eq!(fixture.station.storage.stored_size(OTHER_JOB), Bytes::new(5));
     assert_eq!(fixture.execute(Output::Code(OTHER_JOB)), [queued_input(Input::Coded(OTHER_JOB))]);
 }
 
@@ -337,7 +337,7 @@ fn crash_clears_everything_except_documents() {
     fixture.submit(JOB);
     let before = fixture.station.clone();
     fixture.reserve(OTHER_JOB);
-    fixture.handle(Event::PageReceived { job: JobId(3), octets: PAGE_SIZE, last: true });
+    fixture.handle(Event::PageReceived { job: JobId(3), bytes: PAGE_SIZE, last: true });
     // 7 and 8 are timer keys. Arming the same timer again cancels the earlier one.
     fixture.handle(Event::TimerArmed(Timer::Heartbeat, 7));
     assert_eq!(
@@ -375,7 +375,7 @@ fn failure_of_an_empty_disk_is_reported_only_with_a_pending_page() {
     let mut fixture = Fixture::new();
     assert_eq!(fixture.handle(Event::StorageFailed), []);
     fixture.handle(Event::StorageRepaired);
-    fixture.handle(Event::PageReceived { job: JOB, octets: PAGE_SIZE, last: true });
+    fixture.handle(Event::PageReceived { job: JOB, bytes: PAGE_SIZE, last: true });
     assert_eq!(
         fixture.handle(Event::StorageFailed),
         [StationEffect::QueueInputFirst(Input::StorageFailed)]

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::{IncomingKey, Reservation, Reservations, Storage};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Mutant, RequestTopic, Timer};
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// The state that a server keeps in memory rather than on disk, and loses in a crash. `K` is the
 /// value stored with each armed timer, such as the key for cancelling it.
@@ -61,7 +61,7 @@ impl<K> VolatileState<K> {
         topic: RequestTopic,
     ) -> Reservation {
         let previous = self.promises.change(requester, job, |reservation| reservation.renew(topic));
-        if previous.room > Octets::ZERO {
+        if previous.room > Bytes::ZERO {
             storage.release_reservation(job, requester);
         }
         previous
@@ -74,9 +74,9 @@ impl<K> VolatileState<K> {
         storage: &mut Storage,
         (requester, job): (ServerId, JobId),
         topic: RequestTopic,
-        (space, line): (Octets, bool),
+        (space, line): (Bytes, bool),
     ) {
-        if space > Octets::ZERO {
+        if space > Bytes::ZERO {
             storage.reserve(job, requester, space);
         }
         self.promises.change(requester, job, |reservation| reservation.add(topic, space, line));
@@ -92,15 +92,15 @@ impl<K> VolatileState<K> {
         self.promises.change(requester, job, std::mem::take)
     }
 
-    /// Records that another `octets` of `document` have arrived. The data uses up the document's
+    /// Records that another `bytes` of `document` have arrived. The data uses up the document's
     /// reserved space first.
     pub(crate) fn receive_chunk(
         &mut self,
         storage: &mut Storage,
         document: IncomingKey,
-        octets: Octets,
+        bytes: Bytes,
     ) {
-        storage.append_incoming(document, octets);
+        storage.append_incoming(document, bytes);
         self.sync_reserved_space(storage, document);
     }
 

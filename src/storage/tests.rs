@@ -4,16 +4,16 @@ use super::*;
 
 const JOB: JobId = JobId(1);
 
-/// Returns an empty disk of 100 octets, with a low-water mark of 20.
+/// Returns an empty disk of 100 bytes, with a low-water mark of 20.
 fn storage() -> Storage {
-    Storage::new(Octets::new(100), Octets::new(20))
+    Storage::new(Bytes::new(100), Bytes::new(20))
 }
 
 #[test]
 fn space_level_follows_low_water_mark_and_capacity() {
     let mut storage = storage();
-    assert_eq!(storage.space_level_after(Octets::ZERO), SpaceLevel::Plenty);
-    for (added_octets, level) in [
+    assert_eq!(storage.space_level_after(Bytes::ZERO), SpaceLevel::Plenty);
+    for (added_bytes, level) in [
         (0, SpaceLevel::Plenty),
         (79, SpaceLevel::Plenty),
         (80, SpaceLevel::Low),
@@ -21,57 +21,57 @@ fn space_level_follows_low_water_mark_and_capacity() {
         (101, SpaceLevel::None),
     ] {
         assert_eq!(
-            storage.space_level_after(Octets::new(added_octets)),
+            storage.space_level_after(Bytes::new(added_bytes)),
             level,
-            "{added_octets} pending"
+            "{added_bytes} pending"
         );
     }
-    storage.add(JOB, Octets::new(80));
-    assert_eq!(storage.space_level_after(Octets::ZERO), SpaceLevel::Low);
-    storage.add(JOB, Octets::new(20));
-    assert_eq!(storage.space_level_after(Octets::ZERO), SpaceLevel::None);
-    assert!(storage.fits(Octets::ZERO) && !storage.fits(Octets::new(1)));
+    storage.add(JOB, Bytes::new(80));
+    assert_eq!(storage.space_level_after(Bytes::ZERO), SpaceLevel::Low);
+    storage.add(JOB, Bytes::new(20));
+    assert_eq!(storage.space_level_after(Bytes::ZERO), SpaceLevel::None);
+    assert!(storage.fits(Bytes::ZERO) && !storage.fits(Bytes::new(1)));
 }
 
 #[test]
 fn document_can_grow_shrink_and_be_removed() {
     let mut storage = storage();
-    storage.add(JOB, Octets::new(30));
-    storage.add(JOB, Octets::new(40));
-    assert_eq!(storage.stored_size(JOB), Octets::new(70));
-    assert!(storage.fits_in_place(JOB, Octets::new(100)));
-    assert!(!storage.fits_in_place(JOB, Octets::new(101)));
-    assert!(!storage.fits_in_place(JobId(2), Octets::new(31)));
-    storage.replace(JOB, Octets::new(10));
-    assert_eq!((storage.stored_size(JOB), storage.free()), (Octets::new(10), Octets::new(90)));
-    assert_eq!(storage.remove(JOB), Octets::new(10));
-    assert_eq!(storage.remove(JOB), Octets::ZERO);
-    assert_eq!(storage.free(), Octets::new(100));
+    storage.add(JOB, Bytes::new(30));
+    storage.add(JOB, Bytes::new(40));
+    assert_eq!(storage.stored_size(JOB), Bytes::new(70));
+    assert!(storage.fits_in_place(JOB, Bytes::new(100)));
+    assert!(!storage.fits_in_place(JOB, Bytes::new(101)));
+    assert!(!storage.fits_in_place(JobId(2), Bytes::new(31)));
+    storage.replace(JOB, Bytes::new(10));
+    assert_eq!((storage.stored_size(JOB), storage.free()), (Bytes::new(10), Bytes::new(90)));
+    assert_eq!(storage.remove(JOB), Bytes::new(10));
+    assert_eq!(storage.remove(JOB), Bytes::ZERO);
+    assert_eq!(storage.free(), Bytes::new(100));
 }
 
 #[test]
 #[should_panic(expected = "no room for")]
 fn adding_beyond_capacity_panics() {
-    storage().add(JOB, Octets::new(101));
+    storage().add(JOB, Bytes::new(101));
 }
 
 #[test]
 fn failure_loses_all_documents_and_repair_leaves_disk_empty() {
     let mut storage = storage();
     for job in [7, 3, 5] {
-        storage.add(JobId(job), Octets::new(10));
+        storage.add(JobId(job), Bytes::new(10));
     }
     assert_eq!(storage.fail(), [JobId(3), JobId(5), JobId(7)]);
-    assert!(!storage.fits(Octets::ZERO));
+    assert!(!storage.fits(Bytes::ZERO));
     assert_eq!(
-        (storage.space_level_after(Octets::ZERO), storage.free()),
-        (SpaceLevel::None, Octets::ZERO)
+        (storage.space_level_after(Bytes::ZERO), storage.free()),
+        (SpaceLevel::None, Bytes::ZERO)
     );
     assert_eq!(storage.fail(), []);
     storage.repair();
     assert_eq!(
-        (storage.space_level_after(Octets::ZERO), storage.free()),
-        (SpaceLevel::Plenty, Octets::new(100))
+        (storage.space_level_after(Bytes::ZERO), storage.free()),
+        (SpaceLevel::Plenty, Bytes::new(100))
     );
 }
 
@@ -79,27 +79,21 @@ fn failure_loses_all_documents_and_repair_leaves_disk_empty() {
 fn reserved_space_is_unavailable_to_other_documents() {
     let mut storage = storage();
     let peer = ServerId(3);
-    storage.reserve(JOB, peer, Octets::new(60));
-    assert_eq!((storage.free(), storage.used()), (Octets::new(40), Octets::ZERO));
-    assert_eq!(storage.space_level_after(Octets::new(20)), SpaceLevel::Low);
-    assert!(!storage.fits(Octets::new(41)));
-    assert!(!storage.fits_incoming((JOB, None), Octets::new(41)));
-    assert!(!storage.fits_incoming((JobId(2), Some(peer)), Octets::new(41)));
+    storage.reserve(JOB, peer, Bytes::new(60));
+    assert_eq!((storage.free(), storage.used()), (Bytes::new(40), Bytes::ZERO));
+    assert_eq!(storage.space_level_after(Bytes::new(20)), SpaceLevel::Low);
+    assert!(!storage.fits(Bytes::new(41)));
+    assert!(!storage.fits_incoming((JOB, None), Bytes::new(41)));
+    assert!(!storage.fits_incoming((JobId(2), Some(peer)), Bytes::new(41)));
     assert!(
-        storage.fits_incoming((JOB, Some(peer)), Octets::new(100)),
+        storage.fits_incoming((JOB, Some(peer)), Bytes::new(100)),
         "free space adds to the reservation"
     );
-    storage.append_incoming((JOB, Some(peer)), Octets::new(50));
-    assert_eq!(
-        (storage.reserved_for(JOB, peer), storage.free()),
-        (Octets::new(10), Octets::new(40))
-    );
-    storage.append_incoming((JOB, Some(peer)), Octets::new(20));
-    assert_eq!(
-        (storage.reserved_for(JOB, peer), storage.free()),
-        (Octets::new(0), Octets::new(30))
-    );
-    assert_eq!(storage.release_reservation(JOB, peer), Octets::ZERO);
+    storage.append_incoming((JOB, Some(peer)), Bytes::new(50));
+    assert_eq!((storage.reserved_for(JOB, peer), storage.free()), (Bytes::new(10), Bytes::new(40)));
+    storage.append_incoming((JOB, Some(peer)), Bytes::new(20));
+    assert_eq!((storage.reserved_for(JOB, peer), storage.free()), (Bytes::new(0), Bytes::new(30)));
+    assert_eq!(storage.release_reservation(JOB, peer), Bytes::ZERO);
     storage.audit();
 }
 
@@ -107,36 +101,36 @@ fn reserved_space_is_unavailable_to_other_documents() {
 fn completing_a_document_releases_its_unused_reservation() {
     let mut storage = storage();
     let peer = ServerId(3);
-    storage.reserve(JOB, peer, Octets::new(60));
-    storage.append_incoming((JOB, Some(peer)), Octets::new(50));
+    storage.reserve(JOB, peer, Bytes::new(60));
+    storage.append_incoming((JOB, Some(peer)), Bytes::new(50));
     storage.complete_incoming((JOB, Some(peer)));
-    assert_eq!((storage.stored_size(JOB), storage.free()), (Octets::new(50), Octets::new(50)));
-    assert_eq!(storage.reserved_for(JOB, peer), Octets::ZERO);
+    assert_eq!((storage.stored_size(JOB), storage.free()), (Bytes::new(50), Bytes::new(50)));
+    assert_eq!(storage.reserved_for(JOB, peer), Bytes::ZERO);
     storage.audit();
 }
 
 #[test]
 fn old_copy_stays_until_new_one_is_complete() {
     let mut storage = storage();
-    storage.add(JOB, Octets::new(30));
+    storage.add(JOB, Bytes::new(30));
     let document = (JOB, Some(ServerId(3)));
-    storage.append_incoming(document, Octets::new(40));
-    assert_eq!((storage.stored_size(JOB), storage.used()), (Octets::new(30), Octets::new(70)));
-    assert_eq!(storage.abort_incoming(document), Octets::new(40));
-    assert_eq!((storage.stored_size(JOB), storage.used()), (Octets::new(30), Octets::new(30)));
-    storage.append_incoming(document, Octets::new(45));
+    storage.append_incoming(document, Bytes::new(40));
+    assert_eq!((storage.stored_size(JOB), storage.used()), (Bytes::new(30), Bytes::new(70)));
+    assert_eq!(storage.abort_incoming(document), Bytes::new(40));
+    assert_eq!((storage.stored_size(JOB), storage.used()), (Bytes::new(30), Bytes::new(30)));
+    storage.append_incoming(document, Bytes::new(45));
     storage.complete_incoming(document);
-    assert_eq!((storage.stored_size(JOB), storage.used()), (Octets::new(45), Octets::new(45)));
-    assert_eq!(storage.received_size(document), Octets::ZERO);
+    assert_eq!((storage.stored_size(JOB), storage.used()), (Bytes::new(45), Bytes::new(45)));
+    assert_eq!(storage.received_size(document), Bytes::ZERO);
 }
 
 #[test]
 fn failure_clears_reservations() {
     let mut storage = storage();
-    storage.reserve(JOB, ServerId(3), Octets::new(60));
+    storage.reserve(JOB, ServerId(3), Bytes::new(60));
     storage.fail();
     storage.repair();
-    assert_eq!(storage.free(), Octets::new(100));
+    assert_eq!(storage.free(), Bytes::new(100));
 }
 
 #[test]
@@ -145,7 +139,7 @@ fn shared_image_is_stored_once() {
     let [first, second, third] = [1, 2, 3].map(JobId);
     // The sizes of a document that holds only its metadata, an unencoded image, and an encoded
     // image.
-    let (header, bitmap, encoded) = (Octets::new(1), Octets::new(40), Octets::new(10));
+    let (header, bitmap, encoded) = (Bytes::new(1), Bytes::new(40), Bytes::new(10));
     let mut storage = storage();
     storage.add(first, bitmap);
     assert!(!storage.share_image(IMAGE, first, false, header) && storage.has_image(IMAGE));
@@ -167,7 +161,7 @@ fn shared_image_is_stored_once() {
         storage.remove(job);
         storage.audit();
     }
-    assert!(!storage.has_image(IMAGE) && storage.used() == Octets::ZERO);
+    assert!(!storage.has_image(IMAGE) && storage.used() == Bytes::ZERO);
 }
 
 proptest! {
@@ -177,11 +171,11 @@ proptest! {
     ) {
         const FROM: ServerId = ServerId(9);
         let mut storage = storage();
-        // The reference model: the octets stored, being received and reserved for each of six jobs.
+        // The reference model: the bytes stored, being received and reserved for each of six jobs.
         let (mut stored_sizes, mut received_sizes, mut reserved_sizes) = ([0u64; 6], [0u64; 6], [0u64; 6]);
         // Each step has a random number from 0 to 9 that selects the operation.
-        for (operation, job, octets) in steps {
-            let (id, size) = (JobId(job), Octets::new(octets));
+        for (operation, job, bytes) in steps {
+            let (id, size) = (JobId(job), Bytes::new(bytes));
             let document = (id, Some(FROM));
             let stored = &mut stored_sizes[job as usize];
             let received = &mut received_sizes[job as usize];
@@ -189,15 +183,15 @@ proptest! {
             match operation {
                 0 | 1 if storage.fits(size) => {
                     storage.add(id, size);
-                    *stored += octets;
+                    *stored += bytes;
                 }
                 2 if storage.fits_in_place(id, size) => {
                     storage.replace(id, size);
-                    *stored = octets;
+                    *stored = bytes;
                 }
                 3 => prop_assert_eq!(storage.remove(id).get(), std::mem::take(stored)),
                 // The guard makes disk failures rare.
-                4 if octets < 5 => {
+                4 if bytes < 5 => {
                     for job in 0..6 {
                         storage.abort_incoming((JobId(job), Some(FROM)));
                     }
@@ -207,12 +201,12 @@ proptest! {
                 }
                 5 if storage.fits(size) => {
                     storage.reserve(id, FROM, size);
-                    *reservation += octets;
+                    *reservation += bytes;
                 }
                 6 if storage.fits_incoming(document, size) => {
                     storage.append_incoming(document, size);
-                    *received += octets;
-                    *reservation = reservation.saturating_sub(octets);
+                    *received += bytes;
+                    *reservation = reservation.saturating_sub(bytes);
                 }
                 7 if *received > 0 => {
                     storage.complete_incoming(document);

@@ -149,9 +149,9 @@ impl Journal {
         let mut contents = Vec::new();
         file.read_to_end(&mut contents).map_err(write_error)?;
         let complete_length =
-            contents.iter().rposition(|&octet| octet == b'\n').map_or(0, |last| last + 1);
+            contents.iter().rposition(|&byte| byte == b'\n').map_or(0, |last| last + 1);
         let complete_lines =
-            contents[..complete_length].split_inclusive(|&octet| octet == b'\n').count();
+            contents[..complete_length].split_inclusive(|&byte| byte == b'\n').count();
         file.set_len(complete_length as u64).map_err(write_error)?;
         file.seek(SeekFrom::End(0)).map_err(write_error)?;
         let mut journal = Self::read(source, plan)?;

@@ -14,7 +14,7 @@ use crate::protocol::{
     HandoverSide, Header, Input, Message, Node, Outbox, Output, Part, Parts, Request, RetryPolicy,
     ServerSetup, Timer, shared_queue,
 };
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 const SERVER_COUNT: u32 = 3;
 const TERMINAL: TerminalId = TerminalId(0);
@@ -127,7 +127,7 @@ fn any_input() -> impl Strategy<Value = Input> {
         3 => (subject, any::<bool>(), 0..3_u32).prop_map(|(subject, fits, idle_lines)| {
             let free = FreeCapacity { lines: idle_lines, ..FreeCapacity::default() };
             let findings =
-                DiagnosisResult { unusable: Parts::NONE, fits, free, size: Octets::ZERO };
+                DiagnosisResult { unusable: Parts::NONE, fits, free, size: Bytes::ZERO };
             Input::Diagnosed { subject, findings }
         }),
         3 => any_job().prop_map(Input::Coded),

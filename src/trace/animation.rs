@@ -363,7 +363,7 @@ impl<'s> AnimationRecorder<'s> {
             at,
             busy_lines: busy,
             waiting_documents: waiting,
-            stored_octets: stored,
+            stored_bytes: stored,
             status: label,
         });
     }

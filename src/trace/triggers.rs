@@ -98,7 +98,7 @@ impl TriggerFinder {
     fn describe_unusable(&self, part: Part, free: &FreeCapacity) -> String {
         match part {
             Part::Storage if free.memory.get() == 0 => "no disk space".to_owned(),
-            Part::Storage => format!("disk low, {} free", format::octets(free.memory.get() as f64)),
+            Part::Storage => format!("disk low, {} free", format::bytes(free.memory.get() as f64)),
             Part::Line if free.lines_in_all == 0 => "no working line".to_owned(),
             Part::Line if self.has_trunks => "no free line or channel".to_owned(),
             Part::Line => "no free line".to_owned(),
@@ -142,7 +142,7 @@ fn diagnosed(finding: &str) -> String {
 /// Describes the `free` capacity of a server that can make up for the lack of `part`.
 fn offer_note(part: Part, free: &FreeCapacity) -> Note {
     let finding = match (part, free.lines) {
-        (Part::Storage, _) => format!("{} free", format::octets(free.memory.get() as f64)),
+        (Part::Storage, _) => format!("{} free", format::bytes(free.memory.get() as f64)),
         (_, 0) => "can queue the fax".to_owned(),
         (_, lines) => pluralise(lines.into(), "line free", "lines free"),
     };

@@ -137,7 +137,7 @@ mod tests {
 
     use super::*;
     use crate::units::text::{QuantityError, pattern};
-    use crate::units::{BitRate, EventRate, Octets, Span};
+    use crate::units::{BitRate, Bytes, EventRate, Span};
 
     /// Each entry has spellings, a factor and the plain unit, from the definitions of those units.
     type Spellings = &'static [(&'static [&'static str], u64, &'static str)];
@@ -213,7 +213,7 @@ mod tests {
             rate in spelled(RATES),
         ) {
             check::<Span>(&duration.0, &duration.1);
-            check::<Octets>(&size.0, &size.1);
+            check::<Bytes>(&size.0, &size.1);
             check::<BitRate>(&bit_rate.0, &bit_rate.1);
             check::<EventRate>(&rate.0, &rate.1);
         }
@@ -230,7 +230,7 @@ mod tests {
             assert!(text.parse::<Span>().is_err(), "{text}");
         }
         for text in ["10 Mb", "10 Gb", "10G", "500 M", "8 b"] {
-            assert!(text.parse::<Octets>().is_err(), "{text}");
+            assert!(text.parse::<Bytes>().is_err(), "{text}");
         }
         for text in ["10 MBps", "10 MBPS", "10 mb/s", "10 MB/S", "10 MB"] {
             assert!(text.parse::<BitRate>().is_err(), "{text}");

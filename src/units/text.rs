@@ -15,7 +15,7 @@ use serde::de::{self, Deserialize, Deserializer, Visitor};
 use serde::{Serialize, Serializer};
 
 use super::spellings::{explain_comma, find_unit, unit_pattern};
-use super::{BitRate, Date, Erlangs, EventRate, Octets, Span};
+use super::{BitRate, Bytes, Date, Erlangs, EventRate, Span};
 use crate::ordering::StableSort as _;
 
 /// The maximum number of decimals parsed or printed.
@@ -62,7 +62,7 @@ impl Quantity for Span {
     const IN_PARTS: bool = true;
 }
 
-impl Quantity for Octets {
+impl Quantity for Bytes {
     const WHAT: &'static str = "a size";
     const EXAMPLE: &'static str = "64 KiB";
     const UNITS: &'static [(&'static str, u64)] = &[
@@ -355,7 +355,7 @@ impl<Q: Quantity> Visitor<'_> for QuantityVisitor<Q> {
     }
 }
 
-impl_text_conversions!(Span, Octets, BitRate, EventRate, Erlangs);
+impl_text_conversions!(Span, Bytes, BitRate, EventRate, Erlangs);
 
 #[cfg(test)]
 mod tests {
@@ -372,8 +372,8 @@ mod tests {
         assert_eq!("2d".parse(), Ok(Span::from_secs(172_800)));
         assert_eq!("1 min 58 s".parse(), Ok(Span::from_secs(118)));
         assert_eq!("1h 30min 0.5s".parse(), Ok(Span::from_millis(5_400_500)));
-        assert_eq!("64 KiB".parse(), Ok(Octets::new(65_536)));
-        assert_eq!("1.5 kB".parse(), Ok(Octets::new(1_500)));
+        assert_eq!("64 KiB".parse(), Ok(Bytes::new(65_536)));
+        assert_eq!("1.5 kB".parse(), Ok(Bytes::new(1_500)));
         assert_eq!("14.4 kbit/s".parse(), Ok(BitRate::new(14_400)));
         assert_eq!("20 /h".parse::<EventRate>().unwrap(), "480 /d".parse().unwrap());
         assert_eq!("-0 s".parse(), Ok(Span::ZERO));
@@ -394,7 +394,7 @@ mod tests {
              14:05; ";
         assert!(message("1772460300").starts_with(expected_prefix), "{}", message("1772460300"));
         assert!(message("30").ends_with("such as \"30 s\""));
-        let size_message = QuantityError::NoUnit("1772460300".to_owned()).explain::<Octets>();
+        let size_message = QuantityError::NoUnit("1772460300".to_owned()).explain::<Bytes>();
         assert!(size_message.ends_with("such as \"1772460300 KiB\""), "{size_message}");
     }
 
@@ -411,7 +411,7 @@ mod tests {
         assert_eq!(error("1 min 58"), QuantityError::NoUnit("58".to_owned()));
         assert_eq!(error("200000 d 200000 d"), QuantityError::TooLarge);
         assert_eq!(
-            "1 MiB 5 B".parse::<Octets>(),
+            "1 MiB 5 B".parse::<Bytes>(),
             Err(QuantityError::WrongUnit("MiB 5 B".to_owned()))
         );
         assert_eq!(error("-1 min 3 s"), QuantityError::Negative);
@@ -420,7 +420,7 @@ mod tests {
         assert_eq!(error(&format!("0.{}1 d", "0".repeat(40))), QuantityError::TooFine);
         assert_eq!(error("99999999999 d"), QuantityError::TooLarge);
         assert_eq!(error("99999999999999999999999 ns"), QuantityError::TooLarge);
-        assert_eq!("1.5 B".parse::<Octets>(), Err(QuantityError::TooFine));
+        assert_eq!("1.5 B".parse::<Bytes>(), Err(QuantityError::TooFine));
     }
 
     #[test]
@@ -431,10 +431,10 @@ mod tests {
         assert_eq!(Span::from_secs(90).to_string(), "90 s");
         assert_eq!(Span::from_secs(600).to_string(), "10 min");
         assert_eq!(Span::from_secs(36 * 3_600).to_string(), "36 h");
-        assert_eq!(Octets::ZERO.to_string(), "0 B");
-        assert_eq!(Octets::new(65_536).to_string(), "64 KiB");
-        assert_eq!(Octets::new(512).to_string(), "512 B");
-        assert_eq!(Octets::new(20 << 20).to_string(), "20 MiB");
+        assert_eq!(Bytes::ZERO.to_string(), "0 B");
+        assert_eq!(Bytes::new(65_536).to_string(), "64 KiB");
+        assert_eq!(Bytes::new(512).to_string(), "512 B");
+        assert_eq!(Bytes::new(20 << 20).to_string(), "20 MiB");
         assert_eq!(BitRate::new(14_400).to_string(), "14.4 kbit/s");
         assert_eq!(BitRate::new(10_000_000).to_string(), "10 Mbit/s");
         assert_eq!("480 /d".parse::<EventRate>().unwrap().to_string(), "20 /h");
@@ -445,7 +445,7 @@ mod tests {
         #[test]
         fn quantities_round_trip_through_text(base_units: u64) {
             prop_assert_eq!(Span(base_units).to_string().parse(), Ok(Span(base_units)));
-            prop_assert_eq!(Octets(base_units).to_string().parse(), Ok(Octets(base_units)));
+            prop_assert_eq!(Bytes(base_units).to_string().parse(), Ok(Bytes(base_units)));
             prop_assert_eq!(BitRate(base_units).to_string().parse(), Ok(BitRate(base_units)));
             prop_assert_eq!(EventRate(base_units).to_string().parse(), Ok(EventRate(base_units)));
         }

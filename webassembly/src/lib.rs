@@ -14,12 +14,12 @@ thread_local! {
     static TEXT: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Allocates a buffer for a request of `octets` bytes, and returns a pointer to it.
+/// Allocates a buffer for a request of `bytes` bytes, and returns a pointer to it.
 #[unsafe(no_mangle)]
-pub extern "C" fn room(octets: usize) -> *mut u8 {
+pub extern "C" fn room(bytes: usize) -> *mut u8 {
     TEXT.with_borrow_mut(|buffer| {
         buffer.clear();
-        buffer.resize(octets, 0);
+        buffer.resize(bytes, 0);
         buffer.as_mut_ptr()
     })
 }

@@ -48,7 +48,7 @@ fn is_bare_direction(heading: &str) -> bool {
 }
 
 fn has_digits(cell: &str) -> bool {
-    cell.bytes().any(|octet| octet.is_ascii_digit())
+    cell.bytes().any(|byte| byte.is_ascii_digit())
 }
 
 /// Returns whether `cell` is a time of day without a date.

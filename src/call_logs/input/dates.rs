@@ -114,7 +114,7 @@ pub(crate) enum Timestamp {
 impl Timestamp {
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let text = text.trim();
-        if text.bytes().any(|octet| matches!(octet, b'-' | b':' | b'/' | b' ')) {
+        if text.bytes().any(|byte| matches!(byte, b'-' | b':' | b'/' | b' ')) {
             let is_timestamp = |date: &ParsedDate| date.has_year() || date.has_time();
             return ParsedDate::parse_any(text).filter(is_timestamp).map(Self::Text);
         }
@@ -196,8 +196,8 @@ impl ParsedDate {
     /// Parses the most common format, `2026-03-04 09:30:15`, with optional seconds.
     fn parse_iso(text: &[u8]) -> Option<Self> {
         let number = |from: usize, to: usize| {
-            text[from..to].iter().try_fold(0, |number, octet| {
-                octet.is_ascii_digit().then(|| number * 10 + u32::from(octet - b'0'))
+            text[from..to].iter().try_fold(0, |number, byte| {
+                byte.is_ascii_digit().then(|| number * 10 + u32::from(byte - b'0'))
             })
         };
         let is_separator = |at: usize, separators: &[u8]| separators.contains(&text[at]);

@@ -319,7 +319,7 @@ fn classify_outcome(reason: &str, pages: u32, is_connected: bool) -> CallOutcome
         Some(CallStatus::NotReached) => CallOutcome::NoAnswer,
         // For a call that did not connect, GOfax.IP (a HylaFAX backend) writes FreeSWITCH's hangup
         // cause, which is in upper case, and still reports a connection time.
-        _ if reason.bytes().all(|octet| octet.is_ascii_uppercase() || octet == b'_') => {
+        _ if reason.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'_') => {
             CallOutcome::NoAnswer
         }
         _ if NO_CONNECTION_REASONS.iter().any(|prefix| lower.starts_with(prefix)) => {

@@ -36,7 +36,7 @@ type Fields = Vec<(String, String)>;
 
 /// Returns whether `content` starts with an object, or with an array of objects.
 pub(crate) fn is_json(content: &[u8]) -> bool {
-    let mut marks = content.iter().filter(|octet| !octet.is_ascii_whitespace());
+    let mut marks = content.iter().filter(|byte| !byte.is_ascii_whitespace());
     matches!(
         (marks.next(), marks.next()),
         (Some(b'{'), Some(b'"')) | (Some(b'['), Some(b'{' | b']'))

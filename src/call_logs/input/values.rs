@@ -181,7 +181,7 @@ pub(crate) fn parse_bool(text: &str) -> Option<bool> {
 /// letters.
 pub(crate) fn normalize_phone(text: &str) -> Cow<'_, str> {
     let text = text.trim();
-    if text.bytes().all(|octet| octet.is_ascii_digit()) && !text.starts_with('0') {
+    if text.bytes().all(|byte| byte.is_ascii_digit()) && !text.starts_with('0') {
         return text.into();
     }
     if let Some((digits, 0)) = parse_scientific(text) {
@@ -216,7 +216,7 @@ pub(crate) fn normalize_phone(text: &str) -> Cow<'_, str> {
 /// Returns whether `text` is a phone number of at least three digits rather than a name.
 pub(crate) fn is_phone_number(text: &str) -> bool {
     let number = normalize_phone(text);
-    number.len() >= 3 && number.bytes().all(|octet| octet.is_ascii_digit())
+    number.len() >= 3 && number.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 pub(crate) fn is_digits(text: &str) -> bool {

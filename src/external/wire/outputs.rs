@@ -10,7 +10,7 @@ use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::{
     self, CallResult, DiagnosisReason, Medium, Message, Node, Output, RequestTopic, Timer,
 };
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// A timer that fires at once and is set again would stop the clock.
 const MIN_DELAY: Span = Span::from_millis(1);
@@ -353,7 +353,7 @@ impl NodeOutput {
                 });
                 let subject =
                     DiagnosisReason::Peer { asker: ServerId(peer), about, job: job.id(), round: 0 };
-                Output::Reserve { parts, subject, room: Octets::new(bytes) }
+                Output::Reserve { parts, subject, room: Bytes::new(bytes) }
             }
             Self::CancelReservation { job, peer } => {
                 Output::Free { asker: ServerId(peer), job: job.id() }

@@ -18,7 +18,7 @@ pub(super) enum EncodingScheme {
     /// Every line is encoded one-dimensionally and preceded by an end-of-line (EOL) code (T.4
     /// §4.1).
     Mh,
-    /// Like MH, but without EOL codes, and each line starts on an octet boundary (TIFF 6.0, section
+    /// Like MH, but without EOL codes, and each line starts on a byte boundary (TIFF 6.0, section
     /// 10).
     CcittRle,
     /// Every K-th line is encoded one-dimensionally, and the others relative to the line above. The
@@ -53,7 +53,7 @@ pub(super) fn encode(bitmap: &Bitmap, scheme: EncodingScheme) -> Vec<u8> {
     for _ in 0..eol_count {
         writer.write_eol(scheme, true);
     }
-    writer.octets
+    writer.bytes
 }
 
 /// Encodes the lines of an image without the trailing RTC or EOFB.
@@ -69,7 +69,7 @@ pub(super) fn encode_lines(bitmap: &Bitmap, scheme: EncodingScheme) -> BitWriter
         };
         match scheme {
             EncodingScheme::Mh | EncodingScheme::Mr(_) => writer.write_eol(scheme, is_1d),
-            // Start the line in a new octet.
+            // Start the line in a new byte.
             EncodingScheme::CcittRle => writer.free_bits = 0,
             EncodingScheme::Mmr => {}
         }
@@ -86,12 +86,12 @@ pub(super) fn encode_lines(bitmap: &Bitmap, scheme: EncodingScheme) -> BitWriter
 /// Decodes an image that is `width` pixels wide. Reads `height` lines if given, and otherwise up to
 /// the end-of-page marker. Any damage is an error.
 pub(super) fn decode(
-    octets: &[u8],
+    bytes: &[u8],
     scheme: EncodingScheme,
     width: u32,
     height: Option<u32>,
 ) -> Result<Bitmap, DecodeError> {
-    let mut reader = BitReader { octets, position: 0 };
+    let mut reader = BitReader { bytes, position: 0 };
     let mut bitmap = Bitmap::new(width);
     let mut reference = Vec::new();
     for line_number in 1.. {
@@ -126,11 +126,11 @@ pub(super) fn decode(
     }
 }
 
-/// Writes bits into octets, most significant bit first.
+/// Writes bits into bytes, most significant bit first.
 #[derive(Default)]
 pub(super) struct BitWriter {
-    pub(super) octets: Vec<u8>,
-    /// Unused bits in the last octet.
+    pub(super) bytes: Vec<u8>,
+    /// Unused bits in the last byte.
     free_bits: u32,
 }
 
@@ -139,14 +139,14 @@ impl BitWriter {
         let mut remaining = length;
         while remaining > 0 {
             if self.free_bits == 0 {
-                self.octets.push(0);
+                self.bytes.push(0);
                 self.free_bits = 8;
             }
             let count = remaining.min(self.free_bits);
             remaining -= count;
             self.free_bits -= count;
             let chunk = (bits >> remaining) & ((1 << count) - 1);
-            *self.octets.last_mut().expect("an octet with free bits exists") |=
+            *self.bytes.last_mut().expect("a byte with free bits exists") |=
                 (chunk << self.free_bits) as u8;
         }
     }
@@ -234,10 +234,10 @@ impl ReferenceLine<'_> {
     }
 }
 
-/// Reads bits from octets, most significant bit first.
+/// Reads bits from bytes, most significant bit first.
 #[derive(Clone, Copy)]
 struct BitReader<'a> {
-    octets: &'a [u8],
+    bytes: &'a [u8],
     /// The number of bits read so far.
     position: usize,
 }
@@ -267,20 +267,20 @@ impl DecodedLine {
 
 impl BitReader<'_> {
     fn remaining_bits(&self) -> usize {
-        (self.octets.len() * 8).saturating_sub(self.position)
+        (self.bytes.len() * 8).saturating_sub(self.position)
     }
 
     /// Returns the next `length` bits, at most 24, padded with zeros past the end of the data.
     fn peek(&self, length: u32) -> u32 {
-        let octet = |index: usize| self.octets.get(self.position / 8 + index).copied().unwrap_or(0);
-        let bits = u32::from_be_bytes([octet(0), octet(1), octet(2), octet(3)]);
+        let byte = |index: usize| self.bytes.get(self.position / 8 + index).copied().unwrap_or(0);
+        let bits = u32::from_be_bytes([byte(0), byte(1), byte(2), byte(3)]);
         bits << (self.position % 8) >> (32 - length)
     }
 
     /// Advances by `length` bits. Returns `None` if that passes the end of the data.
     fn skip(&mut self, length: u32) -> Option<()> {
         self.position += length as usize;
-        (self.position <= self.octets.len() * 8).then_some(())
+        (self.position <= self.bytes.len() * 8).then_some(())
     }
 
     /// Consumes the EOL codes or padding before the next line, and returns what follows. Returns

@@ -12,12 +12,12 @@ pub(in super::super) struct DecodedLines {
 
 /// Decodes up to `height` lines that are `width` pixels wide.
 pub(in super::super) fn decode_with_recovery(
-    octets: &[u8],
+    bytes: &[u8],
     scheme: EncodingScheme,
     width: u32,
     height: u32,
 ) -> DecodedLines {
-    let reader = BitReader { octets, position: 0 };
+    let reader = BitReader { bytes, position: 0 };
     match scheme {
         EncodingScheme::Mh => decode_delimited(reader, false, width, height),
         EncodingScheme::Mr(_) => decode_delimited(reader, true, width, height),
@@ -113,8 +113,8 @@ fn decode_undelimited(
 impl BitReader<'_> {
     /// Returns whether only zeros remain.
     fn is_exhausted(&self) -> bool {
-        let later_octets = self.octets.get(self.position / 8 + 1..).unwrap_or_default();
-        self.peek(8) == 0 && later_octets.iter().all(|&octet| octet == 0)
+        let later_bytes = self.bytes.get(self.position / 8 + 1..).unwrap_or_default();
+        self.peek(8) == 0 && later_bytes.iter().all(|&byte| byte == 0)
     }
 
     /// Skips everything up to and including the next EOL code. Returns whether there was one.

@@ -30,7 +30,7 @@ impl TestPage {
     }
 
     pub(super) fn uncompressed(image: &Bitmap) -> Self {
-        Self::new(image.width(), image.height(), image.octets().to_vec())
+        Self::new(image.width(), image.height(), image.bytes().to_vec())
     }
 
     pub(super) fn fax(image: &Bitmap, scheme: EncodingScheme) -> Self {
@@ -110,16 +110,16 @@ pub(super) fn build(pages: &[TestPage], is_big_endian: bool, is_bigtiff: bool) -
 }
 
 /// Compresses a block with LZW (5), Deflate (8) or `PackBits` (32,773), or else not at all.
-pub(super) fn compress(octets: &[u8], compression: u64) -> Vec<u8> {
+pub(super) fn compress(bytes: &[u8], compression: u64) -> Vec<u8> {
     match compression {
-        5 => Encoder::with_tiff_size_switch(BitOrder::Msb, 8).encode(octets).unwrap(),
+        5 => Encoder::with_tiff_size_switch(BitOrder::Msb, 8).encode(bytes).unwrap(),
         8 => {
             let mut encoder = ZlibEncoder::new(Vec::new(), flate2::Compression::fast());
-            encoder.write_all(octets).unwrap();
+            encoder.write_all(bytes).unwrap();
             encoder.finish().unwrap()
         }
-        32_773 => octets.chunks(9).flat_map(|it| [&[it.len() as u8 - 1], it].concat()).collect(),
-        _ => octets.to_vec(),
+        32_773 => bytes.chunks(9).flat_map(|it| [&[it.len() as u8 - 1], it].concat()).collect(),
+        _ => bytes.to_vec(),
     }
 }
 

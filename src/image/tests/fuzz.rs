@@ -60,20 +60,20 @@ fn valid_page(rng: &mut ChaCha8Rng) -> TestPage {
         .with(274, &[rng.random_range(1..=8)])
 }
 
-/// Overwrites, inserts or removes some octets.
-fn mutate_octets(rng: &mut ChaCha8Rng, octets: &mut Vec<u8>) {
-    if octets.is_empty() {
+/// Overwrites, inserts or removes some bytes.
+fn mutate_bytes(rng: &mut ChaCha8Rng, bytes: &mut Vec<u8>) {
+    if bytes.is_empty() {
         return;
     }
-    let at = rng.random_range(0..octets.len());
-    let end = (at + rng.random_range(1..=8)).min(octets.len());
+    let at = rng.random_range(0..bytes.len());
+    let end = (at + rng.random_range(1..=8)).min(bytes.len());
     match rng.random_range(0..8) {
-        0..3 => octets[at] ^= 1 << rng.random_range(0..8),
-        3 => octets[at..end].copy_from_slice(&awkward_number(rng).to_le_bytes()[..end - at]),
-        4 => octets[at..end].fill(*[0, 0xFF].choose(rng).unwrap()),
-        5 => octets.insert(at, rng.random()),
-        6 => drop(octets.drain(at..end)),
-        _ => octets.truncate(at),
+        0..3 => bytes[at] ^= 1 << rng.random_range(0..8),
+        3 => bytes[at..end].copy_from_slice(&awkward_number(rng).to_le_bytes()[..end - at]),
+        4 => bytes[at..end].fill(*[0, 0xFF].choose(rng).unwrap()),
+        5 => bytes.insert(at, rng.random()),
+        6 => drop(bytes.drain(at..end)),
+        _ => bytes.truncate(at),
     }
 }
 
@@ -94,14 +94,14 @@ fn valid_and_mutated_file(rng: &mut ChaCha8Rng) -> [Vec<u8>; 2] {
             }
             2 | 3 => {
                 let index = rng.random_range(0..blocks.len());
-                mutate_octets(rng, &mut blocks[index]);
+                mutate_bytes(rng, &mut blocks[index]);
             }
             _ => file_mutations += 1,
         }
     }
     let mut mutated = build(&pages, is_big_endian, is_bigtiff);
     for _ in 0..file_mutations {
-        mutate_octets(rng, &mut mutated);
+        mutate_bytes(rng, &mut mutated);
     }
     [valid, mutated]
 }

@@ -13,8 +13,8 @@ const FAX_SCHEMES: [EncodingScheme; 3] =
 /// Packs a string of binary digits, ignoring spaces.
 fn pack(digits: &str) -> Vec<u8> {
     let bits: Vec<_> = digits.bytes().filter(|&it| it != b' ').map(|it| it - b'0').collect();
-    let octet = |bits: &[u8]| (0..).zip(bits).map(|(index, bit)| bit << (7 - index)).sum::<u8>();
-    bits.chunks(8).map(octet).collect()
+    let byte = |bits: &[u8]| (0..).zip(bits).map(|(index, bit)| bit << (7 - index)).sum::<u8>();
+    bits.chunks(8).map(byte).collect()
 }
 
 #[test]
@@ -111,7 +111,7 @@ fn strip_that_is_cut_short_keeps_its_complete_lines() {
     upper.truncate(21);
     for scheme in FAX_SCHEMES {
         let mut page = TestPage::fax(&image, scheme);
-        page.blocks[0].truncate(encode_lines(&upper, scheme).octets.len() + 4);
+        page.blocks[0].truncate(encode_lines(&upper, scheme).bytes.len() + 4);
         let (mut bitmap, notes) = read_one(&page.to_file());
         assert!(notes[0].contains(" 22") && notes.last().unwrap().contains("-30 "), "{notes:?}");
         bitmap.truncate(21);
@@ -182,9 +182,9 @@ fn grey_turns_black_below_the_middle() {
 #[test]
 fn palette_values_may_have_any_size() {
     let image = strokes(&mut rng(5), WIDTH, 3);
-    let octet_per_pixel =
+    let byte_per_pixel =
         (0..3 * WIDTH).map(|at| u8::from(is_black(&image, at % WIDTH, at / WIDTH))).collect();
-    let shaded = TestPage::new(WIDTH, 3, octet_per_pixel).with(258, &[8]);
+    let shaded = TestPage::new(WIDTH, 3, byte_per_pixel).with(258, &[8]);
     for light in [0xFF, 0xFFFF, u32::MAX.into(), u64::MAX] {
         for (page, colours) in [(TestPage::uncompressed(&image), 2), (shaded.clone(), 256)] {
             let palette = [light, 0].repeat(3 * colours / 2);
@@ -198,7 +198,7 @@ fn palette_values_may_have_any_size() {
 fn tile_may_hold_much_more_than_the_page() {
     let (rng, image) = (&mut rng(11), strokes(&mut rng(11), WIDTH, 1));
     let padding = (0..255 * image.row_len()).map(|_| rng.random());
-    let tile: Vec<u8> = image.octets().iter().copied().chain(padding).collect();
+    let tile: Vec<u8> = image.bytes().iter().copied().chain(padding).collect();
     for compression in [1, 5, 8, 32_773] {
         let page = TestPage::new(WIDTH, 1, compress(&tile, compression)).with(259, &[compression]);
         let file = page.with(322, &[WIDTH.into()]).with(323, &[256]).to_file();
@@ -209,7 +209,7 @@ fn tile_may_hold_much_more_than_the_page() {
 #[test]
 fn reads_lzw_from_before_tiff_6() {
     let image = strokes(&mut rng(6), WIDTH, 50);
-    let strip = weezl::encode::Encoder::new(BitOrder::Lsb, 8).encode(image.octets()).unwrap();
+    let strip = weezl::encode::Encoder::new(BitOrder::Lsb, 8).encode(image.bytes()).unwrap();
     let file = TestPage::new(WIDTH, 50, strip).with(259, &[5]).to_file();
     assert!(read_one(&file) == (image, vec![]));
 }

@@ -1,5 +1,5 @@
 //! Cross-checks against libtiff: our decoder must read libtiff's files, and our encoder must
-//! produce the same octets as libtiff's. Requires `tiffcp` (Debian's libtiff-tools). Without it the
+//! produce the same bytes as libtiff's. Requires `tiffcp` (Debian's libtiff-tools). Without it the
 //! tests are skipped, except in CI, where they fail.
 
 use std::fs;
@@ -82,7 +82,7 @@ fn assert_encoded_like_libtiff(images: &[Bitmap]) {
                 // libtiff writes the end-of-page marker for MMR, but omits the return to control
                 // (RTC) for MH and MR.
                 EncodingScheme::Mmr => encode(image, scheme),
-                _ => encode_lines(image, scheme).octets,
+                _ => encode_lines(image, scheme).bytes,
             };
             assert!(
                 first_strip(&theirs) == ours,
@@ -206,7 +206,7 @@ fn noise_spoils_only_the_lines_that_depend_on_it_and_is_noted_whenever_libtiff_w
         let [start, end] = [hit, hit + 1].map(|rows| {
             let mut upper = image.clone();
             upper.truncate(rows);
-            encode_lines(&upper, scheme).octets.len()
+            encode_lines(&upper, scheme).bytes.len()
         });
         let mut page = TestPage::fax(&image, scheme);
         // Setting bits between the EOL codes neither adds nor removes a line.
@@ -225,7 +225,7 @@ fn noise_spoils_only_the_lines_that_depend_on_it_and_is_noted_whenever_libtiff_w
         }
         // Noise can yield other valid code words. Up to the first noted line, both agree on them.
         let agreed = bad_lines.iter().min().map_or(height, |&line| line) as usize * image.row_len();
-        assert!(ours.octets()[..agreed] == first_strip(&theirs)[..agreed], "seed {seed}");
+        assert!(ours.bytes()[..agreed] == first_strip(&theirs)[..agreed], "seed {seed}");
     }
     assert!(warning_count > 60, "only {warning_count} files are damaged");
 }

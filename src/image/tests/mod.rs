@@ -113,7 +113,7 @@ proptest! {
     fn truncated_page_is_rejected(image in arbitrary_image(), kept_fraction in 0.0..1.0) {
         for scheme in [EncodingScheme::Mh, EncodingScheme::Mr(4), EncodingScheme::Mmr] {
             let encoded = encode(&image, scheme);
-            // Cut at least 9 octets, because the tail of the end-of-page marker is not needed for
+            // Cut at least 9 bytes, because the tail of the end-of-page marker is not needed for
             // decoding.
             let truncated = &encoded[..(encoded.len().saturating_sub(9) as f64 * kept_fraction) as usize];
             prop_assert!(decode(truncated, scheme, image.width(), None).is_err());
@@ -123,7 +123,7 @@ proptest! {
     #[test]
     fn corrupt_data_is_rejected_or_keeps_the_image_size(
         image in arbitrary_image(),
-        // Each flip is an octet's position, as a fraction of the data's length, and a bit number.
+        // Each flip is a byte's position, as a fraction of the data's length, and a bit number.
         overwrites in prop::collection::vec((0.0..1.0, 0..8), 1..9),
         height in prop::option::of(1..2_000_u32),
     ) {
@@ -142,11 +142,11 @@ proptest! {
 
     #[test]
     fn reading_arbitrary_input_never_panics(
-        octets in prop::collection::vec(any::<u8>(), 0..300),
+        bytes in prop::collection::vec(any::<u8>(), 0..300),
         prefix_index in 0..5_usize,
     ) {
         let prefix: &[u8] = [&b""[..], b"II\x2A\0\x08\0\0\0\x05\0", b"MM\0\x2A\0\0\0\x08\0\x05", b"P4 9 9 ", b"P1 3 "][prefix_index];
-        let _ = read(&[prefix, &octets].concat());
+        let _ = read(&[prefix, &bytes].concat());
     }
 
     #[test]
@@ -159,8 +159,8 @@ proptest! {
             page_from_runs(&[vec![1_728]]),
         ]);
         let length = file.len();
-        for (at, octet) in overwrites {
-            file[usize::from(at) % length] = octet;
+        for (at, byte) in overwrites {
+            file[usize::from(at) % length] = byte;
         }
         let _ = read(&file);
         let _ = read(&file[..usize::from(end) % length]);
@@ -333,7 +333,7 @@ fn reads_packed_and_ascii_pbm() {
     let ascii = b"P1 12 2 111100000000 # a row\n0 0 0 0 0 0 0 0 1 1 1 1\n";
     let pages = read(packed).unwrap();
     assert_eq!(read(ascii).as_ref(), Ok(&pages));
-    // The image is scaled to the page width, so its first 4 of 12 pixels become 72 black octets.
+    // The image is scaled to the page width, so its first 4 of 12 pixels become 72 black bytes.
     assert_eq!(pages[0].bitmap().row(0)[..73], [vec![0xFF; 72], vec![0]].concat());
     assert_eq!(read(&[packed.as_slice(), ascii].concat()).unwrap().len(), 2);
     assert_eq!(read(&packed[..packed.len() - 1]), Err(ImageError::Truncated(1, Some(2))));
@@ -345,7 +345,7 @@ fn reads_packed_and_ascii_pbm() {
 
 #[test]
 fn errors_name_the_format_and_suggest_a_fix() {
-    let error_for = |octets: &[u8]| read(octets).unwrap_err().to_string();
+    let error_for = |bytes: &[u8]| read(bytes).unwrap_err().to_string();
     let page = || TestPage::new(8, 1, vec![0]);
     insta::assert_snapshot!(
         [

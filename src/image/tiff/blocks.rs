@@ -13,7 +13,7 @@ use super::compression::{Compression, StreamCompression};
 use super::directory::{Directory, TiffFile, Values};
 use super::tag;
 
-/// The octets beyond a block's size that are decompressed in search of its checksum.
+/// The bytes beyond a block's size that are decompressed in search of its checksum.
 const MAX_SURPLUS: u64 = 4_096;
 
 /// Reads the pixels of a page whose tags have been checked.
@@ -109,7 +109,7 @@ impl<'a> BlockReader<'a> {
                     break;
                 }
                 let planes: Vec<_> = (0..self.planes)
-                    .map(|plane| self.block_octets(plane * per_plane + index))
+                    .map(|plane| self.block_bytes(plane * per_plane + index))
                     .collect();
                 let DecodedLines { bitmap, damaged } =
                     self.decode_block(&planes, lines.len() as u32);
@@ -125,7 +125,7 @@ impl<'a> BlockReader<'a> {
         (page, lines)
     }
 
-    /// Returns the length in octets of a block's row in one plane, before compression.
+    /// Returns the length in bytes of a block's row in one plane, before compression.
     const fn row_len(&self) -> usize {
         let bits_per_pixel = match &self.format {
             PixelFormat::Bilevel { .. } => 1,
@@ -135,7 +135,7 @@ impl<'a> BlockReader<'a> {
     }
 
     /// Returns as much of a block's compressed data as the file has.
-    fn block_octets(&self, index: usize) -> Cow<'a, [u8]> {
+    fn block_bytes(&self, index: usize) -> Cow<'a, [u8]> {
         let Some(offset) = self.offsets.get(index).filter(|&offset| offset > 0) else {
             return Cow::Borrowed(&[]);
         };
@@ -149,11 +149,11 @@ impl<'a> BlockReader<'a> {
             u64::from(self.block_height) * (10 * self.row_len() as u64 + 1_024) + 2 * MAX_SURPLUS;
         let length = count.or_else(to_next).unwrap_or(limit).min(limit);
         let rest = self.file.tail(offset).unwrap_or_default();
-        let octets = &rest[..length.min(rest.len() as u64) as usize];
+        let bytes = &rest[..length.min(rest.len() as u64) as usize];
         if self.has_reversed_bits {
-            octets.iter().map(|octet| octet.reverse_bits()).collect()
+            bytes.iter().map(|byte| byte.reverse_bits()).collect()
         } else {
-            Cow::Borrowed(octets)
+            Cow::Borrowed(bytes)
         }
     }
 
@@ -193,7 +193,7 @@ impl<'a> BlockReader<'a> {
         rows: u32,
         bitmap: &mut Bitmap,
     ) -> io::Result<()> {
-        let mut readers: Vec<_> = planes.iter().map(|octets| method.decompress(octets)).collect();
+        let mut readers: Vec<_> = planes.iter().map(|bytes| method.decompress(bytes)).collect();
         let (mut stored, mut samples) = (vec![0; self.row_len()], Vec::new());
         for _ in 0..rows {
             let PixelFormat::Shaded(shades) = &self.format else {
@@ -216,7 +216,7 @@ impl<'a> BlockReader<'a> {
         }
         if method == StreamCompression::Deflate {
             // The checksum is verified at the end of the stream. A tile at the bottom edge has
-            // more rows before that, and corruption may add some octets.
+            // more rows before that, and corruption may add some bytes.
             let limit = 2 * u64::from(self.block_height) * stored.len() as u64 + MAX_SURPLUS;
             for reader in readers {
                 io::copy(&mut reader.take(limit), &mut io::sink())?;

@@ -150,8 +150,8 @@ impl Shades {
             // All other samples are packed with the most significant bit first.
             bits => {
                 let start = index * bits;
-                let octet = |offset: usize| row.get(start / 8 + offset).copied().unwrap_or(0);
-                let window = u32::from_be_bytes([octet(0), octet(1), octet(2), 0]);
+                let byte = |offset: usize| row.get(start / 8 + offset).copied().unwrap_or(0);
+                let window = u32::from_be_bytes([byte(0), byte(1), byte(2), 0]);
                 (window << (start % 8) >> (32 - bits)) as u16
             }
         }

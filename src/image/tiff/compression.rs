@@ -17,7 +17,7 @@ pub(super) enum Compression {
     Stream(StreamCompression),
 }
 
-/// A method that compresses octets, whatever they mean.
+/// A method that compresses bytes, whatever they mean.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum StreamCompression {
     None,
@@ -53,14 +53,14 @@ impl Compression {
 }
 
 impl StreamCompression {
-    /// Returns a reader of the decompressed `octets`. Data that is cut short just ends, or fails
+    /// Returns a reader of the decompressed `bytes`. Data that is cut short just ends, or fails
     /// with [`ErrorKind::UnexpectedEof`]; any other error means that the data is corrupt.
-    pub(super) fn decompress(self, octets: &[u8]) -> Box<dyn Read + '_> {
+    pub(super) fn decompress(self, bytes: &[u8]) -> Box<dyn Read + '_> {
         match self {
-            Self::None => Box::new(octets),
-            Self::Deflate => Box::new(flate2::bufread::ZlibDecoder::new(octets)),
-            Self::Lzw => Box::new(LzwReader::new(octets)),
-            Self::PackBits => Box::new(PackBitsReader { input: octets, left: 0, repeated: None }),
+            Self::None => Box::new(bytes),
+            Self::Deflate => Box::new(flate2::bufread::ZlibDecoder::new(bytes)),
+            Self::Lzw => Box::new(LzwReader::new(bytes)),
+            Self::PackBits => Box::new(PackBitsReader { input: bytes, left: 0, repeated: None }),
         }
     }
 }
@@ -88,7 +88,7 @@ impl Read for LzwReader<'_> {
         while !self.is_corrupt {
             let progress = self.decoder.decode_bytes(self.input, output);
             self.input = &self.input[progress.consumed_in..];
-            // An invalid code is reported only if the octets before it do not suffice.
+            // An invalid code is reported only if the bytes before it do not suffice.
             self.is_corrupt = progress.status.is_err();
             let has_ended = matches!(progress.status, Ok(LzwStatus::Done | LzwStatus::NoProgress));
             if progress.consumed_out > 0 || has_ended || output.is_empty() {
@@ -101,14 +101,14 @@ impl Read for LzwReader<'_> {
 
 struct PackBitsReader<'a> {
     input: &'a [u8],
-    /// The number of octets left in the current run.
+    /// The number of bytes left in the current run.
     left: usize,
-    /// The octet that the current run repeats, or `None` if the run is literal.
+    /// The byte that the current run repeats, or `None` if the run is literal.
     repeated: Option<u8>,
 }
 
 impl PackBitsReader<'_> {
-    fn next_octet(&mut self) -> io::Result<u8> {
+    fn next_byte(&mut self) -> io::Result<u8> {
         self.input.split_off_first().copied().ok_or_else(|| ErrorKind::UnexpectedEof.into())
     }
 }
@@ -116,17 +116,17 @@ impl PackBitsReader<'_> {
 impl Read for PackBitsReader<'_> {
     fn read(&mut self, output: &mut [u8]) -> io::Result<usize> {
         while self.left == 0 {
-            // A non-negative count precedes literal octets, a negative count precedes an octet to
+            // A non-negative count precedes literal bytes, a negative count precedes a byte to
             // repeat, and -128 is a no-op.
-            let count = self.next_octet()? as i8;
+            let count = self.next_byte()? as i8;
             if count != i8::MIN {
-                self.repeated = if count < 0 { Some(self.next_octet()?) } else { None };
+                self.repeated = if count < 0 { Some(self.next_byte()?) } else { None };
                 self.left = usize::from(count.unsigned_abs()) + 1;
             }
         }
         let length = self.left.min(output.len());
         let length = match self.repeated {
-            Some(octet) => io::repeat(octet).read(&mut output[..length])?,
+            Some(byte) => io::repeat(byte).read(&mut output[..length])?,
             None => self.input.read(&mut output[..length])?,
         };
         self.left -= length;

@@ -6,9 +6,9 @@ use super::super::error::ImageError;
 /// The content of a TIFF file and the form of its numbers.
 #[derive(Clone, Copy)]
 pub(super) struct TiffFile<'a> {
-    pub(super) octets: &'a [u8],
+    pub(super) bytes: &'a [u8],
     pub(super) is_little_endian: bool,
-    /// The size of an offset in octets: 4, or 8 in BigTIFF.
+    /// The size of an offset in bytes: 4, or 8 in BigTIFF.
     offset_size: usize,
 }
 
@@ -23,8 +23,8 @@ pub(super) struct Directory<'a> {
 #[derive(Clone, Copy)]
 pub(super) struct Values<'a> {
     file: TiffFile<'a>,
-    octets: &'a [u8],
-    /// The size of one value in octets.
+    bytes: &'a [u8],
+    /// The size of one value in bytes.
     size: usize,
 }
 
@@ -35,8 +35,8 @@ const MAX_ENTRIES: u64 = 4_096;
 const RATIONAL: u64 = 5;
 
 impl<'a> TiffFile<'a> {
-    pub(super) fn open(octets: &'a [u8]) -> Result<Self, ImageError> {
-        let file = Self { octets, is_little_endian: octets.starts_with(b"II"), offset_size: 4 };
+    pub(super) fn open(bytes: &'a [u8]) -> Result<Self, ImageError> {
+        let file = Self { bytes, is_little_endian: bytes.starts_with(b"II"), offset_size: 4 };
         // The version number after the byte order mark is 42 for TIFF and 43 for BigTIFF.
         match file.slice(2, 2).map(|version| file.number(version)) {
             Some(42) => Ok(file),
@@ -48,20 +48,20 @@ impl<'a> TiffFile<'a> {
 
     /// Returns the part of the file from offset `at` on.
     pub(super) fn tail(self, at: u64) -> Option<&'a [u8]> {
-        self.octets.get(usize::try_from(at).ok()?..)
+        self.bytes.get(usize::try_from(at).ok()?..)
     }
 
     fn slice(self, at: u64, length: usize) -> Option<&'a [u8]> {
         self.tail(at)?.get(..length)
     }
 
-    /// Interprets up to 8 octets as an unsigned number.
-    fn number(self, octets: &[u8]) -> u64 {
-        let append = |number: u64, &octet: &u8| number << 8 | u64::from(octet);
+    /// Interprets up to 8 bytes as an unsigned number.
+    fn number(self, bytes: &[u8]) -> u64 {
+        let append = |number: u64, &byte: &u8| number << 8 | u64::from(byte);
         if self.is_little_endian {
-            octets.iter().rev().fold(0, append)
+            bytes.iter().rev().fold(0, append)
         } else {
-            octets.iter().fold(0, append)
+            bytes.iter().fold(0, append)
         }
     }
 
@@ -70,7 +70,7 @@ impl<'a> TiffFile<'a> {
         Some(self.number(self.slice(self.offset_size as u64, self.offset_size)?))
     }
 
-    /// Returns the size of an entry: the tag (2 octets), the type (2), the count, and then either
+    /// Returns the size of an entry: the tag (2 bytes), the type (2), the count, and then either
     /// the values themselves, if they fit, or their offset.
     const fn entry_size(self) -> usize {
         4 + 2 * self.offset_size
@@ -83,7 +83,7 @@ impl<'a> TiffFile<'a> {
         let count = Some(self.number(count)).filter(|count| (1..=MAX_ENTRIES).contains(count))?;
         let (entries, rest) = rest.split_at_checked(count as usize * self.entry_size())?;
         // Like libtiff, accept a file that ends before the offset of the next directory.
-        let next_offset = rest.get(..self.offset_size).map_or(0, |octets| self.number(octets));
+        let next_offset = rest.get(..self.offset_size).map_or(0, |bytes| self.number(bytes));
         Some(Directory { file: self, entries, next_offset })
     }
 }
@@ -106,7 +106,7 @@ impl<'a> Directory<'a> {
             16 | 17 => 8,
             _ => return None,
         };
-        Some(Values { file: self.file, octets: self.content(entry, size)?, size })
+        Some(Values { file: self.file, bytes: self.content(entry, size)?, size })
     }
 
     /// Returns the first integer value of `tag`, limited to the range of `u32`.
@@ -117,7 +117,7 @@ impl<'a> Directory<'a> {
     /// Returns the numerator and denominator of a tag of type RATIONAL.
     pub(super) fn rational(&self, tag: u16) -> Option<(u32, u32)> {
         let (_, entry) = self.find_entry(tag).filter(|(value_type, _)| *value_type == RATIONAL)?;
-        let parts = Values { file: self.file, octets: self.content(entry, 8)?, size: 4 };
+        let parts = Values { file: self.file, bytes: self.content(entry, 8)?, size: 4 };
         Some((parts.get(0)? as u32, parts.get(1)? as u32))
     }
 
@@ -128,7 +128,7 @@ impl<'a> Directory<'a> {
         Some((self.file.number(&entry[2..4]), &entry[4..]))
     }
 
-    /// Returns the octets of an entry's values, each of which has `size` octets.
+    /// Returns the bytes of an entry's values, each of which has `size` bytes.
     fn content(&self, entry: &'a [u8], size: usize) -> Option<&'a [u8]> {
         let (count, field) = entry.split_at(self.file.offset_size);
         let length = usize::try_from(self.file.number(count)).ok()?.checked_mul(size)?;
@@ -138,14 +138,14 @@ impl<'a> Directory<'a> {
 
 impl Values<'_> {
     pub(super) const fn len(self) -> usize {
-        self.octets.len() / self.size
+        self.bytes.len() / self.size
     }
 
     pub(super) fn get(self, index: usize) -> Option<u64> {
-        self.octets.chunks_exact(self.size).nth(index).map(|octets| self.file.number(octets))
+        self.bytes.chunks_exact(self.size).nth(index).map(|bytes| self.file.number(bytes))
     }
 
     pub(super) fn iter(self) -> impl Iterator<Item = u64> {
-        self.octets.chunks_exact(self.size).map(move |octets| self.file.number(octets))
+        self.bytes.chunks_exact(self.size).map(move |bytes| self.file.number(bytes))
     }
 }

@@ -25,8 +25,8 @@ use blocks::BlockReader;
 use directory::{Directory, TiffFile};
 
 /// Decodes one page at a time and passes it to `on_page`.
-pub(super) fn read(octets: &[u8], on_page: &mut dyn FnMut(PageImage)) -> Result<Notes, ImageError> {
-    let pages = find_pages(TiffFile::open(octets)?)?;
+pub(super) fn read(bytes: &[u8], on_page: &mut dyn FnMut(PageImage)) -> Result<Notes, ImageError> {
+    let pages = find_pages(TiffFile::open(bytes)?)?;
     // Decoding is slow, so first refuse whatever the tags alone rule out.
     for (page_number, directory) in (1..).zip(&pages) {
         BlockReader::new(directory, page_number)?;
@@ -127,9 +127,9 @@ fn read_density(directory: &Directory) -> Option<PixelDensity> {
 
 /// Returns the first strip of a file without decompressing it.
 #[cfg(test)]
-pub(super) fn first_strip(octets: &[u8]) -> &[u8] {
-    let directory = find_pages(TiffFile::open(octets).unwrap()).unwrap().remove(0);
+pub(super) fn first_strip(bytes: &[u8]) -> &[u8] {
+    let directory = find_pages(TiffFile::open(bytes).unwrap()).unwrap().remove(0);
     let [at, length] = [tag::STRIP_OFFSETS, tag::STRIP_BYTE_COUNTS]
         .map(|it| directory.value(it).unwrap() as usize);
-    &octets[at..at + length]
+    &bytes[at..at + length]
 }

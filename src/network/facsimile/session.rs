@@ -16,8 +16,8 @@ pub struct Session {
 }
 
 impl Session {
-    /// Returns the DCS octets in hexadecimal, separated by spaces: three, or four with error
-    /// correction. Bit 1 of T.30's table 2 is the most significant bit of the first octet. The call
+    /// Returns the DCS bytes in hexadecimal, separated by spaces: three, or four with error
+    /// correction. Bit 1 of T.30's table 2 is the most significant bit of the first byte. The call
     /// uses V.34 if `v34` is given.
     pub(crate) fn dcs_with(self, v34: Option<V34Rate>) -> String {
         let Capabilities { modem, ecm, coding } = self.capabilities;
@@ -37,13 +37,13 @@ impl Session {
         let fine = u8::from(self.resolution == Resolution::Fine);
         // Bit 10: receive; bit 15: fine resolution (7.7 lines per mm); bit 16: two-dimensional
         // coding.
-        let second_octet = 1 << 6 | rate_bits << 2 | fine << 1 | u8::from(coding == Coding::Mr);
-        // Bits 21 to 23: minimum scan line time; bit 24: an octet follows.
-        let third_octet = 0b111 << 1 | u8::from(ecm);
+        let second_byte = 1 << 6 | rate_bits << 2 | fine << 1 | u8::from(coding == Coding::Mr);
+        // Bits 21 to 23: minimum scan line time; bit 24: a byte follows.
+        let third_byte = 0b111 << 1 | u8::from(ecm);
         // Bit 27: error correction; bit 31: T.6 coding.
-        let fourth_octet = 1_u8 << 5 | u8::from(coding == Coding::Mmr) << 1;
-        let basic_octets = format!("00 {second_octet:02X} {third_octet:02X}");
-        if ecm { format!("{basic_octets} {fourth_octet:02X}") } else { basic_octets }
+        let fourth_byte = 1_u8 << 5 | u8::from(coding == Coding::Mmr) << 1;
+        let basic_bytes = format!("00 {second_byte:02X} {third_byte:02X}");
+        if ecm { format!("{basic_bytes} {fourth_byte:02X}") } else { basic_bytes }
     }
 
     /// Returns the session parameters as HylaFAX packs them, for a call that uses V.34 if `v34` is

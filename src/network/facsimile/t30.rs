@@ -9,7 +9,7 @@
 //! The durations of V.34 (Super G3) calls were not measured; they come from service manuals.
 
 use super::{Capabilities, Coding, Modem, V34Rate, v34};
-use crate::units::{BitRate, Octets, Span};
+use crate::units::{BitRate, Bytes, Span};
 
 /// Answer tone, identification and capabilities of the called side: CED, CSI, DIS.
 const ANSWER: Span = Span::from_millis(4_788);
@@ -36,12 +36,12 @@ const MAX_COMMAND_ATTEMPTS: u64 = 3;
 /// (T.30 §A.5.4.1, 60 s +-5 s).
 const T5_TIMEOUT: Span = Span::from_secs(60);
 
-/// Octets of page data per error correction frame, the size that the sender selects in DCS (T.4
+/// Bytes of page data per error correction frame, the size that the sender selects in DCS (T.4
 /// Annex A).
-const FRAME_OCTETS: u64 = 256;
+const FRAME_BYTES: u64 = 256;
 /// Frames per block: the maximum that one partial page signal can cover (T.4 Annex A).
 const BLOCK_FRAMES: u64 = 256;
-/// Bits per frame on the line: 256 data octets plus address, control, FCF, frame number, FCS and
+/// Bits per frame on the line: 256 data bytes plus address, control, FCF, frame number, FCS and
 /// flag.
 const FRAME_BITS: u64 = 2_104;
 
@@ -130,12 +130,12 @@ impl CallTimes {
     }
 
     /// Returns the time from the start of a page until its post-message command has been received.
-    /// `octets` is the size as sent, including EOL codes, fill and RTC.
+    /// `bytes` is the size as sent, including EOL codes, fill and RTC.
     ///
-    /// With error correction, a page of more than 65,536 octets is sent in several blocks. The time
+    /// With error correction, a page of more than 65,536 bytes is sent in several blocks. The time
     /// includes the confirmations of all blocks but the last.
     #[inline]
-    pub(crate) fn page(self, octets: Octets) -> Span {
+    pub(crate) fn page(self, bytes: Bytes) -> Span {
         if let Some(fixed_duration) = self.fixed_duration {
             return Span::from_nanos(
                 fixed_duration.as_nanos().checked_div(self.page_count.into()).unwrap_or(0),
@@ -143,9 +143,9 @@ impl CallTimes {
         }
         let modem = self.capabilities.modem;
         if !self.capabilities.ecm {
-            return page_overhead(modem) + modem.rate().time_for(octets) + POST_MESSAGE;
+            return page_overhead(modem) + modem.rate().time_for(bytes) + POST_MESSAGE;
         }
-        let frames = octets.get().div_ceil(FRAME_OCTETS);
+        let frames = bytes.get().div_ceil(FRAME_BYTES);
         let blocks = frames.div_ceil(BLOCK_FRAMES).max(1);
         let overhead = match self.v34 {
             Some(_) => v34::BLOCK_OVERHEAD,
@@ -174,8 +174,8 @@ impl CallTimes {
     }
 
     /// Returns the time from the answer to the end of a call that sends `pages` without delay.
-    pub(crate) fn whole_call(self, pages: &[Octets]) -> Span {
-        let add_page = |sum, &octets| sum + self.page(octets) + self.confirmation();
+    pub(crate) fn whole_call(self, pages: &[Bytes]) -> Span {
+        let add_page = |sum, &bytes| sum + self.page(bytes) + self.confirmation();
         pages.iter().fold(self.before_first_page(), add_page) + self.disconnect()
     }
 
@@ -306,12 +306,12 @@ mod tests {
             let ecm = field("ecm") == "1";
             let coding = Coding::ALL.into_iter().find(|it| it.name() == field("coding")).unwrap();
             let times = CallTimes::new(Capabilities { modem, ecm, coding });
-            let pages: Vec<Octets> = field("page_octets")
+            let pages: Vec<Bytes> = field("page_octets")
                 .split(';')
-                .map(|octets| Octets::new(octets.parse().unwrap()))
+                .map(|bytes| Bytes::new(bytes.parse().unwrap()))
                 .collect();
             assert_eq!(pages.len().to_string(), field("pages"));
-            let page_times = pages.iter().map(|&octets| times.page(octets) + times.confirmation());
+            let page_times = pages.iter().map(|&bytes| times.page(bytes) + times.confirmation());
             let total = page_times.fold(times.before_first_page(), |sum, page| sum + page);
             let total = total + times.disconnect();
             let until_last_confirmation = total.saturating_sub(times.disconnect());
@@ -328,7 +328,7 @@ mod tests {
         assert_eq!(calls, 180);
     }
 
-    /// The values are milliseconds from CFR to MCF for ITU-T test chart 1 (18,738 octets in MH at
+    /// The values are milliseconds from CFR to MCF for ITU-T test chart 1 (18,738 bytes in MH at
     /// standard resolution), in calls that fell back to each rate after failed training. They were
     /// measured in the same setup as the constants.
     #[test]
@@ -343,7 +343,7 @@ mod tests {
         ];
         for (modem, millis) in measured_millis {
             let times = times_without_ecm(modem);
-            let model = times.page(Octets::new(18_738)) + times.confirmation();
+            let model = times.page(Bytes::new(18_738)) + times.confirmation();
             let difference = model.as_nanos().abs_diff(Span::from_millis(millis).as_nanos());
             assert!(difference <= 25_000_000, "{modem}: {model:?}, not {millis} ms");
         }
@@ -371,23 +371,23 @@ mod tests {
     fn multi_block_page_includes_confirmations_of_earlier_blocks() {
         let ecm = Capabilities { modem: Modem::V17At14400, ecm: true, coding: Coding::Mh };
         let times = CallTimes::new(ecm);
-        let block = times.page(Octets::new(65_536));
-        let two_blocks = times.page(Octets::new(65_537));
-        let one_byte_block = times.page(Octets::new(1));
+        let block = times.page(Bytes::new(65_536));
+        let two_blocks = times.page(Bytes::new(65_537));
+        let one_byte_block = times.page(Bytes::new(1));
         assert_eq!(two_blocks, block + times.confirmation() + one_byte_block);
     }
 
     proptest! {
         #[test]
-        fn more_octets_never_take_less_time(
+        fn more_bytes_never_take_less_time(
             modem in prop::sample::select(Modem::ALL.to_vec()),
             ecm: bool,
-            octets in 0_u64..1_000_000,
+            bytes in 0_u64..1_000_000,
             extra in 0_u64..1_000_000,
         ) {
             let times = CallTimes::new(Capabilities { modem, ecm, coding: Coding::Mr });
-            let page = times.page(Octets::new(octets));
-            prop_assert!(times.page(Octets::new(octets + extra)) >= page);
+            let page = times.page(Bytes::new(bytes));
+            prop_assert!(times.page(Bytes::new(bytes + extra)) >= page);
         }
     }
 }

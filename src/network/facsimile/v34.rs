@@ -74,7 +74,7 @@ mod tests {
     use super::*;
     use crate::network::facsimile::t30::CallTimes;
     use crate::network::facsimile::{Capabilities, Coding, Modem};
-    use crate::units::Octets;
+    use crate::units::Bytes;
 
     fn v17_times(ecm: bool, coding: Coding) -> CallTimes {
         CallTimes::new(Capabilities { modem: Modem::V17At14400, ecm, coding })
@@ -98,10 +98,10 @@ mod tests {
             rate in rates(),
             frames in prop::collection::vec(1_u64..=256, 1..20),
         ) {
-            let pages: Vec<_> = frames.iter().map(|frames| Octets::new(256 * frames)).collect();
+            let pages: Vec<_> = frames.iter().map(|frames| Bytes::new(256 * frames)).collect();
             let times = v17_times(true, Coding::Mmr).with_v34(Some(rate));
             let overhead = 9.9 + 1.0 * (pages.len() - 1) as f64 + 0.9;
-            // A frame has 7 octets besides its data, and bit stuffing adds 1.5 %.
+            // A frame has 7 bytes besides its data, and bit stuffing adds 1.5 %.
             let bits = frames.iter().sum::<u64>() as f64 * 263.0 * 8.0 * 1.015;
             let expected = overhead + bits / rate.bit_rate().get() as f64;
             prop_assert!((times.whole_call(&pages).as_secs_f64() - expected).abs() < 1e-4);
@@ -111,9 +111,9 @@ mod tests {
         fn call_is_never_slower_than_with_v17(
             rate in rates(),
             coding in prop::sample::select(Coding::ALL.to_vec()),
-            octets in prop::collection::vec(0_u64..1_000_000, 1..20),
+            bytes in prop::collection::vec(0_u64..1_000_000, 1..20),
         ) {
-            let pages: Vec<_> = octets.into_iter().map(Octets::new).collect();
+            let pages: Vec<_> = bytes.into_iter().map(Bytes::new).collect();
             let v17 = v17_times(true, coding);
             let v34 = v17.with_v34(Some(rate)).whole_call(&pages);
             prop_assert!(v34 < v17.whole_call(&pages));

@@ -7,8 +7,8 @@
 
 use std::collections::VecDeque;
 
-use super::sharing::octets_to_work;
-use crate::units::{Octets, Span, Time};
+use super::sharing::bytes_to_work;
+use crate::units::{Bytes, Span, Time};
 
 /// The transfers on one path.
 #[derive(Clone, Debug, Default)]
@@ -92,8 +92,8 @@ impl FlowGroup {
 
     /// Adds a transfer, which starts at the time of the last [`advance`](Self::advance).
     #[inline]
-    pub(super) fn start(&mut self, token: u32, sequence: u64, octets: Octets) {
-        let finish_work = self.virtual_work + octets_to_work(octets);
+    pub(super) fn start(&mut self, token: u32, sequence: u64, bytes: Bytes) {
+        let finish_work = self.virtual_work + bytes_to_work(bytes);
         let transfer = Transfer { finish_work, sequence, token };
         let ends_no_later = |other: &Transfer| other.finish_work <= finish_work;
         if self.transfers.back().is_none_or(ends_no_later) {
@@ -140,14 +140,14 @@ mod tests {
         Time::from_nanos(nanos)
     }
 
-    /// Returns a group of two transfers of size `octets`, each running at 3 bit/s. The one with
+    /// Returns a group of two transfers of size `bytes`, each running at 3 bit/s. The one with
     /// token 7 starts at time 0, and the one with token 8 starts 10 ns later.
-    fn group_of_two(octets: u64) -> FlowGroup {
+    fn group_of_two(bytes: u64) -> FlowGroup {
         let mut group = FlowGroup::default();
-        group.start(7, 0, Octets::new(octets));
+        group.start(7, 0, Bytes::new(bytes));
         group.set_rate(3);
         group.advance(at(10));
-        group.start(8, 1, Octets::new(octets));
+        group.start(8, 1, Bytes::new(bytes));
         group
     }
 
@@ -173,7 +173,7 @@ mod tests {
         let second_end = group.next_end().expect("a transfer is running");
         assert_eq!(second_end, at(first_end.as_nanos() + 10));
         total_work += group.advance(second_end);
-        assert_eq!(total_work, 2 * octets_to_work(Octets::new(1)));
+        assert_eq!(total_work, 2 * bytes_to_work(Bytes::new(1)));
         assert_eq!(
             group.advance(at(second_end.as_nanos() + 5)),
             0,

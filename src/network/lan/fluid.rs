@@ -35,15 +35,15 @@ use super::congestion::CongestionMonitor;
 use super::flow_group::FlowGroup;
 use super::group_ends::GroupEnds;
 use super::paths::PathTable;
-use super::sharing::{SharedResource, octets_to_work, work_to_octets};
+use super::sharing::{SharedResource, bytes_to_work, work_to_bytes};
 use super::{BridgeConfig, LanConfig, LanEvent, LanEventSink, LanPath};
 use crate::engine::FastMap;
 use crate::ids::{BridgeId, LanId, Part};
-use crate::units::{BitRate, Octets, Span, Time};
+use crate::units::{BitRate, Bytes, Span, Time};
 
 /// The longest message that fits in one TCP segment on Ethernet: an MTU of 1,500 bytes minus the IP
 /// (RFC 791 §3.1) and TCP (RFC 793 §3.1) headers.
-pub(crate) const MAX_SEGMENT_SIZE: Octets = Octets::new(1_460);
+pub(crate) const MAX_SEGMENT_SIZE: Bytes = Bytes::new(1_460);
 
 /// The LANs and bridges of a network. `K` is the simulation's handle for a scheduled event.
 ///
@@ -104,7 +104,7 @@ struct ShortMessage {
     token: u32,
     /// The index of the message's path.
     path: u32,
-    octets: Octets,
+    bytes: Bytes,
     /// The number of identical messages that travel together.
     count: u32,
     /// Whether the message is sent from an ideal LAN.
@@ -169,20 +169,20 @@ impl<K: Copy> FluidNetwork<K> {
         }
     }
 
-    /// Starts sending `octets` from a host on `from` to a host on `to`. Panics if there is no path.
+    /// Starts sending `bytes` from a host on `from` to a host on `to`. Panics if there is no path.
     pub(crate) fn start(
         &mut self,
         now: Time,
         token: u32,
         from: LanId,
         to: LanId,
-        octets: Octets,
+        bytes: Bytes,
         sink: &mut impl LanEventSink<Key = K>,
     ) {
-        if octets <= MAX_SEGMENT_SIZE {
-            self.start_batch(now, token, [from, to], octets, 1, sink);
+        if bytes <= MAX_SEGMENT_SIZE {
+            self.start_batch(now, token, [from, to], bytes, 1, sink);
         } else {
-            self.start_shared(now, token, [from, to], octets, sink);
+            self.start_shared(now, token, [from, to], bytes, sink);
         }
     }
 
@@ -193,15 +193,15 @@ impl<K: Copy> FluidNetwork<K> {
         now: Time,
         token: u32,
         [from, to]: [LanId; 2],
-        octets: Octets,
+        bytes: Bytes,
         sink: &mut impl LanEventSink<Key = K>,
     ) {
         if self.lan_rates[from.index()].ideal {
-            self.start_batch(now, token, [from, to], octets, 1, sink);
+            self.start_batch(now, token, [from, to], bytes, 1, sink);
         } else {
             let path = self.paths.index_of(from, to);
             self.complete_due_transfers(now, sink);
-            self.add_to_group(now, token, path, octets);
+            self.add_to_group(now, token, path, bytes);
             self.rebalance(now, sink);
         }
     }
@@ -213,16 +213,16 @@ impl<K: Copy> FluidNetwork<K> {
         now: Time,
         token: u32,
         [from, to]: [LanId; 2],
-        octets: Octets,
+        bytes: Bytes,
         count: u32,
         sink: &mut impl LanEventSink<Key = K>,
     ) {
-        if let Some(at) = self.transmit_batch(now, [from, to], octets, count, sink) {
+        if let Some(at) = self.transmit_batch(now, [from, to], bytes, count, sink) {
             schedule_arrival(&mut self.in_flight, at, token, sink);
         } else {
             let path = self.paths.index_of(from, to);
             let ideal = self.lan_rates[from.index()].ideal;
-            self.waiting.push(ShortMessage { token, path, octets, count, ideal });
+            self.waiting.push(ShortMessage { token, path, bytes, count, ideal });
         }
     }
 
@@ -233,7 +233,7 @@ impl<K: Copy> FluidNetwork<K> {
         &mut self,
         now: Time,
         [from, to]: [LanId; 2],
-        octets: Octets,
+        bytes: Bytes,
         count: u32,
         sink: &mut impl LanEventSink<Key = K>,
     ) -> Option<Time> {
@@ -243,7 +243,7 @@ impl<K: Copy> FluidNetwork<K> {
         }
         let path = self.paths.get(self.paths.index_of(from, to));
         transmit_short_messages(
-            octets,
+            bytes,
             count,
             self.lan_rates[from.index()].ideal,
             now,
@@ -258,16 +258,10 @@ impl<K: Copy> FluidNetwork<K> {
         &self,
         now: Time,
         [from, to]: [LanId; 2],
-        octets: Octets,
+        bytes: Bytes,
     ) -> Option<Time> {
         let path = self.paths.get(self.paths.index_of(from, to));
-        short_message_arrival(
-            octets,
-            self.lan_rates[from.index()].ideal,
-            now,
-            path,
-            &self.resources,
-        )
+        short_message_arrival(bytes, self.lan_rates[from.index()].ideal, now, path, &self.resources)
     }
 
     /// Returns whether data that is sent from `lan` arrives at once.
@@ -277,11 +271,11 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Returns how long a single-segment message occupies the slowest hop of its path. The next
     /// message can follow after that time. It is zero if the path is down.
-    pub(crate) fn short_message_spacing(&self, [from, to]: [LanId; 2], octets: Octets) -> Span {
+    pub(crate) fn short_message_spacing(&self, [from, to]: [LanId; 2], bytes: Bytes) -> Span {
         let path = self.paths.get(self.paths.index_of(from, to));
         let rates = path.hops.iter().map(|&hop| self.resources[hop as usize].new_transfer_rate());
         match rates.min() {
-            Some(rate) if is_up(path, &self.resources) => BitRate::new(rate).time_for(octets),
+            Some(rate) if is_up(path, &self.resources) => BitRate::new(rate).time_for(bytes),
             _ => Span::ZERO,
         }
     }
@@ -314,14 +308,14 @@ impl<K: Copy> FluidNetwork<K> {
     pub(crate) fn count_repeated_batch(
         &mut self,
         [from, to]: [LanId; 2],
-        octets: Octets,
+        bytes: Bytes,
         count: u32,
         repeats: u64,
     ) {
         let path = self.paths.get(self.paths.index_of(from, to));
         for &hop in &path.hops {
             self.resources[hop as usize]
-                .add_carried(octets_to_work(octets) * u128::from(count) * u128::from(repeats));
+                .add_carried(bytes_to_work(bytes) * u128::from(count) * u128::from(repeats));
         }
     }
 
@@ -459,12 +453,12 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Returns the payload bytes that `lan` has carried from the last reset of the metrics to
     /// `now`, rounded down. A short message counts in full as soon as it is sent.
-    pub(crate) fn octets_carried(&self, lan: LanId, now: Time) -> Octets {
+    pub(crate) fn bytes_carried(&self, lan: LanId, now: Time) -> Bytes {
         self.carried(lan.index(), now)
     }
 
-    /// Like [`octets_carried`](Self::octets_carried), but for `bridge`.
-    pub(crate) fn octets_carried_by_bridge(&self, bridge: BridgeId, now: Time) -> Octets {
+    /// Like [`bytes_carried`](Self::bytes_carried), but for `bridge`.
+    pub(crate) fn bytes_carried_by_bridge(&self, bridge: BridgeId, now: Time) -> Bytes {
         self.carried(self.lan_rates.len() + bridge.index(), now)
     }
 
@@ -511,9 +505,9 @@ impl<K: Copy> FluidNetwork<K> {
 
     fn send_waiting_messages(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
         let Self { waiting, watched, paths, resources, in_flight, .. } = self;
-        waiting.retain(|&ShortMessage { token, path, octets, count, ideal }| {
+        waiting.retain(|&ShortMessage { token, path, bytes, count, ideal }| {
             let arrival =
-                transmit_short_messages(octets, count, ideal, now, paths.get(path), resources);
+                transmit_short_messages(bytes, count, ideal, now, paths.get(path), resources);
             if let Some(at) = arrival {
                 schedule_arrival(in_flight, at, token, sink);
                 report_if_watched(watched, token, sink);
@@ -524,10 +518,10 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Returns the bytes that `resource` has carried up to `now`, including the progress of running
     /// transfers.
-    fn carried(&self, resource: usize, now: Time) -> Octets {
+    fn carried(&self, resource: usize, now: Time) -> Bytes {
         let groups = self.groups_by_resource[resource].iter();
         let in_progress = groups.map(|&group| self.groups[group as usize].progress(now));
-        work_to_octets(self.resources[resource].carried() + in_progress.sum::<u128>())
+        work_to_bytes(self.resources[resource].carried() + in_progress.sum::<u128>())
     }
 
     /// Advances the transfers of `group` to `now`, at the rate that has held since its last change.
@@ -544,7 +538,7 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Adds a transfer to the group of its path. The transfer gets its rate in the next
     /// [`Self::rebalance`].
-    fn add_to_group(&mut self, now: Time, token: u32, path_index: u32, octets: Octets) {
+    fn add_to_group(&mut self, now: Time, token: u32, path_index: u32, bytes: Bytes) {
         self.advance_group(path_index, now);
         let group = &mut self.groups[path_index as usize];
         let path = self.paths.get(path_index);
@@ -554,7 +548,7 @@ impl<K: Copy> FluidNetwork<K> {
                 .iter()
                 .for_each(|&hop| self.groups_by_resource[hop as usize].push(path_index));
         }
-        group.start(token, self.next_sequence, octets);
+        group.start(token, self.next_sequence, bytes);
         self.next_sequence += 1;
         self.group_by_token.insert(token, path_index);
         acquire_shares(path, 1, &mut self.resources);
@@ -717,7 +711,7 @@ fn release_shares(path: &LanPath, count: u64, resources: &mut [SharedResource]) 
 /// arrives at once.
 #[inline(always)]
 fn short_message_arrival(
-    octets: Octets,
+    bytes: Bytes,
     ideal: bool,
     now: Time,
     path: &LanPath,
@@ -728,7 +722,7 @@ fn short_message_arrival(
     }
     let rates =
         path.hops.iter().map(|&hop| BitRate::new(resources[hop as usize].new_transfer_rate()));
-    let duration = rates.fold(path.delay(), |sum, rate| sum + rate.time_for(octets));
+    let duration = rates.fold(path.delay(), |sum, rate| sum + rate.time_for(bytes));
     Some(if ideal { now } else { now + duration })
 }
 
@@ -736,16 +730,16 @@ fn short_message_arrival(
 /// is down.
 #[inline(always)]
 fn transmit_short_messages(
-    octets: Octets,
+    bytes: Bytes,
     count: u32,
     ideal: bool,
     now: Time,
     path: &LanPath,
     resources: &mut [SharedResource],
 ) -> Option<Time> {
-    let arrival = short_message_arrival(octets, ideal, now, path, resources)?;
+    let arrival = short_message_arrival(bytes, ideal, now, path, resources)?;
     for &hop in &path.hops {
-        resources[hop as usize].add_carried(octets_to_work(octets) * u128::from(count));
+        resources[hop as usize].add_carried(bytes_to_work(bytes) * u128::from(count));
     }
     Some(arrival)
 }

@@ -3,15 +3,15 @@
 //! *Work* is an amount of data, measured in billionths of a bit (bits per second times
 //! nanoseconds). This unit keeps the arithmetic exact.
 
-use crate::units::{NANOS_PER_SECOND, Octets};
+use crate::units::{Bytes, NANOS_PER_SECOND};
 
-pub(super) fn octets_to_work(octets: Octets) -> u128 {
-    u128::from(octets.get()) * 8 * u128::from(NANOS_PER_SECOND)
+pub(super) fn bytes_to_work(bytes: Bytes) -> u128 {
+    u128::from(bytes.get()) * 8 * u128::from(NANOS_PER_SECOND)
 }
 
 /// Converts `work` to bytes, rounding down.
-pub(super) fn work_to_octets(work: u128) -> Octets {
-    Octets::new((work / (8 * u128::from(NANOS_PER_SECOND))) as u64)
+pub(super) fn work_to_bytes(work: u128) -> Bytes {
+    Bytes::new((work / (8 * u128::from(NANOS_PER_SECOND))) as u64)
 }
 
 /// A LAN or bridge whose bandwidth is shared by transfers.

@@ -6,7 +6,7 @@
 //! The images themselves are not included.
 
 use super::{PageSizes, Resolution};
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// The names of the charts.
 pub(crate) const NAMES: [&str; 8] =
@@ -20,15 +20,15 @@ pub(crate) fn lookup(name: &str, resolution: Resolution) -> Option<PageSizes> {
         Resolution::Fine => (FINE_SCAN_LINES, ENCODED_SIZES[index].1),
     };
     Some(PageSizes {
-        raw: Octets::new(scan_lines * PELS_PER_LINE / 8),
-        mh: Octets::new(mh),
-        mr: Octets::new(mr),
-        mmr: Octets::new(mmr),
+        raw: Bytes::new(scan_lines * PELS_PER_LINE / 8),
+        mh: Bytes::new(mh),
+        mr: Bytes::new(mr),
+        mmr: Bytes::new(mmr),
     })
 }
 
 /// The bitmap of an A4 page at standard resolution.
-pub(crate) const STANDARD_PAGE: Octets = Octets::new(FINE_SCAN_LINES / 2 * PELS_PER_LINE / 8);
+pub(crate) const STANDARD_PAGE: Bytes = Bytes::new(FINE_SCAN_LINES / 2 * PELS_PER_LINE / 8);
 
 /// Pels (pixels) per scan line (T.4 §2).
 const PELS_PER_LINE: u64 = 1_728;

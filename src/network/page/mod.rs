@@ -4,7 +4,7 @@ pub(crate) mod charts;
 mod scaling;
 
 use super::facsimile::Coding;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// The vertical resolution of a page. The horizontal resolution is always 8 pels (pixels) per
 /// millimetre (T.4 §2).
@@ -20,18 +20,18 @@ pub enum Resolution {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct PageSizes {
     /// The uncompressed bitmap, with one bit per pel.
-    pub raw: Octets,
+    pub raw: Bytes,
     /// Modified Huffman, including EOL codes and RTC (return to control).
-    pub mh: Octets,
+    pub mh: Bytes,
     /// Modified READ, including EOL codes and RTC (return to control).
-    pub mr: Octets,
+    pub mr: Bytes,
     /// Modified modified READ (T.6), including the end-of-block code.
-    pub mmr: Octets,
+    pub mmr: Bytes,
 }
 
 impl PageSizes {
     /// Returns the size of the page under the encoding `coding`.
-    pub(crate) const fn encoded(&self, coding: Coding) -> Octets {
+    pub(crate) const fn encoded(&self, coding: Coding) -> Bytes {
         match coding {
             Coding::Mh => self.mh,
             Coding::Mr => self.mr,
@@ -46,8 +46,8 @@ mod tests {
 
     #[test]
     fn encoded_selects_the_size_for_each_encoding() {
-        let octets = Octets::new;
-        let page = PageSizes { raw: octets(4), mh: octets(3), mr: octets(2), mmr: octets(1) };
+        let bytes = Bytes::new;
+        let page = PageSizes { raw: bytes(4), mh: bytes(3), mr: bytes(2), mmr: bytes(1) };
         assert_eq!(Coding::ALL.map(|encoding| page.encoded(encoding).get()), [3, 2, 1]);
     }
 }

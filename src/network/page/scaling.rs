@@ -5,13 +5,13 @@
 //! the number of pels per unit area.
 
 use super::Resolution;
-use crate::units::{DotsPerInch, Octets};
+use crate::units::{Bytes, DotsPerInch};
 
 impl Resolution {
     /// Returns the size of a bitmap after scaling it from this resolution to the resolution `to`.
     /// `bitmap` is its size before scaling. Rounds up, so that a non-empty bitmap never becomes
     /// empty.
-    pub fn scale(self, bitmap: Octets, to: DotsPerInch) -> Octets {
+    pub fn scale(self, bitmap: Bytes, to: DotsPerInch) -> Bytes {
         let density = |dots_per_inch| u64::from(dots_per_inch) * DENSITY_SCALE;
         scale(bitmap, self.pels_per_100_inches(), (density(to.across()), density(to.down())))
     }
@@ -30,10 +30,10 @@ impl Resolution {
 const DENSITY_SCALE: u64 = 100;
 
 /// Scales a bitmap's `size` between two (horizontal, vertical) pel densities, rounding up.
-fn scale(size: Octets, from: (u64, u64), to: (u64, u64)) -> Octets {
+fn scale(size: Bytes, from: (u64, u64), to: (u64, u64)) -> Bytes {
     let pels_per_area = |(across, down)| u128::from(across) * u128::from(down);
-    let octets = (u128::from(size.get()) * pels_per_area(to)).div_ceil(pels_per_area(from));
-    Octets::new(u64::try_from(octets).unwrap_or(u64::MAX))
+    let bytes = (u128::from(size.get()) * pels_per_area(to)).div_ceil(pels_per_area(from));
+    Bytes::new(u64::try_from(bytes).unwrap_or(u64::MAX))
 }
 
 #[cfg(test)]
@@ -53,9 +53,9 @@ mod tests {
         let fine = charts::lookup("itu1", Resolution::Fine).unwrap().raw;
         // The chart measures 216 mm by 308.57 mm. That is 612.3 by 874.7 dots at 72 dpi, and
         // 2,551.2 by 3,644.5 dots at 300 dpi. Eight dots take one byte.
-        assert_eq!(Resolution::Standard.scale(standard, dpi("72 dpi")), Octets::new(66_945));
-        assert_eq!(Resolution::Fine.scale(fine, dpi("72 dpi")), Octets::new(66_945));
-        assert_eq!(Resolution::Fine.scale(fine, dpi("300 dpi")), Octets::new(1_162_237));
+        assert_eq!(Resolution::Standard.scale(standard, dpi("72 dpi")), Bytes::new(66_945));
+        assert_eq!(Resolution::Fine.scale(fine, dpi("72 dpi")), Bytes::new(66_945));
+        assert_eq!(Resolution::Fine.scale(fine, dpi("300 dpi")), Bytes::new(1_162_237));
     }
 
     fn resolution() -> impl Strategy<Value = Resolution> {
@@ -65,10 +65,10 @@ mod tests {
     proptest! {
         #[test]
         fn scaling_to_the_same_resolution_keeps_the_size(
-            octets in 1..1_u64 << 40,
+            bytes in 1..1_u64 << 40,
             source in resolution(),
         ) {
-            let size = Octets::new(octets);
+            let size = Bytes::new(bytes);
             prop_assert_eq!(
                 scale(size, source.pels_per_100_inches(), source.pels_per_100_inches()),
                 size
@@ -77,27 +77,27 @@ mod tests {
 
         #[test]
         fn scaled_size_is_monotonic_and_never_zero(
-            octets in 1..1_u64 << 30,
-            extra_octets in 0..1_000_u64,
+            bytes in 1..1_u64 << 30,
+            extra_bytes in 0..1_000_u64,
             (across, down) in (1..=DotsPerInch::MAX, 1..=DotsPerInch::MAX),
             (other_across, other_down) in (1..=DotsPerInch::MAX, 1..=DotsPerInch::MAX),
             from in resolution(),
         ) {
             let coarse = DotsPerInch::new(across, down).unwrap();
             let dense = DotsPerInch::new(across.max(other_across), down.max(other_down)).unwrap();
-            let size = Octets::new(octets);
+            let size = Bytes::new(bytes);
             let scaled = from.scale(size, coarse);
-            prop_assert!(scaled >= Octets::new(1));
+            prop_assert!(scaled >= Bytes::new(1));
             prop_assert!(from.scale(size, dense) >= scaled);
-            prop_assert!(from.scale(Octets::new(octets + extra_octets), coarse) >= scaled);
+            prop_assert!(from.scale(Bytes::new(bytes + extra_bytes), coarse) >= scaled);
         }
 
         #[test]
         fn scaling_up_and_down_again_adds_at_most_one_byte(
-            octets in 1..1_u64 << 30,
+            bytes in 1..1_u64 << 30,
             source in resolution(),
         ) {
-            let (size, higher_density) = (Octets::new(octets), (60_000, 60_000));
+            let (size, higher_density) = (Bytes::new(bytes), (60_000, 60_000));
             let round_trip = scale(
                 scale(size, source.pels_per_100_inches(), higher_density),
                 higher_density,

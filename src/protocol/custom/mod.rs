@@ -18,7 +18,7 @@ use self::table::{StoredValue, Usage, Visitor};
 pub(super) use self::table::{message_handle, timer_handle};
 use super::{HandoverId, Input, Medium, Message, Node, Output, Timer};
 use crate::ids::{JobId, ServerId};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// The start of the Unicode plane whose characters mark custom messages. The offset of a character
 /// is the letter that traces show.
@@ -57,8 +57,8 @@ pub trait CustomValue: Debug + Serialize + DeserializeOwned + 'static {
 
     /// Returns the size that the value adds to a message on the LAN. By default, this is the length
     /// of its JSON text.
-    fn size(&self) -> Octets {
-        Octets::new(serde_json::to_string(self).map_or(0, |text| text.len() as u64))
+    fn size(&self) -> Bytes {
+        Bytes::new(serde_json::to_string(self).map_or(0, |text| text.len() as u64))
     }
 
     /// Whether two equal messages have the same effect as one, as a retry has. The network may then
@@ -209,8 +209,8 @@ impl Message {
     }
 
     /// Returns the size of a custom message's value.
-    pub(crate) fn custom_size(&self) -> Octets {
-        self.stored().map_or(Octets::ZERO, StoredValue::size)
+    pub(crate) fn custom_size(&self) -> Bytes {
+        self.stored().map_or(Bytes::ZERO, StoredValue::size)
     }
 
     /// Visits the server IDs in a custom message's value.

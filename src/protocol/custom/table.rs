@@ -14,7 +14,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::CustomValue;
 use crate::ids::ServerId;
 use crate::protocol::HandoverId;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// The memory that the values may take. Nothing can be freed, because a handle may be anywhere.
 const MAX_BYTES: usize = 1 << 30;
@@ -198,8 +198,8 @@ impl StoredValue {
         &self.content.label
     }
 
-    pub(super) const fn size(&self) -> Octets {
-        Octets::new(self.content.bytes)
+    pub(super) const fn size(&self) -> Bytes {
+        Bytes::new(self.content.bytes)
     }
 
     pub(super) const fn is_idempotent(&self) -> bool {

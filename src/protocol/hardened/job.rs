@@ -19,7 +19,7 @@ use crate::protocol::message::{
 use crate::protocol::parts::Part;
 use crate::protocol::retries::FailedAttempts;
 use crate::protocol::selection::Peers;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// Identifies one handover between this server and a peer. `round` was issued by the sending side.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -78,7 +78,7 @@ pub(super) struct Job {
     pub(super) suspended: bool,
     pub(super) task: Task,
     /// The document's size when it was last diagnosed.
-    pub(super) size: Octets,
+    pub(super) size: Bytes,
     /// The current inquiry and its remaining offers. Boxed because it is large and rare.
     pub(super) inquiry: Option<Box<PeerInquiry>>,
     /// A former helper that died with the whole inbound document, and may restart with it.
@@ -378,7 +378,7 @@ impl Job {
             claimed_from: None,
             suspended: false,
             task,
-            size: Octets::ZERO,
+            size: Bytes::ZERO,
             inquiry: None,
             spare_copy: None,
             unconfirmed_adoption: None,

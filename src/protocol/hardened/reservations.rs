@@ -18,7 +18,7 @@ use crate::protocol::interface::{
 };
 use crate::protocol::message::{FreeCapacity, HandoverId, HandoverSide, Message};
 use crate::protocol::parts::{Part, Parts};
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// Resources reserved for one job of a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -184,7 +184,7 @@ impl<O: Outbox> StepContext<'_, O> {
         shortage: Part,
         job: JobId,
         round: HandoverId,
-        document_size: Octets,
+        document_size: Bytes,
     ) {
         if let Some(&mut reservation) = self.find_reservation(requester, job)
             && reservation.round == round
@@ -274,7 +274,7 @@ impl<O: Outbox> StepContext<'_, O> {
             self.out.put(Output::Reserve {
                 parts: topic.required_parts(),
                 subject,
-                room: Octets::ZERO,
+                room: Bytes::ZERO,
             });
         } else {
             self.send(requester, Message::LineUseAnswer { usable: false, job, round });
@@ -315,7 +315,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     let subject =
                         DiagnosisReason::Peer { asker: requester, about: topic, job, round };
                     let parts = topic.required_parts().with(Part::Imaging);
-                    return self.out.put(Output::Reserve { parts, subject, room: Octets::ZERO });
+                    return self.out.put(Output::Reserve { parts, subject, room: Bytes::ZERO });
                 }
                 // Without a working line, the queue cannot move.
                 let can_offer_slot =
@@ -328,7 +328,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     let has_copy = self.server.stores_copy(job);
                     let parts =
                         if has_copy { Parts::of(&[Part::Unit]) } else { parts_for_queueing() };
-                    return self.out.put(Output::Reserve { parts, subject, room: Octets::ZERO });
+                    return self.out.put(Output::Reserve { parts, subject, room: Bytes::ZERO });
                 }
                 let is_slot_offer = can_offer_slot && diagnosis.free.lines == 0;
                 if usable && !is_slot_offer && !self.can_offer(shortage, job) {

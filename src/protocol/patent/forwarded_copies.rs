@@ -12,12 +12,12 @@ use crate::ids::JobId;
 use crate::protocol::job_table::JobTable;
 use crate::protocol::message::FreeCapacity;
 use crate::protocol::spooler::FaxLocation;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct ForwardedCopies {
-    sizes: BTreeMap<JobId, Octets>,
-    total_size: Octets,
+    sizes: BTreeMap<JobId, Bytes>,
+    total_size: Bytes,
 }
 
 impl ForwardedCopies {
@@ -25,7 +25,7 @@ impl ForwardedCopies {
         self.sizes.is_empty()
     }
 
-    pub(super) fn add(&mut self, id: JobId, size: Octets) {
+    pub(super) fn add(&mut self, id: JobId, size: Bytes) {
         self.remove(id);
         self.sizes.insert(id, size);
         self.total_size += size;

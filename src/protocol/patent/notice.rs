@@ -23,7 +23,7 @@ use crate::protocol::parts::{Part, Parts};
 use crate::protocol::rules::PatentSettings;
 use crate::protocol::selection::Peers;
 use crate::protocol::spooler::{FaxLocation, FaxPhase};
-use crate::units::Octets;
+use crate::units::Bytes;
 
 impl<'a, O: Outbox> PatentStep<'a, O> {
     /// Returns the policy's settings if the peers may be asked for help with this job. That
@@ -100,7 +100,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         }
         self.out.put(Output::Arm { timer: Timer::Answers(id), span: settings.answer_time });
         let medium = self.control_medium();
-        let message = Message::Notice { trouble: shortage, job: id, round, room: Octets::ZERO };
+        let message = Message::Notice { trouble: shortage, job: id, round, room: Bytes::ZERO };
         for peer in peers {
             self.out.put(Output::Send { to: Node::Server(peer), message, way: medium });
         }

@@ -11,7 +11,7 @@ use crate::protocol::message::{CallResult, FreeCapacity, HandoverId};
 use crate::protocol::parts::Part;
 use crate::protocol::selection::Peers;
 use crate::protocol::spooler::{self, FaxLocation, FaxPhase};
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// A spooled fax together with its load-sharing state.
 pub(super) type Fax = spooler::SpooledFax<FaxSharing>;
@@ -40,7 +40,7 @@ pub(super) struct FaxSharing {
     pub(super) is_in_transit: bool,
     /// The document's size when the server last checked its parts for this fax. Recorded only by the
     /// policies that forward without asking, and under a custom selection strategy.
-    pub(super) size: Octets,
+    pub(super) size: Bytes,
 }
 
 /// One round of asking the peers for help.

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::*;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 pub(super) fn job() -> impl Strategy<Value = JobId> {
     (1..5_u32).prop_map(JobId)
@@ -42,7 +42,7 @@ fn term() -> impl Strategy<Value = Term> {
 }
 
 fn free_capacity() -> FreeCapacity {
-    let (free_space, disk_size) = (Octets::new(7), Octets::new(9));
+    let (free_space, disk_size) = (Bytes::new(7), Bytes::new(9));
     FreeCapacity {
         memory: free_space,
         memory_in_all: disk_size,
@@ -54,7 +54,7 @@ fn free_capacity() -> FreeCapacity {
 }
 
 fn message() -> impl Strategy<Value = Message> {
-    let (free, space) = (free_capacity(), Octets::ZERO);
+    let (free, space) = (free_capacity(), Bytes::ZERO);
     let to = FacsimileId(0);
     let terminal = TerminalId(0);
     let purpose = prop::sample::select(vec![
@@ -149,7 +149,7 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         3 => (job(), any::<bool>()).prop_map(|(job, is_last)| Input::Page { job, last: is_last }),
         3 => (job(), call_end).prop_map(|(job, call_end)| Input::CallEnded { job, end: call_end }),
         6 => (diagnosis_reason(), parts(), any::<bool>()).prop_map(move |(reason, unusable, fits)| {
-            let (free, size) = (free_capacity(), Octets::new(7));
+            let (free, size) = (free_capacity(), Bytes::new(7));
             let diagnosis = DiagnosisResult { unusable, fits, free, size };
             Input::Diagnosed { subject: reason, findings: diagnosis }
         }),

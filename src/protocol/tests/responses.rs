@@ -3,11 +3,11 @@
 
 use crate::ids::{FacsimileId, TerminalId};
 use crate::protocol::*;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 const FREE_CAPACITY: FreeCapacity = FreeCapacity {
-    memory: Octets::ZERO,
-    memory_in_all: Octets::ZERO,
+    memory: Bytes::ZERO,
+    memory_in_all: Bytes::ZERO,
     lines: 1,
     lines_in_all: 1,
     places: 0,
@@ -47,7 +47,7 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
                 // The document fits unless all the parts in question are unusable.
                 let fits = unusable != parts;
                 let diagnosis =
-                    DiagnosisResult { unusable, fits, free: FREE_CAPACITY, size: Octets::ZERO };
+                    DiagnosisResult { unusable, fits, free: FREE_CAPACITY, size: Bytes::ZERO };
                 Input::Diagnosed { subject, findings: diagnosis }
             }));
         }
@@ -108,7 +108,7 @@ fn peer_replies(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
         | Message::Claim { job, round, .. }
         | Message::ReceptionComplete { job, round } => {
             let (next_round, purpose) = (round + 1, HandoverPurpose::Help);
-            let (shortage, space, result) = (Part::Line, Octets::ZERO, CallResult::Sent);
+            let (shortage, space, result) = (Part::Line, Bytes::ZERO, CallResult::Sent);
             let status_messages = |side| {
                 let void = Message::Void { job, round, side };
                 [

@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::*;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 const JOB: JobId = JobId(1);
 const PEER: ServerId = ServerId(2);
@@ -54,7 +54,7 @@ fn inputs_keep_their_text() {
                     unusable: Parts::NONE,
                     fits: true,
                     free: FreeCapacity::default(),
-                    size: Octets::ZERO,
+                    size: Bytes::ZERO,
                 },
             },
             r#"{"Diagnosed":{"subject":"Work","findings":{"unusable":0,"fits":true,"free":{"memory":"0 B","memory_in_all":"0 B","lines":0,"lines_in_all":0,"places":0,"waiting":0},"size":"0 B"}}}"#,
@@ -110,7 +110,7 @@ fn messages_keep_their_text() {
             r#"{"CodedData":{"job":1,"to":6,"header":{"terminal":4,"round":0,"purpose":"Help","handling":{"priority":127,"deferred":false,"expires":false},"term":{"number":0,"server":0}}}}"#,
         ),
         (
-            Message::Notice { trouble: Part::Line, job: JOB, round: 5, room: Octets::ZERO },
+            Message::Notice { trouble: Part::Line, job: JOB, round: 5, room: Bytes::ZERO },
             r#"{"Notice":{"trouble":"Line","job":1,"round":5,"room":"0 B"}}"#,
         ),
         (

@@ -5,7 +5,7 @@ use super::Accessor::{
     self, Bridge, Faxes, Lan, Run, Server, Service, SourceWithin, Traffic, Trunk, Voice, Within,
 };
 use super::Better::{self, Less, More};
-use super::ValueKind::{self, Count, Erlang, Fraction, Index, Octets, Time};
+use super::ValueKind::{self, Bytes, Count, Erlang, Fraction, Index, Time};
 use super::{Metric, MetricSpec};
 use crate::record::causes::Cause;
 use crate::record::events::Direction::{Incoming, Outgoing};
@@ -236,8 +236,8 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("SERVER.carried_share", "share of traffic carried by SERVER", Fraction, NEITHER, "the server's fraction of the traffic carried by all servers", Server(|s| s.carried_share)),
     row("SERVER.waiting.mean", "mean backlog for SERVER", Count, LOWER, "backlog: faxes waiting for one of the server's lines, averaged over time; no value under a policy with one queue for all servers", Server(|s| s.waiting_mean)),
     row("SERVER.lines_busy.share", "line utilisation of SERVER", Fraction, NEITHER, "line utilisation: the server's busy lines as a fraction of its lines, averaged over time", Server(|s| (s.lines > 0).then(|| s.lines_busy_mean / f64::from(s.lines)))),
-    row("SERVER.storage.mean", "mean disk use of SERVER", Octets, NEITHER, "bytes on the server's disk, averaged over time", Server(|s| Some(s.storage_mean))),
-    row("SERVER.storage.max", "peak disk use of SERVER", Octets, NEITHER, "peak number of bytes on the server's disk", Server(|s| count(s.storage_max.get()))).extremum(),
+    row("SERVER.storage.mean", "mean disk use of SERVER", Bytes, NEITHER, "bytes on the server's disk, averaged over time", Server(|s| Some(s.storage_mean))),
+    row("SERVER.storage.max", "peak disk use of SERVER", Bytes, NEITHER, "peak number of bytes on the server's disk", Server(|s| count(s.storage_max.get()))).extremum(),
     row("SERVER.storage.share", "disk utilisation of SERVER", Fraction, NEITHER, "disk utilisation: bytes stored as a fraction of the disk's size, averaged over time", Server(|s| Some(s.storage_mean / s.storage.get() as f64))),
     row("SERVER.running", "availability of SERVER", Fraction, HIGHER, "availability (uptime): fraction of the time in which the server is up; with random failures it tends to MTBF / (MTBF + MTTR)", Server(|s| Some(s.running))).meaningful_without_jobs(),
     row("SERVER.storage.short", "time with SERVER short of disk space", Fraction, LOWER, "fraction of the time in which faxes left no more than low-water free on the server's disk", Server(|s| Some(s.storage_short))),

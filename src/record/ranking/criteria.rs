@@ -59,7 +59,7 @@ impl StudyCriterion {
             ValueKind::Count => Threshold::FAXES,
             ValueKind::Fraction if !metrics::is_about_jobs(name) => AVAILABILITY,
             ValueKind::Fraction => PERCENTAGE_POINT,
-            ValueKind::Index | ValueKind::Octets | ValueKind::Erlang => OTHER_AMOUNT,
+            ValueKind::Index | ValueKind::Bytes | ValueKind::Erlang => OTHER_AMOUNT,
         };
         let is_fraction = kind == ValueKind::Fraction;
         Self { metric, aspect: Aspect::Mean, better, rule: Criterion::new(threshold), is_fraction }

@@ -163,7 +163,7 @@ impl Animator<'_> {
         let config = &self.recording.network.servers[server];
         let capacity = if is_storage { config.storage } else { config.lines.into() };
         let steps = self.recording.server_states[server].iter().map(|state| {
-            let used = if is_storage { state.stored_octets } else { state.busy_lines.into() };
+            let used = if is_storage { state.stored_bytes } else { state.busy_lines.into() };
             let width = full_width as u64 * used / capacity.max(1);
             (self.pacing.playback_time(state.at), width)
         });

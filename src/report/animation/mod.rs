@@ -56,9 +56,9 @@ pub(crate) struct MapServer<'a> {
     /// The index of the server's LAN.
     pub(crate) lan: usize,
     pub(crate) lines: u32,
-    /// The disk capacity in octets.
+    /// The disk capacity in bytes.
     pub(crate) storage: u64,
-    /// The server is low on disk space when this many octets or fewer are free.
+    /// The server is low on disk space when this many bytes or fewer are free.
     pub(crate) low_water: u64,
 }
 
@@ -102,7 +102,7 @@ pub(crate) struct ServerSnapshot {
     pub(crate) at: u64,
     pub(crate) busy_lines: u32,
     pub(crate) waiting_documents: u64,
-    pub(crate) stored_octets: u64,
+    pub(crate) stored_bytes: u64,
     /// The status text, which is empty in normal operation. Otherwise it starts with a symbol, such
     /// as ▨ for a failure or ▲ for a shortage or a slowdown.
     pub(crate) status: Cow<'static, str>,

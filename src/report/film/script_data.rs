@@ -134,7 +134,7 @@ fn server_data(server: &ServerHistory) -> ServerData<'_> {
     ServerData {
         name: &server.name,
         lan: server.lan,
-        capacity: format::octets(capacity),
+        capacity: format::bytes(capacity),
         low_from: (1.0 - server.low_water.get() as f64 / capacity.max(1.0)).max(0.0),
         waiting: encode_counts(&server.waiting),
         at_clients: encode_counts(&server.at_clients),

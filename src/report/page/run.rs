@@ -145,7 +145,7 @@ fn storage_panel(run: RunData<'_>, server: usize) -> over_time::Panel<'_> {
         values: &server_series.stored,
         most: Some(run.record.servers[server].storage.get() as f64),
         top: storage_axis_max(run),
-        words: format::octets,
+        words: format::bytes,
         broken: outage_intervals(run.course, &server_series.name, &["server", "storage", "drain"]),
     }
 }

@@ -24,8 +24,8 @@ pub struct SearchSummary<'a> {
     pub transitions: u64,
     /// The depth of the last state explored, in steps from the initial state.
     pub depth: u32,
-    /// The memory of the visited-state table and the graph, in octets.
-    pub octets: usize,
+    /// The memory of the visited-state table and the graph, in bytes.
+    pub bytes: usize,
     /// Whether every reachable state was explored.
     pub is_exhausted: bool,
     /// The kinds of messages, timers and faults that never occurred.

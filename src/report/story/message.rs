@@ -9,7 +9,7 @@ use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{CallResult, Message};
 pub(crate) use crate::protocol::{HandoverPurpose, Part};
 use crate::report::format;
-use crate::units::{DotsPerInch, Octets};
+use crate::units::{Bytes, DotsPerInch};
 
 /// The reason why a server asks its peer to continue a handover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,7 +69,7 @@ pub(crate) enum MessageKind<'a> {
     Leaving,
     /// The sender offers the requested resource: `(resource, free disk space, idle lines)`. The
     /// number of idle lines is 0 if it is not reported.
-    Offer(Part, Octets, u32),
+    Offer(Part, Bytes, u32),
     /// The sender cannot provide the requested resource.
     Refusal,
     /// A server asks for a peer's line, to hand a document over through the PSTN.
@@ -285,9 +285,9 @@ pub(super) const fn describe_offered_part(part: Part) -> &'static str {
 }
 
 /// Describes the spare capacity that an offering server reports, if any.
-fn describe_spare_capacity(part: Part, free_space: Octets, lines: u32) -> String {
+fn describe_spare_capacity(part: Part, free_space: Bytes, lines: u32) -> String {
     match (part, lines) {
-        (Part::Storage, _) => format!("has {} free and ", format::octets(free_space.get() as f64)),
+        (Part::Storage, _) => format!("has {} free and ", format::bytes(free_space.get() as f64)),
         (_, 0) => String::new(),
         (_, 1) => "has an idle line and ".to_owned(),
         (_, lines) => format!("has {lines} idle lines and "),
@@ -368,10 +368,10 @@ mod tests {
     #[test]
     fn offers_state_the_spare_capacity() {
         let sentences = [
-            MessageKind::Offer(Part::Storage, Octets::new(3 << 20), 9),
-            MessageKind::Offer(Part::Line, Octets::ZERO, 0),
-            MessageKind::Offer(Part::Line, Octets::ZERO, 1),
-            MessageKind::Offer(Part::Unit, Octets::ZERO, 2),
+            MessageKind::Offer(Part::Storage, Bytes::new(3 << 20), 9),
+            MessageKind::Offer(Part::Line, Bytes::ZERO, 0),
+            MessageKind::Offer(Part::Line, Bytes::ZERO, 1),
+            MessageKind::Offer(Part::Unit, Bytes::ZERO, 2),
         ]
         .map(sentence_for);
         let expected = [

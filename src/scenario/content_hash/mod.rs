@@ -130,7 +130,7 @@ container!([] Clock, |clock| clock.since_monday());
 
 has_content!(hashed bool, u8, u16, u32, u64, usize, str, String, Service, protocol::Node, protocol::CallResult);
 has_content!(hashed ids::Part, ids::LanId, ids::ServerId, ids::TerminalId, ids::FacsimileId);
-has_content!(hashed units::Time, units::Span, units::Date, units::Octets, units::DotsPerInch);
+has_content!(hashed units::Time, units::Span, units::Date, units::Bytes, units::DotsPerInch);
 has_content!(hashed units::BitRate, units::EventRate, units::Erlangs, network::facsimile::V34Rate);
 has_content!(hashed network::page::Resolution, network::page::PageSizes, network::facsimile::Coding);
 has_content!(hashed network::facsimile::Modem, network::call_timing::CallTiming);

@@ -12,7 +12,7 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{FileUse, Section, section};
 use crate::scenario::syntax::tree::Table;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 section! {
     /// A custom page type, in addition to the ITU-T test charts itu1 to itu8: the pages of a file,
@@ -22,13 +22,13 @@ section! {
         /// document's `resolution`. A multi-page file adds all its pages to a document, in order.
         file: Option<Vec<MeasuredPage>> = NamesFiles(FileUse::Path, page_file()), optional;
         /// Size of the bitmap. Without `file`, this and the next three keys are required.
-        raw: Option<Octets> = page_size(), optional;
+        raw: Option<Bytes> = page_size(), optional;
         /// Size with Modified Huffman encoding (T.4 one-dimensional).
-        mh: Option<Octets> = page_size(), optional;
+        mh: Option<Bytes> = page_size(), optional;
         /// Size with Modified READ encoding (T.4 two-dimensional).
-        mr: Option<Octets> = page_size(), optional;
+        mr: Option<Bytes> = page_size(), optional;
         /// Size with Modified Modified READ encoding (T.6).
-        mmr: Option<Octets> = page_size(), optional;
+        mmr: Option<Bytes> = page_size(), optional;
     }
 }
 
@@ -38,13 +38,13 @@ section! {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct PageSpec {
     /// Size of the bitmap.
-    pub raw: Octets,
+    pub raw: Bytes,
     /// Size with Modified Huffman encoding (T.4 one-dimensional).
-    pub mh: Octets,
+    pub mh: Bytes,
     /// Size with Modified READ encoding (T.4 two-dimensional).
-    pub mr: Octets,
+    pub mr: Bytes,
     /// Size with Modified Modified READ encoding (T.6).
-    pub mmr: Octets,
+    pub mmr: Bytes,
 }
 
 section! {
@@ -81,7 +81,7 @@ pub(crate) struct DocumentSpec {
 }
 
 /// Returns the parser for the size of a page in one encoding.
-fn page_size() -> QuantityParser<Octets> {
+fn page_size() -> QuantityParser<Bytes> {
     quantity("1 B", "1 GiB")
 }
 

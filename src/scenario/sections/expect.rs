@@ -21,7 +21,7 @@ use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{FileUse, keys_of, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
 use crate::units::text::{Quantity, QuantityError};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 section! {
     /// An expectation that `faxsim test` checks against the scenario's runs.
@@ -484,7 +484,7 @@ fn parse_limit(unit: &str, text: &str) -> Result<f64, String> {
     }
     match unit {
         "s" => parse_quantity::<Span>(text).map(Span::as_secs_f64),
-        "B" => parse_quantity::<Octets>(text).map(|octets| octets.get() as f64),
+        "B" => parse_quantity::<Bytes>(text).map(|bytes| bytes.get() as f64),
         "1" => parse_number_or_percent(text).ok_or_else(|| {
             format!(
                 "`{text}` is not a plain number, and this metric has no unit; use a number such \

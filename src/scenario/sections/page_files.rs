@@ -19,7 +19,7 @@ use crate::scenario::syntax::file;
 use crate::scenario::syntax::parsers::ValueParser;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// The resolutions, by their names in scenario files.
 pub(super) const RESOLUTIONS: [(&str, Resolution); 2] =
@@ -49,8 +49,8 @@ impl MeasuredPage {
 /// Passes each page of an image file to `on_page`, and returns notes for the user.
 fn load_pages(path: &Path, on_page: &mut dyn FnMut(PageImage)) -> Result<Vec<String>, String> {
     let hint = "name a TIFF, PDF or PBM file, relative to the scenario file";
-    let octets = file::read_octets(path, IMAGE, hint, MAX_FILE_MEGABYTES)?;
-    image::read_each(&octets, on_page).map_err(|error| error.to_string())
+    let bytes = file::read_bytes(path, IMAGE, hint, MAX_FILE_MEGABYTES)?;
+    image::read_each(&bytes, on_page).map_err(|error| error.to_string())
 }
 
 /// The estimated durations, from answer to disconnect, of a call that sends the pages of an image
@@ -64,14 +64,14 @@ pub(crate) struct CallEstimates {
     pub(crate) modems: [String; 3],
     /// One row per resolution and encoding: `([resolution name, encoding name], total size of the
     /// pages, call duration for each of the modem modes)`.
-    pub(crate) rows: Vec<([&'static str; 2], Octets, [Span; 3])>,
+    pub(crate) rows: Vec<([&'static str; 2], Bytes, [Span; 3])>,
 }
 
 /// Estimates call durations for the image file at `path`. Returns `None` if the file is unreadable
 /// or not an image, and an error if it is an image that is too large or cannot be decoded.
 pub(crate) fn estimate_calls(path: &Path) -> Result<Option<CallEstimates>, ScenarioError> {
-    let octets = match file::read_octets(path, IMAGE, "", MAX_FILE_MEGABYTES) {
-        Ok(octets) => octets,
+    let bytes = match file::read_bytes(path, IMAGE, "", MAX_FILE_MEGABYTES) {
+        Ok(bytes) => bytes,
         Err(message) if file::starts_like_image(path) => {
             return Err(ScenarioError::new(path.display().to_string(), message));
         }
@@ -79,7 +79,7 @@ pub(crate) fn estimate_calls(path: &Path) -> Result<Option<CallEstimates>, Scena
         Err(_) => return Ok(None),
     };
     let mut pages = Vec::new();
-    let notes = match image::read_each(&octets, &mut |page| pages.push(MeasuredPage::new(&page))) {
+    let notes = match image::read_each(&bytes, &mut |page| pages.push(MeasuredPage::new(&page))) {
         Err(image::ImageError::UnsupportedFormat(None)) => return Ok(None),
         result => result
             .map_err(|error| ScenarioError::new(path.display().to_string(), error.to_string()))?,
@@ -211,7 +211,7 @@ fn format_size_table(pages: &[MeasuredPage]) -> String {
     let mut text = format!("{SIZE_TABLE_HEADER}\n");
     for &MeasuredPage(sizes) in pages {
         for ((name, _), PageSizes { raw, mh, mr, mmr }) in RESOLUTIONS.iter().zip(sizes) {
-            let [raw, mh, mr, mmr] = [raw, mh, mr, mmr].map(Octets::get);
+            let [raw, mh, mr, mmr] = [raw, mh, mr, mmr].map(Bytes::get);
             let _ = writeln!(text, "{name},{raw},{mh},{mr},{mmr}");
         }
     }
@@ -223,7 +223,7 @@ fn parse_size_table(table: &str) -> Option<Vec<MeasuredPage>> {
     let rows = table.trim_end().strip_prefix(SIZE_TABLE_HEADER)?.lines().skip(1);
     let parse_row = |(row, (name, _)): (&str, &(&str, Resolution))| {
         let sizes = row.strip_prefix(name)?.strip_prefix(',')?.split(',');
-        let sizes = sizes.map(|size| Some(Octets::new(size.parse().ok()?)));
+        let sizes = sizes.map(|size| Some(Bytes::new(size.parse().ok()?)));
         let [raw, mh, mr, mmr] = sizes.collect::<Option<Vec<_>>>()?.try_into().ok()?;
         Some(PageSizes { raw, mh, mr, mmr })
     };

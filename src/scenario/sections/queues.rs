@@ -13,7 +13,7 @@ use crate::scenario::syntax::names::{Name, Named, declared_names};
 use crate::scenario::syntax::parsers::{name, quantity};
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::{BitRate, Octets, Span};
+use crate::units::{BitRate, Bytes, Span};
 
 section! {
     /// The node that holds the queue and the spool under the policy `shared-queue`.
@@ -21,7 +21,7 @@ section! {
         /// Its LAN. Default: that of the first server.
         lan: Option<Name<LanId>> = name(), optional;
         /// Size of its spool disk. Default: the sum over all servers.
-        storage: Option<Octets> = quantity("1 B", "1000000 GiB"), optional;
+        storage: Option<Bytes> = quantity("1 B", "1000000 GiB"), optional;
         /// Decoding speed for clients, in bitmap bits per second. Default: the sum over all
         /// servers.
         imaging_rate: Option<BitRate> = quantity("1 kbit/s", "1000 Gbit/s"), optional;
@@ -106,7 +106,7 @@ impl Scenario {
             storage: queue
                 .storage
                 .unwrap_or_else(|| self.servers.iter().map(|server| server.storage).sum()),
-            low_water: Octets::ZERO,
+            low_water: Bytes::ZERO,
             imaging_rate: queue.imaging_rate.unwrap_or_else(|| BitRate::new(total_imaging_rate())),
             diagnosis_time: Span::ZERO,
             storage_rate: None,

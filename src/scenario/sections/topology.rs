@@ -24,7 +24,7 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{keys_of, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::{BitRate, DotsPerInch, Octets, Span, Time};
+use crate::units::{BitRate, Bytes, DotsPerInch, Span, Time};
 
 section! {
     /// A LAN.
@@ -109,9 +109,9 @@ section! {
         /// The one queue of `shared-queue` or `ideal-pool` holds the sum over all servers.
         pub(crate) waiting_room: Option<u32> = integer(0, 1_000_000), optional;
         /// Size of its spool disk.
-        pub storage: Octets = quantity("1 B", "1000000 GiB"), default r#""20 GiB""#;
+        pub storage: Bytes = quantity("1 B", "1000000 GiB"), default r#""20 GiB""#;
         /// The spool counts as full when free space is at or below this.
-        pub(crate) low_water: Octets = quantity("0 B", "1000000 GiB"), default r#""256 KiB""#;
+        pub(crate) low_water: Bytes = quantity("0 B", "1000000 GiB"), default r#""256 KiB""#;
         /// Rendering speed, in bitmap bits per second. The default is HylaFAX's, which prepares up to five
         /// fine pages in 0.06 s.
         pub(crate) imaging_rate: BitRate = quantity("1 kbit/s", "1000 Gbit/s"), default r#""300 Mbit/s""#;

@@ -13,7 +13,7 @@ use crate::scenario::syntax::parsers::{choice_of, integer, probability, quantity
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::Table;
-use crate::units::{BitRate, Octets, Span};
+use crate::units::{BitRate, Bytes, Span};
 
 // The range of the measurements in `tests/voip`.
 const MAX_MEASURED_LOSS: f64 = 0.05;
@@ -24,7 +24,7 @@ const SLOWEST_MEASURED_MODEM: Modem = Modem::V29At9600;
 /// Loss is worth a sentence if it drops or damages this fraction of the faxes of one typical page.
 const NOTICEABLE_RATE: f64 = 0.01;
 /// ITU-T test chart 1 at fine resolution, in MMR.
-const TYPICAL_PAGE: Octets = Octets::new(18_103);
+const TYPICAL_PAGE: Bytes = Bytes::new(18_103);
 const TYPICAL_RATE: BitRate = Modem::V17At14400.rate();
 
 /// A trunk on which fewer calls than this get one page through carries no fax.
@@ -163,7 +163,7 @@ impl Scenario {
             }
             Some(loss) => loss.in_call(TYPICAL_RATE, true).time_to_drop_before_page(),
             None => {
-                TOO_SHORT_FOR_A_PAGE + TYPICAL_RATE.time_for(Octets::new(TYPICAL_PAGE.get() / 2))
+                TOO_SHORT_FOR_A_PAGE + TYPICAL_RATE.time_for(Bytes::new(TYPICAL_PAGE.get() / 2))
             }
         };
         self.call_limits(trunk).max_call_time.map_or(time, |limit| limit.min(time))

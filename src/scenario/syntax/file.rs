@@ -27,28 +27,27 @@ pub(in crate::scenario) fn read_text(
     let name = path.display().to_string();
     // The first record of a file decides its kind.
     inputs::record(path, InputKind::Scenario);
-    let octets = read_octets(path, file_kind, missing_hint, max_mb)
+    let bytes = read_bytes(path, file_kind, missing_hint, max_mb)
         .map_err(|message| ScenarioError::new(&name, message))?;
-    if let Some(format) = image::detect_format(&octets).filter(|_| str::from_utf8(&octets).is_err())
-    {
+    if let Some(format) = image::detect_format(&bytes).filter(|_| str::from_utf8(&bytes).is_err()) {
         let message = format!(
             "this is {format}, but {file_kind} must be text; `faxsim explain` shows the transmission \
              time of a TIFF or PDF"
         );
         return Err(ScenarioError::new(&name, message));
     }
-    let mut text = text::decode(&octets).map_err(|EncodingError { line, column, problem }| {
+    let mut text = text::decode(&bytes).map_err(|EncodingError { line, column, problem }| {
         ScenarioError::new(format!("{name}:{line}:{column}"), problem.to_string())
     })?;
     // A study folder keeps a copy of a UTF-8 file, and identifies it by the hash of all its bytes.
-    if octets.starts_with(UTF8_MARK.as_bytes()) {
+    if bytes.starts_with(UTF8_MARK.as_bytes()) {
         text.insert_str(0, UTF8_MARK);
     }
     Ok((name, text))
 }
 
 /// Reads a binary file, or returns an error message. The parameters are as for [`read_text`].
-pub(in crate::scenario) fn read_octets(
+pub(in crate::scenario) fn read_bytes(
     path: &Path,
     file_kind: &str,
     missing_hint: &str,
@@ -89,15 +88,15 @@ pub(crate) fn is_device(path: &Path) -> bool {
         && path::absolute(path).is_ok_and(|absolute| has_device_prefix(&absolute))
 }
 
-/// Reads a file, failing with `FileTooLarge` if it exceeds `max_octets`.
-fn read_limited(path: &Path, max_octets: u64) -> io::Result<Vec<u8>> {
+/// Reads a file, failing with `FileTooLarge` if it exceeds `max_bytes`.
+fn read_limited(path: &Path, max_bytes: u64) -> io::Result<Vec<u8>> {
     let file = File::open(path)?;
-    let mut octets = Vec::new();
+    let mut bytes = Vec::new();
     // Pipes and other special files report no size, so the read itself is limited too.
-    if file.metadata()?.len() <= max_octets {
-        file.take(max_octets.saturating_add(1)).read_to_end(&mut octets)?;
-        if octets.len() as u64 <= max_octets {
-            return Ok(octets);
+    if file.metadata()?.len() <= max_bytes {
+        file.take(max_bytes.saturating_add(1)).read_to_end(&mut bytes)?;
+        if bytes.len() as u64 <= max_bytes {
+            return Ok(bytes);
         }
     }
     Err(ErrorKind::FileTooLarge.into())

@@ -365,20 +365,20 @@ fn common_encodings_and_line_endings_are_accepted() {
     ];
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("office.toml");
-    for (index, octets) in file_contents.iter().enumerate() {
-        std::fs::write(&path, octets).unwrap();
+    for (index, bytes) in file_contents.iter().enumerate() {
+        std::fs::write(&path, bytes).unwrap();
         let loaded = load(&path, &Overrides::default());
         let scenario = loaded.unwrap_or_else(|error| panic!("{index}: {error}")).scenario;
         assert_eq!(scenario, parse_text(&text).unwrap().scenario, "{index}");
     }
-    // Invalid UTF-16: an unpaired surrogate, an odd number of octets, and no byte order mark.
-    for (octets, line_and_column) in [
+    // Invalid UTF-16: an unpaired surrogate, an odd number of bytes, and no byte order mark.
+    for (bytes, line_and_column) in [
         (&b"\xff\xfea\0\n\0b\0\0\xd8"[..], "2:2"),
         (b"\xff\xfea\0\n\0b", "2:1"),
         (&little_endian, "1:1"),
         (&big_endian, "1:1"),
     ] {
-        let message = error_for_file("office.toml", Some(octets));
+        let message = error_for_file("office.toml", Some(bytes));
         assert!(
             message.starts_with(&format!("DIRECTORY/office.toml:{line_and_column}: ")),
             "{message}"

@@ -24,7 +24,7 @@ use crate::protocol::{
     Delivery, HardenedSettings, Node, Rules, SelectionStrategy, WaitsAt, WhenCongested,
 };
 use crate::systems;
-use crate::units::{BitRate, EventRate, Octets, Span, Time};
+use crate::units::{BitRate, Bytes, EventRate, Span, Time};
 
 /// A scenario that uses as many keys as can be combined. It starts on Monday at 08:00. IDs count
 /// from 0 in file order:
@@ -115,9 +115,9 @@ fn full_scenario_is_parsed() {
     assert_eq!(server.proxy.as_ref().map(Name::id), Some(ServerId(1)));
     assert_eq!(server.call_cost, Span::from_secs(20));
     assert_eq!((server.name.as_str(), server.lan.id(), server.lines), ("server14", LanId(1), 4));
-    assert_eq!(server.low_water, Octets::new(512 << 10));
+    assert_eq!(server.low_water, Bytes::new(512 << 10));
     assert_eq!(server.modem, Modem::V17At12000);
-    assert_eq!(scenario.servers[1].storage, Octets::new(20 << 30));
+    assert_eq!(scenario.servers[1].storage, Bytes::new(20 << 30));
     let terminal = &scenario.terminals[0];
     assert_eq!((terminal.lan.id(), &terminal.servers[..]), (LanId(1), &[ServerId(0)][..]));
     assert_eq!(
@@ -128,7 +128,7 @@ fn full_scenario_is_parsed() {
     assert_eq!(scenario.terminals[1].servers, [ServerId(1), ServerId(0)]);
     assert_eq!(scenario.terminals[1].number.servers, [ServerId(0), ServerId(1)]);
     let queue = &scenario.queues[0];
-    assert_eq!((queue.name.as_str(), queue.storage), ("store", Some(Octets::new(40 << 20))));
+    assert_eq!((queue.name.as_str(), queue.storage), ("store", Some(Bytes::new(40 << 20))));
     let queue_node = scenario.queue_id();
     assert_eq!(scenario.server_name(queue_node), "store");
     assert_eq!(scenario.sites().len(), 2, "the policy has no queue");

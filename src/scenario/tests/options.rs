@@ -11,7 +11,7 @@ use crate::scenario::{
     Arrivals, LoadedScenario, Overrides, Scenario, ScenarioError, parse, template,
 };
 use crate::tests::size::quick_or_full;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// Loads the full scenario with each of `options` as a `--set` option.
 fn load_with(options: &[&str]) -> Result<LoadedScenario, ScenarioError> {
@@ -28,10 +28,10 @@ fn scenario_with(option: &str) -> Scenario {
 fn set_overrides_top_level_keys_and_named_entities() {
     assert_eq!(scenario_with("server14.lines=6").servers[0].lines, 6);
     assert_eq!(scenario_with("servers.server14.lines = 6").servers[0].lines, 6);
-    assert_eq!(scenario_with("server15.storage=30 MiB").servers[1].storage, Octets::new(30 << 20));
+    assert_eq!(scenario_with("server15.storage=30 MiB").servers[1].storage, Bytes::new(30 << 20));
     assert_eq!(
         scenario_with("server15.storage=\"30 MiB\"").servers[1].storage,
-        Octets::new(30 << 20)
+        Bytes::new(30 << 20)
     );
     assert_eq!(scenario_with("server15.lan=lan11").servers[1].lan.id(), LanId(1));
     assert_eq!(scenario_with("rules=conventional").rules, "conventional");

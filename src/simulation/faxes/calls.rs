@@ -11,7 +11,7 @@ use crate::scenario::{FacsimileSpec, Scenario};
 use crate::simulation::Context;
 use crate::simulation::observer::{Departure, DialAttempt, DialOutcome};
 use crate::simulation::telephony::calls::{Call, CallKind, FarEndResponse};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 impl Faxes {
     /// Returns the `Departure` that represents, in the trace, the fax that `call` carries between a
@@ -32,7 +32,7 @@ impl Faxes {
 
     /// Returns the encoded size of the current page of `call`.
     #[inline]
-    pub(crate) fn page_size(&self, scenario: &Scenario, call: &Call) -> Octets {
+    pub(crate) fn page_size(&self, scenario: &Scenario, call: &Call) -> Bytes {
         let page_sizes = self.get(call.job()).page_sizes(&scenario.documents, call.pages_confirmed);
         page_sizes.encoded(call.encoding)
     }

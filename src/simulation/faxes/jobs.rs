@@ -23,7 +23,7 @@ pub use crate::record::events::{Direction, Outcome};
 use crate::scenario::{DocumentSpec, Named, Scenario};
 use crate::simulation::telephony::call_history::CallHistory;
 use crate::station::TransferKey;
-use crate::units::{Octets, Span, Time};
+use crate::units::{Bytes, Span, Time};
 
 /// The state of one fax, from arrival to outcome.
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
@@ -297,14 +297,14 @@ impl Job {
     }
 
     /// Returns the size of the uncompressed bitmap.
-    pub(crate) fn raw_size(&self, documents: &[Named<DocumentSpec>]) -> Octets {
+    pub(crate) fn raw_size(&self, documents: &[Named<DocumentSpec>]) -> Bytes {
         let page_types = &documents[self.document as usize].pages[..];
         self.pages.iter().map(|&page_type| page_types[page_type as usize].raw).sum()
     }
 
     /// Returns the size of the bitmap delivered to the terminal. Each page is scaled to the
     /// terminal's display or print resolution, if it has one (patent \[0007\]).
-    pub(crate) fn image_size(&self, scenario: &Scenario) -> Octets {
+    pub(crate) fn image_size(&self, scenario: &Scenario) -> Bytes {
         let documents = &scenario.documents;
         let Some(target_resolution) = scenario.terminals[self.terminal.index()].resolution else {
             return self.raw_size(documents);
@@ -315,14 +315,14 @@ impl Job {
         (0..self.page_count()).map(scaled).sum()
     }
 
-    /// Returns the number of bitmap octets that image processing (reference numeral 62 in the
+    /// Returns the number of bitmap bytes that image processing (reference numeral 62 in the
     /// patent) must process.
     ///
     /// An outgoing document is encoded in full. A document for a terminal is decoded and scaled in
     /// one pass, whose duration depends on the larger of the two bitmaps. This is an assumption:
     /// the patent says only that image processing scales the image.
     #[inline]
-    pub(crate) fn imaging_work(&self, scenario: &Scenario) -> Octets {
+    pub(crate) fn imaging_work(&self, scenario: &Scenario) -> Bytes {
         let raw_size = self.raw_size(&scenario.documents);
         let is_scaled = scenario.terminals[self.terminal.index()].resolution.is_some();
         match self.direction {
@@ -333,11 +333,11 @@ impl Job {
         }
     }
 
-    pub(crate) fn encoded_size(&self, documents: &[Named<DocumentSpec>]) -> Octets {
+    pub(crate) fn encoded_size(&self, documents: &[Named<DocumentSpec>]) -> Bytes {
         (0..self.page_count()).map(|page| self.encoded_page_size(documents, page)).sum()
     }
 
-    pub(crate) fn encoded_page_size(&self, documents: &[Named<DocumentSpec>], page: u32) -> Octets {
+    pub(crate) fn encoded_page_size(&self, documents: &[Named<DocumentSpec>], page: u32) -> Bytes {
         self.page_sizes(documents, page).encoded(self.coding)
     }
 }

@@ -12,7 +12,7 @@ use crate::simulation::lans::sessions::Transfer;
 use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::servers::{Servers, takeovers};
 use crate::simulation::{Context, Core, SimEvent};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// How often a server tries to refer waiting clients. Referral is not immediate, because the server
 /// often frees enough space in the meantime by encoding or sending other faxes.
@@ -33,7 +33,7 @@ impl Core<'_, '_> {
         peers.retain(|&peer| {
             self.servers.is_peer_available(server, peer)
                 && self.failed_link(server, peer).is_none()
-                && self.servers.has_space(peer, Octets::ZERO)
+                && self.servers.has_space(peer, Bytes::ZERO)
                 && self.servers[peer].can_call()
         });
         if self.servers[server].accepts_jobs() && !peers.is_empty() {
@@ -66,14 +66,14 @@ impl Core<'_, '_> {
             // The client cannot be told.
             return;
         }
-        let octets = self.faxes.get(job).raw_size(&self.context.scenario.documents);
+        let bytes = self.faxes.get(job).raw_size(&self.context.scenario.documents);
         let can_store_fax = |&peer: &ServerId| {
-            self.servers.has_space(peer, octets)
+            self.servers.has_space(peer, bytes)
                 && ServerChoice::of_sender(self, job).reaches(peer)
-                && octets <= self.servers.max_document_size(&self.context, peer)
-                && !self.is_link_backlogged(job, peer, octets)
+                && bytes <= self.servers.max_document_size(&self.context, peer)
+                && !self.is_link_backlogged(job, peer, bytes)
         };
-        let ample = octets.get().saturating_mul(AMPLE_FAXES);
+        let ample = bytes.get().saturating_mul(AMPLE_FAXES);
         let best = spare_lines.iter_mut().filter(|(peer, _)| can_store_fax(peer)).min_by_key(
             |(peer, lines)| Reverse((self.servers.storage(*peer).free().get().min(ample), *lines)),
         );
@@ -96,12 +96,12 @@ impl Core<'_, '_> {
         self.servers.notify_space_freed(&mut self.context, server);
     }
 
-    /// Returns whether `peer` is behind a bridge, and other transfers would delay an upload of `octets`
+    /// Returns whether `peer` is behind a bridge, and other transfers would delay an upload of `bytes`
     /// by the client of `job` beyond the next attempt to refer it.
     ///
     /// An upload holds its space from the start. If uploads queued for a thin link, they would fill the
     /// peer's disk, whose own clients would then be sent the other way, and neither side would recover.
-    fn is_link_backlogged(&self, job: JobId, peer: ServerId, octets: Octets) -> bool {
+    fn is_link_backlogged(&self, job: JobId, peer: ServerId, bytes: Bytes) -> bool {
         let client = self.faxes.get(job).sender;
         let client_lan = self.context.scenario.terminals[client.index()].lan.id();
         let peer_lan = self.servers[peer].lan;
@@ -109,9 +109,9 @@ impl Core<'_, '_> {
             return false;
         }
         let rates = self.lans.model().path_rates([client_lan, peer_lan]);
-        let time_limit = rates.alone.time_for(octets) + REFERRAL_INTERVAL;
-        let mut total_size = Octets::ZERO;
-        for size in self.lans.sessions().upload_sizes(client, peer).chain([octets]) {
+        let time_limit = rates.alone.time_for(bytes) + REFERRAL_INTERVAL;
+        let mut total_size = Bytes::ZERO;
+        for size in self.lans.sessions().upload_sizes(client, peer).chain([bytes]) {
             total_size += size;
             if rates.shared.time_for(total_size) > time_limit {
                 return true;

@@ -19,7 +19,7 @@ use crate::record::findings::PartState;
 use crate::simulation::Core;
 use crate::simulation::reactions::{detect_failures, request_review};
 use crate::simulation::telephony::path_changes;
-use crate::units::{Octets, Time};
+use crate::units::{Bytes, Time};
 
 impl Core<'_, '_> {
     /// Records that `part` has failed, is paused or is being drained, and calls `apply_failure` to
@@ -256,7 +256,7 @@ impl Core<'_, '_> {
     /// until it notices the failure of its disk.
     pub(crate) fn is_on_no_disk(&self, id: JobId) -> bool {
         let holders = &self.faxes.get(id).holders;
-        holders.iter().all(|&holder| self.full_stored_size(holder, id) == Octets::ZERO)
+        holders.iter().all(|&holder| self.full_stored_size(holder, id) == Bytes::ZERO)
     }
 
     /// Determines the failure reason of an undelivered fax, and the failed part responsible, if

@@ -20,28 +20,28 @@ use crate::simulation::observer::{Departure, TraceEvent};
 use crate::simulation::server_choice::{ServerChoice, move_uploads};
 use crate::simulation::{Context, Core, DigestLevel, FollowUp};
 use crate::station;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// The wire size of a control message: one segment with its TCP, IP and Ethernet headers.
-pub(crate) const CONTROL_MESSAGE_SIZE: Octets = Octets::new(128);
+pub(crate) const CONTROL_MESSAGE_SIZE: Bytes = Bytes::new(128);
 
 impl Core<'_, '_> {
     /// Sends `payload` in the session between two nodes. A document stays out of the session until
     /// the receiver has space for it, so that it does not block control messages (patent \[0022\]).
-    pub(crate) fn send_over_lan(&mut self, from: Node, to: Node, octets: Octets, payload: Payload) {
-        self.create_transfer(from, to, octets, payload, false);
+    pub(crate) fn send_over_lan(&mut self, from: Node, to: Node, bytes: Bytes, payload: Payload) {
+        self.create_transfer(from, to, bytes, payload, false);
     }
 
     fn create_transfer(
         &mut self,
         from: Node,
         to: Node,
-        octets: Octets,
+        bytes: Bytes,
         payload: Payload,
         header_only: bool,
     ) {
         let job_ref = self.faxes.job_of(payload.as_message()).map(|job| self.faxes.reference(job));
-        let token = self.lans.sessions.add(from, to, octets, (payload, job_ref), header_only);
+        let token = self.lans.sessions.add(from, to, bytes, (payload, job_ref), header_only);
         self.admit_or_queue(token);
     }
 
@@ -53,13 +53,13 @@ impl Core<'_, '_> {
         from: Node,
         to: ServerId,
         id: JobId,
-        octets: Octets,
+        bytes: Bytes,
         payload: Payload,
     ) {
-        let header_only = octets > CONTROL_MESSAGE_SIZE
+        let header_only = bytes > CONTROL_MESSAGE_SIZE
             && self.needs_only_header(from, to, id, payload.is_encoded());
-        let octets = if header_only { CONTROL_MESSAGE_SIZE } else { octets };
-        self.create_transfer(from, Node::Server(to), octets, payload, header_only);
+        let bytes = if header_only { CONTROL_MESSAGE_SIZE } else { bytes };
+        self.create_transfer(from, Node::Server(to), bytes, payload, header_only);
     }
 
     /// Resends a document in full. Called when only its header was sent, but the receiver no longer
@@ -75,8 +75,8 @@ impl Core<'_, '_> {
                 self.send_over_lan(from, to, self.full_stored_size(peer, id), payload);
             }
             _ => {
-                let octets = self.faxes.get(id).raw_size(&self.context.scenario.documents);
-                self.send_over_lan(from, to, octets, payload);
+                let bytes = self.faxes.get(id).raw_size(&self.context.scenario.documents);
+                self.send_over_lan(from, to, bytes, payload);
             }
         }
     }
@@ -85,7 +85,7 @@ impl Core<'_, '_> {
     /// space.
     #[inline(always)]
     fn admit_or_queue(&mut self, token: u32) {
-        let &Transfer { from, to, octets, payload, session_id, .. } = self.lans.sessions.get(token);
+        let &Transfer { from, to, bytes, payload, session_id, .. } = self.lans.sessions.get(token);
         if let (Node::Server(server), true) = (to, payload.is_document()) {
             if let Node::Server(peer) = from
                 && self.servers.is_connection_refused(&self.context, &self.lans, [peer, server])
@@ -93,7 +93,7 @@ impl Core<'_, '_> {
                 return self.abort_handover_to(peer, server, payload.job());
             }
             if self.must_queue_behind_others(token, server, session_id)
-                || !self.try_allocate_space(server, from, payload.job(), octets)
+                || !self.try_allocate_space(server, from, payload.job(), bytes)
             {
                 return match from {
                     Node::Server(peer) if self.context.assumptions.refuses_without_space => {
@@ -216,10 +216,10 @@ impl Core<'_, '_> {
                 // Keep the remaining space for the more urgent submission that did not fit.
                 return;
             }
-            let &Transfer { from, octets, payload, session_id, .. } = self.lans.sessions.get(token);
+            let &Transfer { from, bytes, payload, session_id, .. } = self.lans.sessions.get(token);
             let is_eligible = !self.is_resubmission(token)
                 || !self.servers[server].admission_queue.has_submission_before(rank);
-            if is_eligible && self.try_allocate_space(server, from, payload.job(), octets) {
+            if is_eligible && self.try_allocate_space(server, from, payload.job(), bytes) {
                 self.servers.leave_admission_queue(
                     &mut self.lans.sessions,
                     server,
@@ -242,14 +242,14 @@ impl Core<'_, '_> {
         server: ServerId,
         from: Node,
         job: JobId,
-        octets: Octets,
+        bytes: Bytes,
     ) -> bool {
         let site = &self.servers[server];
         match from {
             Node::Server(_) if !site.is_up() => true,
             Node::Terminal(_) if !site.accepts_jobs() => false,
-            Node::Terminal(_) => self.try_store_submission(server, job, octets),
-            _ => self.try_store(server, job, server_id(from), octets),
+            Node::Terminal(_) => self.try_store_submission(server, job, bytes),
+            _ => self.try_store(server, job, server_id(from), bytes),
         }
     }
 

@@ -48,13 +48,13 @@ impl Core<'_, '_> {
         if transfer.stage != Stage::UnderWay {
             return transfer.stage == Stage::Awaited;
         }
-        let &Transfer { octets, session_id, .. } = transfer;
-        let shares_bandwidth = octets > MAX_SEGMENT_SIZE || transfer.message().is_custom();
+        let &Transfer { bytes, session_id, .. } = transfer;
+        let shares_bandwidth = bytes > MAX_SEGMENT_SIZE || transfer.message().is_custom();
         let lans = self.lans_of(transfer);
         // From an ideal LAN, the arrival is the end of the transmission.
         if !self.lans.model.is_ideal(lans[0]) && !self.lans.model.watch(token) {
             let sent_at = self.lans.sessions.last_sent_at(session_id);
-            let end = sent_at + self.lans.model.short_message_spacing(lans, octets);
+            let end = sent_at + self.lans.model.short_message_spacing(lans, bytes);
             if shares_bandwidth || end <= self.context.now {
                 return false;
             }
@@ -87,7 +87,7 @@ impl Core<'_, '_> {
     #[inline(never)]
     pub(super) fn transmit(&mut self, token: u32) {
         let transfer = self.lans.sessions.get(token);
-        let &Transfer { from, to, octets, ref payload, header_only, .. } = transfer;
+        let &Transfer { from, to, bytes, ref payload, header_only, .. } = transfer;
         let is_custom = payload.as_message().is_custom();
         let [from_lan, to_lan] = self.lans_of(transfer);
         if !matches!(payload, Payload::Pages { first: false, .. }) {
@@ -101,9 +101,9 @@ impl Core<'_, '_> {
         }
         self.lans.with_lan_model(&mut self.context, |lans, now, sink| {
             if is_custom {
-                lans.start_shared(now, token, [from_lan, to_lan], octets, sink);
+                lans.start_shared(now, token, [from_lan, to_lan], bytes, sink);
             } else {
-                lans.start(now, token, from_lan, to_lan, octets, sink);
+                lans.start(now, token, from_lan, to_lan, bytes, sink);
             }
         });
     }
@@ -139,7 +139,7 @@ impl Core<'_, '_> {
     #[inline(always)]
     fn write_time(&self, transfer: &Transfer) -> Option<Span> {
         let rate = self.servers[server_id(transfer.to)?].storage_rate?;
-        transfer.is_document().then(|| rate.time_for(transfer.octets))
+        transfer.is_document().then(|| rate.time_for(transfer.bytes))
     }
 
     /// Lets the receiver take delivery of the first transfer of a session `at` a later time.

@@ -19,14 +19,14 @@ use crate::ordering::StableSort as _;
 use crate::protocol::{JobOptions, Message, Node};
 use crate::simulation::connections::{Connection, ConnectionTable};
 use crate::simulation::faxes::references::JobRef;
-use crate::units::{Octets, Time};
+use crate::units::{Bytes, Time};
 
 /// A message or document sent from one node to another.
 #[derive(Debug)]
 pub(crate) struct Transfer {
     pub(crate) from: Node,
     pub(crate) to: Node,
-    pub(super) octets: Octets,
+    pub(super) bytes: Bytes,
     pub(crate) payload: Payload,
     /// Keeps the message's job alive.
     job_ref: Option<JobRef>,
@@ -206,7 +206,7 @@ impl Sessions {
         &mut self,
         from: Node,
         to: Node,
-        octets: Octets,
+        bytes: Bytes,
         (payload, job_ref): (Payload, Option<JobRef>),
         header_only: bool,
     ) -> u32 {
@@ -219,7 +219,7 @@ impl Sessions {
         self.transfers.add(Transfer {
             from,
             to,
-            octets,
+            bytes,
             payload,
             job_ref,
             header_only,
@@ -400,9 +400,9 @@ impl Sessions {
         &self,
         terminal: TerminalId,
         server: ServerId,
-    ) -> impl Iterator<Item = Octets> {
+    ) -> impl Iterator<Item = Bytes> {
         let tokens = self.transport.tokens((self.server_count + terminal.0, server.0));
-        tokens.iter().map(|&token| self.transfers[token].octets)
+        tokens.iter().map(|&token| self.transfers[token].bytes)
     }
 
     /// Returns whether any transfer from or to `server` concerns a job. Ignores submissions that
@@ -487,7 +487,7 @@ mod tests {
     }
 
     fn send(sessions: &mut Sessions, from: Node, to: Node, payload: Payload) -> u32 {
-        let token = sessions.add(from, to, Octets::new(1), (payload, None), false);
+        let token = sessions.add(from, to, Bytes::new(1), (payload, None), false);
         sessions.admit(token, true, Time::ZERO);
         token
     }
@@ -528,7 +528,7 @@ mod tests {
     #[test]
     fn document_transfers_are_indexed_by_job_and_server() {
         let mut sessions = Sessions::new(2);
-        let submission = sessions.add(PC, SERVER, Octets::new(9), (document(1), None), false);
+        let submission = sessions.add(PC, SERVER, Bytes::new(9), (document(1), None), false);
         sessions.mark_unadmitted(submission);
         assert!(!sessions.has_job_transfers(ServerId(0)), "the submission is not admitted yet");
         assert_eq!(sessions.unadmitted_submissions().collect::<Vec<_>>(), [(JobId(1), submission)]);

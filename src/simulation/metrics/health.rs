@@ -13,10 +13,10 @@ use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::telephony::calls::CallKind;
 use crate::simulation::{Observer, Simulation};
 use crate::station::{ImagingState, SpaceLevel};
-use crate::units::{Octets, Span, Time};
+use crate::units::{Bytes, Span, Time};
 
 /// The approximate size of one page as a bitmap.
-const TYPICAL_PAGE_SIZE: Octets = Octets::new(256 * 1024);
+const TYPICAL_PAGE_SIZE: Bytes = Bytes::new(256 * 1024);
 /// A disk that takes this long to write a page is too slow to help: a queue of faxes would take
 /// hours.
 const SLOW_WRITE: Span = Span::from_secs(5);
@@ -45,14 +45,14 @@ impl<O: Observer> Simulation<'_, O> {
             > u32::from(self.state.servers.is_idle_standby(server))
     }
 
-    /// Returns whether `server` accepts jobs and could promptly store `octets` more without its
+    /// Returns whether `server` accepts jobs and could promptly store `bytes` more without its
     /// free space falling below the low-water mark.
-    pub(crate) fn has_spare_space(&self, server: ServerId, octets: Octets) -> bool {
+    pub(crate) fn has_spare_space(&self, server: ServerId, bytes: Bytes) -> bool {
         let storage = self.state.servers.storage(server);
         self.state.servers[server].accepts_jobs()
             && self.has_fast_disk(server)
             && storage.is_up()
-            && storage.space_level_after(octets) == SpaceLevel::Plenty
+            && storage.space_level_after(bytes) == SpaceLevel::Plenty
     }
 
     /// Returns whether `server` writes documents fast enough not to delay the messages queued
@@ -152,7 +152,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns the size of a fax as a bitmap, which is an upper bound on its encoded size.
-    pub(crate) fn bitmap_size(&self, job: JobId) -> Octets {
+    pub(crate) fn bitmap_size(&self, job: JobId) -> Bytes {
         self.state.faxes.get(job).raw_size(&self.state.context.scenario.documents)
     }
 

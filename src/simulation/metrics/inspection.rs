@@ -11,7 +11,7 @@ use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::servers::site::Site;
 use crate::simulation::telephony::calls::CallKind;
 use crate::systems::DynNode;
-use crate::units::{Octets, Span, Time};
+use crate::units::{Bytes, Span, Time};
 
 /// The true state of a job, independent of what the servers believe.
 #[derive(Clone, Copy, Debug)]
@@ -67,7 +67,7 @@ pub struct ServerFacts {
     /// A summary of the pending work of the server's protocol node (its state machine).
     pub view: NodeView,
     /// The disk space in use.
-    pub stored: Octets,
+    pub stored: Bytes,
     /// Whether the server has reserved a line or disk space for a peer.
     pub(crate) sets_aside: bool,
 }
@@ -81,7 +81,7 @@ pub struct ServerLoad {
     /// The number of documents waiting for a line.
     pub waiting: u64,
     /// The disk space in use.
-    pub stored: Octets,
+    pub stored: Bytes,
 }
 
 impl<O: Observer> Simulation<'_, O> {
@@ -183,7 +183,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns whether `server` stores all or part of the job's document.
     pub(crate) fn stores_any_of(&self, server: ServerId, job: JobId) -> bool {
-        self.state.servers.storage(server).stored_size(job) > Octets::ZERO
+        self.state.servers.storage(server).stored_size(job) > Bytes::ZERO
     }
 
     /// Returns the current load of a server or of the shared queue.
@@ -247,9 +247,9 @@ impl<O: Observer> Simulation<'_, O> {
                 // The shared queue is numbered after the servers.
                 || candidate.index() >= self.state.context.scenario.servers.len()
         };
-        let octets = self.state.faxes.get(id).raw_size(&self.state.context.scenario.documents);
+        let bytes = self.state.faxes.get(id).raw_size(&self.state.context.scenario.documents);
         let can_hold =
-            |site: &Site| !site.is_permanently_down && site.station.storage.capacity() >= octets;
+            |site: &Site| !site.is_permanently_down && site.station.storage.capacity() >= bytes;
         let sites = self.state.servers.iter().enumerate();
         let sites = sites.filter(|(index, _)| !self.state.servers.is_idle_standby((*index).into()));
         sites.filter(|(index, site)| is_candidate((*index).into()) && can_hold(site)).count()

@@ -40,7 +40,7 @@ use crate::record::spans::{SpanSample, by_direction};
 use crate::record::time_series::DeliveryTimeCdf;
 use crate::record::{self, CallStats, Record, Results};
 use crate::scenario::{LanSpec, Scenario};
-use crate::units::{Octets, Span, Time};
+use crate::units::{Bytes, Span, Time};
 use blocking::BlockingCounter;
 use harm::HarmCounts;
 use on_time::OnTimeCounter;
@@ -492,7 +492,7 @@ struct ServerResourceMetrics {
     /// The seconds from the start of the measurement until the disk was first low on space.
     first_low_space_secs: Option<f64>,
     storage_mean: f64,
-    storage_max: Octets,
+    storage_max: Bytes,
     imaging_busy: f64,
 }
 
@@ -518,29 +518,28 @@ impl ResourceMetrics {
             first_low_space_secs: (site.occupancy.first_low_at)
                 .map(|at| at.since(start).as_secs_f64()),
             storage_mean: mean(site.occupancy.used.integral(now)),
-            storage_max: Octets::new(site.occupancy.used.peak()),
+            storage_max: Bytes::new(site.occupancy.used.peak()),
             imaging_busy: mean(site.imaging.busy_integral(now)),
         });
         let lans = simulation.context.scenario.lans.iter().enumerate().map(|(index, lan)| {
-            let octets = simulation.lans.model().octets_carried(index.into(), now);
+            let bytes = simulation.lans.model().bytes_carried(index.into(), now);
             let capacity_bits = lan.rate.get() as f64 * duration.as_secs_f64();
             let congested_time = simulation.lans.model().time_congested(index.into(), now);
             record::LanRecord {
                 name: lan.name.clone(),
-                utilisation: link_utilisation(octets, capacity_bits),
-                load: (octets.bits() as f64 / capacity_bits
-                    + mean_background_load(lan, start, now))
-                .min(1.0),
+                utilisation: link_utilisation(bytes, capacity_bits),
+                load: (bytes.bits() as f64 / capacity_bits + mean_background_load(lan, start, now))
+                    .min(1.0),
                 congested: congested_time.as_secs_f64() / duration.as_secs_f64(),
             }
         });
         let bridges =
             simulation.context.scenario.bridges.iter().enumerate().map(|(index, bridge)| {
-                let octets = simulation.lans.model().octets_carried_by_bridge(index.into(), now);
+                let bytes = simulation.lans.model().bytes_carried_by_bridge(index.into(), now);
                 let capacity_bits = bridge.rate.get() as f64 * duration.as_secs_f64();
                 record::BridgeRecord {
                     name: bridge.name.clone(),
-                    utilisation: link_utilisation(octets, capacity_bits),
+                    utilisation: link_utilisation(bytes, capacity_bits),
                 }
             });
         let trunks = simulation
@@ -819,8 +818,8 @@ impl MetricsCollector {
     }
 }
 
-/// Returns the share of its capacity that a LAN or bridge has used to carry `octets`. Short messages
+/// Returns the share of its capacity that a LAN or bridge has used to carry `bytes`. Short messages
 /// take no bandwidth from transfers in the fluid model, so they add nothing to a saturated link.
-fn link_utilisation(octets: Octets, capacity_bits: f64) -> f64 {
-    (octets.bits() as f64 / capacity_bits).min(1.0)
+fn link_utilisation(bytes: Bytes, capacity_bits: f64) -> f64 {
+    (bytes.bits() as f64 / capacity_bits).min(1.0)
 }

@@ -195,9 +195,9 @@ impl Observer for TimeSeriesRecorder<'_> {
 /// The time integrals of the resource metrics up to one instant. The LANs have running totals
 /// instead.
 struct IntegralSnapshot {
-    /// For each server: busy lines, octets stored, and documents waiting for a line.
+    /// For each server: busy lines, bytes stored, and documents waiting for a line.
     servers: Vec<[u128; 3]>,
-    /// For each LAN: octets carried.
+    /// For each LAN: bytes carried.
     lans: Vec<u128>,
     /// For each trunk: busy channels, and time with all channels busy.
     trunks: Vec<[u128; 2]>,
@@ -213,10 +213,10 @@ impl IntegralSnapshot {
             [site.lines.busy_integral(now), site.occupancy.used.integral(now), waiting]
         });
         let lans = 0..simulation.context.scenario.lans.len();
-        let octets = |lan: usize| simulation.lans.model().octets_carried(lan.into(), now).get();
+        let bytes = |lan: usize| simulation.lans.model().bytes_carried(lan.into(), now).get();
         Self {
             servers: servers.collect(),
-            lans: lans.map(|lan| octets(lan).into()).collect(),
+            lans: lans.map(|lan| bytes(lan).into()).collect(),
             trunks: simulation
                 .telephony
                 .trunks()
@@ -301,7 +301,7 @@ fn run_sampled(
         helped,
     });
     let lans = scenario.lans.iter().enumerate().map(|(index, lan)| {
-        // The LAN's capacity in octets per nanosecond.
+        // The LAN's capacity in bytes per nanosecond.
         let capacity = lan.rate.get() as f64 / 8e9;
         let throughput =
             interval_means(&snapshots, interval_nanos, |snapshot| snapshot.lans[index]);
@@ -309,7 +309,7 @@ fn run_sampled(
             name: lan.name.clone(),
             utilisation: throughput
                 .into_iter()
-                .map(|octets_per_nano| octets_per_nano / capacity)
+                .map(|bytes_per_nano| bytes_per_nano / capacity)
                 .collect(),
         }
     });

@@ -10,7 +10,7 @@ use crate::simulation::observer::Observer;
 use crate::simulation::telephony::trunks::ChannelsInUse;
 use crate::simulation::{Access, Core, Simulation};
 use crate::station::ImagingState;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// A read-only view of a run's waiting faxes and idle resources.
 pub(crate) struct WaitFacts<'r, 's>(&'r Core<'s, 'r>);
@@ -96,11 +96,11 @@ impl<'r, 's> WaitFacts<'r, 's> {
     }
 
     /// Returns the size, as bitmaps, of the largest outgoing fax that the shared queue holds.
-    pub(crate) fn largest_fax_in_shared_queue(&self) -> Octets {
+    pub(crate) fn largest_fax_in_shared_queue(&self) -> Bytes {
         let scenario = self.0.context.scenario;
         let held = self.0.faxes.iter().filter(|job| job.holders.contains(&scenario.queue_id()));
         let outgoing = held.filter(|job| job.direction == Direction::Outgoing);
-        outgoing.map(|job| job.raw_size(&scenario.documents)).max().unwrap_or(Octets::ZERO)
+        outgoing.map(|job| job.raw_size(&scenario.documents)).max().unwrap_or(Bytes::ZERO)
     }
 
     /// Returns the number of outbound faxes that `server` holds but is not sending.
@@ -126,12 +126,12 @@ impl<'r, 's> WaitFacts<'r, 's> {
         self.0.servers.storage(server).is_up()
     }
 
-    pub(crate) fn has_space(&self, server: ServerId, octets: Octets) -> bool {
-        self.0.servers.storage(server).fits(octets)
+    pub(crate) fn has_space(&self, server: ServerId, bytes: Bytes) -> bool {
+        self.0.servers.storage(server).fits(bytes)
     }
 
     /// Returns the size of the largest document that can be submitted to `server`.
-    pub(crate) fn max_document_size(&self, server: ServerId) -> Octets {
+    pub(crate) fn max_document_size(&self, server: ServerId) -> Bytes {
         self.0.servers.max_document_size(&self.0.context, server)
     }
 

@@ -10,7 +10,7 @@ use crate::protocol::{
     RenderedBy,
 };
 use crate::record::events::Direction;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// What a protocol that declares nothing is taken to do: the best that is possible.
 pub(super) const UNDECLARED: LoadSharing =
@@ -246,7 +246,7 @@ impl NetworkState<'_, '_> {
         let (disk, lines) =
             (self.model.scenario.servers[peer.index()].storage, self.dialling_lines(peer));
         FreeCapacity {
-            memory: if self.works(Part::Storage(peer)) { disk } else { Octets::ZERO },
+            memory: if self.works(Part::Storage(peer)) { disk } else { Bytes::ZERO },
             memory_in_all: disk,
             // Unlike an offer, a report includes the lines that are kept for clients.
             lines: if polling == Polling::ByReport { lines } else { self.lendable_lines(peer) },

@@ -15,7 +15,7 @@ use crate::simulation::observer::TraceEvent;
 use crate::simulation::telephony::line_assignment::request_line_review;
 use crate::simulation::{Core, FollowUp, SimEvent};
 use crate::station::{self, DiagnosisRequest, ResourceReadings, StationEffect};
-use crate::units::Octets;
+use crate::units::Bytes;
 
 impl Core<'_, '_> {
     /// Applies and pops the effects on the stack from index `first` upwards. The stack is
@@ -99,8 +99,8 @@ impl Core<'_, '_> {
             }
 
             StationEffect::Answer(job) => self.answer_call(job),
-            StationEffect::PageStored(job, octets) => self.on_page_stored(server, job, octets),
-            StationEffect::RelayPage(job, octets) => self.relay_page(server, job, octets),
+            StationEffect::PageStored(job, bytes) => self.on_page_stored(server, job, bytes),
+            StationEffect::RelayPage(job, bytes) => self.relay_page(server, job, bytes),
             StationEffect::HoldCaller(job) => self.report_if_page_held(server, job),
             StationEffect::Confirm { job, .. } => self.confirm_incoming_page(server, job),
 
@@ -229,7 +229,7 @@ impl Core<'_, '_> {
                     site.lines.in_service_for_dials()
                 },
                 client_only_lines: site.own_lines,
-                withheld_space: Octets::ZERO,
+                withheld_space: Bytes::ZERO,
             };
             if let DiagnosisReason::Job(job) = request.subject {
                 self.record_own_diagnosis(server, job);
@@ -257,12 +257,12 @@ impl Core<'_, '_> {
                 self.hand_over(from, peer, job, message, medium);
             }
             (Node::Terminal(_), Message::Image { job, .. }) => {
-                let octets = self.faxes.get(job).image_size(self.context.scenario);
+                let bytes = self.faxes.get(job).image_size(self.context.scenario);
                 let from = Node::Server(from);
                 if !(self.context.clients_know_jobs()
                     && self.lans.sessions().contains_message(from, to, message))
                 {
-                    self.send_over_lan(from, to, octets, Payload::Document(message));
+                    self.send_over_lan(from, to, bytes, Payload::Document(message));
                 }
             }
             (_, Message::Heartbeat { .. })

@@ -25,7 +25,7 @@ use crate::station::{
     find_wrong_address,
 };
 use crate::systems::{Rules, crash, step_log};
-use crate::units::{Octets, Span, Time};
+use crate::units::{Bytes, Span, Time};
 
 /// Output buffers and random streams for stepping the stations.
 pub(crate) struct StepState {
@@ -382,7 +382,7 @@ struct SimEnvironment<'a> {
     dial_preparations: &'a DialPreparations,
     imaging: &'a ImageProcessor,
     /// The free space on the shared queue's disk, if this server must reserve space there.
-    shared_store_space: Option<Octets>,
+    shared_store_space: Option<Bytes>,
     step_state: &'a mut StepState,
 }
 
@@ -399,8 +399,8 @@ impl SimEnvironment<'_> {
 impl Environment for SimEnvironment<'_> {
     type TimerKey = EventKey;
     type JobHandle = JobRef;
-    const HEADER_SIZE: Octets = CONTROL_MESSAGE_SIZE;
-    const SIZE_ROUNDING: Octets = Octets::ZERO;
+    const HEADER_SIZE: Bytes = CONTROL_MESSAGE_SIZE;
+    const SIZE_ROUNDING: Bytes = Bytes::ZERO;
 
     #[inline]
     fn push_effect(&mut self, effect: StationEffect<EventKey>) {
@@ -454,7 +454,7 @@ impl Environment for SimEnvironment<'_> {
         self.faxes.get(job).handover_from(self.server).is_some()
     }
 
-    fn shared_store_space(&self) -> Option<Octets> {
+    fn shared_store_space(&self) -> Option<Bytes> {
         self.shared_store_space
     }
 

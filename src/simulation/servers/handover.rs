@@ -13,7 +13,7 @@ use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::{Payload, Transfer};
 use crate::simulation::observer::{Takeover, TraceEvent};
 use crate::station::Event;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 impl Core<'_, '_> {
     /// Starts transferring job `id` to a peer. If the sender is still receiving the fax, sends the
@@ -51,8 +51,8 @@ impl Core<'_, '_> {
         if !can_send {
             self.abort_handovers(id, |other| other.from == from && other.to == to);
         } else if call.is_none() {
-            let (octets, payload) = self.initial_payload(from, id, message);
-            self.send_document_over_lan(Node::Server(from), to, id, octets, payload);
+            let (bytes, payload) = self.initial_payload(from, id, message);
+            self.send_document_over_lan(Node::Server(from), to, id, bytes, payload);
         }
     }
 
@@ -63,8 +63,8 @@ impl Core<'_, '_> {
         let is_at_sender = |call: u32| self.telephony[call].server == from;
         let has_document = job.holders.contains(&from)
             || job.direction == Direction::Incoming && job.call.is_some_and(is_at_sender);
-        let octets = self.full_stored_size(from, id);
-        has_document && octets <= self.servers.storage(to).capacity()
+        let bytes = self.full_stored_size(from, id);
+        has_document && bytes <= self.servers.storage(to).capacity()
     }
 
     fn record_handover_start(&mut self, id: JobId, handover: Handover) {
@@ -80,7 +80,7 @@ impl Core<'_, '_> {
     }
 
     /// Returns the size and content of the first LAN transfer of a handover.
-    fn initial_payload(&self, from: ServerId, id: JobId, message: Message) -> (Octets, Payload) {
+    fn initial_payload(&self, from: ServerId, id: JobId, message: Message) -> (Bytes, Payload) {
         let job = self.faxes.get(id);
         let documents = &self.context.scenario.documents;
         let stored_size = self.full_stored_size(from, id);
@@ -107,12 +107,12 @@ impl Core<'_, '_> {
     }
 
     /// Sends the latest page to the helper, after the pages already sent.
-    pub(crate) fn relay_over_lan(&mut self, handover: &Handover, id: JobId, octets: Octets) {
+    pub(crate) fn relay_over_lan(&mut self, handover: &Handover, id: JobId, bytes: Bytes) {
         let &Handover { from, to, message, .. } = handover;
         let job = self.faxes.get(id);
         let last = job.pages_received + 1 == job.page_count();
         let payload = Payload::Pages { message, first: false, last };
-        self.send_over_lan(Node::Server(from), Node::Server(to), octets, payload);
+        self.send_over_lan(Node::Server(from), Node::Server(to), bytes, payload);
     }
 
     /// Handles the arrival of a complete document from a peer.
@@ -228,7 +228,7 @@ impl Core<'_, '_> {
         self.restart_submissions(server);
     }
 
-    /// Stores `octets` of a document from a peer, or from a terminal if `from` is `None`. Returns
+    /// Stores `bytes` of a document from a peer, or from a terminal if `from` is `None`. Returns
     /// `false` if there is no space. With session feedback, the document counts as stored only once
     /// it is complete.
     pub(crate) fn try_store(
@@ -236,15 +236,15 @@ impl Core<'_, '_> {
         server: ServerId,
         id: JobId,
         from: Option<ServerId>,
-        octets: Octets,
+        bytes: Bytes,
     ) -> bool {
         let (fits, event) = if self.context.reports_how_transfers_end() {
             (
-                self.servers.storage(server).fits_incoming((id, from), octets),
-                Event::ChunkReceived((id, from), octets),
+                self.servers.storage(server).fits_incoming((id, from), bytes),
+                Event::ChunkReceived((id, from), bytes),
             )
         } else {
-            (self.servers.storage(server).fits(octets), Event::ChunkStored(id, octets))
+            (self.servers.storage(server).fits(bytes), Event::ChunkStored(id, bytes))
         };
         if fits {
             self.dispatch_event(server, event);

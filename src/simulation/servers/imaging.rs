@@ -8,7 +8,7 @@ use crate::network::page::charts::STANDARD_PAGE;
 use crate::protocol::{Input, Part};
 use crate::simulation::{Context, Core, SimEvent};
 use crate::station::ImagingState;
-use crate::units::{Octets, Time};
+use crate::units::{Bytes, Time};
 
 impl Site {
     /// Returns the state in which a diagnosis finds the image processor.
@@ -26,7 +26,7 @@ impl Site {
     }
 
     /// Returns whether a queue of the size `queued` and one more page would make rendering slow.
-    pub(crate) fn is_slow_with_queue(&self, queued: Octets) -> bool {
+    pub(crate) fn is_slow_with_queue(&self, queued: Bytes) -> bool {
         let duration = self.imaging.time_for(queued + STANDARD_PAGE);
         self.slow_imaging_after.is_some_and(|limit| duration > limit)
     }
@@ -46,7 +46,7 @@ pub(crate) fn announce_imaging(run: &mut Core<'_, '_>, server: ServerId) {
 /// `server` takes long for one page. Returns whether it did.
 pub(crate) fn warn_dispatcher_if_slow(run: &mut Core<'_, '_>, server: ServerId) -> bool {
     let is_due =
-        run.servers.dispatcher().is_some() && run.servers[server].is_slow_with_queue(Octets::ZERO);
+        run.servers.dispatcher().is_some() && run.servers[server].is_slow_with_queue(Bytes::ZERO);
     if is_due {
         run.anticipate_fault(FailingPart::Imaging(server));
     }

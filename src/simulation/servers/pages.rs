@@ -12,7 +12,7 @@ use crate::simulation::Core;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::telephony::calls::{CallKind, CallStage, RemoteEnd};
 use crate::station::{self, PageState};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 impl Core<'_, '_> {
     /// Stores and confirms the current page of a handover call at the helper, or queues the call
@@ -24,9 +24,9 @@ impl Core<'_, '_> {
         else {
             return;
         };
-        let (job, from, octets) =
+        let (job, from, bytes) =
             (call.job(), call.server, self.faxes.page_size(self.context.scenario, call));
-        if self.try_store(to, job, Some(from), octets) {
+        if self.try_store(to, job, Some(from), bytes) {
             self.send_page_confirmation(call_id);
         } else {
             self.servers[to].calls_awaiting_space.push(call_id);
@@ -108,8 +108,8 @@ impl Core<'_, '_> {
 
     /// Records that `server` has stored the pending page, and forwards the page if a LAN handover
     /// is in progress.
-    pub(crate) fn on_page_stored(&mut self, server: ServerId, job: JobId, octets: Octets) {
-        self.reserve_store_space(server, job, octets);
+    pub(crate) fn on_page_stored(&mut self, server: ServerId, job: JobId, bytes: Bytes) {
+        self.reserve_store_space(server, job, bytes);
         let page_index = self
             .call_awaiting_confirmation(server, job)
             .map(|call| self.telephony[call].pages_confirmed);
@@ -122,7 +122,7 @@ impl Core<'_, '_> {
         if let Some(handover) =
             self.faxes.get(job).handover_from(server).filter(|it| it.call.is_none())
         {
-            self.relay_over_lan(&handover, job, octets);
+            self.relay_over_lan(&handover, job, bytes);
         }
     }
 
@@ -148,14 +148,14 @@ impl Core<'_, '_> {
 
     /// Relays the pending page to the helper. The page may be delayed if the helper has no space
     /// yet or the handover call is still sending earlier pages.
-    pub(crate) fn relay_page(&mut self, server: ServerId, job: JobId, octets: Octets) {
+    pub(crate) fn relay_page(&mut self, server: ServerId, job: JobId, bytes: Bytes) {
         let Some(handover) = self.faxes.get(job).handover_from(server) else { return };
         match handover.call {
             Some(call) if self.telephony[call].stage == CallStage::AwaitingNextPage => {
                 self.resume_relay(job);
             }
             Some(_) => {}
-            None => self.relay_over_lan(&handover, job, octets),
+            None => self.relay_over_lan(&handover, job, bytes),
         }
         self.dispatch_event(server, station::Event::RelayDelayed(job));
     }

@@ -8,14 +8,14 @@ use crate::simulation::faxes::jobs::Job;
 use crate::simulation::lans::Lans;
 use crate::simulation::observer::DialOutcome;
 use crate::station::SpaceLevel;
-use crate::units::{Octets, Time};
+use crate::units::{Bytes, Time};
 
 impl Servers<'_> {
     /// Returns whether the disk of `server` is up, and its free space would stay above the
-    /// low-water mark after storing `octets` more.
-    pub(crate) fn has_space(&self, server: ServerId, octets: Octets) -> bool {
+    /// low-water mark after storing `bytes` more.
+    pub(crate) fn has_space(&self, server: ServerId, bytes: Bytes) -> bool {
         self.storage(server).is_up()
-            && self.storage(server).space_level_after(octets) == SpaceLevel::Plenty
+            && self.storage(server).space_level_after(bytes) == SpaceLevel::Plenty
     }
 
     /// Returns whether `peer` accepts jobs and `server` receives its heartbeats.
@@ -27,7 +27,7 @@ impl Servers<'_> {
     /// must fit on the server's own disk. It must also fit on the disk of the shared queue if there
     /// is one, or else on some peer's disk if the protocol keeps a second copy.
     #[inline]
-    pub(crate) fn max_document_size(&self, context: &Context<'_>, server: ServerId) -> Octets {
+    pub(crate) fn max_document_size(&self, context: &Context<'_>, server: ServerId) -> Bytes {
         let capacity = |server: ServerId| self.storage(server).capacity();
         let own_capacity = capacity(server);
         if context.assumptions.has_queue {
@@ -60,7 +60,7 @@ impl Servers<'_> {
     }
 
     /// Returns the most free space on any server that accepts jobs.
-    pub(super) fn max_free_space(&self) -> Octets {
+    pub(super) fn max_free_space(&self) -> Bytes {
         let sites = self.iter().filter(|site| site.accepts_jobs());
         sites.map(|site| site.station.storage.free()).max().unwrap_or_default()
     }

@@ -9,13 +9,13 @@ use crate::simulation::Core;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::station::Event;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 impl Core<'_, '_> {
     /// Returns the full size of job `id` on the disk of `server`, or zero if it is not stored
     /// there. Unlike `Storage::stored_size`, this includes a shared image even if it is stored
     /// under another leg.
-    pub(crate) fn full_stored_size(&self, server: ServerId, id: JobId) -> Octets {
+    pub(crate) fn full_stored_size(&self, server: ServerId, id: JobId) -> Bytes {
         self.servers.storage(server).size(self.faxes.image_id(id), id)
     }
 
@@ -55,14 +55,14 @@ impl Core<'_, '_> {
         self.servers.storage(server).can_reuse_image(self.faxes.image_id(id), id, must_be_encoded)
     }
 
-    /// Returns the disk space that a document of size `octets` needs on `server`. If the server
+    /// Returns the disk space that a document of size `bytes` needs on `server`. If the server
     /// already has its image, only the header needs space. A header is as large as a control
     /// message.
-    pub(crate) fn space_needed(&self, server: ServerId, id: JobId, octets: Octets) -> Octets {
+    pub(crate) fn space_needed(&self, server: ServerId, id: JobId, bytes: Bytes) -> Bytes {
         if self.has_usable_image(server, id, false) {
-            octets.min(CONTROL_MESSAGE_SIZE)
+            bytes.min(CONTROL_MESSAGE_SIZE)
         } else {
-            octets
+            bytes
         }
     }
 

@@ -11,32 +11,32 @@ use crate::ids::{JobId, ServerId};
 use crate::scenario::Scenario;
 use crate::simulation::{Context, Core, FollowUp};
 use crate::station::Event;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 impl Core<'_, '_> {
-    /// Writes `octets` of a terminal's upload to the disk of `server` and reserves as much in the
+    /// Writes `bytes` of a terminal's upload to the disk of `server` and reserves as much in the
     /// shared store. Returns `false` if either lacks the space.
     pub(crate) fn try_store_submission(
         &mut self,
         server: ServerId,
         job: JobId,
-        octets: Octets,
+        bytes: Bytes,
     ) -> bool {
         // `None` means that the document comes from a terminal rather than a peer.
-        let is_stored = self.servers.storage(server).fits_incoming((job, None), octets)
-            && self.servers.check_store_space(&self.context, server, octets)
-            && self.try_store(server, job, None, octets);
+        let is_stored = self.servers.storage(server).fits_incoming((job, None), bytes)
+            && self.servers.check_store_space(&self.context, server, bytes)
+            && self.try_store(server, job, None, bytes);
         if is_stored {
-            self.reserve_store_space(server, job, octets);
+            self.reserve_store_space(server, job, bytes);
         }
         is_stored
     }
 
-    /// Reserves space in the store for another `octets` of `job` that `server` has received.
+    /// Reserves space in the store for another `bytes` of `job` that `server` has received.
     #[inline(always)]
-    pub(crate) fn reserve_store_space(&mut self, server: ServerId, job: JobId, octets: Octets) {
+    pub(crate) fn reserve_store_space(&mut self, server: ServerId, job: JobId, bytes: Bytes) {
         if let Some(store) = self.context.shared_store_of(server) {
-            self.dispatch_event(store, Event::ReserveSharedStoreSpace(job, server, octets));
+            self.dispatch_event(store, Event::ReserveSharedStoreSpace(job, server, bytes));
         }
     }
 
@@ -44,7 +44,7 @@ impl Core<'_, '_> {
     /// store has either received it or will never receive it from that server.
     pub(crate) fn release_store_space(&mut self, server: ServerId, job: JobId) {
         if let Some(store) = self.context.shared_store_of(server)
-            && self.servers.storage(server).stored_size(job) == Octets::ZERO
+            && self.servers.storage(server).stored_size(job) == Bytes::ZERO
         {
             self.dispatch_event(store, Event::ReleaseSharedStoreSpace(job, server));
         }
@@ -58,27 +58,22 @@ impl Core<'_, '_> {
         job: JobId,
         server: ServerId,
     ) {
-        let octets = self.servers.storage(server).stored_size(job);
+        let bytes = self.servers.storage(server).stored_size(job);
         if self.context.shared_store_of(server) == Some(store)
-            && self.servers.storage(store).fits(octets)
+            && self.servers.storage(store).fits(bytes)
         {
-            self.reserve_store_space(server, job, octets);
+            self.reserve_store_space(server, job, bytes);
         }
     }
 }
 
 impl Servers<'_> {
-    /// Returns `true` if the shared store has space for `octets`, or if `server` need not reserve
+    /// Returns `true` if the shared store has space for `bytes`, or if `server` need not reserve
     /// any. Otherwise registers `server` as waiting for space and returns `false`.
     #[inline]
-    fn check_store_space(
-        &mut self,
-        context: &Context<'_>,
-        server: ServerId,
-        octets: Octets,
-    ) -> bool {
+    fn check_store_space(&mut self, context: &Context<'_>, server: ServerId, bytes: Bytes) -> bool {
         let fits =
-            context.shared_store_of(server).is_none_or(|store| self.storage(store).fits(octets));
+            context.shared_store_of(server).is_none_or(|store| self.storage(store).fits(bytes));
         if !fits {
             self.wait_for_store_space(context.scenario, server);
         }

@@ -28,7 +28,7 @@ use crate::simulation::telephony::dial_order::LineWaiters;
 use crate::simulation::telephony::line_assignment::LineReviews;
 use crate::station::{Station, Storage};
 use crate::systems::{DynNode, Rules};
-use crate::units::{BitRate, Octets, Span, Time};
+use crate::units::{BitRate, Bytes, Span, Time};
 
 /// The simulated state of one server, or of the shared queue.
 #[derive(Debug)]
@@ -39,7 +39,7 @@ pub(crate) struct Site {
     /// Statistics of the disk space in use.
     pub(crate) occupancy: Occupancy,
     /// The largest disk capacity among the server's peers.
-    pub(super) max_peer_capacity: Octets,
+    pub(super) max_peer_capacity: Bytes,
     pub(crate) imaging: ImageProcessor,
     /// The time beyond which rendering counts as slow, if the protocol diagnoses that.
     pub(super) slow_imaging_after: Option<Span>,
@@ -128,7 +128,7 @@ impl Site {
             lan: spec.lan.id(),
             station: Station::new(node, Storage::new(spec.storage, spec.low_water), mutant),
             occupancy: Occupancy::default(),
-            max_peer_capacity: Octets::ZERO,
+            max_peer_capacity: Bytes::ZERO,
             imaging: ImageProcessor::new(spec.imaging_rate),
             slow_imaging_after: None,
             imaging_event: None,

@@ -14,7 +14,7 @@ use crate::protocol::CallEnd;
 use crate::scenario::Scenario;
 use crate::simulation::faxes::Faxes;
 use crate::simulation::{Core, SimEvent};
-use crate::units::{BitRate, Octets, Span, Time};
+use crate::units::{BitRate, Bytes, Span, Time};
 
 /// The time from the answer until HylaFAX hangs up, if it has no page to send. Measured in the run
 /// `k-last-page` in `tests/hylafax/calibration`.
@@ -103,7 +103,7 @@ pub(super) struct TrunkCall {
 
 impl TrunkCall {
     /// Returns the time that the trunk adds to a page of this size.
-    pub(super) fn extra_time(&self, page: Octets) -> Span {
+    pub(super) fn extra_time(&self, page: Bytes) -> Span {
         self.errors.extra_time_per_page + self.loss.map_or(Span::ZERO, |it| it.extra_time(page))
     }
 
@@ -112,7 +112,7 @@ impl TrunkCall {
     fn sample(
         &self,
         pages: Range<u32>,
-        size: impl Fn(u32) -> Octets,
+        size: impl Fn(u32) -> Bytes,
         stream: &mut RandomStream,
     ) -> (Option<DropPoint>, Option<u32>) {
         let cause = DropCause::Trunk(self.trunk);

@@ -32,19 +32,19 @@ fn unaccepted_document_is_resubmitted_after_a_crash() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    let octets = script.stored_octets(S14, OUTGOING_JOB);
+    let bytes = script.stored_bytes(S14, OUTGOING_JOB);
     script.inputs.clear();
     script.fail(ids::Part::Server(S14));
     script.run_until(30);
     script.repair(ids::Part::Server(S14));
     script.execute(S14, Output::Discard(OUTGOING_JOB));
-    assert_eq!(script.stored_octets(S14, OUTGOING_JOB), 0);
+    assert_eq!(script.stored_bytes(S14, OUTGOING_JOB), 0);
     script.run_until(60);
     let is_resubmission = |(to, input): &(ServerId, Input)| {
         *to == S14 && matches!(input, Input::Received { from: Node::Terminal(_), .. })
     };
     assert_eq!(script.take_inputs().iter().filter(|input| is_resubmission(input)).count(), 1);
-    assert_eq!(script.stored_octets(S14, OUTGOING_JOB), octets);
+    assert_eq!(script.stored_bytes(S14, OUTGOING_JOB), bytes);
 }
 
 #[test]
@@ -54,7 +54,7 @@ fn unaccepted_document_is_resubmitted_after_a_disk_failure() {
     script.run_until(20);
     script.fail(ids::Part::Storage(S14));
     script.run_until(30);
-    assert_eq!(script.stored_octets(S14, OUTGOING_JOB), 0);
+    assert_eq!(script.stored_bytes(S14, OUTGOING_JOB), 0);
     script.repair(ids::Part::Storage(S14));
     script.run_until(60);
     assert_eq!(script.holders(OUTGOING_JOB), [S14]);

@@ -11,7 +11,7 @@ use crate::protocol::{
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, RunStopped, Simulation, Step, TraceEvent};
 use crate::systems::{Entry, Rules};
-use crate::units::{Octets, Span, Time};
+use crate::units::{Bytes, Span, Time};
 
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 struct Parcel {
@@ -19,8 +19,8 @@ struct Parcel {
 }
 
 impl CustomValue for Parcel {
-    fn size(&self) -> Octets {
-        Octets::new(self.bytes)
+    fn size(&self) -> Bytes {
+        Bytes::new(self.bytes)
     }
 }
 

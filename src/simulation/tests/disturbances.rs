@@ -135,11 +135,11 @@ fn slow_disk_delays_transfer_completion() {
     script.receive_all_but(0);
     script.run_until(300);
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
-    let octets = script.stored_octets(S14, INCOMING_JOB);
-    // The disk writes 1 kbit/s, which is 125 octets per second.
-    script.run_until(300 + octets / 125);
-    assert_eq!(script.holders(INCOMING_JOB), [S14], "{octets} octets at 125 per second");
-    script.run_until(300 + octets / 125 + 2);
+    let bytes = script.stored_bytes(S14, INCOMING_JOB);
+    // The disk writes 1 kbit/s, which is 125 bytes per second.
+    script.run_until(300 + bytes / 125);
+    assert_eq!(script.holders(INCOMING_JOB), [S14], "{bytes} bytes at 125 per second");
+    script.run_until(300 + bytes / 125 + 2);
     assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
 }
 

@@ -31,7 +31,7 @@ fn mirroring_and_handover_run_concurrently() {
     let inputs = script.take_inputs();
     assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, true))));
     assert!(inputs.contains(&(S14, transfer_ended(S16, INCOMING_JOB, 2, true))));
-    assert_eq!(script.stored_octets(S15, INCOMING_JOB), script.stored_octets(S14, INCOMING_JOB));
+    assert_eq!(script.stored_bytes(S15, INCOMING_JOB), script.stored_bytes(S14, INCOMING_JOB));
     let mirrored = TraceEvent::Mirrored { from: S14, to: S15, job: INCOMING_JOB };
     assert!(script.sim.state.observer.0.contains(&mirrored));
 }
@@ -62,21 +62,21 @@ fn stored_copy_survives_an_aborted_newer_transfer() {
     let mut script = script_with_document(&scenario);
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Mirror), Medium::Lan);
     script.run_until(900);
-    let octets = script.stored_octets(S15, INCOMING_JOB);
+    let bytes = script.stored_bytes(S15, INCOMING_JOB);
     script.send_document(S14, S15, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(
         script.sim.state.servers[S15].station.storage.used().get(),
-        2 * octets,
+        2 * bytes,
         "both copies use space"
     );
     script.execute(S14, Output::Abort { job: INCOMING_JOB, to: S15 });
-    assert_eq!(script.sim.state.servers[S15].station.storage.used().get(), octets);
+    assert_eq!(script.sim.state.servers[S15].station.storage.used().get(), bytes);
     assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
     script.send_document(S14, S15, INCOMING_JOB, (3, HandoverPurpose::Help), Medium::Lan);
     script.run_until(1_800);
     assert_eq!(
         script.sim.state.servers[S15].station.storage.used().get(),
-        octets,
+        bytes,
         "the new copy replaces the old one"
     );
 }
@@ -177,7 +177,7 @@ fn peer_document_is_admitted_before_a_terminal_submission() {
     script.run_until(20);
     // Size the disk of server 16 to hold just one submitted document. A second terminal submits
     // `JobId(3)` to that server at 400 s.
-    let capacity_kib = script.stored_octets(S14, OUTGOING_JOB) / 1024 + 1;
+    let capacity_kib = script.stored_bytes(S14, OUTGOING_JOB) / 1024 + 1;
     let second_terminal_toml = "[terminals.pc53]\nlan = \"lan12\"\nserver = \"server16\"\n\
                     [[traffic]]\nfrom = \"pc53\"\nto = \"fax57\"\ndocuments = \"letter\"\nat = \"400 s\"";
     let storage_override = format!("server16.storage={capacity_kib} KiB");
@@ -187,7 +187,7 @@ fn peer_document_is_admitted_before_a_terminal_submission() {
     // Reserve 16 KiB, which keeps the submission out.
     script.reserve(S16, S15, OUTGOING_JOB, RequestTopic::Trouble(Part::Storage), 1 << 14);
     script.run_until(410);
-    assert_eq!(script.stored_octets(S16, JobId(3)), 0, "the submission does not fit");
+    assert_eq!(script.stored_bytes(S16, JobId(3)), 0, "the submission does not fit");
     // Reserve most of the remaining space, which keeps the handover out too.
     script.reserve(
         S16,
@@ -197,12 +197,12 @@ fn peer_document_is_admitted_before_a_terminal_submission() {
         (capacity_kib - 40) << 10,
     );
     script.send_document(S14, S16, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
-    assert_eq!(script.stored_octets(S16, INCOMING_JOB), 0, "the handover does not fit");
+    assert_eq!(script.stored_bytes(S16, INCOMING_JOB), 0, "the handover does not fit");
     script.execute(S16, Output::Free { asker: S15, job: OUTGOING_JOB });
     script.execute(S16, Output::Free { asker: S14, job: OUTGOING_JOB });
     script.run_until(500);
     assert_eq!(script.holders(INCOMING_JOB), [S14, S16]);
-    assert_eq!(script.stored_octets(S16, JobId(3)), 0, "the handover took the freed space");
+    assert_eq!(script.stored_bytes(S16, JobId(3)), 0, "the handover took the freed space");
 }
 
 /// An ideal pool (one dispatcher for all servers) moves documents between disks. After a move, the

@@ -23,7 +23,7 @@ use crate::protocol::{
     Medium, Message, Node, Output, Part, Parts, Request, RequestTopic, Rules, Timer,
 };
 use crate::scenario::{self, Overrides, Scenario};
-use crate::units::{Octets, Span, Time};
+use crate::units::{Bytes, Span, Time};
 
 #[test]
 fn simulation_is_send() {
@@ -196,7 +196,7 @@ impl<'s> ScriptedRun<'s> {
         self.run_follow_ups();
     }
 
-    fn stored_octets(&self, server: ServerId, job: JobId) -> u64 {
+    fn stored_bytes(&self, server: ServerId, job: JobId) -> u64 {
         self.sim.state.servers[server].station.storage.stored_size(job).get()
     }
 
@@ -251,7 +251,7 @@ impl<'s> ScriptedRun<'s> {
     }
 
     /// Makes `server` try to reserve what `requester` needs for `job`: a line and, if `topic` is a
-    /// shortage (`RequestTopic::Trouble`), `space` octets of disk. Then runs to the next full
+    /// shortage (`RequestTopic::Trouble`), `space` bytes of disk. Then runs to the next full
     /// second, so that the server can finish checking whether they are available.
     fn reserve(
         &mut self,
@@ -266,7 +266,7 @@ impl<'s> ScriptedRun<'s> {
             RequestTopic::Trouble(_) => Parts::of(&[Part::Storage, Part::Line]),
         };
         let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round: 1 };
-        self.execute(server, Output::Reserve { parts, subject, room: Octets::new(space) });
+        self.execute(server, Output::Reserve { parts, subject, room: Bytes::new(space) });
         let second = self.sim.state.context.now.since(Time::ZERO).as_nanos() / 1_000_000_000;
         self.run_until(second + 1);
     }

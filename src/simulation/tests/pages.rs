@@ -13,9 +13,9 @@ fn stored_page_waits_for_confirmation() {
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(1);
     assert!(script.await_page());
-    let octets_before = script.stored_octets(S14, INCOMING_JOB);
+    let bytes_before = script.stored_bytes(S14, INCOMING_JOB);
     script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: false });
-    assert!(script.stored_octets(S14, INCOMING_JOB) > octets_before);
+    assert!(script.stored_bytes(S14, INCOMING_JOB) > bytes_before);
     assert_eq!(script.holders(INCOMING_JOB), [S14], "every page is stored");
     assert!(
         !script.sim.state.faxes.get(INCOMING_JOB).accepted,
@@ -35,7 +35,7 @@ fn redial_resends_only_unconfirmed_pages() {
     script.receive_all_but(1);
     script.await_page();
     script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: false });
-    let octets_before_redial = script.stored_octets(S14, INCOMING_JOB);
+    let bytes_before_redial = script.stored_bytes(S14, INCOMING_JOB);
     script.inputs.clear();
     script.execute(S14, Output::HangUp(INCOMING_JOB));
     assert_eq!(
@@ -49,9 +49,9 @@ fn redial_resends_only_unconfirmed_pages() {
     assert!(script.await_page(), "the call resumes at the last page");
     script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: true });
     assert_eq!(
-        script.stored_octets(S14, INCOMING_JOB),
-        octets_before_redial,
-        "no octet is counted twice"
+        script.stored_bytes(S14, INCOMING_JOB),
+        bytes_before_redial,
+        "no byte is counted twice"
     );
     script.run_until(now_secs + 300);
     assert_eq!(
@@ -85,7 +85,7 @@ fn page_relayed_over_the_lan_waits_for_explicit_confirmation() {
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(1);
     script.await_page();
-    let stored_locally = script.stored_octets(S14, INCOMING_JOB);
+    let stored_locally = script.stored_bytes(S14, INCOMING_JOB);
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     script.inputs.clear();
     script.execute(S14, Output::Relay { job: INCOMING_JOB, confirm: false });
@@ -96,7 +96,7 @@ fn page_relayed_over_the_lan_waits_for_explicit_confirmation() {
     assert_eq!(inputs[1], (S14, transfer_ended(S15, INCOMING_JOB, 1, true)));
     assert!(matches!(inputs[2], (S15, Input::Received { .. })));
     assert_eq!(
-        script.stored_octets(S14, INCOMING_JOB),
+        script.stored_bytes(S14, INCOMING_JOB),
         stored_locally,
         "a relayed page is not stored locally"
     );
@@ -160,5 +160,5 @@ fn document_size_in_a_diagnosis_counts_the_pending_page_once() {
         }));
         script.execute(S14, Output::Store { job: INCOMING_JOB, confirm: false });
     }
-    assert_eq!(sizes, [script.stored_octets(S14, INCOMING_JOB); 2]);
+    assert_eq!(sizes, [script.stored_bytes(S14, INCOMING_JOB); 2]);
 }

@@ -2,7 +2,7 @@
 //! released.
 //!
 //! Server 15 (`sites[1]`, with two lines by default) makes the reservations for server 14. The last
-//! argument of `reserve` is the disk space in octets. A spare line is idle and not reserved.
+//! argument of `reserve` is the disk space in bytes. A spare line is idle and not reserved.
 
 use super::*;
 use crate::protocol::{CallEnd, DiagnosisResult};
@@ -150,11 +150,11 @@ fn document_uses_its_reserved_space() {
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(0);
     script.run_until(300);
-    let octets = script.stored_octets(S14, INCOMING_JOB);
-    script.reserve(S15, S14, INCOMING_JOB, LINE_SHORTAGE, octets);
-    // Reserve all but 2,000 octets of the rest, so that the document fits only into its own
+    let bytes = script.stored_bytes(S14, INCOMING_JOB);
+    script.reserve(S15, S14, INCOMING_JOB, LINE_SHORTAGE, bytes);
+    // Reserve all but 2,000 bytes of the rest, so that the document fits only into its own
     // reservation.
-    script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 600 * 1024 - octets - 2_000);
+    script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 600 * 1024 - bytes - 2_000);
     script.send_document(S14, S16, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     script.send_document(S14, S15, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     script.run_until(320);

@@ -9,16 +9,16 @@ use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Name, Scenario, display_p
 use crate::sizing::capacity::formula::traffic_directions;
 use crate::sizing::results::failover::TWO_COPIES;
 use crate::sizing::results::proposal::{ChangeKind, Delay, Item, NewPart, PriceList};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// The values to which a delay can be cut, in seconds.
 const DELAY_STEPS: [u64; 3] = [30, 10, 5];
 pub(super) const FAST_SWITCHOVER: Span = Span::from_secs(DELAY_STEPS[0]);
 
 /// The size to which a small disk is enlarged.
-const LARGE_DISK: Octets = Octets::new(20 << 30);
+const LARGE_DISK: Bytes = Bytes::new(20 << 30);
 /// Larger disks than this do not fill up in an outage.
-const SMALL_DISK: Octets = Octets::new(512 << 20);
+const SMALL_DISK: Bytes = Bytes::new(512 << 20);
 
 /// Actions are applied in this order. It is also that of the effort, so the search tries first to do
 /// without the first.
@@ -30,7 +30,7 @@ pub(super) enum Action {
     /// A load balancer, and its second LAN if it has a first.
     PairBalancer(String, Option<String>),
     /// Enlarges the disks of this size.
-    LargerDisks(Octets),
+    LargerDisks(Bytes),
     SharedTrunk(String),
     SpreadClients,
     SharedNumber,
@@ -336,7 +336,7 @@ fn retry_on_next_trunk(site: &LoadedScenario) -> Option<Edit> {
     (!servers.is_empty()).then_some(Edit { kind: ChangeKind::RetryOnNextTrunk { servers }, set })
 }
 
-fn enlarge_disks(site: &LoadedScenario, from: Octets) -> Option<Edit> {
+fn enlarge_disks(site: &LoadedScenario, from: Bytes) -> Option<Edit> {
     let small = site.scenario.servers.iter().filter(|server| server.storage == from);
     let mut servers: Vec<_> = small.map(|server| server.name.clone()).collect();
     servers.retain(|server| site.permits(&format!("servers.{server}.storage")));

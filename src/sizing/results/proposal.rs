@@ -2,7 +2,7 @@
 
 use super::capacity::TargetResult;
 use super::failover::PolicyFindings;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
@@ -210,8 +210,8 @@ pub(crate) enum ChangeKind {
     },
     LargerDisks {
         servers: Vec<String>,
-        from: Octets,
-        to: Octets,
+        from: Bytes,
+        to: Bytes,
     },
     NewPart(NewPart),
     /// An assumption, which no run tests. `kind` is that of the failures.

@@ -18,7 +18,7 @@ use crate::scenario::Scenario;
 use crate::simulation::{Departure, TraceEvent};
 use crate::trace::participants::node_name;
 use crate::trace::rows::MessageFate;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 use crate::verify::replay::ReplayObserver;
 use crate::verify::world::{
     Action, ClientState, Envelope, IncomingCall, JobProgress, Payload, World,
@@ -387,7 +387,7 @@ impl<'s> ReplayRecorder<'s> {
             for (requester, job, reservation) in site.station.volatile.promises.all() {
                 if !before.reservations.contains(&(server, requester, job)) {
                     let resources = [
-                        (reservation.room > Octets::ZERO, Part::Storage),
+                        (reservation.room > Bytes::ZERO, Part::Storage),
                         (reservation.lines() > 0, Part::Line),
                     ];
                     let reserved_resources =

@@ -138,7 +138,7 @@ impl StateGraph {
         can_finish.iter().position(|can_finish| !can_finish).map(|state| state as u32)
     }
 
-    /// Returns the graph's memory use in octets.
+    /// Returns the graph's memory use in bytes.
     pub(super) fn memory_usage(&self) -> usize {
         (self.parents.len() + self.edges.len() + self.final_states.len()) * size_of::<u32>()
             + (self.steps.len() + self.out_degrees.len()) * size_of::<u16>()

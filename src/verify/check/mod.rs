@@ -64,9 +64,9 @@ pub struct Report {
     pub depth: u32,
     /// For each depth from 0, the number of states at that depth or less.
     pub(crate) by_depth: Vec<u32>,
-    /// Memory used by the visited-state table and the graph, in octets.
+    /// Memory used by the visited-state table and the graph, in bytes.
     #[doc(hidden)]
-    pub octets: usize,
+    pub bytes: usize,
     /// Coverage: the kinds of messages, timers and faults that occurred.
     #[doc(hidden)]
     pub reached: ActionCoverage,
@@ -281,7 +281,7 @@ fn search(
         transitions: search.explored.transitions,
         depth: search.explored.depth(),
         by_depth: search.explored.graph.cumulative_depth_counts(),
-        octets: search.memory_usage(),
+        bytes: search.memory_usage(),
         reached: search.explored.coverage,
         broken: counterexamples,
     };

@@ -168,7 +168,7 @@ impl<'a> Search<'a> {
         self.has_all_roots && self.explored.expanded as usize == self.explored.graph.len()
     }
 
-    /// Returns the memory used by the visited-state table and the graph, in octets. The frontier is
+    /// Returns the memory used by the visited-state table and the graph, in bytes. The frontier is
     /// not included.
     pub(super) fn memory_usage(&self) -> usize {
         self.explored.graph.memory_usage() + self.visited.read().expect(NO_PANIC).memory_usage()

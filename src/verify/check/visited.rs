@@ -1,5 +1,5 @@
 //! The model checker's table of visited states, which maps state fingerprints (hashes) to state
-//! indices. It uses open addressing with linear probing in two flat arrays, takes 12 octets per
+//! indices. It uses open addressing with linear probing in two flat arrays, takes 12 bytes per
 //! slot and is at most three quarters full. One thread inserts while others read.
 
 use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize, Ordering};
@@ -75,7 +75,7 @@ impl VisitedTable {
         *self = larger;
     }
 
-    /// Returns the table's memory use in octets.
+    /// Returns the table's memory use in bytes.
     pub(super) fn memory_usage(&self) -> usize {
         self.indices.len() * (size_of::<u64>() + size_of::<u32>())
     }

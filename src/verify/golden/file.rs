@@ -166,8 +166,8 @@ fn pack(text: &str) -> String {
 /// The inverse of `pack`.
 fn unpack(packed: &str) -> Result<String, String> {
     let encoded: String = packed.split_whitespace().collect();
-    let octets = BASE64_STANDARD.decode(encoded).map_err(|error| error.to_string())?;
+    let bytes = BASE64_STANDARD.decode(encoded).map_err(|error| error.to_string())?;
     let mut text = String::new();
-    let read_result = ZlibDecoder::new(&octets[..]).read_to_string(&mut text);
+    let read_result = ZlibDecoder::new(&bytes[..]).read_to_string(&mut text);
     read_result.map(|_| text).map_err(|error| error.to_string())
 }

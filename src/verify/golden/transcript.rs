@@ -165,9 +165,9 @@ impl<'s> TranscriptRecorder<'s> {
         let millis = at.as_nanos() / 1_000_000;
         let line = format!("{:5}.{:03}  {text}", millis / 1_000, millis % 1_000);
         self.digest.fold(level, line.len() as u64);
-        for octets in line.as_bytes().chunks(8) {
+        for bytes in line.as_bytes().chunks(8) {
             let mut word = [0; 8];
-            word[..octets.len()].copy_from_slice(octets);
+            word[..bytes.len()].copy_from_slice(bytes);
             self.digest.fold(level, u64::from_le_bytes(word));
         }
         self.line_count += 1;

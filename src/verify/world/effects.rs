@@ -4,7 +4,7 @@
 
 use super::{
     CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, JobProgress, Payload,
-    Transfer, TransferKey, World, pages_to_octets,
+    Transfer, TransferKey, World, pages_to_bytes,
 };
 use crate::units::Span;
 use smallvec::SmallVec;
@@ -300,7 +300,7 @@ impl World {
             // If the server already has the complete document, it obtained it by a takeover and
             // must not truncate it.
             if self.pages(server, job) < self.job(job).pages {
-                self.dispatch_event(server, Event::Truncated(job, pages_to_octets(confirmed)));
+                self.dispatch_event(server, Event::Truncated(job, pages_to_bytes(confirmed)));
             }
         }
     }

@@ -2,12 +2,12 @@
 
 use super::{
     Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, JobProgress,
-    PageState, Payload, RunState, Transfer, TransferKey, World, pages_to_octets,
+    PageState, Payload, RunState, Transfer, TransferKey, World, pages_to_bytes,
 };
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, RequestTopic};
 use crate::station::IncomingKey;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// The server components that can fail. A line failure is modelled as a dropped call instead.
 const FALLIBLE_PARTS: [Part; 3] = [Part::Storage, Part::Unit, Part::Imaging];
@@ -259,7 +259,7 @@ impl World {
 
     fn can_complete_upload(&self, id: JobId) -> bool {
         let Some(ClientState::Sends(to)) = self.job(id).sender() else { return false };
-        let additional_space = pages_to_octets(self.job(id).pages)
+        let additional_space = pages_to_bytes(self.job(id).pages)
             .saturating_sub(self.site(to).station.storage.stored_size(id));
         self.has_space(to, (id, None), self.space_needed(to, id, false))
             && self.store_has_space(additional_space)
@@ -308,39 +308,39 @@ impl World {
         self.transfers.iter().find(|transfer| transfer.tie == key)
     }
 
-    /// Returns whether `server` has space for `octets` more of an incoming document. `document`
+    /// Returns whether `server` has space for `bytes` more of an incoming document. `document`
     /// holds its job and the sending server, which is `None` if a client sends it.
-    fn has_space(&self, server: ServerId, document: IncomingKey, octets: Octets) -> bool {
+    fn has_space(&self, server: ServerId, document: IncomingKey, bytes: Bytes) -> bool {
         let site = self.site(server);
         let (job, from) = document;
         let reserved_for_others = match from {
             Some(from) if self.is_queue(server) => {
                 self.reserved_in_store() - self.reserved_in_store_for(from, job)
             }
-            _ => Octets::ZERO,
+            _ => Bytes::ZERO,
         };
-        site.is_up() && site.station.storage.fits_incoming(document, octets + reserved_for_others)
+        site.is_up() && site.station.storage.fits_incoming(document, bytes + reserved_for_others)
     }
 
     /// Returns the space that job `id` needs on `server`: none if the server already stores the
     /// same image in the same form (encoded or not).
-    pub(super) fn space_needed(&self, server: ServerId, id: JobId, is_encoded: bool) -> Octets {
+    pub(super) fn space_needed(&self, server: ServerId, id: JobId, is_encoded: bool) -> Bytes {
         let job = self.job(id);
         let is_stored =
             self.site(server).station.storage.can_reuse_image(job.image, id, is_encoded);
-        if is_stored { Octets::ZERO } else { pages_to_octets(job.pages) }
+        if is_stored { Bytes::ZERO } else { pages_to_bytes(job.pages) }
     }
 
     /// Returns how much more of `transfer` must arrive for the receiver to have `pages` pages.
-    pub(super) fn remaining_octets(&self, transfer: &Transfer, pages: u32) -> Octets {
+    pub(super) fn remaining_bytes(&self, transfer: &Transfer, pages: u32) -> Bytes {
         let TransferKey { from, to, job, .. } = transfer.tie;
-        let needed = self.space_needed(to, job, transfer.is_encoded()).min(pages_to_octets(pages));
+        let needed = self.space_needed(to, job, transfer.is_encoded()).min(pages_to_bytes(pages));
         needed.saturating_sub(self.site(to).station.storage.received_size((job, Some(from))))
     }
 
     fn receiver_has_space(&self, transfer: &Transfer, pages: u32) -> bool {
         let TransferKey { from, to, job, .. } = transfer.tie;
-        self.has_space(to, (job, Some(from)), self.remaining_octets(transfer, pages))
+        self.has_space(to, (job, Some(from)), self.remaining_bytes(transfer, pages))
     }
 
     fn can_begin(&self, transfer: &Transfer) -> bool {

@@ -10,7 +10,7 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::{DispatcherAction, HandoverPurpose, Output};
 use crate::station::{DocumentInfo, Environment, Event, StationEffect};
 use crate::systems::Rules;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// The outputs with which a protocol node responds to one input.
 pub(super) type Outputs = SmallVec<[Output; 8]>;
@@ -72,7 +72,7 @@ struct StationView<'a> {
     imaging_works: bool,
     /// The free space in the shared store (the shared queue's disk). `None` if there is no shared
     /// store or no page is pending.
-    shared_store_space: Option<Octets>,
+    shared_store_space: Option<Bytes>,
     /// The jobs for which the server stores every page. Empty unless a page is pending.
     complete_jobs: SmallVec<[JobId; 4]>,
     effects: &'a mut SmallVec<[StationEffect; 4]>,
@@ -83,11 +83,11 @@ struct StationView<'a> {
 impl Environment for StationView<'_> {
     type TimerKey = ();
     type JobHandle = ();
-    const HEADER_SIZE: Octets = Octets::ZERO;
+    const HEADER_SIZE: Bytes = Bytes::ZERO;
     // A station grants a reservation only if some space stays free, so a one-page disk could never
     // reserve one page. The station subtracts this amount (one page) from the requested space,
     // which makes that possible.
-    const SIZE_ROUNDING: Octets = Octets::new(1);
+    const SIZE_ROUNDING: Bytes = Bytes::new(1);
 
     fn push_effect(&mut self, effect: StationEffect) {
         self.effects.push(effect);
@@ -132,7 +132,7 @@ impl Environment for StationView<'_> {
         })
     }
 
-    fn shared_store_space(&self) -> Option<Octets> {
+    fn shared_store_space(&self) -> Option<Bytes> {
         self.shared_store_space
     }
 

@@ -41,7 +41,7 @@ pub(in crate::verify) use dial_log::DialViolation;
 pub(crate) use job::{CallStage, ClientState, IncomingCall, Job, JobProgress};
 pub use job_spec::JobSpec;
 pub use setting::{Budget, Setting};
-use site::pages_to_octets;
+use site::pages_to_bytes;
 pub(crate) use site::{Diagnosis, RunState, Site};
 
 pub(crate) use crate::station::{PageState, TransferKey};
@@ -58,7 +58,7 @@ use crate::protocol::{
 use crate::station::Event;
 use crate::systems::crash::{self, Crash};
 use crate::systems::{DynNode, Rules, step_log};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 use crate::verify::ledger::CallLedger;
 
 /// A document transfer in progress between two servers.
@@ -165,7 +165,7 @@ impl World {
             .rules
             .nodes(&ClusterLayout { domains: &domains, ..ClusterLayout::new(&setups, &[]) });
         let mutant = setting.rules.mutant();
-        let new_site = |node| Arc::new(Site::new(node, mutant, pages_to_octets(setting.room)));
+        let new_site = |node| Arc::new(Site::new(node, mutant, pages_to_bytes(setting.room)));
         let mut jobs: SmallVec<[Arc<Job>; 4]> = SmallVec::new();
         for (index, &spec) in setting.jobs.iter().enumerate() {
             let previous = jobs.last().map(|job| &**job);
@@ -273,9 +273,7 @@ impl World {
     /// Returns whether every disk can hold all documents at once.
     pub(crate) fn has_ample_space(&self) -> bool {
         let total_pages: u32 = self.jobs.iter().map(|job| job.pages).sum();
-        self.sites
-            .iter()
-            .all(|site| site.station.storage.capacity() >= pages_to_octets(total_pages))
+        self.sites.iter().all(|site| site.station.storage.capacity() >= pages_to_bytes(total_pages))
     }
 
     /// Returns the protocol that the servers run.
@@ -545,7 +543,7 @@ impl World {
     }
 
     /// Returns the free, unreserved space in the shared store.
-    fn free_space_in_store(&self, store: ServerId) -> Octets {
+    fn free_space_in_store(&self, store: ServerId) -> Bytes {
         self.site(store).station.storage.free().saturating_sub(self.reserved_in_store())
     }
 
@@ -553,35 +551,31 @@ impl World {
     /// way to it. Servers have received these from clients and callers, and will forward them.
     /// Without this reservation, a server and the store could deadlock, each full of documents for
     /// the other.
-    fn reserved_in_store(&self) -> Octets {
+    fn reserved_in_store(&self) -> Bytes {
         let servers = (0..self.sites.len()).map(ServerId::from);
         let reserved_for = |server| {
             let jobs = self.site(server).station.storage.jobs();
-            jobs.map(move |job| self.reserved_in_store_for(server, job)).sum::<Octets>()
+            jobs.map(move |job| self.reserved_in_store_for(server, job)).sum::<Bytes>()
         };
         servers.map(reserved_for).sum()
     }
 
     /// Returns the space that the shared store reserves for the copy of `job` on `server`.
-    fn reserved_in_store_for(&self, server: ServerId, job: JobId) -> Octets {
+    fn reserved_in_store_for(&self, server: ServerId, job: JobId) -> Bytes {
         let Some(store) = self.queue().filter(|&store| store != server) else {
-            return Octets::ZERO;
+            return Bytes::ZERO;
         };
         let is_arriving =
             |t: &Transfer| t.begun && (t.tie.from, t.tie.to, t.tie.job) == (server, store, job);
         let store_has_job =
             self.site(store).station.storage.has(job) || self.transfers.iter().any(is_arriving);
-        if store_has_job {
-            Octets::ZERO
-        } else {
-            self.site(server).station.storage.stored_size(job)
-        }
+        if store_has_job { Bytes::ZERO } else { self.site(server).station.storage.stored_size(job) }
     }
 
-    /// Returns whether the shared store has `octets` of unreserved space. True if there is no
+    /// Returns whether the shared store has `bytes` of unreserved space. True if there is no
     /// shared store.
-    fn store_has_space(&self, octets: Octets) -> bool {
-        self.queue().is_none_or(|store| octets <= self.free_space_in_store(store))
+    fn store_has_space(&self, bytes: Bytes) -> bool {
+        self.queue().is_none_or(|store| bytes <= self.free_space_in_store(store))
     }
 
     /// Returns the server to which a client submits `job`: its home server, or else the next

@@ -7,7 +7,7 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::{DiagnosisReason, Mutant, Parts, RetryPolicy, ServerSetup};
 use crate::station::{Station, Storage};
 use crate::systems::DynNode;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// Whether a server is up, down or permanently failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -37,7 +37,7 @@ pub struct Diagnosis {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Site {
     /// The server's protocol node and resources, with the same code that the simulator runs. On its
-    /// disk, a page takes one octet and a job's header (its metadata) takes none.
+    /// disk, a page takes one byte and a job's header (its metadata) takes none.
     pub(crate) station: Station,
     /// Whether the server is up, down or permanently failed.
     pub state: RunState,
@@ -60,9 +60,9 @@ pub struct Site {
     pub probes: BTreeSet<ServerId>,
 }
 
-/// Converts a page count to a size, at one octet per page.
-pub(super) fn pages_to_octets(pages: u32) -> Octets {
-    Octets::new(u64::from(pages))
+/// Converts a page count to a size, at one byte per page.
+pub(super) fn pages_to_bytes(pages: u32) -> Bytes {
+    Bytes::new(u64::from(pages))
 }
 
 /// Returns the setup for server `id` in a fully connected group of `server_count` servers, with
@@ -84,9 +84,9 @@ pub(super) fn server_setup(id: ServerId, server_count: usize, dials: u32) -> Ser
 
 impl Site {
     /// Creates a running server with a disk of the given `capacity`.
-    pub(super) fn new(node: DynNode, mutant: Option<Mutant>, capacity: Octets) -> Self {
+    pub(super) fn new(node: DynNode, mutant: Option<Mutant>, capacity: Bytes) -> Self {
         Self {
-            station: Station::new(Some(node), Storage::new(capacity, Octets::ZERO), mutant),
+            station: Station::new(Some(node), Storage::new(capacity, Bytes::ZERO), mutant),
             state: RunState::Up,
             congested: false,
             draining: false,

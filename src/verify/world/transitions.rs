@@ -8,13 +8,13 @@
 
 use super::{
     Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, Job,
-    JobProgress, Payload, RunState, TransferKey, World, pages_to_octets,
+    JobProgress, Payload, RunState, TransferKey, World, pages_to_bytes,
 };
 
 use crate::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{CallEnd, Header, Input, Message, Node, Part, Request, Timer};
 use crate::station::{self, Event, ImagingState, ResourceReadings};
-use crate::units::Octets;
+use crate::units::Bytes;
 
 impl World {
     pub(super) fn execute(&mut self, action: Action) {
@@ -134,7 +134,7 @@ impl World {
     fn finish_encoding(&mut self, server: ServerId, job: JobId) {
         self.site_mut(server).coding.remove(&job);
         if let Job { journey: JobProgress::Outgoing { .. }, pages, .. } = *self.job(job) {
-            self.dispatch_event(server, Event::ImageReplaced(job, pages_to_octets(pages)));
+            self.dispatch_event(server, Event::ImageReplaced(job, pages_to_bytes(pages)));
         }
         self.dispatch_event(server, Event::Encoded(job));
     }
@@ -192,10 +192,10 @@ impl World {
             *client = if accepts_on_arrival { ClientState::Done } else { ClientState::Sent(to) };
         }
         self.dials.reset(id, to);
-        let octets = self.space_needed(to, id, false);
+        let bytes = self.space_needed(to, id, false);
         // A document is identified by its job and the peer that sends it, which is `None` for a
         // client.
-        self.dispatch_event(to, Event::ChunkReceived((id, None), octets));
+        self.dispatch_event(to, Event::ChunkReceived((id, None), bytes));
         self.dispatch_event(
             to,
             Event::TransferComplete { document: (id, None), is_encoded: false },
@@ -234,7 +234,7 @@ impl World {
             let (server, is_last) = (call.server, *confirmed + 1 == pages);
             self.dispatch_event(
                 server,
-                Event::PageReceived { job: id, octets: pages_to_octets(1), last: is_last },
+                Event::PageReceived { job: id, bytes: pages_to_bytes(1), last: is_last },
             );
         }
     }
@@ -386,11 +386,11 @@ impl World {
     /// receiver's reserved disk space first.
     fn advance_transfer(&mut self, key: TransferKey, pages: u32) {
         let TransferKey { from, to, job, .. } = key;
-        let octets = self.transfer(key).map_or(Octets::ZERO, |t| self.remaining_octets(t, pages));
+        let bytes = self.transfer(key).map_or(Bytes::ZERO, |t| self.remaining_bytes(t, pages));
         if let Some(transfer) = self.transfers.iter_mut().find(|t| t.tie == key) {
             transfer.pages = pages;
         }
-        self.dispatch_event(to, Event::ChunkReceived((job, Some(from)), octets));
+        self.dispatch_event(to, Event::ChunkReceived((job, Some(from)), bytes));
     }
 
     /// Relays one page to the receiver of the transfer. The page came from a caller and is waiting
@@ -477,8 +477,8 @@ impl World {
         }
         let (imaging_works, lines_in_service) = (site.imaging_works, self.lines_per_server);
         let request =
-            station::DiagnosisRequest { parts, subject, reserve: reserve.map(pages_to_octets) };
-        let withheld = if self.is_queue(id) { self.reserved_in_store() } else { Octets::ZERO };
+            station::DiagnosisRequest { parts, subject, reserve: reserve.map(pages_to_bytes) };
+        let withheld = if self.is_queue(id) { self.reserved_in_store() } else { Bytes::ZERO };
         let readings = ResourceReadings {
             // The model has no clock, so rendering is never slow.
             imaging: if imaging_works { ImagingState::Ready } else { ImagingState::Failed },

@@ -61,8 +61,8 @@ fn slider_updates_the_answer_and_scenario_text() {
     let folder = TempDir::new().unwrap();
     let scenario = "scenarios/office-1993.toml";
     let page = build_page(&folder, &["run", scenario]);
-    let octets = fs::metadata(&page).unwrap().len();
-    assert!(octets < 2_000_000, "{octets} octets is too large to email");
+    let bytes = fs::metadata(&page).unwrap().len();
+    assert!(bytes < 2_000_000, "{bytes} bytes is too large to email");
     let listener = TcpListener::bind(("127.0.0.1", 0)).unwrap();
     let address = format!("http://{}/", listener.local_addr().unwrap());
     let observed = drive_page(browser, &page, "useIt", &json!(address));

@@ -17,21 +17,21 @@ const LAN_RATE: f64 = 1e9;
 #[derive(Debug)]
 struct Upload {
     faxes: u32,
-    octets: u32,
+    bytes: u32,
     link_rate: u32,
     delay_ms: u32,
 }
 
 impl Upload {
     fn scenario(&self, policy: &str, server_keys: &str) -> String {
-        let Self { faxes, octets, link_rate, delay_ms } = self;
+        let Self { faxes, bytes, link_rate, delay_ms } = self;
         let lan = "{ rate = '1 Gbit/s', efficiency = 1, delay = '0 s' }";
         format!(
             "policy = '{policy}'\nlength = '2 h'\nlans = {{ east = {lan}, west = {lan} }}\n\
              bridges.link = {{ joins = ['east', 'west'], rate = '{link_rate} bit/s', delay = '{delay_ms} ms' }}\n\
              servers.fax = {{ lan = 'west', lines = 20, disk = '1 GiB'{server_keys} }}\n\
              clients.pc = {{ lan = 'east', server = 'fax' }}\n\
-             pages.sheet = {{ raw = '{octets} B', mh = '1 B', mr = '1 B', mmr = '1 B' }}\n\
+             pages.sheet = {{ raw = '{bytes} B', mh = '1 B', mr = '1 B', mmr = '1 B' }}\n\
              documents.letter = {{ pages = ['sheet'], holding-time = '10 s' }}\n\
              traffic = [{{ at = '1 s', batch = {faxes} }}]\n"
         )
@@ -39,7 +39,7 @@ impl Upload {
 
     /// Returns the seconds for which one fax occupies the link.
     fn transmission_time(&self) -> f64 {
-        f64::from(self.octets) * 8.0 / f64::from(self.link_rate)
+        f64::from(self.bytes) * 8.0 / f64::from(self.link_rate)
     }
 
     fn delay(&self) -> f64 {
@@ -84,7 +84,7 @@ fn batch_takes_its_transmission_time_and_one_delay() {
         let is_short = seed % 2 == 0;
         let upload = Upload {
             faxes: random.random_range(2..60),
-            octets: random.random_range(if is_short { 200..1_400 } else { 2_000..200_000 }),
+            bytes: random.random_range(if is_short { 200..1_400 } else { 2_000..200_000 }),
             link_rate: random.random_range(1_000_000..100_000_000),
             delay_ms: random.random_range(0..300),
         };
@@ -92,7 +92,7 @@ fn batch_takes_its_transmission_time_and_one_delay() {
         measure(&upload.scenario("conventional", ""), &mut transfers, []);
         // A short message is stored and forwarded on both LANs as well.
         let forwarding =
-            if is_short { 2.0 * f64::from(upload.octets) * 8.0 / LAN_RATE } else { 0.0 };
+            if is_short { 2.0 * f64::from(upload.bytes) * 8.0 / LAN_RATE } else { 0.0 };
         assert_eq!(transfers.accepted.len(), upload.faxes as usize);
         for (count, &(job, at)) in (1..).zip(&transfers.accepted) {
             let expected =
@@ -108,7 +108,7 @@ fn batch_takes_its_transmission_time_and_one_delay() {
 
 #[test]
 fn slow_disk_sets_the_pace_and_holds_the_sender_back() {
-    let upload = Upload { faxes: 50, octets: 100_000, link_rate: 8_000_000, delay_ms: 10 };
+    let upload = Upload { faxes: 50, bytes: 100_000, link_rate: 8_000_000, delay_ms: 10 };
     let mut transfers = Transfers::default();
     let scenario = upload.scenario("conventional", ", storage-rate = '800 kbit/s'");
     measure(&scenario, &mut transfers, []);
@@ -127,7 +127,7 @@ fn uploads_in_flight_survive_a_crash_a_pause_or_a_failed_link_in_order() {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         let upload = Upload {
             faxes: 60,
-            octets: [1_000, 10_000][random.random_range(0..2)],
+            bytes: [1_000, 10_000][random.random_range(0..2)],
             link_rate: 800_000,
             delay_ms: random.random_range(500..900),
         };

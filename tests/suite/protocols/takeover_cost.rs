@@ -12,7 +12,7 @@ use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::units::Time;
 
 /// The size of a control message on the wire.
-const CONTROL_OCTETS: u64 = 128;
+const CONTROL_BYTES: u64 = 128;
 
 /// Counts the messages that servers exchange about a job (a fax): those that carry its pages
 /// (`documents`), and the others (`control`).
@@ -105,9 +105,9 @@ fn published_hardened_takeover_costs_at_most_two_extra_messages() {
                 table,
                 "| {label} | {peers} | {} | {} | {} | {} |",
                 messages(&patent),
-                patent.control * CONTROL_OCTETS,
+                patent.control * CONTROL_BYTES,
                 messages(&hardened),
-                hardened.control * CONTROL_OCTETS,
+                hardened.control * CONTROL_BYTES,
             )
             .unwrap();
         }
@@ -176,7 +176,7 @@ fn published_cost_of_a_takeover_under_each_policy() {
         write!(table, "| `{}` |", policy.replace("seed/", "patent/")).unwrap();
         for peers in [3, 10, 100] {
             let MessageCounter { documents, control, .. } = count_messages(&policy, peers, "line");
-            write!(table, " {} | {} |", documents + control, control * CONTROL_OCTETS).unwrap();
+            write!(table, " {} | {} |", documents + control, control * CONTROL_BYTES).unwrap();
         }
         writeln!(table, " {state} | {on_failure} |").unwrap();
     }

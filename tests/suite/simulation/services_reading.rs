@@ -90,7 +90,7 @@ fn display_is_served_faster_than_printer_under_every_policy() {
             };
             let [for_display, unscaled, for_printer] =
                 ["72 dpi", "203x98 dpi", "300 dpi"].map(display_time);
-            // Image processing runs at 2 Mbit/s, so the five unscaled pages of 256,608 octets take
+            // Image processing runs at 2 Mbit/s, so the five unscaled pages of 256,608 bytes take
             // 5.132 s. Scaling them down for the display takes no less processing, but the smaller
             // bitmap reaches the terminal sooner. The printer's bitmap is 4.5 times as large as the
             // unscaled one.

@@ -94,9 +94,9 @@ fn broadcast_reaches_every_recipient() {
 }
 
 /// The size of the broadcast letter as bitmaps: two pages, ITU test charts 1 and 4.
-const BITMAP_OCTETS: u64 = 2 * 256_608;
+const BITMAP_BYTES: u64 = 2 * 256_608;
 /// The disk space for a job's metadata. A job that shares another job's image needs only this.
-const METADATA_OCTETS: u64 = 128;
+const METADATA_BYTES: u64 = 128;
 
 #[test]
 fn shared_image_is_stored_and_encoded_once() {
@@ -104,10 +104,10 @@ fn shared_image_is_stored_and_encoded_once() {
     // no other server.
     let record = simulate(BROADCAST, "conventional", &["length=1000 s"]);
     let server = &record.servers[0];
-    assert_eq!(server.storage_max.get(), BITMAP_OCTETS + 3 * METADATA_OCTETS);
+    assert_eq!(server.storage_max.get(), BITMAP_BYTES + 3 * METADATA_BYTES);
     // The image is processed twice: it is encoded once for all fax machines, and decoded once for
     // PC 53. The imaging rate is 2 Mbit/s, and `imaging_busy` is a fraction of the run's 1,000 s.
-    let expected_busy_time = Span::from_secs_f64(2.0 * (BITMAP_OCTETS * 8) as f64 / 2e6);
+    let expected_busy_time = Span::from_secs_f64(2.0 * (BITMAP_BYTES * 8) as f64 / 2e6);
     let busy_time = Span::from_secs_f64(server.imaging_busy * 1_000.0);
     assert!(
         busy_time.as_nanos().abs_diff(expected_busy_time.as_nanos()) < 1_000,

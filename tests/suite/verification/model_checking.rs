@@ -102,7 +102,7 @@ fn assert_safe(search: fn(&System, usize) -> Report, cases: &[(System, u32)]) ->
             "{system:?}: {report:?}"
         );
         let initial_bytes = 50_000;
-        assert!(report.octets <= initial_bytes + 130 * report.states as usize, "{system:?}");
+        assert!(report.bytes <= initial_bytes + 130 * report.states as usize, "{system:?}");
         report
     });
     reports.collect()
@@ -114,7 +114,7 @@ fn search_is_independent_of_thread_count() {
     let reports = [1, 2, 3].map(|threads| search(&system, threads));
     for report in &reports[1..] {
         assert_eq!(search_size(report), search_size(&reports[0]));
-        assert_eq!(report.octets, reports[0].octets);
+        assert_eq!(report.bytes, reports[0].bytes);
         assert_eq!(report.reached, reports[0].reached);
         let logs =
             |report: &Report| report.broken.iter().map(ToString::to_string).collect::<Vec<_>>();

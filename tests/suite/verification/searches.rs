@@ -139,7 +139,7 @@ fn hardened_table(mid_step_crashes: bool) -> String {
     unreached.retain(|kind| *kind != "message u, a claim");
     assert_eq!(unreached, [""; 0]);
     let rows = systems.iter().zip(&reports).map(|(system, report)| {
-        let bytes_per_state = (report.octets as f64 / f64::from(report.states)).round();
+        let bytes_per_state = (report.bytes as f64 / f64::from(report.states)).round();
         assert!(bytes_per_state <= 130.0, "{system:?}: {bytes_per_state} bytes per state");
         format!("| {} | {} | {bytes_per_state} |\n", format_system(system), format_size(report))
     });

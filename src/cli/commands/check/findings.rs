@@ -205,7 +205,7 @@ impl<'s> Findings<'s> {
 
     /// Writes the HTML report and its files.
     pub(super) fn write_report(&self, mut writer: ReportWriter<'_>) -> Result<(), Failure> {
-        let Report { states, transitions, depth, octets, is_exhausted, ref by_depth, .. } =
+        let Report { states, transitions, depth, bytes, is_exhausted, ref by_depth, .. } =
             self.report;
         writer.add(page::DEPTHS_FILE, &|out| page::write_depths_csv(by_depth, out))?;
         for (name, text) in self.violations.iter().flat_map(|violation| &violation.files) {
@@ -217,7 +217,7 @@ impl<'s> Findings<'s> {
         }
         never.extend(self.uncovered());
         let search =
-            page::SearchSummary { system, states, transitions, depth, octets, is_exhausted, never };
+            page::SearchSummary { system, states, transitions, depth, bytes, is_exhausted, never };
         let figures = page::figures(by_depth);
         writer.finish(&figures, |provenance| {
             page::html(&search, &self.violations, &figures, provenance)

@@ -103,8 +103,8 @@ impl Trace {
         };
         let text = match fs::read(&path) {
             _ if self.job.is_some() => return Ok(None),
-            Ok(octets) => {
-                crate::user_files::text::decode(&octets).map_err(|error| invalid(&error))?
+            Ok(bytes) => {
+                crate::user_files::text::decode(&bytes).map_err(|error| invalid(&error))?
             }
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(invalid(&error)),

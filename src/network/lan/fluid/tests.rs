@@ -100,11 +100,11 @@ impl Harness {
         self.driver.now = Time::from_nanos(nanos);
     }
 
-    /// Starts sending `octets` bytes, identified by `token`. Up to 1,460 bytes are a short message,
+    /// Starts sending `bytes` bytes, identified by `token`. Up to 1,460 bytes are a short message,
     /// which does not share bandwidth; anything larger is a transfer.
-    fn start(&mut self, token: u32, from: LanId, to: LanId, octets: u64) {
+    fn start(&mut self, token: u32, from: LanId, to: LanId, bytes: u64) {
         let now = self.driver.now;
-        self.fluid.start(now, token, from, to, Octets::new(octets), &mut self.driver);
+        self.fluid.start(now, token, from, to, Bytes::new(bytes), &mut self.driver);
     }
 
     fn cancel(&mut self, token: u32) -> bool {
@@ -124,7 +124,7 @@ impl Harness {
     }
 
     fn carried(&self, lan: LanId) -> u64 {
-        self.fluid.octets_carried(lan, self.driver.now).get()
+        self.fluid.bytes_carried(lan, self.driver.now).get()
     }
 }
 
@@ -174,8 +174,8 @@ fn bandwidth_unused_behind_slow_bridge_is_not_redistributed() {
     harness.run_until(10 * SECOND);
     let bridged_arrival = SECOND + 12 * MS;
     assert_eq!(harness.driver.arrivals, [(SECOND + MS, 2), (bridged_arrival, 1)]);
-    let carried = harness.fluid.octets_carried_by_bridge(BRIDGE, harness.driver.now);
-    assert_eq!(carried, Octets::new(100_000));
+    let carried = harness.fluid.bytes_carried_by_bridge(BRIDGE, harness.driver.now);
+    assert_eq!(carried, Bytes::new(100_000));
     assert_eq!((harness.carried(A), harness.carried(B)), (600_000, 100_000));
 }
 

@@ -15,7 +15,7 @@ use crate::protocol::hardened::peers::{self, PeerState};
 use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::Outbox;
 use crate::protocol::selection::Peers;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// The state that only the owner keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -516,7 +516,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let votes_by_call = !self.settings.accept_one_copy && !self.has_peer_on_lan();
         // A caller waits only briefly, so its fax must not be queued at a peer that is too full.
         let unaccepted_job = self.job(id).filter(|job| !job.accepted);
-        let size = unaccepted_job.map_or(Octets::ZERO, |job| job.size);
+        let size = unaccepted_job.map_or(Bytes::ZERO, |job| job.size);
         let peers = &self.server.peers;
         let Some(replica) = self.server.replicas.get_mut(id) else { return };
         let (record, is_verified) = (replica.record, replica.is_verified);

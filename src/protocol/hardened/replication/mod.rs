@@ -52,7 +52,7 @@ use crate::protocol::NodeView;
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::job_table::JobEntry;
 use crate::protocol::message::{HandoverId, Message, Request, Term};
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 pub(super) use bypass::Bypass;
 pub(super) use intents::Intents;
 pub(super) use isolation::{Isolation, NOT_VOUCHING};
@@ -76,7 +76,7 @@ pub(super) struct Replica {
     header: Option<Message>,
     has_document: bool,
     /// The size of the copy for which the disk is being diagnosed, if known.
-    requested_space: Octets,
+    requested_space: Bytes,
     /// This voter has lost its copy, and has had no request from the owner since.
     has_unreported_loss: bool,
     /// This voter has asked the owner to confirm a withdrawal, and has had no update since.
@@ -133,7 +133,7 @@ impl Replica {
             record: Record::NONE,
             header: None,
             has_document: false,
-            requested_space: Octets::ZERO,
+            requested_space: Bytes::ZERO,
             has_unreported_loss: false,
             has_queried_withdrawal: false,
             awaits_leader: false,

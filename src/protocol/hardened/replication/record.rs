@@ -11,7 +11,7 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::custom::CustomValue;
 use crate::protocol::message::{CallResult, Message, Term};
 use crate::protocol::retries::FailedAttempts;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// The facts about a fax that a takeover needs. Only the server named in `term` writes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -129,7 +129,7 @@ pub(crate) enum Errand {
     Note,
     /// Also say whether the disk could take a copy of at least this size.
     #[serde(rename = "Store")]
-    Store(Octets),
+    Store(Bytes),
     /// No other peer can take the copy, so a drain need not wait for that.
     #[serde(rename = "Keep")]
     Keep,
@@ -141,9 +141,9 @@ pub(crate) enum Errand {
 impl Errand {
     /// Returns the request to store a document. Its size is rounded down to five significant bits,
     /// so that the number of different messages stays small (see [`Conversions`]).
-    pub(super) const fn store(size: Octets) -> Self {
+    pub(super) const fn store(size: Bytes) -> Self {
         let dropped_bits = (u64::BITS - size.get().leading_zeros()).saturating_sub(5);
-        Self::Store(Octets::new(size.get() >> dropped_bits << dropped_bits))
+        Self::Store(Bytes::new(size.get() >> dropped_bits << dropped_bits))
     }
 
     /// Returns the word for this request in charts and action logs.
@@ -298,8 +298,8 @@ impl CustomValue for RecordMessage {
     }
 
     /// A record fits in the segment of an ordinary control message.
-    fn size(&self) -> Octets {
-        Octets::ZERO
+    fn size(&self) -> Bytes {
+        Bytes::ZERO
     }
 
     fn is_idempotent(&self) -> bool {

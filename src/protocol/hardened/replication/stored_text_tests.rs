@@ -11,7 +11,7 @@ use super::timers::{ReplicationTimer, record_timer};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::tests::stored_text::assert_variants_stored_as;
 use crate::protocol::{CallResult, CustomValue, Term};
-use crate::units::Octets;
+use crate::units::Bytes;
 
 // Flags that are left out when false are set, so that their names appear.
 const RECORD: Record =
@@ -82,7 +82,7 @@ fn record_messages_keep_their_text() {
     ]);
     assert_variants_stored_as(&[
         (Errand::Note, r#""Note""#),
-        (Errand::Store(Octets::ZERO), r#"{"Store":"0 B"}"#),
+        (Errand::Store(Bytes::ZERO), r#"{"Store":"0 B"}"#),
         (Errand::Keep, r#""Keep""#),
         (Errand::StoreOverdue, r#""StoreOverdue""#),
     ]);
@@ -100,7 +100,7 @@ fn record_messages_keep_their_text() {
 fn record_messages_keep_their_labels() {
     for (errand, label) in [
         (Errand::Note, "Note: queued, 0.0"),
-        (Errand::Store(Octets::ZERO), "Store: queued, 0.0"),
+        (Errand::Store(Bytes::ZERO), "Store: queued, 0.0"),
         (Errand::Keep, "Keep: queued, 0.0"),
         (Errand::StoreOverdue, "Store: queued, 0.0"),
     ] {

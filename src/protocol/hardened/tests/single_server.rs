@@ -32,7 +32,7 @@ mod results;
 
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::*;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 const JOB: JobId = JobId(1);
 const TERMINAL: TerminalId = TerminalId(0);
@@ -42,15 +42,15 @@ const PEER_1: ServerId = ServerId(1);
 /// The metadata of a document that a peer hands over in round 1.
 const HEADER: Header = Header { round: 1, ..Header::of_client(TERMINAL) };
 const ONE_IDLE_LINE: FreeCapacity = FreeCapacity {
-    memory: Octets::ZERO,
-    memory_in_all: Octets::ZERO,
+    memory: Bytes::ZERO,
+    memory_in_all: Bytes::ZERO,
     lines: 1,
     lines_in_all: 1,
     places: 0,
     waiting: 0,
 };
 const ALL_USABLE: DiagnosisResult =
-    DiagnosisResult { unusable: Parts::NONE, fits: true, free: ONE_IDLE_LINE, size: Octets::ZERO };
+    DiagnosisResult { unusable: Parts::NONE, fits: true, free: ONE_IDLE_LINE, size: Bytes::ZERO };
 
 struct TestServer {
     server: Server,
@@ -148,7 +148,7 @@ impl TestServer {
     /// Makes server 1 request help with `JOB` in `round`, so that the tested server reserves a line
     /// for it. Returns the outputs that include the offer.
     fn reserve_line(&mut self, round: HandoverId) -> Vec<Output> {
-        let (shortage, job, space) = (Part::Line, JOB, Octets::ZERO);
+        let (shortage, job, space) = (Part::Line, JOB, Bytes::ZERO);
         self.receive(1, Message::Notice { trouble: shortage, job, round, room: space });
         let about = RequestTopic::Trouble(shortage);
         let subject = DiagnosisReason::Peer { asker: PEER_1, about, job, round };
@@ -196,7 +196,7 @@ fn document_is_accepted_once_and_only_with_reservation() {
         "x",
         "a duplicate after the job has ended is refused"
     );
-    let (shortage, space) = (Part::Line, Octets::ZERO);
+    let (shortage, space) = (Part::Line, Bytes::ZERO);
     let after_stale_notice =
         node.receive(1, Message::Notice { trouble: shortage, job: JOB, round: 1, room: space });
     assert_eq!(after_stale_notice, [], "a stale notice is ignored");
@@ -218,7 +218,7 @@ fn reservation_is_released_when_lease_expires() {
 fn arriving_document_releases_other_reservations_for_its_job() {
     let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
     node.reserve_line(1);
-    let (requester, shortage, job, round, space) = (ServerId(2), Part::Line, JOB, 1, Octets::ZERO);
+    let (requester, shortage, job, round, space) = (ServerId(2), Part::Line, JOB, 1, Bytes::ZERO);
     node.receive(2, Message::Notice { trouble: shortage, job, round, room: space });
     let subject = DiagnosisReason::Peer {
         asker: requester,
@@ -327,7 +327,7 @@ fn draining_server_refuses_work_and_evacuates_jobs() {
     assert_eq!(sent_letters(&outputs), "nn");
     // The only output for an incoming call is to hang up.
     assert_eq!(node.step(Input::Ringing { job: JobId(9), terminal: TERMINAL }).len(), 1);
-    let (shortage, job, space) = (Part::Line, JobId(8), Octets::ZERO);
+    let (shortage, job, space) = (Part::Line, JobId(8), Bytes::ZERO);
     let after_notice =
         node.receive(2, Message::Notice { trouble: shortage, job, round: 1, room: space });
     assert_eq!(sent_letters(&after_notice), "i");

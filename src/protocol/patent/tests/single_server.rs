@@ -6,7 +6,7 @@
 use super::super::PatentServer;
 use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
 use crate::protocol::*;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 
 /// The `patent` policy.
 const PATENT: Rules = Rules::Seed(PatentSettings {
@@ -20,15 +20,15 @@ const JOB: JobId = JobId(1);
 const TERMINAL_NODE: Node = Node::Terminal(TerminalId(0));
 const REMOTE_FAX: FacsimileId = FacsimileId(0);
 const ONE_IDLE_LINE: FreeCapacity = FreeCapacity {
-    memory: Octets::ZERO,
-    memory_in_all: Octets::ZERO,
+    memory: Bytes::ZERO,
+    memory_in_all: Bytes::ZERO,
     lines: 1,
     lines_in_all: 1,
     places: 0,
     waiting: 0,
 };
 const ALL_USABLE: DiagnosisResult =
-    DiagnosisResult { unusable: Parts::NONE, fits: true, free: ONE_IDLE_LINE, size: Octets::ZERO };
+    DiagnosisResult { unusable: Parts::NONE, fits: true, free: ONE_IDLE_LINE, size: Bytes::ZERO };
 const HEADER: Header = Header::of_client(TerminalId(0));
 /// The metadata of a document that is handed over in round 1.
 const HANDOVER_HEADER: Header = Header { round: 1, ..HEADER };
@@ -169,7 +169,7 @@ fn request_starts_diagnosis_but_answer_does_not() {
     let mut harness = Harness::new(PATENT);
     let (shortage, job, round) = (Part::Unit, JobId(9), 1);
     let outputs = harness
-        .receive(peer(1), Message::Notice { trouble: shortage, job, round, room: Octets::ZERO });
+        .receive(peer(1), Message::Notice { trouble: shortage, job, round, room: Bytes::ZERO });
     let subject = DiagnosisReason::Peer {
         asker: ServerId(1),
         about: RequestTopic::Trouble(shortage),

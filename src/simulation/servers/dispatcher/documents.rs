@@ -9,14 +9,14 @@ use crate::simulation::observer::TraceEvent;
 use crate::simulation::servers::site::Site;
 use crate::simulation::{Context, Core};
 use crate::station::Event;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 impl Dispatcher {
     /// Returns the first server other than `excluded` that `has_space` and is not about to fail.
     /// `size` is the space needed, if that is the same on every server.
     fn find_space(
         &self,
-        size: Option<Octets>,
+        size: Option<Bytes>,
         excluded: ServerId,
         has_space: impl Fn(ServerId) -> bool,
     ) -> Option<ServerId> {
@@ -30,7 +30,7 @@ impl Dispatcher {
             && !is_suitable(excluded)
         {
             // No server has that much space, so tighten the bound.
-            self.bounds.max_free.set(size.saturating_sub(Octets::new(1)));
+            self.bounds.max_free.set(size.saturating_sub(Bytes::new(1)));
         }
         found
     }
@@ -46,7 +46,7 @@ impl Core<'_, '_> {
 
     /// Returns the server that stores all or part of job `id`.
     fn holding_server(&self, id: JobId) -> Option<ServerId> {
-        let stores_job = |site: &Site| site.station.storage.stored_size(id) > Octets::ZERO;
+        let stores_job = |site: &Site| site.station.storage.stored_size(id) > Bytes::ZERO;
         let search_all = || self.servers.iter().position(stores_job).map(ServerId::from);
         let job = self.faxes.get(id);
         let mut candidates = job.receiver.into_iter().chain(job.holders.iter().copied());
@@ -60,20 +60,20 @@ impl Core<'_, '_> {
     }
 
     /// Returns the first server other than `excluded` that accepts jobs, is not about to fail, and
-    /// has space for `octets` of job `id`.
+    /// has space for `bytes` of job `id`.
     fn find_space_elsewhere(
         &self,
         id: JobId,
-        octets: Octets,
+        bytes: Bytes,
         excluded: ServerId,
     ) -> Option<ServerId> {
         let has_space = |server: ServerId| {
             let site = &self.servers[server];
-            site.accepts_jobs() && site.station.storage.fits(self.space_needed(server, id, octets))
+            site.accepts_jobs() && site.station.storage.fits(self.space_needed(server, id, bytes))
         };
         // The cached bound does not apply to an image shared by several jobs. A server that already
         // has such an image needs space only for the job's header (its metadata).
-        let size = (!self.faxes.has_shared_image(id)).then_some(octets);
+        let size = (!self.faxes.has_shared_image(id)).then_some(bytes);
         match self.servers.dispatcher() {
             Some(dispatcher) => dispatcher.find_space(size, excluded, has_space),
             // Nothing keeps a custom protocol without a dispatcher from requesting a move.
@@ -83,9 +83,9 @@ impl Core<'_, '_> {
 
     /// Moves the data of job `id` from `from` to another server, if one has space.
     pub(crate) fn move_document(&mut self, id: JobId, from: ServerId) {
-        let octets = self.full_stored_size(from, id);
+        let bytes = self.full_stored_size(from, id);
         // The dispatcher can repeat a request before it has handled the result of the first.
-        if octets == Octets::ZERO
+        if bytes == Bytes::ZERO
             && self
                 .holding_server(id)
                 .or(self.faxes.get(id).receiver)
@@ -93,7 +93,7 @@ impl Core<'_, '_> {
         {
             return;
         }
-        let to = self.find_space_elsewhere(id, octets, from);
+        let to = self.find_space_elsewhere(id, bytes, from);
         if let Some(to) = to {
             self.relocate_document(id, from, to);
         }
@@ -103,9 +103,9 @@ impl Core<'_, '_> {
     /// Moves the data of job `id` from `from` to `to`, where any remaining pages will also be
     /// stored.
     fn relocate_document(&mut self, id: JobId, from: ServerId, to: ServerId) {
-        let octets = self.full_stored_size(from, id);
+        let bytes = self.full_stored_size(from, id);
         let is_encoded = self.is_encoded_at(from, id);
-        self.dispatch_event(from, Event::Truncated(id, Octets::ZERO));
+        self.dispatch_event(from, Event::Truncated(id, Bytes::ZERO));
         let job = self.faxes.get_mut(id);
         for holder in &mut job.holders {
             if *holder == from {
@@ -115,11 +115,11 @@ impl Core<'_, '_> {
         if job.receiver == Some(from) {
             job.receiver = Some(to);
         }
-        if octets == Octets::ZERO {
+        if bytes == Bytes::ZERO {
             return;
         }
-        let octets = self.space_needed(to, id, octets);
-        self.dispatch_event(to, Event::ChunkStored(id, octets));
+        let bytes = self.space_needed(to, id, bytes);
+        self.dispatch_event(to, Event::ChunkStored(id, bytes));
         self.dispatch_event(to, Event::TransferComplete { document: (id, Some(from)), is_encoded });
         self.servers.notify_space_freed(&mut self.context, from);
         self.emit_for_job(id, TraceEvent::Moved { job: id, from, to });
@@ -130,11 +130,11 @@ impl Core<'_, '_> {
     /// pages move to a disk with space. If there is none, the page keeps waiting.
     pub(crate) fn store_page_in_pool(&mut self, server: ServerId, id: JobId) {
         let Some(call) = self.call_awaiting_confirmation(server, id) else { return };
-        let octets = self.faxes.page_size(self.context.scenario, &self.telephony[call]);
+        let bytes = self.faxes.page_size(self.context.scenario, &self.telephony[call]);
         let mut holder = self.holding_server(id).or(self.faxes.get(id).receiver).unwrap_or(server);
         let site = &self.servers[holder];
-        if !(site.is_up() && site.station.storage.fits(octets)) {
-            let total = site.station.storage.stored_size(id) + octets;
+        if !(site.is_up() && site.station.storage.fits(bytes)) {
+            let total = site.station.storage.stored_size(id) + bytes;
             let Some(to) = self.find_space_elsewhere(id, total, holder) else {
                 return self.report_if_page_held(server, id);
             };
@@ -142,7 +142,7 @@ impl Core<'_, '_> {
             notify_move_result(&mut self.context, id, holder, Some(to));
             holder = to;
         }
-        self.dispatch_event(holder, Event::ChunkStored(id, octets));
+        self.dispatch_event(holder, Event::ChunkStored(id, bytes));
         let job = self.faxes.get_mut(id);
         job.receiver = Some(holder);
         job.pages_stored += 1;

@@ -19,7 +19,7 @@ use crate::simulation::Core;
 use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::telephony::dial_order::LineWaiters;
 use crate::station::Event;
-use crate::units::Octets;
+use crate::units::Bytes;
 use queue::PoolQueue;
 
 /// The simulator's side of a central dispatcher. A run has one if its protocol declares
@@ -42,9 +42,9 @@ pub(crate) struct Dispatcher {
 struct SpaceBounds {
     /// An upper bound on the free space of any server that accepts jobs. Reset to the maximum value
     /// whenever space is freed.
-    max_free: Cell<Octets>,
+    max_free: Cell<Bytes>,
     /// A lower bound on the size of the documents waiting at their terminals.
-    min_waiting_size: Cell<Octets>,
+    min_waiting_size: Cell<Bytes>,
     /// Whether every document waiting at its terminal is queued for its fallback server, the one
     /// used when no server has space.
     all_at_fallback: Cell<bool>,
@@ -59,8 +59,8 @@ impl Dispatcher {
             line_waiters: LineWaiters::default(),
             queue: PoolQueue::default(),
             bounds: SpaceBounds {
-                max_free: Cell::new(Octets::new(u64::MAX)),
-                min_waiting_size: Cell::new(Octets::ZERO),
+                max_free: Cell::new(Bytes::new(u64::MAX)),
+                min_waiting_size: Cell::new(Bytes::ZERO),
                 all_at_fallback: Cell::new(false),
             },
         }
@@ -90,7 +90,7 @@ impl Dispatcher {
     }
 
     pub(super) fn on_space_freed(&self) {
-        self.bounds.max_free.set(Octets::new(u64::MAX));
+        self.bounds.max_free.set(Bytes::new(u64::MAX));
     }
 }
 

@@ -15,7 +15,7 @@ use crate::engine::FastMap;
 use crate::ids::{JobId, ServerId, TerminalId};
 use crate::network::transport::Direction;
 use crate::simulation::lans::admission::AdmissionQueue;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// A waiting document: its job, and the token of its transfer.
 pub(super) type Submission = (JobId, u32);
@@ -28,7 +28,7 @@ pub(super) struct GroupKey {
     /// The terminal whose list of servers applies.
     pub(super) submitted_for: TerminalId,
     pub(super) priority: u8,
-    pub(super) size: Octets,
+    pub(super) size: Bytes,
     /// The number of outages that had begun when the documents were queued. Until the next one,
     /// submitting them again without success changes only their position. `None` if it may have
     /// other effects even then.

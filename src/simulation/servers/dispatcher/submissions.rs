@@ -15,7 +15,7 @@ use crate::simulation::lans::sessions::Sessions;
 use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::servers::Servers;
 use crate::simulation::servers::site::Site;
-use crate::units::Octets;
+use crate::units::Bytes;
 
 /// Groups of waiting documents, each with its oldest document. The oldest of all comes first.
 type GroupsByAge = BinaryHeap<Reverse<(Submission, GroupId)>>;
@@ -26,13 +26,13 @@ impl Dispatcher {
     pub(crate) fn submission_server(&self, run: &Core<'_, '_>, job: &Job) -> ServerId {
         let (scenario, servers) = (run.context.scenario, &run.servers);
         let client = ServerChoice::of(run, job.sender);
-        let octets = job.raw_size(&scenario.documents);
+        let bytes = job.raw_size(&scenario.documents);
         let preferred = &scenario.terminals[job.submitted_for.index()].servers;
         let has_space = |&server: &ServerId| {
             let site = &servers[server];
-            site.accepts_jobs() && site.station.storage.fits(octets)
+            site.accepts_jobs() && site.station.storage.fits(bytes)
         };
-        let may_fit = octets <= self.bounds.max_free.get();
+        let may_fit = bytes <= self.bounds.max_free.get();
         if may_fit
             && let Some(server) = self
                 .servers_starting_with(preferred)
@@ -68,10 +68,10 @@ impl Dispatcher {
     fn fallback_server(&self, run: &Core<'_, '_>, job: &Job) -> ServerId {
         let (scenario, servers) = (run.context.scenario, &run.servers);
         let client = ServerChoice::of(run, job.sender);
-        let octets = job.raw_size(&scenario.documents);
+        let bytes = job.raw_size(&scenario.documents);
         let preferred = &scenario.terminals[job.submitted_for.index()].servers;
         let is_large_enough = |&server: &ServerId| {
-            servers.storage(server).capacity() >= octets && !servers.is_idle_standby(server)
+            servers.storage(server).capacity() >= bytes && !servers.is_idle_standby(server)
         };
         let mut candidates =
             self.servers_starting_with(preferred).filter(is_large_enough).peekable();
@@ -81,12 +81,12 @@ impl Dispatcher {
 
     /// Returns the groups whose documents would now go to another server, or `None` if the bounds
     /// rule that out. `max_free` is the most free space on a server.
-    fn groups_to_redirect(&self, run: &Core<'_, '_>, max_free: Octets) -> Option<GroupsByAge> {
+    fn groups_to_redirect(&self, run: &Core<'_, '_>, max_free: Bytes) -> Option<GroupsByAge> {
         if self.bounds.all_at_fallback.get() && max_free < self.bounds.min_waiting_size.get() {
             return None;
         }
         self.bounds.max_free.set(max_free);
-        let mut min_waiting_size = Octets::new(u64::MAX);
+        let mut min_waiting_size = Bytes::new(u64::MAX);
         let mut redirected = Vec::new();
         for (group, key) in self.queue.groups() {
             min_waiting_size = min_waiting_size.min(key.size);
@@ -114,7 +114,7 @@ impl Dispatcher {
         &mut self,
         groups: &mut GroupsByAge,
         pass: Pass,
-        max_free: Octets,
+        max_free: Bytes,
         outage_count: Option<u64>,
     ) {
         groups.retain(|&Reverse((_, group))| {
@@ -203,7 +203,7 @@ impl Core<'_, '_> {
 
     /// Submits the documents of some groups again, oldest first. `groups` has the oldest document
     /// of each, and `max_free` is the most free space on a server.
-    fn resubmit_groups(&mut self, mut groups: GroupsByAge, mut max_free: Octets) {
+    fn resubmit_groups(&mut self, mut groups: GroupsByAge, mut max_free: Bytes) {
         let pass = Pass { base: self.lans.sessions_mut().next_sequence() };
         let outage_count = self.outages.count_if_all_up();
         while let Some(Reverse((submission, group))) = groups.pop() {

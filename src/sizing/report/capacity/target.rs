@@ -185,7 +185,7 @@ impl TargetLabels {
         if target.unit != "1" || metrics::is_count(&target.metric) {
             return match target.unit {
                 "s" => format::span(value),
-                "B" => format::octets(value),
+                "B" => format::bytes(value),
                 unit => format::value_with_unit(value, unit),
             };
         }
@@ -302,7 +302,7 @@ impl TargetResult {
         let [value, rounded_limit] = [mean.value, *limit].map(|number| match *unit {
             "s" => numbers::time(number),
             "1" => numbers::amount(number),
-            "B" => format::octets(number),
+            "B" => format::bytes(number),
             _ => format::value_with_unit(number, unit),
         });
         let hides_difference = value == rounded_limit && mean.value.total_cmp(limit).is_ne();

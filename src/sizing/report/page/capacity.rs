@@ -131,11 +131,11 @@ pub(super) fn render_header(context_line: &Markup, mut sentences: Vec<String>) -
 /// Encodes `text` as a `data:` URL.
 pub(super) fn data_url(text: &str) -> String {
     let mut url = "data:text/plain;charset=utf-8,".to_owned();
-    for octet in text.bytes() {
-        if octet.is_ascii_alphanumeric() || b"-._~".contains(&octet) {
-            url.push(octet.into());
+    for byte in text.bytes() {
+        if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
+            url.push(byte.into());
         } else {
-            let _ = write!(url, "%{octet:02X}");
+            let _ = write!(url, "%{byte:02X}");
         }
     }
     url

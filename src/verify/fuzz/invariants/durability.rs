@@ -7,7 +7,7 @@ use std::cell::LazyCell;
 use super::ObservedRun;
 use crate::ids::{JobId, ServerId};
 use crate::simulation::JobFacts;
-use crate::units::{Octets, Span};
+use crate::units::{Bytes, Span};
 use crate::verify::exemptions::{Exemption, ExemptionUses};
 
 /// Reports one of the `lost_jobs`, whose final outcome is "lost". The simulation removes such a job from
@@ -89,13 +89,13 @@ pub(super) fn find_copies_in_one_domain(
         !observer.domains.iter().any(shares)
     };
     // A disk with this margin has had space since the job arrived.
-    let backlog = LazyCell::new(|| run.jobs().map(|it| run.bitmap_size(it.id)).sum::<Octets>());
+    let backlog = LazyCell::new(|| run.jobs().map(|it| run.bitmap_size(it.id)).sum::<Bytes>());
     let could_store = |peer: &ServerId| {
         run.has_spare_space(
             *peer,
             *backlog
                 + *backlog
-                + Octets::new(run.scenario().servers[peer.index()].storage.get() / 2),
+                + Bytes::new(run.scenario().servers[peer.index()].storage.get() / 2),
         ) && job
             .whole_at
             .iter()

@@ -21,7 +21,7 @@ use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::Timer;
 use crate::scenario::Name;
 use crate::simulation::WaitFacts;
-use crate::units::{Octets, Span, Time};
+use crate::units::{Bytes, Span, Time};
 
 pub(in crate::verify::fuzz) const NO_IDLE_LINE: &str = "no fax waits beside an idle line";
 pub(in crate::verify::fuzz) const NO_STRANDED_CLIENT: &str = "no client waits at the wrong server";
@@ -229,7 +229,7 @@ fn has_assignable_fax(run: &ObservedRun<'_>) -> bool {
 fn could_fetch_fax(run: &ObservedRun<'_>, server: ServerId) -> bool {
     let (facts, scenario) = (WaitFacts::of(run), run.scenario());
     let widest = scenario.traffic.iter().map(|traffic| traffic.channels).max().unwrap_or(1);
-    run.has_spare_space(server, Octets::ZERO)
+    run.has_spare_space(server, Bytes::ZERO)
         && facts.can_render(server)
         && !facts.has_transfers(server)
         && run.are_connected(run.now(), server, scenario.queue_id())

@@ -172,7 +172,7 @@ fn each_known_invariant_has_a_specific_heading() {
             states: 1,
             transitions: 0,
             depth: 0,
-            octets: 1,
+            bytes: 1,
             is_exhausted: true,
             never: Vec::new(),
         };

@@ -43,12 +43,12 @@ fn explain_reports_encoded_page_sizes() {
     let stdout = dir.faxsim("explain bill.pbm").expect_success();
     assert!(stdout.starts_with("bill.pbm has 2 pages. "), "{stdout}");
     let rows: Vec<Vec<_>> = stdout.lines().map(|line| line.split_whitespace().collect()).collect();
-    let reported_octets = |resolution: &str, encoding: &str| -> u64 {
+    let reported_bytes = |resolution: &str, encoding: &str| -> u64 {
         let row = rows.iter().find(|row| row.starts_with(&[resolution, encoding])).unwrap();
         row[2].parse().unwrap()
     };
     // Each scan line has a 12-bit EOL, and six more EOLs end the page.
-    let page_octets =
+    let page_bytes =
         |scan_lines: u64, run_bits: u64| (scan_lines * (12 + run_bits) + 6 * 12_u64).div_ceil(8);
     // A black scan line takes 8 bits for a leading white run of length zero, 13 for the make-up
     // code and 10 for the terminating code.
@@ -56,14 +56,14 @@ fn explain_reports_encoded_page_sizes() {
     // The white page is read as standard resolution and the black one as fine. Converting to the
     // other resolution doubles or halves the scan lines.
     assert_eq!(
-        reported_octets("standard", "MH"),
-        page_octets(10, white_line_bits) + page_octets(1_000, black_line_bits)
+        reported_bytes("standard", "MH"),
+        page_bytes(10, white_line_bits) + page_bytes(1_000, black_line_bits)
     );
     assert_eq!(
-        reported_octets("fine", "MH"),
-        page_octets(20, white_line_bits) + page_octets(2_000, black_line_bits)
+        reported_bytes("fine", "MH"),
+        page_bytes(20, white_line_bits) + page_bytes(2_000, black_line_bits)
     );
-    assert!(reported_octets("fine", "MMR") < reported_octets("fine", "MR"));
+    assert!(reported_bytes("fine", "MMR") < reported_bytes("fine", "MR"));
 
     let stderr = dir.faxsim("explain bill.pbm --seed 2").expect_error(2);
     assert_eq!(stderr, "error: --seed and --set do not apply to an image file; remove them\n");

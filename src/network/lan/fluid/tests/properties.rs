@@ -13,7 +13,7 @@ enum Step {
     Start {
         from: u32,
         to: u32,
-        octets: u64,
+        bytes: u64,
     },
     /// Cancels the transfer with this token (its ID). A transfer's token is the index of its
     /// `Start` step in the history.
@@ -28,10 +28,10 @@ enum Step {
 fn step(with_cancel: bool) -> impl Strategy<Value = Step> {
     prop_oneof![
         6 => (0..3u32, 0..3u32, 0..300_000u64)
-            .prop_map(|(from, to, octets)| Step::Start { from, to, octets }),
+            .prop_map(|(from, to, bytes)| Step::Start { from, to, bytes }),
         // Small transfers, all addressed to LAN 2.
         2 => (0..3u32, 0..3_000u64)
-            .prop_map(|(lan, octets)| Step::Start { from: lan, to: 2, octets }),
+            .prop_map(|(lan, bytes)| Step::Start { from: lan, to: 2, bytes }),
         u32::from(with_cancel) * 3 => (0..40u32).prop_map(Step::Cancel),
         1 => (0..3u32, 0.0..1.1f64).prop_map(|(lan, fraction)| Step::Background(lan, fraction)),
         1 => (0..3u32, any::<bool>()).prop_map(|(lan, up)| Step::LanUp(lan, up)),
@@ -69,9 +69,9 @@ fn run_history(history: &[(u64, Step)], extra_updates: bool) -> RunResult {
         }
         harness.run_until(previous_step_nanos + gap_nanos);
         match *step {
-            Step::Start { from, to, octets } => {
-                harness.start(token, LanId(from), LanId(to), octets);
-                result.started.insert(token, (from, to, octets));
+            Step::Start { from, to, bytes } => {
+                harness.start(token, LanId(from), LanId(to), bytes);
+                result.started.insert(token, (from, to, bytes));
             }
             Step::Cancel(token) => {
                 if harness.cancel(token) {
@@ -105,8 +105,8 @@ proptest! {
             let crossing = result.started.values().filter(|&&(from, to, _)| {
                 (from.min(to)..=from.max(to)).contains(&lan)
             });
-            let octets: u64 = crossing.map(|&(_, _, octets)| octets).sum();
-            prop_assert_eq!(result.harness.carried(LanId(lan)), octets);
+            let bytes: u64 = crossing.map(|&(_, _, bytes)| bytes).sum();
+            prop_assert_eq!(result.harness.carried(LanId(lan)), bytes);
         }
         prop_assert!(result.harness.driver.pending.is_empty());
     }
