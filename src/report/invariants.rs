@@ -142,7 +142,7 @@ mod tests {
         let mut identifiers_in_source = Vec::new();
         for source in sources {
             // In those files, an identifier is a string literal that follows one of these prefixes.
-            for prefix in [": &str = \"", "to_result(\"", "law: \""] {
+            for prefix in [": &str = \"", "to_result(\"", "invariant: \""] {
                 identifiers_in_source
                     .extend(source.split(prefix).skip(1).filter_map(|rest| rest.split('"').next()));
             }

@@ -229,7 +229,7 @@ fn fuzz(
         CampaignConfig { seed, runs: runs.into(), threads: host.threads(), only_first: true };
     let (outcome, marks) = campaign::run_marked(&network, config, &mut |_| should_continue())?;
     let result = match outcome.broken.first() {
-        Some((_, violation)) if violation.law == DETERMINISM => {
+        Some((_, violation)) if violation.invariant == DETERMINISM => {
             return Err(TestError::HiddenState(scenario.rules));
         }
         Some((seed, violation)) => {

@@ -22,15 +22,17 @@ use crate::verify::world::Setting;
 
 /// The lines of `details` come before the `events`, and `closing` after them.
 fn failure(
-    Violation { law, what }: &Violation,
+    Violation { invariant, what }: &Violation,
     details: Vec<String>,
     events: Vec<String>,
     closing: String,
 ) -> CaseResult {
-    let mut lines =
-        vec![format!("expected  {}", invariants::display_name(law)), format!("seen      {what}")];
+    let mut lines = vec![
+        format!("expected  {}", invariants::display_name(invariant)),
+        format!("seen      {what}"),
+    ];
     lines.extend(details.into_iter().chain(["events".to_owned()]).chain(events).chain([closing]));
-    let summary = format!("violated: {}", invariants::format_violation(law, what));
+    let summary = format!("violated: {}", invariants::format_violation(invariant, what));
     CaseResult::new(CheckVerdict::Failed, summary, lines.join("\n") + "\n")
 }
 
@@ -71,7 +73,7 @@ pub(super) fn in_scenario(
     if trial.end > Time::ZERO + scenario.length {
         when += "; the run continued past its end without new traffic";
     }
-    let is_own = scenario.policy().own_invariants().contains(&violation.law);
+    let is_own = scenario.policy().own_invariants().contains(&violation.invariant);
     let invariants = if is_own { "own" } else { "all" };
     let command = format!(
         "replay    {} {} {} --invariants {invariants}",
@@ -113,7 +115,7 @@ pub(super) fn in_fuzzed_run(
     let notes = report.told.iter().map(|note| note.replacen(' ', "  ", 1));
     let details = notes.chain(report.actions.iter().map(|action| format!("  {action}"))).collect();
     let closing = save(host, &report, &network.0.scenario.policy());
-    let violation = Violation { law: report.law, what: report.what };
+    let violation = Violation { invariant: report.invariant, what: report.what };
     Ok(failure(&violation, details, counterexample::shortened_events(&report.story), closing))
 }
 

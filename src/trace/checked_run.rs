@@ -38,8 +38,8 @@ impl<'s> CheckedRun<'s> {
     /// Creates a source that repeats a fuzzed run of `scenario`. `trial` is the result of that run.
     pub(crate) fn new(scenario: &'s Scenario, trial: &TrialResult) -> Self {
         let violation =
-            trial.broken.as_ref().map(|it| invariants::format_violation(it.law, &it.what));
-        let has_crashed = trial.broken.as_ref().is_some_and(|broken| broken.law == NO_CRASH);
+            trial.broken.as_ref().map(|it| invariants::format_violation(it.invariant, &it.what));
+        let has_crashed = trial.broken.as_ref().is_some_and(|broken| broken.invariant == NO_CRASH);
         Self { scenario, end: trial.end, violation, has_crashed, traffic_end: Time::MAX }
     }
 
@@ -133,7 +133,8 @@ impl TraceSource for CheckedRun<'_> {
         let mut observer = TraceObserver::new(self.scenario, &mut *narrator);
         self.run(&mut observer, &|| write_error.borrow().is_none());
         if let Some(description) = &self.violation {
-            narrator.push(self.end, Sentence::Network(NetworkEvent::LawBroken(description)));
+            narrator
+                .push(self.end, Sentence::Network(NetworkEvent::InvariantViolated(description)));
         }
         Ok(())
     }

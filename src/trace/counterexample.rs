@@ -59,8 +59,8 @@ pub(crate) fn events(story: &[String]) -> &[String] {
 /// A program's own invariant is about its state. That of a Rust node is too long to show unasked.
 fn start_step_log(policy: &Rules, violation: &Violation) -> StepLog {
     let shows_states =
-        policy.program().is_some() && policy.own_invariants().contains(&violation.law);
-    StepLog::start(match violation.law {
+        policy.program().is_some() && policy.own_invariants().contains(&violation.invariant);
+    StepLog::start(match violation.invariant {
         _ if shows_states => Detail::States,
         NO_JOB_LOST => Detail::Deletions,
         _ => Detail::Crashes,
@@ -79,9 +79,10 @@ pub(crate) fn of_search(
     trace: &CounterexampleTrace,
     policy_name: &str,
 ) -> Result<ViolationReport, TraceError> {
-    let Violation { law, what } = trace.violation.clone();
+    let Violation { invariant, what } = trace.violation.clone();
     // A protocol's own invariant may have any name.
-    let words = law.split(|char: char| !char.is_alphanumeric()).filter(|word| !word.is_empty());
+    let words =
+        invariant.split(|char: char| !char.is_alphanumeric()).filter(|word| !word.is_empty());
     let words = words.collect::<Vec<_>>().join("-");
     let stem = format!("{}-{words:.MAX_NAME_CHARS$}", policy_name.replace('/', "-"));
     let text = node_comment(&trace.setting.rules) + &trace.log();
@@ -97,7 +98,7 @@ pub(crate) fn of_search(
     told.extend(trace.breaks_order_of_timers().then(|| TIMER_ORDER_HINT.to_owned()));
     let mut actions: Vec<_> = trace.to_string().lines().map(str::to_owned).collect();
     actions.pop();
-    Ok(ViolationReport { law, what, told, actions, chart, story, files })
+    Ok(ViolationReport { invariant, what, told, actions, chart, story, files })
 }
 
 /// The replay of a search's log, with any recovery that ends in the violation.
@@ -114,11 +115,12 @@ pub(crate) fn tell_log(
     lines: &[ActionLine],
     violation: &Violation,
 ) -> Result<ToldLog, TraceError> {
-    let scenario = source::naming_scenario(&invariants::chart_title(violation.law), &start.setting);
+    let scenario =
+        source::naming_scenario(&invariants::chart_title(violation.invariant), &start.setting);
     let mut recorder = ReplayRecorder::new(&scenario);
     let steps = start_step_log(&start.setting.rules, violation);
     replay(start, lines, None, &mut recorder);
-    let verdict = invariants::format_violation(violation.law, &violation.what);
+    let verdict = invariants::format_violation(violation.invariant, &violation.what);
     let recording = RecordedReplay::new(&scenario, recorder.into_entries(), Some(verdict));
     let story = story::lines_with_steps(&recording, None, steps)?;
     let chart = draw_svg(&recording, None)?.into_complete_text();
@@ -151,13 +153,13 @@ pub(crate) fn of_fuzzed_run(
 ) -> Result<ViolationReport, TraceError> {
     let original_size = pluralise(original.plan.actions.len() as u64, "action", "actions");
     // Nondeterminism cannot be reproduced reliably, so such a run is not shrunk.
-    let Counterexample { plan, trial } = match violation.law {
+    let Counterexample { plan, trial } = match violation.invariant {
         DETERMINISM => original,
         _ => shrink(network, original, should_continue),
     };
     let violation = trial.broken.as_ref().unwrap_or(violation);
     let (size, end) = (plan.actions.len(), format::span(trial.end.as_secs_f64()));
-    let title = invariants::chart_title(violation.law);
+    let title = invariants::chart_title(violation.invariant);
     let scenario = Scenario { title, ..network.apply_plan(&plan)? };
     let run = CheckedRun::new(&scenario, &trial);
     let full_chart = draw_svg(&run, None)?.into_complete_text();
@@ -169,12 +171,12 @@ pub(crate) fn of_fuzzed_run(
     let log = format_comment(violation) + &comment + &plan.log(network, overrides);
     let toml = comment
         + &network.text(&plan, &scenario.title)
-        + &regression_expectation(violation.law, &scenario);
+        + &regression_expectation(violation.invariant, &scenario);
     let mut files = vec![(format!("{seed}.log"), log), (format!("{seed}.toml"), toml)];
     let chart = full_chart.as_ref().or(job_chart.as_ref());
     files.extend(chart.map(|chart| (format!("{seed}.svg"), chart.clone())));
     Ok(ViolationReport {
-        law: violation.law,
+        invariant: violation.invariant,
         what: violation.what.clone(),
         told: vec![
             format!("seed     {seed}"),
@@ -223,7 +225,7 @@ fn mentioned_job(violation: &Violation) -> Option<JobId> {
         jobs.extend(number.parse().ok().map(JobId));
     }
     jobs.dedup();
-    if violation.law == NO_RESOURCE_LEAKED {
+    if violation.invariant == NO_RESOURCE_LEAKED {
         jobs.truncate(1);
     }
     if let [job] = jobs[..] { Some(job) } else { None }

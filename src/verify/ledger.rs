@@ -510,7 +510,7 @@ impl CallLedger {
         } else {
             "nothing went wrong for it"
         };
-        let (law, what) = match breach {
+        let (invariant, what) = match breach {
             Breach::Doubt => (DOUBT_HAS_CAUSE, format!("job {job} is in doubt, although {cause}")),
             Breach::Duplicate(count) => {
                 (DELIVERED_ONCE, format!("job {job} was delivered {}", format_times(count)))
@@ -537,6 +537,6 @@ impl CallLedger {
                 format!("job {job} was reported as {result:?}, but never dialled"),
             ),
         };
-        Err(Violation { law, what })
+        Err(Violation { invariant, what })
     }
 }

@@ -150,7 +150,7 @@ pub fn shorten(failure: Failure) -> Failure {
 fn replace_if_smaller(best: &mut Failure, setting: &Setting, log: &[Action]) -> bool {
     match follow_log(setting, log) {
         Some(candidate)
-            if candidate.violation.law == best.violation.law
+            if candidate.violation.invariant == best.violation.invariant
                 && (candidate.setting != best.setting || candidate.log.len() < best.log.len()) =>
         {
             *best = candidate;
@@ -309,7 +309,7 @@ pub(super) fn run_until_idle(world: &mut World, log: &mut Vec<Action>) -> Result
         }
         if log.len() > max_len {
             let what = describe_endless_exchange(&log[log.len() - MAX_ACTIONS_PER_ROUND / 2..]);
-            return Err(Violation { law: EVERY_JOB_COMPLETES, what });
+            return Err(Violation { invariant: EVERY_JOB_COMPLETES, what });
         }
     }
 }

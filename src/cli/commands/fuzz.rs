@@ -416,7 +416,7 @@ impl Fuzz {
         if runner::is_interrupted() {
             return Err(Failure::interrupted());
         }
-        if campaign_result.broken.iter().any(|(_, violation)| violation.law == DETERMINISM) {
+        if campaign_result.broken.iter().any(|(_, violation)| violation.invariant == DETERMINISM) {
             return Err(Failure::new(
                 Exit::Nondeterminism,
                 "a run is not deterministic: the same seed gave two different results",
@@ -449,8 +449,10 @@ impl Fuzz {
 /// Formats a counterexample for the console. `files` are the paths of its log, scenario and chart,
 /// in that order, if they were written.
 fn format_counterexample(counterexample: &ViolationReport, files: Option<&Vec<PathBuf>>) -> String {
-    let mut text =
-        format!("FAIL  {}\n", invariants::format_verdict(counterexample.law, &counterexample.what));
+    let mut text = format!(
+        "FAIL  {}\n",
+        invariants::format_verdict(counterexample.invariant, &counterexample.what)
+    );
     // `told` holds notes such as the seed.
     for line in &counterexample.told {
         let _ = writeln!(text, "  {line}");

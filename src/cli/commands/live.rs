@@ -219,7 +219,7 @@ impl Live {
         let stats = supervisor.stats();
         drop(supervisor);
         let invariant_failure = simulated_run.broken.map(|it| {
-            let violation = invariants::format_violation(it.law, &it.what);
+            let violation = invariants::format_violation(it.invariant, &it.what);
             (Exit::CheckFailed, format!("an invariant is violated: {violation}"))
         });
         Ok(LiveOutcome {

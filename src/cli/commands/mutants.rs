@@ -117,7 +117,7 @@ fn test_mutant(
     let result = MutantResult {
         mutant: mutant.name(),
         fault: mutant.fault(),
-        law: counterexample.map(|counterexample| counterexample.violation.law),
+        invariant: counterexample.map(|counterexample| counterexample.violation.invariant),
         steps: counterexample.map(|counterexample| counterexample.steps.len()),
         states: counterexample.map_or(check_report.states, |counterexample| counterexample.states),
         runs: (!fuzz_outcome.broken.is_empty()).then_some(fuzz_outcome.runs),
@@ -125,13 +125,13 @@ fn test_mutant(
     Ok((result, started.elapsed()))
 }
 
-/// Returns a mutant's table row. The violated invariant (`law`) is shown by its display name on a
+/// Returns a mutant's table row. The violated invariant (`invariant`) is shown by its display name on a
 /// terminal, and by its identifier in tab-separated output.
 fn table_row(result: &MutantResult, elapsed: Duration, is_terminal: bool) -> Vec<String> {
     let invariant = if is_terminal {
-        result.law.map_or("none: not detected", invariants::display_name)
+        result.invariant.map_or("none: not detected", invariants::display_name)
     } else {
-        result.law.unwrap_or("none: it is not found")
+        result.invariant.unwrap_or("none: it is not found")
     };
     let format_count = |count: Option<u64>| count.map_or("-".to_owned(), |count| count.to_string());
     vec![

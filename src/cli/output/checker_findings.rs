@@ -77,7 +77,7 @@ pub(in crate::cli) fn protocol_json(
 pub(in crate::cli) fn violation_json(report: &ViolationReport, log_file: Option<&Path>) -> Json {
     let events = counterexample::events(&report.story).iter().map(|line| line.trim_start());
     json!({
-        "invariant": report.law,
+        "invariant": report.invariant,
         "description": report.what,
         "events": events.collect::<Vec<_>>(),
         "log": report.files[0].1,

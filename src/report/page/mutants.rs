@@ -24,7 +24,7 @@ pub(crate) struct MutantResult {
     /// A description of the injected bug.
     pub fault: &'static str,
     /// The invariant that the exhaustive search found violated, or `None` if it found no violation.
-    pub law: Option<&'static str>,
+    pub invariant: Option<&'static str>,
     /// The number of steps in the shortest counterexample.
     pub steps: Option<usize>,
     /// The number of states that the search explored.
@@ -36,7 +36,7 @@ pub(crate) struct MutantResult {
 impl MutantResult {
     /// Whether both the exhaustive search and the random runs detected the mutant.
     pub(crate) const fn is_found(&self) -> bool {
-        self.law.is_some() && self.runs.is_some()
+        self.invariant.is_some() && self.runs.is_some()
     }
 }
 
@@ -45,9 +45,9 @@ pub(crate) fn csv(results: &[MutantResult], out: impl Write) -> csv::Result<()> 
     let mut out = csv::Writer::from_writer(out);
     out.write_record(["mutant", "fault", "law", "steps", "states", "runs"])?;
     let cell = |value: Option<u64>| value.map_or(String::new(), |value| value.to_string());
-    for &MutantResult { mutant, fault, law, steps, states, runs } in results {
+    for &MutantResult { mutant, fault, invariant, steps, states, runs } in results {
         let (steps, states) = (cell(steps.map(|it| it as u64)), states.to_string());
-        let invariant = law.unwrap_or_default();
+        let invariant = invariant.unwrap_or_default();
         out.write_record([mutant, fault, invariant, &steps, &states, &cell(runs)])?;
     }
     Ok(out.flush()?)
@@ -59,8 +59,8 @@ pub(crate) fn figures(results: &[MutantResult]) -> Vec<Figure> {
     let bars = |count: fn(&MutantResult) -> Option<u64>| -> Vec<_> {
         results.iter().map(|it| bars::Bar { name: it.mutant, count: count(it) }).collect()
     };
-    // `law` is the violated invariant. If it is `None`, the search did not detect the mutant.
-    let state_bars = bars(|it| it.law.map(|_| it.states.into()));
+    // `invariant` is the violated invariant. If it is `None`, the search did not detect the mutant.
+    let state_bars = bars(|it| it.invariant.map(|_| it.states.into()));
     let run_bars = bars(|it| it.runs);
     vec![
         Figure {
@@ -101,9 +101,12 @@ pub(crate) fn html(
         let count = results.iter().filter(|it| is_detected(it)).count();
         html! { (count) " " (status_icon(count == results.len())) }
     };
-    // `law` is set if the exhaustive search found a violated invariant.
+    // `invariant` is set if the exhaustive search found a violated invariant.
     let key_figures = [
-        (render_detected_count(|it| it.law.is_some()), "detected by exhaustive search".to_owned()),
+        (
+            render_detected_count(|it| it.invariant.is_some()),
+            "detected by exhaustive search".to_owned(),
+        ),
         (render_detected_count(|it| it.runs.is_some()), "detected by random runs".to_owned()),
     ];
     let context_line = html! {
@@ -135,8 +138,8 @@ pub(crate) fn html(
             } }
             tbody { @for result in sorted { tr {
                 th scope="row" { (result.mutant) " " span.pale { (result.fault) } }
-                td { @if let (Some(invariant), Some(steps)) = (result.law, result.steps) { (invariants::display_name(invariant)) ", " (steps) } @else { "-" } }
-                (bar_cell(result.law.map(|_| result.states.into()), max_states)) (bar_cell(result.runs, max_runs))
+                td { @if let (Some(invariant), Some(steps)) = (result.invariant, result.steps) { (invariants::display_name(invariant)) ", " (steps) } @else { "-" } }
+                (bar_cell(result.invariant.map(|_| result.states.into()), max_states)) (bar_cell(result.runs, max_runs))
             } } }
         } } }
         section {
@@ -177,7 +180,7 @@ mod tests {
         let mutant_result = |mutant, runs| MutantResult {
             mutant,
             fault: "",
-            law: Some("a law"),
+            invariant: Some("a law"),
             steps: Some(3),
             states: 9,
             runs,

@@ -12,7 +12,7 @@ use crate::words::capitalise;
 #[derive(Clone, Debug)]
 pub struct ViolationReport {
     /// The violated invariant, identified by a fixed sentence such as "no job is lost".
-    pub law: &'static str,
+    pub invariant: &'static str,
     /// A description of the violation.
     pub what: String,
     /// Notes on the counterexample, such as its length, one sentence each.
@@ -60,7 +60,7 @@ fn consequence(invariant: &str) -> (usize, String) {
 /// Returns `violations` sorted with the most severe first.
 fn by_severity(violations: &[ViolationReport]) -> Vec<&ViolationReport> {
     let mut sorted: Vec<_> = violations.iter().collect();
-    sorted.stable_sort_by_key(|it| consequence(it.law).0);
+    sorted.stable_sort_by_key(|it| consequence(it.invariant).0);
     sorted
 }
 
@@ -68,7 +68,7 @@ fn by_severity(violations: &[ViolationReport]) -> Vec<&ViolationReport> {
 /// and the lead sentence lists the others. Without violations, the headline is `no_violation_text`.
 pub(super) fn summarise(violations: &[ViolationReport], no_violation_text: &str) -> [String; 2] {
     let consequences: Vec<_> =
-        by_severity(violations).iter().map(|it| consequence(it.law).1).collect();
+        by_severity(violations).iter().map(|it| consequence(it.invariant).1).collect();
     match &consequences[..] {
         [] => [no_violation_text.to_owned(), String::new()],
         [only] => [capitalise(only) + ".", String::new()],
@@ -94,7 +94,7 @@ pub(super) fn render_violations(violations: &[ViolationReport]) -> Markup {
         @if let [first, ..] = sorted[..] { section { (render_counterexample(first)) } }
         @if sorted.len() > 1 { section { @for violation in &sorted[1..] {
             // The hint beside the heading is the first note on the counterexample.
-            (collapsible(&capitalise(&consequence(violation.law).1), violation.told.first().map_or("", String::as_str), &render_counterexample(violation)))
+            (collapsible(&capitalise(&consequence(violation.invariant).1), violation.told.first().map_or("", String::as_str), &render_counterexample(violation)))
         } } }
     }
 }
@@ -103,8 +103,11 @@ pub(super) fn render_violations(violations: &[ViolationReport]) -> Markup {
 fn render_counterexample(violation: &ViolationReport) -> Markup {
     let files: Vec<_> = violation.files.iter().map(|(file, _)| file.as_str()).collect();
     let notes: Vec<_> = violation.told.iter().map(|line| capitalise(line)).collect();
-    let caption =
-        format!("Violated: {}. {}.", invariants::display_name(violation.law), notes.join(". "));
+    let caption = format!(
+        "Violated: {}. {}.",
+        invariants::display_name(violation.invariant),
+        notes.join(". ")
+    );
     let heading = invariants::capitalise_description(&violation.what);
     html! {
         @match &violation.chart {
@@ -128,7 +131,7 @@ mod tests {
     #[test]
     fn summary_lists_violations_most_severe_first() {
         let violation = |invariant| ViolationReport {
-            law: invariant,
+            invariant,
             what: String::new(),
             told: Vec::new(),
             actions: Vec::new(),

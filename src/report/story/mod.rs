@@ -179,7 +179,7 @@ impl Sentence<'_> {
 
     /// Returns whether the sentence reports an invariant violation, which ends the story.
     pub(crate) fn is_end(&self) -> bool {
-        matches!(self, Self::Network(NetworkEvent::LawBroken(_)))
+        matches!(self, Self::Network(NetworkEvent::InvariantViolated(_)))
     }
 
     /// Returns whether `other`, at the same instant, is a consequence of this sentence. That is the

@@ -354,7 +354,7 @@ pub(crate) enum NetworkEvent<'a> {
     /// A server has received nothing from a peer for too long: `(server, peer)`.
     Silence(&'a str, &'a str),
     /// An invariant is violated. The text names the invariant and describes the violation.
-    LawBroken(&'a str),
+    InvariantViolated(&'a str),
     /// The warm-up is over.
     WarmUpOver,
     /// The clock of a timed search reaches this time.
@@ -469,7 +469,7 @@ impl fmt::Display for NetworkEvent<'_> {
             Self::Silence(server, peer) => {
                 write!(f, "{server} has heard nothing from {peer} for too long.")
             }
-            Self::LawBroken(violation) => write!(f, "Violated: {violation}."),
+            Self::InvariantViolated(violation) => write!(f, "Violated: {violation}."),
             Self::WarmUpOver => f.write_str("The warm-up is over."),
             Self::Clock(time) => write!(f, "The time is {} s.", time.as_secs_f64()),
             Self::FirstStart => f.write_str("The servers start, and make random choices."),

@@ -75,7 +75,7 @@ impl<'s> RecordedReplay<'s> {
     fn violation_sentence(&self) -> Option<Sentence<'_>> {
         self.violation
             .as_deref()
-            .map(|description| Sentence::Network(NetworkEvent::LawBroken(description)))
+            .map(|description| Sentence::Network(NetworkEvent::InvariantViolated(description)))
     }
 
     pub(crate) fn last_step(&self) -> u32 {

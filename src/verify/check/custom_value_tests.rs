@@ -212,7 +212,7 @@ fn own_invariant_has_one_counterexample_on_any_threads_and_it_replays() {
     let settings = Settings { counts_duplicates: true, ..Settings::default() };
     let [found, in_parallel] =
         [1, 3].map(|threads| search(&settings, Reductions::ALL, threads).broken.remove(0));
-    assert_eq!(found.violation.law, "each peer votes once");
+    assert_eq!(found.violation.invariant, "each peer votes once");
     assert_eq!(found.log(), in_parallel.log());
     let unreduced = search(&settings, Reductions::NONE, 1).broken.remove(0);
     assert_eq!(found.steps.len(), unreduced.steps.len());

@@ -241,7 +241,7 @@ fn search(
         search
             .explored
             .violations
-            .push((state, Violation { law: EVERY_JOB_COMPLETES, what: description }));
+            .push((state, Violation { invariant: EVERY_JOB_COMPLETES, what: description }));
     }
     let build_trace = |&(state, ref violation): &(u32, Violation)| {
         let (start, mut steps) = search.trace(state);
@@ -257,7 +257,7 @@ fn search(
         }
         // A violation of `EVERY_JOB_COMPLETES` is found only after the whole search. Any other is
         // found when its state is discovered.
-        let states = if violation.law == EVERY_JOB_COMPLETES {
+        let states = if violation.invariant == EVERY_JOB_COMPLETES {
             search.explored.graph.len() as u32
         } else {
             state + 1
@@ -265,7 +265,7 @@ fn search(
         let setting = space.settings[start.setting].clone();
         let mut trace =
             CounterexampleTrace { setting, steps, violation: violation.clone(), states };
-        if violation.law == EVERY_JOB_COMPLETES
+        if violation.invariant == EVERY_JOB_COMPLETES
             && let Some(cause) = trace.violation_at_rest()
         {
             trace.violation = cause;

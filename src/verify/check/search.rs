@@ -281,7 +281,7 @@ impl ExploredSpace {
     pub(super) fn may_grow(&self, limit: SizeLimit) -> bool {
         self.graph.len() < limit.states as usize
             && self.memory.bytes() < limit.bytes
-            && self.violations.iter().all(|(_, violation)| violation.law != NO_CRASH)
+            && self.violations.iter().all(|(_, violation)| violation.invariant != NO_CRASH)
     }
 
     fn add_discovered(&mut self, index: u32, state: HashedState, status: StateStatus) {
@@ -296,7 +296,8 @@ impl ExploredSpace {
             StateStatus::Violating(violation) => {
                 state = None;
                 self.graph.mark_final(index);
-                if !self.violations.iter().any(|(_, other)| other.law == violation.law) {
+                if !self.violations.iter().any(|(_, other)| other.invariant == violation.invariant)
+                {
                     self.violations.push((index, violation));
                 }
             }

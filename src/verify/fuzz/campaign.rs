@@ -55,7 +55,7 @@ impl CampaignResult {
     pub(crate) fn by_invariant(&self) -> Vec<(&Violation, Vec<u64>)> {
         let mut groups: Vec<(&Violation, Vec<u64>)> = Vec::new();
         for (seed, violation) in &self.broken {
-            match groups.iter_mut().find(|(first, _)| first.law == violation.law) {
+            match groups.iter_mut().find(|(first, _)| first.invariant == violation.invariant) {
                 Some((_, seeds)) => seeds.push(*seed),
                 None => groups.push((violation, vec![*seed])),
             }
@@ -105,7 +105,7 @@ pub(crate) fn run_marked(
             results.marks.add_run(&trial.result.marks);
             own_marks.add(&trial.own_marks);
             if let Some(violation) = trial.result.broken {
-                let is_last = only_first || is_program && violation.law == NO_CRASH;
+                let is_last = only_first || is_program && violation.invariant == NO_CRASH;
                 results.broken.push((seed, violation));
                 if is_last {
                     return Ok((results, own_marks));
@@ -133,7 +133,7 @@ fn run_and_verify(
                 "two runs with the same seed have the digests {} and {}",
                 rerun.digest, trial_result.digest
             );
-            trial_result.broken = Some(Violation { law: DETERMINISM, what: description });
+            trial_result.broken = Some(Violation { invariant: DETERMINISM, what: description });
         }
     }
     Ok((trial, should_repeat))

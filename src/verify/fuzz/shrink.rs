@@ -49,7 +49,7 @@ impl Shrinker<'_> {
         }
         let Ok(trial) = trial::run(self.network, &plan) else { return false };
         let violated_invariant =
-            |trial: &TrialResult| trial.broken.as_ref().map(|violation| violation.law);
+            |trial: &TrialResult| trial.broken.as_ref().map(|violation| violation.invariant);
         let violates_same_invariant =
             violated_invariant(&trial) == violated_invariant(&self.best.trial);
         if violates_same_invariant {

@@ -187,7 +187,7 @@ fn advance(
         if !run.advance(end.min(monitor.next_sample_at)) {
             if run.check_limits().is_err() {
                 let what = "too many faxes, pages or messages exist at once".to_owned();
-                return Err(Violation { law: "the run stays within the limits", what });
+                return Err(Violation { invariant: "the run stays within the limits", what });
             }
             if monitor.next_sample_at > end {
                 return Ok(false);

@@ -24,25 +24,25 @@ use crate::verify::exemptions::ExemptionUses;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
     /// The name of the invariant.
-    pub law: &'static str,
+    pub invariant: &'static str,
     /// A description of the violation.
     pub what: String,
 }
 
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.law, self.what)
+        write!(f, "{}: {}", self.invariant, self.what)
     }
 }
 
 impl Violation {
     pub(crate) fn of_crash(Crash(message): &Crash) -> Self {
-        Self { law: NO_CRASH, what: message.to_string() }
+        Self { invariant: NO_CRASH, what: message.to_string() }
     }
 
     /// Converts the violation of one of a protocol's own invariants.
     pub(super) fn of_protocol(BrokenInvariant { name, description }: BrokenInvariant) -> Self {
-        Self { law: name, what: description }
+        Self { invariant: name, what: description }
     }
 }
 
@@ -78,7 +78,7 @@ pub(super) fn to_result(
     invariant: &'static str,
     description: Option<String>,
 ) -> Result<(), Violation> {
-    description.map_or(Ok(()), |what| Err(Violation { law: invariant, what }))
+    description.map_or(Ok(()), |what| Err(Violation { invariant, what }))
 }
 
 /// Checks the invariants that hold after every action, including the protocol's own.

@@ -247,7 +247,7 @@ fn shortest_patent_violation(invariant: &str) -> Failure {
         let (setting, weights, choices) =
             inputs.new_tree(&mut runner).expect("inputs can be generated").current();
         let failure = walk::random_walk(&setting, &weights, &choices)?;
-        (failure.violation.law == invariant).then(|| walk::shorten(failure))
+        (failure.violation.invariant == invariant).then(|| walk::shorten(failure))
     });
     let shortest = failures.min_by_key(|failure| failure.log.len());
     shortest.unwrap_or_else(|| panic!("no walk violates the invariant: {invariant}"))

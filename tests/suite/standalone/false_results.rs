@@ -109,7 +109,7 @@ fn search_finds_each_defect() {
         };
         let report =
             check(&system, &Limits { states: 10_000, threads: NonZeroUsize::MIN }, |_| true);
-        assert_eq!(report.broken.first().map(|it| it.violation.law), invariant, "{defect}");
+        assert_eq!(report.broken.first().map(|it| it.violation.invariant), invariant, "{defect}");
     }
 }
 
@@ -126,7 +126,7 @@ fn fuzzing_finds_each_defect() {
             let result = trial::run(&network, &generator::plan(&network, seed)).expect(defect);
             result
                 .broken
-                .map(|it| it.law)
+                .map(|it| it.invariant)
                 .filter(|it| [FALSE_RESULT, GROUNDLESS_DOUBT].contains(it))
         });
         // A second call that fails may expose a false result before the groundless doubt.

@@ -320,7 +320,7 @@ fn violations(report: &Report) -> Vec<(&'static str, usize)> {
     report
         .broken
         .iter()
-        .map(|counterexample| (counterexample.violation.law, counterexample.steps.len()))
+        .map(|counterexample| (counterexample.violation.invariant, counterexample.steps.len()))
         .collect()
 }
 

@@ -116,7 +116,7 @@ fn search_counterexamples_replay_to_the_same_violation() {
             mid_step_crashes += u32::from(text.contains("\nstop s0 before output 1\n"));
             let result = replay_log(&text);
             let (location, violation) = result.broken.expect("the replay violates an invariant");
-            assert_eq!(violation.law, counterexample.violation.law, "{text}");
+            assert_eq!(violation.invariant, counterexample.violation.invariant, "{text}");
             // A violation at quiescence (`Rest`) is a liveness violation. The model checker detects
             // it differently, as the absence of a path to quiescence, so the details differ from
             // the replay's.
@@ -127,7 +127,7 @@ fn search_counterexamples_replay_to_the_same_violation() {
             let action_count: usize =
                 counterexample.steps.iter().map(|step| step.actions().count()).sum();
             assert_eq!(result.of_log, action_count, "{text}");
-            violated_invariants.push(violation.law);
+            violated_invariants.push(violation.invariant);
         }
     }
     violated_invariants.sort_unstable();
@@ -202,7 +202,7 @@ fn safety_violations_of_mutants_replay_identically() {
     for &mutant in Mutant::ALL.iter().step_by(step) {
         let report = find(mutant, || true);
         for counterexample in
-            report.broken.iter().filter(|it| it.violation.law != "every job comes to an end")
+            report.broken.iter().filter(|it| it.violation.invariant != "every job comes to an end")
         {
             let text = counterexample.log();
             let result = replay_log(&text);

@@ -6,7 +6,7 @@
 //! plan, and a campaign is a series of trials with consecutive seeds. The policy name `"seed"`
 //! means the patent's protocol, and has nothing to do with random seeds.
 //!
-//! In the fuzzer's results, `broken` holds the violations, `law` names the violated invariant,
+//! In the fuzzer's results, `broken` holds the violations, `invariant` names the violated invariant,
 //! `marks` holds the coverage counts, and `twice` counts the runs repeated to check determinism.
 //! `tests/fixtures/README.md` describes the stored logs that the regression tests replay.
 
@@ -261,7 +261,7 @@ fn every_policy_fuzzes_deterministically_without_panics() {
         let failure = result
             .broken
             .iter()
-            .find(|(_, violation)| policy_independent_invariants.contains(&violation.law));
+            .find(|(_, violation)| policy_independent_invariants.contains(&violation.invariant));
         assert_eq!(failure, None, "{policy}");
     }
 }
@@ -274,14 +274,14 @@ fn job_lost_by_patent_protocol_is_found_shrunk_and_reproduced() {
     // quickly.
     let mut violations =
         (700..10_000).step_by(30).flat_map(|from| run_campaign(&network, from, 30, 2).broken);
-    let first_loss = violations.find(|(_, violation)| violation.law == no_job_lost);
+    let first_loss = violations.find(|(_, violation)| violation.invariant == no_job_lost);
     let (seed, _) = first_loss.expect("the patent's protocol loses jobs");
     let counterexample =
         campaign::run_seed(&network, seed).expect("the plan is valid for the network");
     let (actions_before, events_before) =
         (counterexample.plan.actions.len(), counterexample.trial.events);
     let shrunk = shrink(&network, counterexample, &|| true);
-    assert_eq!(shrunk.trial.broken.expect("the shrunk plan still fails").law, no_job_lost);
+    assert_eq!(shrunk.trial.broken.expect("the shrunk plan still fails").invariant, no_job_lost);
     assert!(
         shrunk.plan.actions.len() * 5 < actions_before,
         "{actions_before}: {:?}",
@@ -304,7 +304,7 @@ fn shrunk_plan_has_no_redundant_action() {
         campaign::run_seed(&network, seed).expect("the plan is valid for the network");
     let shrunk = shrink(&network, counterexample, &|| true);
     let violated_invariant =
-        |trial: trial::TrialResult| trial.broken.map(|violation| violation.law);
+        |trial: trial::TrialResult| trial.broken.map(|violation| violation.invariant);
     for removed in 0..shrunk.plan.actions.len() {
         let mut plan = shrunk.plan.clone();
         plan.actions.remove(removed);
@@ -429,13 +429,21 @@ fn published_violations_of_each_policy() {
         let policy = if built_in.name == "seed" { "patent" } else { built_in.name };
         write!(table, "| `{policy}` |").expect("writing to a string cannot fail");
         for invariant in TABLE_INVARIANTS {
-            let count =
-                result.broken.iter().filter(|(_, violation)| violation.law == invariant).count();
+            let count = result
+                .broken
+                .iter()
+                .filter(|(_, violation)| violation.invariant == invariant)
+                .count();
             write!(table, " {count} |").expect("writing to a string cannot fail");
         }
         table.push('\n');
         for (seed, violation) in &result.broken {
-            assert_known(built_in.name, violation.law, &[Trigger::Fault], &format!("run {seed}"));
+            assert_known(
+                built_in.name,
+                violation.invariant,
+                &[Trigger::Fault],
+                &format!("run {seed}"),
+            );
         }
     }
     doc_figures::check_section("reports/policies.md", "laws", &table);

@@ -121,7 +121,7 @@ fn random_faults_find_only_known_violations() {
     for policy in BUILT_IN_POLICIES.iter().map(|policy| policy.name) {
         let result = run_campaign(&office(policy), 10_001, quick_or_full(4, 300), 2);
         for (seed, violation) in &result.broken {
-            assert_known(policy, violation.law, &[Trigger::Fault], &format!("run {seed}"));
+            assert_known(policy, violation.invariant, &[Trigger::Fault], &format!("run {seed}"));
         }
     }
 }

@@ -4,7 +4,7 @@
 //! A `System` describes what to search: a policy, its servers and faxes, and the fault budgets. A
 //! `World` is one state of the servers (its `sites`) and of the messages between them. In a
 //! `Report`, `broken` holds the counterexamples, and `is_exhausted` says that every state was
-//! explored. A violation's `law` is the name of its invariant.
+//! explored. A violation's `invariant` is the name of its invariant.
 
 use std::num::NonZeroUsize;
 
@@ -71,7 +71,7 @@ fn violations(report: &Report) -> Vec<(&'static str, usize)> {
     report
         .broken
         .iter()
-        .map(|counterexample| (counterexample.violation.law, counterexample.steps.len()))
+        .map(|counterexample| (counterexample.violation.invariant, counterexample.steps.len()))
         .collect()
 }
 
@@ -83,7 +83,7 @@ fn search_with_mid_step_crashes(system: &System, threads: usize) -> Report {
 /// Returns the violated invariants in alphabetical order.
 pub(super) fn violated_invariants(report: &Report) -> Vec<&'static str> {
     let mut violated: Vec<_> =
-        report.broken.iter().map(|counterexample| counterexample.violation.law).collect();
+        report.broken.iter().map(|counterexample| counterexample.violation.invariant).collect();
     violated.sort_unstable();
     violated
 }
@@ -229,14 +229,14 @@ fn patent_protocol_violates_three_invariants() {
     let counterexample = report
         .broken
         .iter()
-        .find(|it| it.violation.law == NO_UNDETECTED_DUPLICATES)
+        .find(|it| it.violation.invariant == NO_UNDETECTED_DUPLICATES)
         .expect("the invariant is violated");
     let mut setting = counterexample.setting.clone();
     setting.budget =
         Budget { losses: 9, doubles: 9, stops: 9, deaths: 9, failures: 9, storages: 9 };
     let log: Vec<Action> = counterexample.steps.iter().map(|step| step.action).collect();
     let failure = walk::follow_log(&setting, &log).expect("the replay violates an invariant");
-    assert_eq!(failure.violation.law, NO_UNDETECTED_DUPLICATES);
+    assert_eq!(failure.violation.invariant, NO_UNDETECTED_DUPLICATES);
 }
 
 /// A server crashes between confirming the last page and the end of the call. The fax is on disk,

@@ -53,8 +53,10 @@ fn published_counterexamples_of_mutants() {
     for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCH_REPORTS) {
         let counterexample = report.broken.first().expect("every mutant is found");
         let (description, setup) = (mutant.fault(), MutantSetup::for_mutant(mutant));
-        let (invariant, steps) =
-            (invariants::display_name(counterexample.violation.law), counterexample.steps.len());
+        let (invariant, steps) = (
+            invariants::display_name(counterexample.violation.invariant),
+            counterexample.steps.len(),
+        );
         writeln!(table, "| `{mutant}` | {description} | {setup} | {invariant} | {steps} |")
             .unwrap();
     }

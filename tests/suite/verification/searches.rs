@@ -64,7 +64,9 @@ fn format_thousands(number: impl Into<u64>) -> String {
 fn format_violations(reports: &[&Report]) -> String {
     let counterexamples = reports.iter().flat_map(|report| &report.broken);
     let entries: Vec<_> = counterexamples
-        .map(|it| format!("{}, {}", invariants::display_name(it.violation.law), it.steps.len()))
+        .map(|it| {
+            format!("{}, {}", invariants::display_name(it.violation.invariant), it.steps.len())
+        })
         .collect();
     if entries.is_empty() { "none".to_owned() } else { entries.join("; ") }
 }

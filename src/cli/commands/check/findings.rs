@@ -119,7 +119,7 @@ impl<'s> Findings<'s> {
     }
 
     fn write_violation(&self, text: &mut String, index: usize, shows_steps: bool) {
-        let ViolationReport { law, what, told, story, .. } = &self.violations[index];
+        let ViolationReport { invariant, what, told, story, .. } = &self.violations[index];
         if shows_steps {
             for (number, job) in (1..).zip(&self.report.broken[index].setting.jobs) {
                 let _ = writeln!(text, "job {number}: {job}");
@@ -129,7 +129,8 @@ impl<'s> Findings<'s> {
             }
         }
         let hint = if shows_steps { "" } else { " (`--all` shows them)" };
-        let _ = writeln!(text, "{}\n{}{hint}.", invariants::format_verdict(law, what), told[0]);
+        let _ =
+            writeln!(text, "{}\n{}{hint}.", invariants::format_verdict(invariant, what), told[0]);
         for note in &told[1..] {
             let _ = writeln!(text, "{note}.");
         }

@@ -204,7 +204,7 @@ impl Replay {
 
 /// Formats the invariant's display name and the details of the violation.
 fn describe_violation(violation: &Violation) -> String {
-    invariants::format_violation(violation.law, &violation.what)
+    invariants::format_violation(violation.invariant, &violation.what)
 }
 
 /// Fails with the exit status `Vacuous` if any action was skipped, because the absence of
@@ -240,8 +240,8 @@ fn describe_other_revision(revision: Option<u32>) -> String {
 /// Returns `scenario` with the violated invariant, if any, as its title. The name of a log would be
 /// a second name for that invariant.
 fn titled_by(violation: Option<&Violation>, scenario: &Scenario) -> Scenario {
-    let title =
-        violation.map_or_else(|| scenario.title.clone(), |it| invariants::chart_title(it.law));
+    let title = violation
+        .map_or_else(|| scenario.title.clone(), |it| invariants::chart_title(it.invariant));
     Scenario { title, ..scenario.clone() }
 }
 

@@ -86,7 +86,7 @@ fn model_checker_events_have_the_expected_wording() {
         NetworkEvent::DrainEnds("s0"),
         NetworkEvent::TimerOver("s0", "heartbeat"),
         NetworkEvent::Silence("s0", "s1"),
-        NetworkEvent::LawBroken("no job is lost: job 1 is"),
+        NetworkEvent::InvariantViolated("no job is lost: job 1 is"),
     ]
     .map(|event| event.to_string());
     let expected = [

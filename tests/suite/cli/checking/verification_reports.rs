@@ -159,7 +159,7 @@ fn each_known_invariant_has_a_specific_heading() {
     ];
     let heading_for = |invariant| {
         let counterexample = ViolationReport {
-            law: invariant,
+            invariant,
             what: String::new(),
             told: Vec::new(),
             actions: Vec::new(),
