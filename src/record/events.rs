@@ -49,7 +49,7 @@ pub enum Outcome {
     /// The document reached its destination: the facsimile or the terminal.
     Delivered,
     /// The servers never accepted the job, and the sender knows.
-    Refused,
+    Rejected,
     /// The servers accepted the job, gave up on it, and notified the sender.
     Abandoned,
     /// The servers accepted the job, and no copy of it is left.

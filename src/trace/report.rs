@@ -27,7 +27,7 @@ pub(crate) fn headline(
     let outcome_text =
         match source.settlement(JobId(job))?.and_then(|settlement| settlement.outcome) {
             Some(Outcome::Delivered) => "was delivered",
-            Some(Outcome::Refused) => "was rejected",
+            Some(Outcome::Rejected) => "was rejected",
             Some(Outcome::Abandoned) => "could not be delivered",
             Some(Outcome::Lost) => "was lost",
             None => "is not due or not read yet",

@@ -57,17 +57,17 @@ impl Criterion {
     /// Returns the criterion for a `metric` that is too high or too low, or `None` if no single fax
     /// can illustrate that. `metric` must not have a direction or source prefix.
     fn for_metric(metric: &str, is_too_high: bool) -> Option<Self> {
-        use Outcome::{Abandoned, Delivered, Lost, Refused};
+        use Outcome::{Abandoned, Delivered, Lost, Rejected};
         let name = metric.split(['.', '(']).next()?;
         Some(match (name, is_too_high) {
             ("lost", true) => Self::FirstSettlement(|it| it.outcome == Some(Lost)),
             ("refused", true) | ("accessibility", false) => {
-                Self::FirstSettlement(|it| it.outcome == Some(Refused))
+                Self::FirstSettlement(|it| it.outcome == Some(Rejected))
             }
             ("abandoned", true) => Self::FirstSettlement(|it| it.outcome == Some(Abandoned)),
-            ("undelivered", true) => {
-                Self::FirstSettlement(|job| matches!(job.outcome, Some(Lost | Refused | Abandoned)))
-            }
+            ("undelivered", true) => Self::FirstSettlement(|job| {
+                matches!(job.outcome, Some(Lost | Rejected | Abandoned))
+            }),
             ("in_flight", true) => Self::FirstInFlight,
             ("pending", true) => Self::FirstSettlement(|it| it.outcome.is_none()),
             ("late", true) => Self::FirstLate,
@@ -176,7 +176,7 @@ impl SuspectFinder {
                 self.consider(elapsed, settlement.job);
             }
             // The sender of a refused fax learns the result immediately.
-            Criterion::SlowestResult if settlement.outcome == Some(Outcome::Refused) => {
+            Criterion::SlowestResult if settlement.outcome == Some(Outcome::Rejected) => {
                 self.timestamps.remove(&settlement.job);
             }
             Criterion::LongestWait => {

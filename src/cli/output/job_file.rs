@@ -72,7 +72,7 @@ pub(in crate::cli) fn job_row<'s>(
         ended_s: settlement.outcome.map(|_| now.as_secs_f64()),
         outcome: match settlement.outcome {
             Some(Outcome::Delivered) => "delivered",
-            Some(Outcome::Refused) => "refused",
+            Some(Outcome::Rejected) => "refused",
             Some(Outcome::Abandoned) => "abandoned",
             Some(Outcome::Lost) => "lost",
             None => "in_flight",

@@ -177,7 +177,7 @@ impl<'s> StoryContext<'s> {
             }
             // If nobody asked for the status, the receiver is reacting to the handover itself.
             (HandoverSide::Taker, Some(_)) if !self.status_requested.contains(&key) => {
-                CancelReason::Refused
+                CancelReason::Rejected
             }
             (HandoverSide::Taker, _) => CancelReason::NotHere,
         }

@@ -126,7 +126,7 @@ pub(crate) fn sentence_for_event<'s>(
 fn settlement_event(now: Time, settlement: &Settlement) -> JobEvent<'static> {
     let outcome = match settlement.outcome {
         Some(Outcome::Delivered) => JobEnd::Delivered,
-        Some(Outcome::Refused) => JobEnd::Refused,
+        Some(Outcome::Rejected) => JobEnd::Rejected,
         Some(Outcome::Abandoned) => JobEnd::Abandoned,
         Some(Outcome::Lost) => JobEnd::Lost,
         None => JobEnd::InFlight,

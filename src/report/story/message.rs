@@ -33,7 +33,7 @@ pub(crate) enum CancelReason {
     /// The sender no longer needs anything from the receiver.
     NotNeeded,
     /// The sender refuses the job that the receiver is handing over.
-    Refused,
+    Rejected,
     /// The sender does not have the job that the receiver handed over.
     NotHere,
     /// The sender cannot send the job and returns it to the shared queue.
@@ -316,7 +316,7 @@ impl CancelReason {
             Self::NotNeeded => {
                 format!("tells {to} that its help with job {job} is no longer needed")
             }
-            Self::Refused => format!("refuses to take job {job} from {to}"),
+            Self::Rejected => format!("refuses to take job {job} from {to}"),
             Self::NotHere => format!("tells {to} that it does not have job {job}"),
             Self::GivenBack => format!("gives job {job} back to {to}"),
             Self::NoCopy => format!("tells {to} that it keeps no second copy of job {job}"),
@@ -456,7 +456,7 @@ mod tests {
             CancelReason::CopyNotNeeded,
             CancelReason::TakenBack,
             CancelReason::NotNeeded,
-            CancelReason::Refused,
+            CancelReason::Rejected,
             CancelReason::NotHere,
             CancelReason::NoCopy,
             CancelReason::NotAtWork,

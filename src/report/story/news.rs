@@ -16,7 +16,7 @@ pub(crate) enum JobEnd {
     /// The document reached its destination.
     Delivered,
     /// No server accepted the job.
-    Refused,
+    Rejected,
     /// The servers accepted the job but failed to deliver it.
     Abandoned,
     /// No copy of the document remains.
@@ -227,7 +227,9 @@ impl JobEvent<'_> {
                     JobEnd::Delivered => {
                         format!("Job {job} is delivered after {elapsed}.")
                     }
-                    JobEnd::Refused => format!("Job {job} is rejected: no server has accepted it."),
+                    JobEnd::Rejected => {
+                        format!("Job {job} is rejected: no server has accepted it.")
+                    }
                     JobEnd::Abandoned => format!("Job {job} fails after {elapsed}."),
                     JobEnd::Lost => format!("Job {job} is lost: no copy of it remains."),
                     JobEnd::InFlight => format!("Job {job} is still in flight when the run ends."),

@@ -155,7 +155,7 @@ pub(crate) enum SubmissionState {
     /// The terminal must resubmit: a server received the whole document, then stopped or lost it.
     Failed,
     /// The terminal must resubmit: a server received the whole document and refused it.
-    Refused,
+    Rejected,
     /// This server has received the whole document but not yet accepted it. The terminal still
     /// holds it.
     ReceivedBy(ServerId),

@@ -118,7 +118,7 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
         dials: job.dials,
         has_result: job.has_result,
         flow: job.flow,
-        blocked: job.outcome == Some(Outcome::Refused)
+        blocked: job.outcome == Some(Outcome::Rejected)
             || job.reports.last() == Some(&CallResult::NoLine),
         coded: job.ready_at,
         stored: stored_at(job),
@@ -129,7 +129,7 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
 /// Returns when the job was stored. A rejected fax never was, even if a peer still has a copy that
 /// arrived after the sender had given up.
 fn stored_at(job: &Job) -> Option<Time> {
-    job.stored_at.filter(|_| job.accepted || job.outcome != Some(Outcome::Refused))
+    job.stored_at.filter(|_| job.accepted || job.outcome != Some(Outcome::Rejected))
 }
 
 /// Breaks down the job's time up to `now` by cause. Also names the part (a component such as a
@@ -225,7 +225,7 @@ impl Core<'_, '_> {
         self.emit_if_counted(counted, TraceEvent::Settled(settlement));
         if counted {
             self.emit_latency(&settlement, &breakdown);
-            if matches!(outcome, Outcome::Refused | Outcome::Abandoned)
+            if matches!(outcome, Outcome::Rejected | Outcome::Abandoned)
                 && self.context.stage == RunStage::Following
             {
                 self.emit_annotation(Annotation::NeverDelivered(settlement, self.context.now));
@@ -255,7 +255,7 @@ impl Core<'_, '_> {
     /// Settles a job that the servers never accepted. If its document circulates among several
     /// recipients, the document moves on to the next recipient.
     pub(crate) fn settle_as_refused(&mut self, id: JobId) {
-        self.settle(id, Outcome::Refused);
+        self.settle(id, Outcome::Rejected);
         let sender = self.faxes.get(id).sender;
         self.advance_circulation(id, sender, false);
     }

@@ -74,7 +74,7 @@ impl Faxes {
     }
 
     pub(crate) fn needs_resubmission(&self, id: JobId) -> bool {
-        matches!(self.get(id).submission(), SubmissionState::Failed | SubmissionState::Refused)
+        matches!(self.get(id).submission(), SubmissionState::Failed | SubmissionState::Rejected)
     }
 
     /// Fails every submission that a stopped server had received but not yet accepted.

@@ -143,7 +143,7 @@ impl Core<'_, '_> {
         let mut priority = transfer.priority();
         if is_submission {
             let job = transfer.payload.job();
-            if self.faxes.get(job).submission() == SubmissionState::Refused {
+            if self.faxes.get(job).submission() == SubmissionState::Rejected {
                 // Demote a fax that was refused before to the least urgent priority in the queue.
                 // Otherwise an urgent fax that no server can accept would starve all others.
                 priority =

@@ -95,7 +95,7 @@ pub(crate) fn classify_harm(
     let reason = breakdown.end.map_or(HarmReason::Protocol, HarmReason::Failure);
     match job.outcome {
         Some(Outcome::Lost) => Some((HarmKind::Lost, reason)),
-        Some(Outcome::Refused) => Some((HarmKind::Rejected, reason)),
+        Some(Outcome::Rejected) => Some((HarmKind::Rejected, reason)),
         Some(Outcome::Abandoned) => Some((HarmKind::Failed, reason)),
         Some(Outcome::Delivered) | None => {
             let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);

@@ -222,7 +222,7 @@ impl MetricsCollector {
             self.record_wait(job.flow, given_up_at.since(job.coded.unwrap_or(job.arrived)));
         }
         // The client of a fax that has failed at a server is told so, which has its own time.
-        let has_expired_at_client = job.outcome == Some(Outcome::Refused)
+        let has_expired_at_client = job.outcome == Some(Outcome::Rejected)
             && job.direction != Direction::Incoming
             && job.stored.is_none();
         if (job.outcome.is_none() || has_expired_at_client) && !job.has_result {

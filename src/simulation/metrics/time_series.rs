@@ -130,7 +130,7 @@ impl<'s> TimeSeriesRecorder<'s> {
     fn on_settled(&mut self, now: Time, settlement: &Settlement) {
         let outcome = match settlement.outcome {
             Some(Outcome::Delivered) => "delivered",
-            Some(Outcome::Refused) => "refused",
+            Some(Outcome::Rejected) => "refused",
             Some(Outcome::Abandoned) => "abandoned",
             Some(Outcome::Lost) => "lost",
             None => "in flight",

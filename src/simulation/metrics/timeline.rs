@@ -184,7 +184,7 @@ impl Observer for TimelineRecorder {
         };
         let interval = self.interval_index(job.arrived.as_secs_f64());
         self.timeline.faxes[interval][class as usize] += 1;
-        if !is_outgoing && job.outcome == Some(Outcome::Refused) && now <= self.end {
+        if !is_outgoing && job.outcome == Some(Outcome::Rejected) && now <= self.end {
             let interval = self.interval_index(now.as_secs_f64());
             self.timeline.servers[job.home.index()].gave_up[interval] += 1;
         }

@@ -60,7 +60,7 @@ impl Core<'_, '_> {
                     &mut self.context,
                     server,
                     job,
-                    SubmissionState::Refused,
+                    SubmissionState::Rejected,
                 );
             }
             StationEffect::ArmTimer(timer, Some(span)) => self.arm_timer(server, timer, span),

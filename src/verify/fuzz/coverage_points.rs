@@ -36,7 +36,7 @@ macro_rules! coverage_points {
 
 coverage_points! {
     Accepted = "document accepted",
-    Refused = "document refused",
+    Rejected = "document refused",
     Abandoned = "document given up",
     Expired = "document expired",
     Internal = "document between terminals delivered",
@@ -239,7 +239,7 @@ impl CoverageTracker {
 /// Returns the coverage point for a job's final outcome, if that outcome has one.
 fn settlement_point(settlement: &Settlement) -> Option<CoveragePoint> {
     match settlement.outcome? {
-        Outcome::Refused => Some(CoveragePoint::Refused),
+        Outcome::Rejected => Some(CoveragePoint::Rejected),
         Outcome::Abandoned => Some(CoveragePoint::Abandoned),
         Outcome::Delivered if settlement.direction == Direction::Internal => {
             Some(CoveragePoint::Internal)

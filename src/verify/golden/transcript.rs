@@ -204,7 +204,7 @@ impl Observer for TranscriptRecorder<'_> {
             TraceEvent::Settled(Settlement { job, outcome, .. }) => {
                 let outcome = match outcome {
                     Some(Outcome::Delivered) => "delivered",
-                    Some(Outcome::Refused) => "refused",
+                    Some(Outcome::Rejected) => "refused",
                     Some(Outcome::Abandoned) => "abandoned",
                     Some(Outcome::Lost) => "lost",
                     None => "in flight",

@@ -57,7 +57,7 @@ fn groups_move_like_their_documents_one_by_one() {
         let text = overloaded_pool(seed);
         let Fates(in_groups) = fates(&text);
         let Fates(one_by_one) = fates(&format!("{text}[[faults]]\npart = 'unused'\nat = '0 s'\n"));
-        let expired = in_groups.iter().filter(|it| it.3 == Some(Outcome::Refused)).count();
+        let expired = in_groups.iter().filter(|it| it.3 == Some(Outcome::Rejected)).count();
         assert!(expired > 20, "seed {seed}: faxes wait at their clients until they expire");
         assert_eq!(in_groups, one_by_one, "seed {seed}");
     }

@@ -177,7 +177,7 @@ impl Trace {
     fn empty_trace_failure(&self, run: &ScenarioRun<'_>) -> Result<Failure, Failure> {
         let message = match self.job {
             Some(number) => match run.settlement(JobId(number))? {
-                Some(Settlement { outcome: Some(Outcome::Refused), dials, .. }) => format!(
+                Some(Settlement { outcome: Some(Outcome::Rejected), dials, .. }) => format!(
                     "job {number} exchanged no messages: it was rejected after {}",
                     pluralise(dials.into(), "call attempt", "call attempts")
                 ),
