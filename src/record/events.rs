@@ -51,7 +51,7 @@ pub enum Outcome {
     /// The servers never accepted the job, and the sender knows.
     Rejected,
     /// The servers accepted the job, gave up on it, and notified the sender.
-    Abandoned,
+    Failed,
     /// The servers accepted the job, and no copy of it is left.
     Lost,
 }

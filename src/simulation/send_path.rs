@@ -648,7 +648,7 @@ impl Core<'_, '_> {
             let given_up =
                 self.faxes.logged_failure_reason(id).or(self.faxes.get(id).calls.given_up);
             self.faxes.set_failure_reason(id, given_up.unwrap_or(reason));
-            self.settle(id, Outcome::Abandoned);
+            self.settle(id, Outcome::Failed);
         }
         let sender = self.faxes.get(id).sender;
         // If the document circulates from one recipient to the next, forward it.

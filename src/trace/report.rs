@@ -28,7 +28,7 @@ pub(crate) fn headline(
         match source.settlement(JobId(job))?.and_then(|settlement| settlement.outcome) {
             Some(Outcome::Delivered) => "was delivered",
             Some(Outcome::Rejected) => "was rejected",
-            Some(Outcome::Abandoned) => "could not be delivered",
+            Some(Outcome::Failed) => "could not be delivered",
             Some(Outcome::Lost) => "was lost",
             None => "is not due or not read yet",
         };

@@ -57,17 +57,17 @@ impl Criterion {
     /// Returns the criterion for a `metric` that is too high or too low, or `None` if no single fax
     /// can illustrate that. `metric` must not have a direction or source prefix.
     fn for_metric(metric: &str, is_too_high: bool) -> Option<Self> {
-        use Outcome::{Abandoned, Delivered, Lost, Rejected};
+        use Outcome::{Delivered, Failed, Lost, Rejected};
         let name = metric.split(['.', '(']).next()?;
         Some(match (name, is_too_high) {
             ("lost", true) => Self::FirstSettlement(|it| it.outcome == Some(Lost)),
             ("refused", true) | ("accessibility", false) => {
                 Self::FirstSettlement(|it| it.outcome == Some(Rejected))
             }
-            ("abandoned", true) => Self::FirstSettlement(|it| it.outcome == Some(Abandoned)),
-            ("undelivered", true) => Self::FirstSettlement(|job| {
-                matches!(job.outcome, Some(Lost | Rejected | Abandoned))
-            }),
+            ("abandoned", true) => Self::FirstSettlement(|it| it.outcome == Some(Failed)),
+            ("undelivered", true) => {
+                Self::FirstSettlement(|job| matches!(job.outcome, Some(Lost | Rejected | Failed)))
+            }
             ("in_flight", true) => Self::FirstInFlight,
             ("pending", true) => Self::FirstSettlement(|it| it.outcome.is_none()),
             ("late", true) => Self::FirstLate,

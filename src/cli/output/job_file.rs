@@ -73,7 +73,7 @@ pub(in crate::cli) fn job_row<'s>(
         outcome: match settlement.outcome {
             Some(Outcome::Delivered) => "delivered",
             Some(Outcome::Rejected) => "refused",
-            Some(Outcome::Abandoned) => "abandoned",
+            Some(Outcome::Failed) => "abandoned",
             Some(Outcome::Lost) => "lost",
             None => "in_flight",
         },

@@ -127,7 +127,7 @@ fn settlement_event(now: Time, settlement: &Settlement) -> JobEvent<'static> {
     let outcome = match settlement.outcome {
         Some(Outcome::Delivered) => JobEnd::Delivered,
         Some(Outcome::Rejected) => JobEnd::Rejected,
-        Some(Outcome::Abandoned) => JobEnd::Abandoned,
+        Some(Outcome::Failed) => JobEnd::Failed,
         Some(Outcome::Lost) => JobEnd::Lost,
         None => JobEnd::InFlight,
     };

@@ -18,7 +18,7 @@ pub(crate) enum JobEnd {
     /// No server accepted the job.
     Rejected,
     /// The servers accepted the job but failed to deliver it.
-    Abandoned,
+    Failed,
     /// No copy of the document remains.
     Lost,
     /// The job was still in progress when the run ended.
@@ -230,7 +230,7 @@ impl JobEvent<'_> {
                     JobEnd::Rejected => {
                         format!("Job {job} is rejected: no server has accepted it.")
                     }
-                    JobEnd::Abandoned => format!("Job {job} fails after {elapsed}."),
+                    JobEnd::Failed => format!("Job {job} fails after {elapsed}."),
                     JobEnd::Lost => format!("Job {job} is lost: no copy of it remains."),
                     JobEnd::InFlight => format!("Job {job} is still in flight when the run ends."),
                 }

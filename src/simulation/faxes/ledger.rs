@@ -225,7 +225,7 @@ impl Core<'_, '_> {
         self.emit_if_counted(counted, TraceEvent::Settled(settlement));
         if counted {
             self.emit_latency(&settlement, &breakdown);
-            if matches!(outcome, Outcome::Rejected | Outcome::Abandoned)
+            if matches!(outcome, Outcome::Rejected | Outcome::Failed)
                 && self.context.stage == RunStage::Following
             {
                 self.emit_annotation(Annotation::NeverDelivered(settlement, self.context.now));

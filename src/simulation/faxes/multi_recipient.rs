@@ -146,7 +146,7 @@ impl Core<'_, '_> {
         let is_permanently_down = |&holder: &ServerId| self.servers[holder].is_permanently_down;
         let is_lost = self.faxes.get(id).holders.iter().all(is_permanently_down);
         self.faxes.set_failure_reason(id, FailureReason::Expired);
-        self.settle(id, if is_lost { Outcome::Lost } else { Outcome::Abandoned });
+        self.settle(id, if is_lost { Outcome::Lost } else { Outcome::Failed });
         self.faxes.cancel_image_request(&mut self.context, id);
         self.faxes.release_client_copy(id);
     }

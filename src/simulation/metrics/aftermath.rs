@@ -189,7 +189,7 @@ fn fail_stuck_fax(run: &mut Core<'_, '_>, id: JobId) {
     let (_, outage) = job.time_account.totals_at(run.context.now);
     (job.attribution.failed, job.failure_reason) = (outage.map(|outage| outage.part), None);
     let waited = (!job.has_result).then(|| run.context.now.since(job.arrived));
-    run.settle(id, Outcome::Abandoned);
+    run.settle(id, Outcome::Failed);
     if let Some(waited) = waited {
         run.emit_duration(id, &TraceEvent::NoResult(waited));
     }

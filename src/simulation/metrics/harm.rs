@@ -96,7 +96,7 @@ pub(crate) fn classify_harm(
     match job.outcome {
         Some(Outcome::Lost) => Some((HarmKind::Lost, reason)),
         Some(Outcome::Rejected) => Some((HarmKind::Rejected, reason)),
-        Some(Outcome::Abandoned) => Some((HarmKind::Failed, reason)),
+        Some(Outcome::Failed) => Some((HarmKind::Failed, reason)),
         Some(Outcome::Delivered) | None => {
             let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);
             let is_late = job.arrived + spent.total() > breakdown.due + late_after;

@@ -131,7 +131,7 @@ impl<'s> TimeSeriesRecorder<'s> {
         let outcome = match settlement.outcome {
             Some(Outcome::Delivered) => "delivered",
             Some(Outcome::Rejected) => "refused",
-            Some(Outcome::Abandoned) => "abandoned",
+            Some(Outcome::Failed) => "abandoned",
             Some(Outcome::Lost) => "lost",
             None => "in flight",
         };

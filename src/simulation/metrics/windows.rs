@@ -270,8 +270,8 @@ impl ScopedCollector {
                 Span::ZERO..Span::MAX
             }
             Some(Outcome::Lost) => age..Span::MAX,
-            Some(Outcome::Rejected | Outcome::Abandoned) if is_failed_by_outage => age..Span::MAX,
-            Some(Outcome::Rejected | Outcome::Abandoned) => return,
+            Some(Outcome::Rejected | Outcome::Failed) if is_failed_by_outage => age..Span::MAX,
+            Some(Outcome::Rejected | Outcome::Failed) => return,
             Some(Outcome::Delivered) | None => {
                 let duration =
                     (job.arrived + spent.total()).max(breakdown.due).since(breakdown.due);

@@ -285,8 +285,8 @@ impl CapacityObserver {
                 Counter::Unread
             }
             Some(Outcome::Lost) => Counter::Lost,
-            Some(Outcome::Rejected | Outcome::Abandoned) if is_incoming => Counter::CallerGaveUp,
-            Some(Outcome::Rejected | Outcome::Abandoned) => Counter::SendFailed,
+            Some(Outcome::Rejected | Outcome::Failed) if is_incoming => Counter::CallerGaveUp,
+            Some(Outcome::Rejected | Outcome::Failed) => Counter::SendFailed,
             Some(Outcome::Delivered) | None
                 if breakdown.spent.on(Cause::Down) >= MIN_NOTICEABLE_DELAY =>
             {
@@ -368,7 +368,7 @@ fn find_obstacle(
     deadline: Span,
 ) -> Option<Obstacle> {
     let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);
-    let has_failed = matches!(job.outcome, Some(Outcome::Rejected | Outcome::Abandoned));
+    let has_failed = matches!(job.outcome, Some(Outcome::Rejected | Outcome::Failed));
     // The deadline counts from `due`, the earliest time at which the fax was allowed to be sent.
     if !has_failed && job.arrived + spent.total() <= breakdown.due + deadline {
         return None;

@@ -37,7 +37,7 @@ macro_rules! coverage_points {
 coverage_points! {
     Accepted = "document accepted",
     Rejected = "document refused",
-    Abandoned = "document given up",
+    Failed = "document given up",
     Expired = "document expired",
     Internal = "document between terminals delivered",
     NotAnswered = "call not answered",
@@ -240,7 +240,7 @@ impl CoverageTracker {
 fn settlement_point(settlement: &Settlement) -> Option<CoveragePoint> {
     match settlement.outcome? {
         Outcome::Rejected => Some(CoveragePoint::Rejected),
-        Outcome::Abandoned => Some(CoveragePoint::Abandoned),
+        Outcome::Failed => Some(CoveragePoint::Failed),
         Outcome::Delivered if settlement.direction == Direction::Internal => {
             Some(CoveragePoint::Internal)
         }

@@ -205,7 +205,7 @@ impl Observer for TranscriptRecorder<'_> {
                 let outcome = match outcome {
                     Some(Outcome::Delivered) => "delivered",
                     Some(Outcome::Rejected) => "refused",
-                    Some(Outcome::Abandoned) => "abandoned",
+                    Some(Outcome::Failed) => "abandoned",
                     Some(Outcome::Lost) => "lost",
                     None => "in flight",
                 };

@@ -133,7 +133,7 @@ fn bulletin_board_posting_is_read_and_then_expires() {
     for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let log = log_jobs(BOARD, built_in.name, &[]);
         let outcomes = log.ended.iter().map(|&(_, outcome, _)| outcome).collect::<Vec<_>>();
-        let expected = [Outcome::Delivered, Outcome::Delivered, Outcome::Abandoned];
+        let expected = [Outcome::Delivered, Outcome::Delivered, Outcome::Failed];
         assert_eq!(outcomes, expected, "{}", built_in.name);
         // The unread job ends when the notice expires.
         assert_eq!(log.ended[2].2, seconds(610), "{}", built_in.name);
@@ -171,7 +171,7 @@ fn expired_fax_is_abandoned_at_its_deadline() {
         let [(_, outcome, at)] = log_jobs(EXPIRING, built_in.name, &[]).ended[..] else {
             panic!("{}: expected exactly one document", built_in.name)
         };
-        assert_eq!(outcome, Outcome::Abandoned, "{}", built_in.name);
+        assert_eq!(outcome, Outcome::Failed, "{}", built_in.name);
         assert!(at >= seconds(610) && at < seconds(611), "{}: {at:?}", built_in.name);
     }
 }
