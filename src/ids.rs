@@ -33,7 +33,7 @@ id! {
 id! {
     /// Identifies a client of a fax server: a PC or workstation (reference numerals 52 to 55 in the
     /// patent).
-    TerminalId
+    ClientId
 }
 id! {
     /// Identifies a remote fax machine, or a group of identical ones, on the PSTN (reference
@@ -99,7 +99,7 @@ pub enum Part {
     Balancer(u32),
     /// A client.
     #[serde(rename = "Client")]
-    Client(TerminalId),
+    Client(ClientId),
 }
 
 impl Part {

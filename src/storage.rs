@@ -26,8 +26,7 @@ pub(crate) enum SpaceLevel {
     None,
 }
 
-/// Identifies a document being received: its job, and the sending server (`None` if a terminal, a
-/// client PC, sends it).
+/// Identifies a document being received: its job, and the sending server (`None` if a client sends it).
 pub(crate) type IncomingKey = (JobId, Option<ServerId>);
 
 /// The space accounting of one server's disk.

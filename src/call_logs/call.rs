@@ -7,9 +7,9 @@ use crate::units::{Date, Span};
 /// servers).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Direction {
-    /// From a terminal (client PC) to a remote fax machine.
+    /// From a client to a remote fax machine.
     Outgoing,
-    /// From a remote fax machine to a terminal (client PC).
+    /// From a remote fax machine to a client.
     Incoming,
 }
 

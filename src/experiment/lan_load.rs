@@ -4,18 +4,18 @@
 use crate::scenario::{Arrivals, DocumentSpec, Route, Scenario, TrafficMix};
 use crate::units::Time;
 
-/// Returns, for each LAN, the document traffic between terminals and servers as a fraction of the
+/// Returns, for each LAN, the document traffic between clients and servers as a fraction of the
 /// LAN's capacity over a whole run. If the fraction is above 1, a backlog builds up.
 pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
     let end = Time::ZERO + scenario.length;
     let mut bits = vec![0.0; scenario.lans.len()];
-    // Adds a transfer between a terminal and its primary server to the LANs at both ends.
-    let mut add_transfer = |terminal: usize, bytes: f64| {
-        let terminal = &scenario.terminals[terminal];
-        let server = &scenario.servers[terminal.servers[0].index()];
-        let (terminal_lan, server_lan) = (terminal.lan.id(), server.lan.id());
-        bits[terminal_lan.index()] += 8.0 * bytes;
-        if server_lan != terminal_lan {
+    // Adds a transfer between a client and its primary server to the LANs at both ends.
+    let mut add_transfer = |client: usize, bytes: f64| {
+        let client = &scenario.clients[client];
+        let server = &scenario.servers[client.servers[0].index()];
+        let (client_lan, server_lan) = (client.lan.id(), server.lan.id());
+        bits[client_lan.index()] += 8.0 * bytes;
+        if server_lan != client_lan {
             bits[server_lan.index()] += 8.0 * bytes;
         }
     };
@@ -25,7 +25,7 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
                 for row in replay.rows.iter().filter(|row| row.at < end) {
                     let document = &scenario.documents[row.document];
                     add_transfer(
-                        row.terminal.index(),
+                        row.client.index(),
                         document_bytes(document, row.pages.map(f64::from)),
                     );
                 }
@@ -37,20 +37,20 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
             | Arrivals::Sources { mix, .. } => mix,
         };
         let bytes = traffic.expected_arrivals_until(scenario.load, end) * mean_bytes(scenario, mix);
-        // Each entry is a group of terminals and the fraction of `bytes` that the group transfers.
-        let terminal_groups: &[(&[_], f64)] = match &mix.route {
-            Route::ToFacsimile(terminals, _) | Route::ToTerminal(_, terminals) => {
-                &[(terminals, 1.0)]
+        // Each entry is a group of clients and the fraction of `bytes` that the group transfers.
+        let client_groups: &[(&[_], f64)] = match &mix.route {
+            Route::ToFacsimile(clients, _) | Route::ToClient(_, clients) => {
+                &[(clients, 1.0)]
             }
-            Route::BetweenTerminals(from, to) => &[(from, 1.0), (to, 1.0)],
-            // A terminal submits a broadcast only once, but `bytes` counts it once for each
+            Route::BetweenClients(from, to) => &[(from, 1.0), (to, 1.0)],
+            // A client submits a broadcast only once, but `bytes` counts it once for each
             // recipient, so divide by their number.
             Route::ToAll(_, from, to) => &[(from, 1.0 / to.len() as f64)],
         };
-        for &(terminals, fraction) in terminal_groups {
-            let per_terminal = bytes * fraction / terminals.len() as f64;
-            for &terminal in terminals {
-                add_transfer(terminal.index(), per_terminal);
+        for &(clients, fraction) in client_groups {
+            let per_client = bytes * fraction / clients.len() as f64;
+            for &client in clients {
+                add_transfer(client.index(), per_client);
             }
         }
     }
@@ -89,7 +89,7 @@ mod tests {
     use crate::scenario::{Overrides, parse};
 
     #[test]
-    fn document_loads_both_terminal_lan_and_server_lan() {
+    fn document_loads_both_client_lan_and_server_lan() {
         let text = "length = \"1 h\"\n[lans.desks]\nrate = \"1 Mbit/s\"\nefficiency = 0.5\n[lans.room]\nrate = \"10 Mbit/s\"\n\
                     [bridges.b]\njoins = [\"desks\", \"room\"]\n[servers.s]\nlan = \"room\"\n[terminals.pc]\n\
                     lan = \"desks\"\n[pages.p]\nraw = \"250 kB\"\nmh = \"9 kB\"\nmr = \"9 kB\"\nmmr = \"9 kB\"\n\
@@ -97,7 +97,7 @@ mod tests {
         let loaded =
             parse("lans.toml", text, &Overrides::default()).expect("the scenario is valid");
         // Each document has two pages of 250 kB, or 4 Mbit, so 900 documents an hour are 1 Mbit/s.
-        // The usable capacity is 0.5 Mbit/s on the terminal's LAN (index 0), and 9.2
+        // The usable capacity is 0.5 Mbit/s on the client's LAN (index 0), and 9.2
         // Mbit/s on the server's LAN (index 1).
         let loads = lan_loads(&loaded.scenario);
         assert!((loads[0] - 2.0).abs() < 0.01 && (loads[1] - 1.0 / 9.2).abs() < 0.01, "{loads:?}");

@@ -261,7 +261,7 @@ impl<'s> LiveServer<'s> {
                         return Ok(());
                     }
                     Node::Server(from) => self.mailbox.wait_for(from, message, entry.pages)?,
-                    Node::Terminal(_) | Node::Facsimile(_) => pages,
+                    Node::Client(_) | Node::Facsimile(_) => pages,
                 };
                 if let Some(job) = message.job().filter(|_| message.is_document()) {
                     for (page, file) in (0..).zip(&pages) {

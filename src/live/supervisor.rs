@@ -332,7 +332,7 @@ impl<'a> Supervisor<'a> {
     /// Returns the pages that a client or remote fax machine sends with the step's input.
     fn input_pages(&mut self, step: &Step<'_>) -> Pages {
         match *step.input {
-            Input::Received { from: Node::Terminal(_), message } if message.is_document() => {
+            Input::Received { from: Node::Client(_), message } if message.is_document() => {
                 let job = message.job().expect("a document message has a job");
                 // `step.kinds.1` has one entry for each page of the document.
                 let files = (0..step.kinds.1.len() as u32)

@@ -14,7 +14,7 @@ pub(crate) fn is_same_input(recorded: Input, revision: Option<u32>, simulated: I
 /// Some `Result` and `Acknowledged` messages of an older journal have a round number where the simulation
 /// has 0 or the reverse, and its clients do not mark resubmissions.
 fn is_older_form(mut journal_input: Input, simulated: Input) -> bool {
-    if let Input::Received { from: Node::Terminal(_), message: Message::Image { header, .. } } =
+    if let Input::Received { from: Node::Client(_), message: Message::Image { header, .. } } =
         &mut journal_input
     {
         header.mark_resubmission();

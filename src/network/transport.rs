@@ -1,4 +1,4 @@
-//! Models the TCP sessions between servers, and between terminals (client PCs) and servers.
+//! Models the TCP sessions between servers, and between clients and servers.
 //! Sessions are connected in advance, with one port per peer (paragraph \[0022\] of the patent).
 //!
 //! A session sends and delivers its messages in order, so a short message waits behind a long

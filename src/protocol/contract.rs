@@ -4,8 +4,7 @@
 //! A *node* is the protocol state machine of one server. A *driver* feeds inputs to nodes and
 //! carries out their outputs. The drivers are the simulator, the exhaustive search (a model
 //! checker) and the live server. A *job* is one fax, and a *round* is one numbered request to peers
-//! for help with a job. In a *handover*, a server transfers a job's document to a peer. A
-//! *terminal* is a client PC.
+//! for help with a job. In a *handover*, a server transfers a job's document to a peer.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -263,13 +262,13 @@ pub struct NodeView {
     pub promised: usize,
 }
 
-/// The servers and terminals for which a protocol creates its nodes.
+/// The servers and clients for which a protocol creates its nodes.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct ClusterLayout<'a> {
     /// The configuration of each server, in order.
     pub servers: &'a [ServerSetup],
-    /// The home server (the one that it normally uses) of each terminal, indexed by terminal. Empty
+    /// The home server (the one that it normally uses) of each client, indexed by client. Empty
     /// if unknown.
     pub homes: &'a [ServerId],
     /// The servers whose disks are in each failure domain, sorted.
@@ -281,7 +280,7 @@ pub struct ClusterLayout<'a> {
 }
 
 impl<'a> ClusterLayout<'a> {
-    /// Creates a layout from the server configurations and each terminal's home server.
+    /// Creates a layout from the server configurations and each client's home server.
     pub const fn new(servers: &'a [ServerSetup], homes: &'a [ServerId]) -> Self {
         Self { servers, homes, domains: &[], destination_lines: &[], reprioritising: &[] }
     }
@@ -308,7 +307,7 @@ pub struct Assumptions {
     /// last page unconfirmed. In addition, a document counts as stored only when complete, and
     /// servers keep journals (durable records of their jobs).
     pub sessions_tell: bool,
-    /// Clients track jobs by ID: a terminal keeps a document until it is accepted
+    /// Clients track jobs by ID: each keeps a document until it is accepted
     /// ([`Output::Accept`]), and ignores duplicate documents and results.
     ///
     /// [`Output::Accept`]: super::Output::Accept

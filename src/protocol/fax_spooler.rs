@@ -25,7 +25,7 @@ const CONFIG: SpoolerConfig = SpoolerConfig {
 
 /// Handles the faxes of one server on behalf of a custom protocol.
 ///
-/// The spooler accepts faxes from terminals (client PCs), fax machines and other servers. It
+/// The spooler accepts faxes from clients, fax machines and other servers. It
 /// encodes, dials, retries and notifies clients, and resumes after a crash. The protocol passes its
 /// inputs to [`step`](FaxSpooler::step) and implements only the cooperation between servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -36,7 +36,7 @@ pub struct FaxSpooler {
 }
 
 /// The server that permanently handed a fax over to this one, if any. For such a fax, this server
-/// notifies the terminal directly, rather than through the delegator.
+/// notifies the client directly, rather than through the delegator.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct Delegator(Option<ServerId>);
 

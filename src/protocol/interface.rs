@@ -18,7 +18,7 @@ use super::message::{
     CallResult, FreeCapacity, HandoverId, HandoverSide, Header, Message, Request,
 };
 use super::parts::{Part, Parts};
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::units::{Bytes, Span};
 
 /// The sender or destination of a message.
@@ -29,7 +29,7 @@ pub enum Node {
     Server(ServerId),
     /// A client PC or workstation (refs. 52 to 55).
     #[serde(rename = "Terminal")]
-    Terminal(TerminalId),
+    Client(ClientId),
     /// A remote fax machine on the PSTN (ref. 57).
     #[serde(rename = "Facsimile")]
     Facsimile(FacsimileId),
@@ -269,7 +269,7 @@ pub enum Input {
         #[serde(rename = "message")]
         message: Message,
     },
-    /// A fax machine is calling with a document for a terminal.
+    /// A fax machine is calling with a document for a client.
     #[serde(rename = "Ringing")]
     Ringing {
         /// The job assigned to the call.
@@ -277,7 +277,7 @@ pub enum Input {
         job: JobId,
         /// The recipient of the document.
         #[serde(rename = "terminal")]
-        terminal: TerminalId,
+        client: ClientId,
     },
     /// A page of an incoming call has arrived and is pending: it still has to be stored and
     /// confirmed.
@@ -316,10 +316,10 @@ pub enum Input {
     /// The image processor failed before it finished encoding or decoding this job's document.
     #[serde(rename = "CodingFailed")]
     CodingFailed(JobId),
-    /// The image of this job has been delivered to its terminal.
+    /// The image of this job has been delivered to its client.
     #[serde(rename = "Shown")]
     Shown(JobId),
-    /// The terminal has acknowledged the latest notification about this job: that a fax was
+    /// The client has acknowledged the latest notification about this job: that a fax was
     /// received for it (message **e**), or the result of its fax (message **m**).
     #[serde(rename = "Told")]
     Told(JobId),
@@ -489,7 +489,7 @@ pub enum Output {
     Await(Timer),
     /// Stop a timer.
     Disarm(Timer),
-    /// Encode the document for a fax machine, or decode it for a terminal (ref. 62).
+    /// Encode the document for a fax machine, or decode it for a client (ref. 62).
     Code(JobId),
     /// Call a fax machine and send the document (ref. 63).
     Dial {
@@ -520,9 +520,9 @@ pub enum Output {
     },
     /// Confirm the pending page to the fax machine (T.30 MCF).
     Confirm(JobId),
-    /// Notify the terminal that its document has been accepted. This reply ends the upload.
+    /// Notify the client that its document has been accepted. This reply ends the upload.
     Accept(JobId),
-    /// Notify the terminal that its document has been rejected. The terminal keeps the document and
+    /// Notify the client that its document has been rejected. The client keeps the document and
     /// resubmits it.
     Refuse(JobId),
     /// Abort the transfer of a document to a peer.
@@ -564,29 +564,29 @@ pub enum Output {
 }
 
 impl Output {
-    /// Returns an output that sends `message` to a terminal. Terminals are always on a LAN.
-    pub(crate) const fn notify(terminal: TerminalId, message: Message) -> Self {
-        Self::Send { to: Node::Terminal(terminal), message, way: Medium::Lan }
+    /// Returns an output that sends `message` to a client. Clients are always on a LAN.
+    pub(crate) const fn notify(client: ClientId, message: Message) -> Self {
+        Self::Send { to: Node::Client(client), message, way: Medium::Lan }
     }
 
-    /// Notifies a terminal of the result of its fax (message **m**).
+    /// Notifies a client of the result of its fax (message **m**).
     pub(crate) const fn notify_result(
-        terminal: TerminalId,
+        client: ClientId,
         job: JobId,
         result: CallResult,
     ) -> Self {
-        Self::notify(terminal, Message::Result { job, round: 0, result })
+        Self::notify(client, Message::Result { job, round: 0, result })
     }
 
-    /// Notifies a terminal that a fax has been received for it (message **e**).
-    pub(crate) const fn notify_received(terminal: TerminalId, job: JobId) -> Self {
-        Self::notify(terminal, Message::ImageReceived(job))
+    /// Notifies a client that a fax has been received for it (message **e**).
+    pub(crate) const fn notify_received(client: ClientId, job: JobId) -> Self {
+        Self::notify(client, Message::ImageReceived(job))
     }
 
-    /// Delivers a decoded image to its terminal.
-    pub(crate) const fn deliver_image(terminal: TerminalId, job: JobId) -> Self {
-        let (request, header) = (Request::Keep(terminal), Header::of_client(terminal));
-        Self::notify(terminal, Message::Image { job, request, header })
+    /// Delivers a decoded image to its client.
+    pub(crate) const fn deliver_image(client: ClientId, job: JobId) -> Self {
+        let (request, header) = (Request::Keep(client), Header::of_client(client));
+        Self::notify(client, Message::Image { job, request, header })
     }
 
     /// Returns what remains of this output if the server crashes before executing it, or `None` if

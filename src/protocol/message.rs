@@ -1,4 +1,4 @@
-//! The messages exchanged by servers, terminals (client PCs) and fax machines.
+//! The messages exchanged by servers, clients and fax machines.
 //!
 //! Each message type has a one-letter code, shown in bold, that identifies it in traces. The
 //! letters come from the patent unless noted otherwise, and "embodiment" and bracketed paragraph
@@ -17,7 +17,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::parts::{Part, Parts};
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::units::{Bytes, Span};
 
 /// Identifies a round of requests for help with one job, and the handover that results from it.
@@ -27,7 +27,7 @@ pub type HandoverId = u32;
 /// The ownership epoch of a job. Each takeover increments the latest term that the new owner knew.
 /// If several servers consider themselves the owner, the one with the highest term wins.
 ///
-/// Competing owners arise when a live server is presumed dead, or when the terminal has submitted
+/// Competing owners arise when a live server is presumed dead, or when the client has submitted
 /// the job to two servers. These rules resolve the conflict:
 ///
 /// - A server that learns of a higher term yields the job, and reports that term to the server from
@@ -114,8 +114,8 @@ impl JobOptions {
 pub struct Header {
     /// The client that ultimately receives the result or the image.
     #[serde(rename = "terminal")]
-    pub terminal: TerminalId,
-    /// The handover ID assigned by the sending server, or 0 if the sender is a terminal, unless it
+    pub client: ClientId,
+    /// The handover ID assigned by the sending server, or 0 if the sender is a client, unless it
     /// [marks a resubmission](super::Assumptions::clients_mark_resubmissions).
     #[serde(rename = "round")]
     pub round: HandoverId,
@@ -132,9 +132,9 @@ pub struct Header {
 
 impl Header {
     /// Returns the default header for a transfer between a server and a client or fax machine.
-    pub const fn of_client(terminal: TerminalId) -> Self {
+    pub const fn of_client(client: ClientId) -> Self {
         let (purpose, handling, term) = (HandoverPurpose::Help, JobOptions::PLAIN, Term::NONE);
-        Self { terminal, round: 0, purpose, handling, term }
+        Self { client, round: 0, purpose, handling, term }
     }
 
     /// Marks a client's document as one that some server has already received in full.
@@ -155,9 +155,9 @@ pub enum Request {
     /// Send the document to this fax machine.
     #[serde(rename = "Send")]
     Send(FacsimileId),
-    /// Store the document for this terminal.
+    /// Store the document for this client.
     #[serde(rename = "Keep")]
-    Keep(TerminalId),
+    Keep(ClientId),
 }
 
 /// The state that a server reports to its peers.
@@ -336,23 +336,23 @@ pub enum Message {
         #[serde(rename = "round")]
         round: HandoverId,
     },
-    /// **e**: notifies a terminal that a fax has been received for it.
+    /// **e**: notifies a client that a fax has been received for it.
     #[serde(rename = "ImageReceived")]
     ImageReceived(JobId),
-    /// **f**: a terminal asks its server for an image.
+    /// **f**: a client asks its server for an image.
     #[serde(rename = "ImageRequest")]
     ImageRequest(JobId),
-    /// **g**: the server forwards a terminal's image request to the helper that stores the image.
+    /// **g**: the server forwards a client's image request to the helper that stores the image.
     #[serde(rename = "ForwardedRequest")]
     ForwardedRequest {
         /// The document's job.
         #[serde(rename = "job")]
         job: JobId,
-        /// The requesting terminal.
+        /// The requesting client.
         #[serde(rename = "terminal")]
-        terminal: TerminalId,
+        client: ClientId,
     },
-    /// **h**: the helper has delivered the image to the terminal.
+    /// **h**: the helper has delivered the image to the client.
     #[serde(rename = "TransferComplete")]
     TransferComplete {
         /// The image's job.
@@ -369,7 +369,7 @@ pub enum Message {
         #[serde(rename = "job")]
         job: JobId,
         /// From a helper: the ID of the handover by which it got the job. From the job's owner:
-        /// always 0, whether the message goes to a terminal, a mirror or a helper.
+        /// always 0, whether the message goes to a client, a mirror or a helper.
         #[serde(rename = "round")]
         round: HandoverId,
         /// Success, or the reason for the failure.
@@ -522,14 +522,14 @@ pub enum Message {
     /// queue has restarted.
     #[serde(rename = "QueueRuns")]
     QueueRuns,
-    /// **S**: a terminal asks its server which faxes have been received for it.
+    /// **S**: a client asks its server which faxes have been received for it.
     ///
     /// The server answers with a [`Message::ImageReceived`] for each complete document that is not
     /// in transit, whether stored locally or at a helper. Searching is a service of the patent
     /// (\[0007\]), but the letter is not from the patent.
     #[serde(rename = "Search")]
-    Search(TerminalId),
-    /// **R**: one terminal notifies another that a circulated document (one that is passed from
+    Search(ClientId),
+    /// **R**: one client notifies another that a circulated document (one that is passed from
     /// user to user) has been read or sent.
     ///
     /// Capital letters denote client services that the patent describes (\[0007\]) but gives no

@@ -83,7 +83,7 @@ impl Rules {
 
     /// Returns what the policy assumes about its environment, and what it guarantees.
     ///
-    /// The patent does not consider interrupted sessions, terminals that keep unaccepted documents,
+    /// The patent does not consider interrupted sessions, clients that keep unaccepted documents,
     /// or duplicate jobs. So `sessions_tell` and `clients_know_jobs`, which cover these cases, are
     /// false for the two policies that the patent describes: `conventional` and `patent`.
     pub const fn assumptions(&self) -> Assumptions {

@@ -1,6 +1,6 @@
 //! The trace events of a run, which observers receive and from which reports are built.
 //!
-//! A job is one fax, and its document is the pages. A terminal is a client PC, and a facsimile is a
+//! A job is one fax, and its document is the pages. A facsimile is a
 //! remote fax machine. A helper is a peer that takes over a job from a server that lacks a
 //! resource, such as a line or disk space.
 //!
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::causes::Cause;
 use super::takeovers::TakeoverKind;
-use crate::ids::{FacsimileId, JobId, LanId, Part as FailingPart, ServerId, TerminalId, TrunkId};
+use crate::ids::{FacsimileId, JobId, LanId, Part as FailingPart, ServerId, ClientId, TrunkId};
 use crate::network::facsimile::Session;
 pub(crate) use crate::network::facsimile::V34Rate;
 use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};
@@ -21,11 +21,11 @@ use crate::units::{Span, Time};
 /// The direction of a fax.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Direction {
-    /// From a terminal to a facsimile.
+    /// From a client to a facsimile.
     Outgoing,
-    /// From a facsimile to a terminal.
+    /// From a facsimile to a client.
     Incoming,
-    /// From a terminal to a terminal.
+    /// From a client to a client.
     Internal,
 }
 
@@ -46,7 +46,7 @@ impl Direction {
 /// The true outcome of a job, regardless of what the servers believe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Outcome {
-    /// The document reached its destination: the facsimile or the terminal.
+    /// The document reached its destination: the facsimile or the client.
     Delivered,
     /// The servers never accepted the job, and the sender knows.
     Rejected,
@@ -103,7 +103,7 @@ pub enum TraceEvent {
     /// The client of a delivered or lost job has not been notified of the result. Holds how long
     /// the client has waited, or `Span::MAX` if it will never be notified.
     NoResult(Span),
-    /// A terminal has received an image. Holds the time since the terminal first requested it.
+    /// A client has received an image. Holds the time since the client first requested it.
     Shown(Span),
     /// A duplicate delivery or result report for the job.
     Doubled(JobId),
@@ -591,8 +591,8 @@ pub struct DialAttempt {
     pub direction: Direction,
     /// The index of the job's traffic source.
     pub flow: u32,
-    /// The job's terminal.
-    pub terminal: TerminalId,
+    /// The job's client.
+    pub client: ClientId,
     /// The one-based attempt number for this document.
     pub number: u32,
     /// The calling or called server.
@@ -646,8 +646,8 @@ pub struct FinishedCall {
     pub job: JobId,
     /// The job's direction.
     pub direction: Direction,
-    /// The job's terminal.
-    pub terminal: TerminalId,
+    /// The job's client.
+    pub client: ClientId,
     /// The facsimile.
     pub facsimile: FacsimileId,
     /// The document's page count.
@@ -695,8 +695,8 @@ pub struct Settlement {
     pub job: JobId,
     /// The job's direction.
     pub direction: Direction,
-    /// The job's terminal.
-    pub terminal: TerminalId,
+    /// The job's client.
+    pub client: ClientId,
     /// The server that serves the job's client.
     pub home: ServerId,
     /// The document's page count.

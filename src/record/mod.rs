@@ -1,7 +1,7 @@
 //! The results of runs and studies, as plain data. Does not depend on the code that produces or
 //! formats them.
 //!
-//! A job is one fax, and its document is the pages. A terminal is a client PC, and a facsimile is a
+//! A job is one fax, and its document is the pages. A facsimile is a
 //! remote fax machine. A part is a component that can fail. In a takeover, a server that lacks a
 //! part, such as a line, hands a job over to a peer. That server is the requester, and the peer is
 //! the helper.
@@ -67,11 +67,11 @@ pub struct Record {
     /// The start as an offset from Monday 00:00, if the scenario specifies a start or uses a call
     /// log.
     pub start: Option<Span>,
-    /// Jobs from terminals to facsimiles.
+    /// Jobs from clients to facsimiles.
     pub outgoing: JobCounts,
-    /// Jobs from facsimiles to terminals.
+    /// Jobs from facsimiles to clients.
     pub incoming: JobCounts,
-    /// Jobs from terminals to terminals.
+    /// Jobs from clients to clients.
     pub internal: JobCounts,
     /// Duplicates: deliveries and result reports beyond the first.
     pub doubled: u64,
@@ -115,7 +115,7 @@ pub struct Record {
     pub down_time: TimeStats,
     /// The time from a server's stop until a peer missed its heartbeats.
     pub detection_time: TimeStats,
-    /// The time from a terminal's first request for an image until it received the image.
+    /// The time from a client's first request for an image until it received the image.
     pub reading_time: TimeStats,
     /// The time from the request to the peers until the helper had the complete document.
     pub takeover_time: TimeStats,
@@ -270,18 +270,18 @@ impl std::ops::Add for JobCounts {
 }
 
 /// The number of jobs offered, and how many were delivered within a time limit. A document for a
-/// terminal counts as delivered once a server has stored all of it. It misses every limit if it
+/// client counts as delivered once a server has stored all of it. It misses every limit if it
 /// is lost before it is read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ServiceLevel {
     /// The time limit, measured from the earliest time at which a job may be sent.
     pub limit: Span,
-    /// Jobs from terminals to facsimiles.
+    /// Jobs from clients to facsimiles.
     pub outgoing: OnTimeCounts,
-    /// Jobs from facsimiles to terminals.
+    /// Jobs from facsimiles to clients.
     pub incoming: OnTimeCounts,
-    /// Jobs from terminals to terminals.
+    /// Jobs from clients to clients.
     pub internal: OnTimeCounts,
 }
 
@@ -307,11 +307,11 @@ impl std::ops::Add for OnTimeCounts {
 pub struct TimesByDirection {
     /// All jobs.
     pub all: TimeStats,
-    /// Jobs from terminals to facsimiles.
+    /// Jobs from clients to facsimiles.
     pub outgoing: TimeStats,
-    /// Jobs from facsimiles to terminals.
+    /// Jobs from facsimiles to clients.
     pub incoming: TimeStats,
-    /// Jobs from terminals to terminals.
+    /// Jobs from clients to clients.
     pub internal: TimeStats,
 }
 

@@ -116,7 +116,7 @@ pub(crate) struct NotableJob {
 /// The network's topology, by name.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct NetworkLayout {
-    /// For each LAN: its name, its servers, and its number of terminals (client PCs).
+    /// For each LAN: its name, its servers, and its number of clients.
     pub lans: Vec<(String, Vec<String>, usize)>,
     /// For each bridge: its name and the LANs that it joins.
     pub bridges: Vec<(String, Vec<String>)>,

@@ -155,8 +155,9 @@ pub(crate) struct JobRow<'a> {
     pub job: u32,
     /// `outgoing`, `incoming` or `internal`.
     pub direction: &'a str,
-    /// The name of the job's terminal (client PC).
-    pub terminal: &'a str,
+    /// The name of the job's client.
+    #[serde(rename = "terminal")]
+    pub client: &'a str,
     /// The job's home server, which deals with its client.
     pub server: &'a str,
     /// The number of pages in the document.
@@ -305,7 +306,7 @@ mod tests {
         let job = JobRow {
             job: 7,
             direction: "incoming",
-            terminal: "pc52",
+            client: "pc52",
             server: "server14",
             pages: 3,
             arrived_s: 1.5,

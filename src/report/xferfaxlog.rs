@@ -19,9 +19,9 @@ pub(crate) struct CallRecord<'a> {
     pub line: u32,
     /// The number of the job (the fax that the call carries).
     pub job: u32,
-    /// The terminal (client PC) that submitted an outgoing document, or to which an incoming one is
+    /// The client that submitted an outgoing document, or to which an incoming one is
     /// addressed.
-    pub terminal: &'a str,
+    pub client: &'a str,
     /// The facsimile that was dialled, or that called.
     pub facsimile: &'a str,
     /// The negotiated session parameters in HylaFAX's encoding, or 0 if none were negotiated.
@@ -60,7 +60,7 @@ impl<W: Write> LogWriter<W> {
         open_call: Option<u32>,
     ) -> Result<u32> {
         let &CallRecord {
-            date, sent, server, line, job, terminal, facsimile, params, pages, ..
+            date, sent, server, line, job, client, facsimile, params, pages, ..
         } = call;
         let &CallRecord { job_time, connection_time, reason, dcs, .. } = call;
         self.row_count += 1;
@@ -71,9 +71,9 @@ impl<W: Write> LogWriter<W> {
         // The next four fields are the job ID, job tag, sender and dialled number. A received fax
         // has its file name, no tag, the user `fax` and the local number instead.
         if sent {
-            write!(self.out, "{job}\t\"\"\t{terminal}\t\"{facsimile}\"")?;
+            write!(self.out, "{job}\t\"\"\t{client}\t\"{facsimile}\"")?;
         } else {
-            write!(self.out, "fax{job:09}.tif\t\"\"\tfax\t\"{terminal}\"")?;
+            write!(self.out, "fax{job:09}.tif\t\"\"\tfax\t\"{client}\"")?;
         }
         let (job_time, connection_time) =
             (format_duration(job_time), format_duration(connection_time));
@@ -81,7 +81,7 @@ impl<W: Write> LogWriter<W> {
         // unknown.
         let station_id = if dcs.is_empty() { "" } else { facsimile };
         write!(self.out, "\t\"{station_id}\"\t{params}\t{pages}\t{job_time}\t{connection_time}")?;
-        let owner = if sent { terminal } else { "" };
+        let owner = if sent { client } else { "" };
         writeln!(self.out, "\t\"{reason}\"\t\"\"\t\"\"\t\"\"\t\"{owner}\"\t\"{dcs}\"")?;
         Ok(id)
     }
@@ -111,7 +111,7 @@ mod tests {
             server: "server14",
             line: 2,
             job: 7,
-            terminal: "pc52",
+            client: "pc52",
             facsimile: "fax57",
             params: 2_211_880,
             pages: 3,

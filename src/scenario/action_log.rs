@@ -67,7 +67,7 @@ pub struct LogHeader {
     /// The policy that the servers follow. Ideal policies are not allowed; these have a single
     /// dispatcher that controls all servers and never fails.
     pub rules: systems::Rules,
-    /// Number of servers. Server N has one terminal (client PC), terminal N.
+    /// Number of servers. Server N has one client, with the same number.
     pub servers: u32,
     /// Lines per server.
     pub lines: u32,

@@ -66,7 +66,7 @@ pub(crate) use sections::server_behaviour::{CrashRecovery, ServerBehaviour};
 pub(crate) use sections::study::{Axis, Combine, Constraint, Study, unquote};
 pub use sections::topology::ServerSpec;
 pub(crate) use sections::topology::{
-    BridgeSpec, FacsimileSpec, LanSpec, RetryIntervals, TerminalSpec,
+    BridgeSpec, FacsimileSpec, LanSpec, RetryIntervals, ClientSpec,
 };
 pub use sections::traffic::Traffic;
 pub(crate) use sections::traffic::{

@@ -25,7 +25,7 @@ const KINDS: [EntityKind; 8] = [
     EntityKind::Queue,
     EntityKind::HuntGroup,
     EntityKind::Trunk,
-    EntityKind::Terminal,
+    EntityKind::Client,
     EntityKind::Facsimile,
 ];
 
@@ -228,7 +228,7 @@ fn spreads_calls_evenly(hunt_group: &Table) -> bool {
 fn is_distinct(kind: EntityKind, scenario: &Scenario) -> bool {
     match kind {
         // A log gives each fax its own client and remote machine.
-        EntityKind::Terminal | EntityKind::Facsimile => {
+        EntityKind::Client | EntityKind::Facsimile => {
             scenario.traffic.iter().any(|it| it.active && matches!(it.arrivals, Arrivals::Log(_)))
         }
         EntityKind::Server => {

@@ -204,7 +204,7 @@ impl<'s> Detection<'s> {
 
     fn find_unusable(&self, down: &[Part], failed_hops: &[Part]) -> Vec<(LanId, ServerId)> {
         let (scenario, paths) = (self.scenario, self.paths_avoiding(&self.avoided()));
-        let mut lans: Vec<_> = scenario.terminals.iter().map(|client| client.lan.id()).collect();
+        let mut lans: Vec<_> = scenario.clients.iter().map(|client| client.lan.id()).collect();
         lans.sort_unstable();
         lans.dedup();
         let mut unusable = Vec::new();
@@ -231,7 +231,7 @@ impl<'s> Detection<'s> {
         let paths = self.paths_avoiding(&self.avoided());
         for primary in (0..scenario.servers.len()).map(ServerId::from) {
             let clients =
-                scenario.terminals.iter().filter(|client| client.servers.contains(&primary));
+                scenario.clients.iter().filter(|client| client.servers.contains(&primary));
             for standby in scenario.standbys_for(primary) {
                 let [reach_primary, reach_standby] = [primary, standby].map(|server| {
                     let lan = scenario.servers[server.index()].lan.id();

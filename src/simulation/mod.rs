@@ -10,7 +10,7 @@
 //! queue through a `Context`. Work that spans subsystems or notifies the observer is a method of
 //! `Core`, the run with the type of its observer erased.
 //!
-//! A job is one fax, a terminal is a client PC, and a facsimile is a remote fax machine.
+//! A job is one fax, and a facsimile is a remote fax machine.
 //!
 //! The simulation owns the event queue and does no I/O. Work that an event triggers at the same
 //! instant is queued as `FollowUp`s and run in order, so that one node's step does not start in the
@@ -77,7 +77,7 @@ pub use observer::{
 
 use self::faxes::client_outages;
 use crate::engine::{Digest, DigestLevel, RandomStreams};
-use crate::ids::{FacsimileId, JobId, LanId, ServerId, TerminalId, TrunkId};
+use crate::ids::{FacsimileId, JobId, LanId, ServerId, ClientId, TrunkId};
 use crate::network::facsimile::{Coding, negotiate};
 use crate::network::lan::LanEvent;
 use crate::protocol::{ClusterLayout, Input, ServerSetup, Timer};
@@ -126,10 +126,10 @@ enum SimEvent {
     DiagnosisDone { server: ServerId, diagnosis: u32 },
     /// A server's timer expires.
     Timer { server: ServerId, timer: Timer },
-    /// A terminal requests the image of a received fax.
+    /// A client requests the image of a received fax.
     Read { job: JobId },
-    /// A terminal polls for received faxes.
-    Poll { terminal: TerminalId },
+    /// A client polls for received faxes.
+    Poll { client: ClientId },
     /// A facsimile redials.
     Redial { job: JobId },
     /// A facsimile's call reaches the site.
@@ -196,7 +196,7 @@ enum FollowUp {
     Congestion(LanId, bool),
     /// Disk space has become free on a server.
     SpaceFreed(ServerId),
-    /// A terminal submits a document again.
+    /// A client submits a document again.
     Resubmit(JobId),
     /// A restarted or resumed server has caught up with its journal (its durable log). The jobs
     /// that the journal may mention no longer need to be kept in memory.
@@ -446,8 +446,8 @@ impl Core<'_, '_> {
         self.schedule_facsimile_hours();
         self.telephony.start_background_calls(&mut self.context);
         self.faxes.start_traffic(&mut self.context);
-        for terminal in 0..scenario.terminals.len() {
-            schedule_poll(&mut self.context, terminal.into());
+        for client in 0..scenario.clients.len() {
+            schedule_poll(&mut self.context, client.into());
         }
         if scenario.warm_up > Span::ZERO {
             self.context.queue.push(Time::ZERO + scenario.warm_up, SimEvent::WarmUpOver);
@@ -549,7 +549,7 @@ impl Core<'_, '_> {
             }
             SimEvent::Timer { server, timer } => self.on_timer_elapsed(server, timer),
             SimEvent::Read { job } => self.request_image(job),
-            SimEvent::Poll { terminal } => self.poll_for_documents(terminal),
+            SimEvent::Poll { client } => self.poll_for_documents(client),
             SimEvent::Redial { job } => self.dial_from_facsimile(job),
             SimEvent::Ring { job } => self.ring_at_site(job),
             SimEvent::SendWindowOpens => self.on_send_window_open(),
@@ -800,7 +800,7 @@ pub(crate) fn negotiated_encoding(
 /// Builds the protocol nodes of all servers, and of the shared queue if the protocol has one.
 fn build_nodes(scenario: &Scenario, rules: &Rules, setups: &[ServerSetup]) -> Vec<DynNode> {
     let home_servers: Vec<_> =
-        scenario.terminals.iter().map(|terminal| terminal.servers[0]).collect();
+        scenario.clients.iter().map(|client| client.servers[0]).collect();
     let domains = scenario.disks_by_domain();
     let destination_lines: Vec<_> =
         scenario.facsimiles.iter().map(|facsimile| facsimile.lines).collect();

@@ -22,7 +22,7 @@ use super::detection::Detection;
 use super::reactions::Reactions;
 use super::server_choice::SeenState;
 use super::servers::site;
-use crate::ids::{LanId, Part, ServerId, TerminalId, TrunkId};
+use crate::ids::{LanId, Part, ServerId, ClientId, TrunkId};
 use crate::network::call_timing::ANSWER_TIMEOUT;
 use crate::network::facsimile::t30::longest_hold;
 use crate::network::lan::PathTable;
@@ -331,10 +331,10 @@ pub(super) fn directions_in_use(scenario: &Scenario) -> [bool; 3] {
     for (traffic, _) in active_traffic(scenario) {
         match (&traffic.arrivals, traffic.mix().map(|mix| &mix.route)) {
             (_, Some(Route::ToFacsimile(..))) => mark(Direction::Outgoing),
-            (_, Some(Route::ToTerminal(..))) => mark(Direction::Incoming),
-            (_, Some(Route::BetweenTerminals(..))) => mark(Direction::Internal),
+            (_, Some(Route::ToClient(..))) => mark(Direction::Incoming),
+            (_, Some(Route::BetweenClients(..))) => mark(Direction::Internal),
             (_, Some(Route::ToAll(_, _, to))) => to.iter().for_each(|to| match to {
-                Endpoint::Terminal(_) => mark(Direction::Internal),
+                Endpoint::Client(_) => mark(Direction::Internal),
                 Endpoint::Facsimile(_) => mark(Direction::Outgoing),
             }),
             (Arrivals::Log(replay), None) => {
@@ -357,7 +357,7 @@ fn for_each_demand<'s>(
     traffic: &'s Traffic,
     add: &mut dyn FnMut(Demand<'s>, f64),
 ) {
-    let client = |id: TerminalId| &scenario.terminals[id.index()];
+    let client = |id: ClientId| &scenario.clients[id.index()];
     let faulty: Vec<_> = scenario
         .active_faults()
         .map(|fault| fault.part)
@@ -384,7 +384,7 @@ fn for_each_demand<'s>(
     let incoming = |to| {
         let own = DialledNumber {
             servers: &client(to).number.servers,
-            balancer: scenario.balancer_of_terminal(to),
+            balancer: scenario.balancer_of_client(to),
             owner: scenario.number_of_client(to),
         };
         Demand::Incoming([&[own], &others[..]].concat())
@@ -392,7 +392,7 @@ fn for_each_demand<'s>(
     let share = |count: usize| 1.0 / count as f64;
     // Only a sender's LAN matters for a fax that goes to its recipient's server. Grouping the
     // senders avoids one step for each pair of clients.
-    let by_lan = |senders: &[TerminalId]| {
+    let by_lan = |senders: &[ClientId]| {
         let mut groups = CompactMap::new();
         for &sender in senders {
             groups.entry(like(sender)).or_insert((sender, 0.0)).1 += share(senders.len());
@@ -405,12 +405,12 @@ fn for_each_demand<'s>(
                 add(outgoing(sender), share(from.len()));
             }
         }
-        (_, Some(Route::ToTerminal(_, to))) => {
+        (_, Some(Route::ToClient(_, to))) => {
             for &recipient in to {
                 add(incoming(recipient), share(to.len()));
             }
         }
-        (_, Some(Route::BetweenTerminals(from, to))) => {
+        (_, Some(Route::BetweenClients(from, to))) => {
             for (sender, fraction) in by_lan(from) {
                 for &recipient in to {
                     add(internal(sender, recipient), fraction * share(to.len()));
@@ -424,7 +424,7 @@ fn for_each_demand<'s>(
                 match *recipient {
                     Endpoint::Facsimile(_) => remote_share += share(to.len()),
                     _ if *service == scenario::Service::Board => board_share += share(to.len()),
-                    Endpoint::Terminal(recipient) => {
+                    Endpoint::Client(recipient) => {
                         for &(sender, fraction) in &senders_by_lan {
                             add(internal(sender, recipient), fraction * share(to.len()));
                         }
@@ -439,8 +439,8 @@ fn for_each_demand<'s>(
         (Arrivals::Log(replay), None) => {
             for row in &replay.rows {
                 let demand = match row.direction {
-                    scenario::Direction::Outgoing => outgoing(row.terminal),
-                    scenario::Direction::Incoming => incoming(row.terminal),
+                    scenario::Direction::Outgoing => outgoing(row.client),
+                    scenario::Direction::Incoming => incoming(row.client),
                 };
                 add(demand, share(replay.rows.len()));
             }

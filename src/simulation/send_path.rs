@@ -1,5 +1,5 @@
 //! The normal path of an outgoing fax, in order: submission, encoding, dialling, delivery and
-//! result. The fax goes from a terminal (a client PC) through a server to a facsimile (a remote fax
+//! result. The fax goes from a client through a server to a facsimile (a remote fax
 //! machine).
 //!
 //! 1. `on_flow_arrival` creates the job, and `start_submission` ends in `Input::Received`.
@@ -35,9 +35,9 @@ use crate::record::events::{Annotation, CallFact};
 use crate::station;
 use crate::units::{Span, Time};
 
-/// Submission: a terminal uploads its document.
+/// Submission: a client uploads its document.
 impl Core<'_, '_> {
-    /// Schedules the expiry of job `id` and submits its document for the first time. A terminal
+    /// Schedules the expiry of job `id` and submits its document for the first time. A client
     /// that tracks jobs holds the document until a server accepts it. Any other releases it at
     /// once.
     pub(super) fn start_submission(&mut self, id: JobId) {
@@ -67,7 +67,7 @@ impl Core<'_, '_> {
             return;
         }
         let preferred_server =
-            self.context.scenario.terminals[self.faxes.get(id).submitted_for.index()].servers[0];
+            self.context.scenario.clients[self.faxes.get(id).submitted_for.index()].servers[0];
         let diverted_by = if server == preferred_server {
             None
         } else {
@@ -80,24 +80,24 @@ impl Core<'_, '_> {
         (job.home, job.attribution.server) = (server, server);
         job.attribution.affected_by = diverted_by.or(job.attribution.affected_by);
         let request = match job.direction {
-            Direction::Internal => Request::Keep(job.terminal),
+            Direction::Internal => Request::Keep(job.client),
             Direction::Outgoing | Direction::Incoming => Request::Send(job.facsimile),
         };
-        let (terminal, sender, options) = (job.terminal, job.sender, job.options);
+        let (client, sender, options) = (job.client, job.sender, job.options);
         let bytes = job.raw_size(&self.context.scenario.documents);
         if bytes > self.servers.max_document_size(&self.context, server) {
             self.faxes.set_failure_reason(id, FailureReason::TooLarge);
             self.settle_as_refused(id);
             return self.faxes.release_client_copy(id);
         }
-        let mut header = Header { handling: options, ..Header::of_client(terminal) };
+        let mut header = Header { handling: options, ..Header::of_client(client) };
         if self.context.assumptions.clients_mark_resubmissions && self.faxes.needs_resubmission(id)
         {
             header.mark_resubmission();
         }
         let message = Message::Image { job: id, request, header };
         self.send_document_over_lan(
-            Node::Terminal(sender),
+            Node::Client(sender),
             server,
             id,
             bytes,
@@ -105,13 +105,13 @@ impl Core<'_, '_> {
         );
     }
 
-    /// Handles a completed upload from a terminal. If clients do not track jobs by ID, the upload
+    /// Handles a completed upload from a client. If clients do not track jobs by ID, the upload
     /// also counts as the acceptance of the job.
     pub(super) fn on_submission_received(&mut self, server: ServerId, id: JobId) {
         self.faxes.record_complete_copy(self.context.now, server, id);
         self.dispatch_event(
             server,
-            // `None` means that the document came from a terminal rather than a peer.
+            // `None` means that the document came from a client rather than a peer.
             station::Event::TransferComplete { document: (id, None), is_encoded: false },
         );
         let client_keeps_document = self.context.clients_know_jobs();
@@ -130,7 +130,7 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Tells the terminal that `server` has accepted its document. Does nothing unless the terminal
+    /// Tells the client that `server` has accepted its document. Does nothing unless the client
     /// is waiting for that server to answer its upload.
     pub(super) fn accept_submission(&mut self, server: ServerId, id: JobId) {
         if self.faxes.get(id).submission() == SubmissionState::ReceivedBy(server) {
@@ -370,9 +370,9 @@ impl Core<'_, '_> {
         match call.kind {
             CallKind::Incoming => {
                 let job = call.job();
-                let (server, terminal) = (call.server, self.faxes.get(job).terminal);
+                let (server, client) = (call.server, self.faxes.get(job).client);
                 call.stage = CallStage::Ringing;
-                self.context.enqueue_input(server, Input::Ringing { job, terminal });
+                self.context.enqueue_input(server, Input::Ringing { job, client });
             }
             CallKind::Outgoing => {
                 let facsimile = self.faxes.get(call.job()).facsimile;
@@ -619,7 +619,7 @@ impl Core<'_, '_> {
         self.emit_if_counted(job.counted, TraceEvent::CallComplete { server, direction, pages });
     }
 
-    /// Handles the arrival of a send result (message **m** in the patent) at the terminal. A client
+    /// Handles the arrival of a send result (message **m** in the patent) at the client. A client
     /// that tracks jobs ignores a repeat of the same result, from any server.
     pub(super) fn on_result_reported(&mut self, id: JobId, result: CallResult) {
         let deduplicates = self.context.clients_know_jobs();

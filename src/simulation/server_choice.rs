@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use super::Core;
 use super::faxes::jobs::Job;
 use super::lans::sessions::server_id;
-use crate::ids::{JobId, LanId, Part, ServerId, TerminalId};
+use crate::ids::{JobId, LanId, Part, ServerId, ClientId};
 
 /// A server's state as a client sees it, from worst to best. A client that may leave its server
 /// does so for one in a better state.
@@ -21,11 +21,11 @@ pub(super) enum SeenState {
 #[derive(Clone, Copy)]
 pub(super) struct ServerChoice<'r, 's> {
     run: &'r Core<'s, 'r>,
-    client: TerminalId,
+    client: ClientId,
 }
 
 impl<'r, 's> ServerChoice<'r, 's> {
-    pub(super) const fn of(run: &'r Core<'s, 'r>, client: TerminalId) -> Self {
+    pub(super) const fn of(run: &'r Core<'s, 'r>, client: ClientId) -> Self {
         Self { run, client }
     }
 
@@ -34,7 +34,7 @@ impl<'r, 's> ServerChoice<'r, 's> {
     }
 
     fn lan(self) -> LanId {
-        self.run.context.scenario.terminals[self.client.index()].lan.id()
+        self.run.context.scenario.clients[self.client.index()].lan.id()
     }
 
     pub(super) fn reaches(self, server: ServerId) -> bool {
@@ -104,9 +104,9 @@ impl<'r, 's> ServerChoice<'r, 's> {
     /// Returns the first of the best servers in the list of `owner`. An ideal pool extends the list
     /// to all servers. A standby that has taken over counts in its primary's place.
     #[inline]
-    pub(super) fn listed_server(self, owner: TerminalId) -> ServerId {
+    pub(super) fn listed_server(self, owner: ClientId) -> ServerId {
         let (servers, context) = (&self.run.servers, &self.run.context);
-        let listed = &context.scenario.terminals[owner.index()].servers;
+        let listed = &context.scenario.clients[owner.index()].servers;
         let first = servers.acting_server(listed[0]);
         if self.state_of(first) == SeenState::Ready {
             return first;
@@ -128,7 +128,7 @@ impl<'r, 's> ServerChoice<'r, 's> {
         }
         let mut server = self.listed_server(job.submitted_for);
         if run.context.scenario.failover && self.state_of(server) != SeenState::Ready {
-            let own_server = run.context.scenario.terminals[job.submitted_for.index()].servers[0];
+            let own_server = run.context.scenario.clients[job.submitted_for.index()].servers[0];
             let mut peers = run.servers.peers_of(run.servers.acting_server(own_server));
             let best = peers.iter().map(|&peer| self.state_of(peer)).max();
             if best > Some(self.state_of(server)) {
@@ -162,7 +162,7 @@ impl<'r, 's> ServerChoice<'r, 's> {
     #[inline]
     pub(super) fn is_stranded(self, server: ServerId, id: JobId) -> bool {
         let (servers, context) = (&self.run.servers, &self.run.context);
-        let has_list = context.scenario.terminals[self.client.index()].servers.len() > 1;
+        let has_list = context.scenario.clients[self.client.index()].servers.len() > 1;
         let is_about_to_leave =
             (context.scenario.failover || has_list) && self.state_of(server) == SeenState::Ready;
         !(is_about_to_leave || servers[server].accepts_jobs() && self.reaches(server))
@@ -188,13 +188,13 @@ pub(super) fn retrieval_server(run: &Core<'_, '_>, id: JobId) -> ServerId {
     if !run.context.clients_know_jobs() {
         return job.home;
     }
-    let choice = ServerChoice::of(run, job.terminal);
+    let choice = ServerChoice::of(run, job.client);
     let notifier = job.notified_by.filter(|&server| {
         !run.context.assumptions.has_queue
             && run.servers[server].is_up()
             && (choice.state_of(server) != SeenState::Unavailable
                 || choice.is_known_down(server)
-                || !choice.reaches(choice.listed_server(job.terminal)))
+                || !choice.reaches(choice.listed_server(job.client)))
     });
     notifier.unwrap_or_else(|| choice.reading_server())
 }

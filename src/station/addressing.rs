@@ -2,7 +2,7 @@
 //! The simulator and the model checker track a fax by its job, so they would otherwise count one that
 //! went to the wrong place as delivered.
 
-use crate::ids::{FacsimileId, JobId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ClientId};
 use crate::protocol::{DiagnosisReason, Node, Output, Timer};
 
 /// A job's addresses, as far as the driver knows them.
@@ -12,7 +12,7 @@ pub(crate) enum JobAddresses {
     /// The job has ended, and is no longer in memory.
     Forgotten,
     /// The client that sends or receives the fax, and the remote fax machine if it is outbound.
-    Known(TerminalId, Option<FacsimileId>),
+    Known(ClientId, Option<FacsimileId>),
 }
 
 /// Describes what is wrong with the addresses in `output`, if anything.
@@ -25,7 +25,7 @@ pub(crate) fn find_wrong_address(
         Output::Send { to: Node::Facsimile(_), .. } => {
             return Some("a server sends a message to a remote fax machine");
         }
-        Output::Send { to: Node::Terminal(_), message, .. }
+        Output::Send { to: Node::Client(_), message, .. }
             if message.is_custom() || message.job().is_none() =>
         {
             return Some("a server sends a client a message that is meant for servers");
@@ -45,7 +45,7 @@ pub(crate) fn find_wrong_address(
     // The job of a custom message or timer is only a label.
     match (addresses_of(output.job().filter(|_| !output.is_custom())?), *output) {
         (JobAddresses::NeverExisted, _) => Some("a server names a job that does not exist"),
-        (JobAddresses::Known(client, _), Output::Send { to: Node::Terminal(to), .. })
+        (JobAddresses::Known(client, _), Output::Send { to: Node::Client(to), .. })
             if to != client =>
         {
             Some("a server sends a fax or its result to the wrong client")

@@ -57,7 +57,7 @@ impl<W: Environment> EventContext<'_, W> {
     pub(super) fn encode(&mut self, job: JobId, is_encoded: Option<bool>) {
         let DocumentInfo { image, is_shared, is_outgoing, .. } = self.env.document(job);
         // Only outgoing faxes share the work. An incoming image is decoded separately for each
-        // client terminal.
+        // client.
         let shares_encoding = is_shared && is_outgoing;
         if !self.env.imaging_works() {
             self.notify_node(Input::CodingFailed(job));

@@ -9,7 +9,7 @@
 //! | Module | Responsibility |
 //! |---|---|
 //! | `addressing` | Checking the servers, jobs, clients and numbers that a custom protocol names |
-//! | `documents` | Adding documents from terminals and peers to the [storage](Storage), and deleting them |
+//! | `documents` | Adding documents from clients and peers to the [storage](Storage), and deleting them |
 //! | `page` | Storing or relaying each [page](PageState) of an inbound call, and confirming it |
 //! | `diagnosis` | Checking the [status](diagnosis::ResourceStatus) of parts, and [reserving](Reservations) them for peers |
 //! | `encoding` | [Encoding](PendingEncodings) an image once for all jobs that share it |

@@ -5,7 +5,7 @@
 //! modem.
 
 use super::*;
-use crate::ids::{FacsimileId, TerminalId};
+use crate::ids::{FacsimileId, ClientId};
 use crate::protocol::{
     self, CallResult, ClusterLayout, DiagnosisReason, Header, Medium, Message, Node, Part, Parts,
     Request, RequestTopic, RetryPolicy, ServerSetup,
@@ -16,7 +16,7 @@ use crate::units::{Bytes, Span};
 const LOCAL: ServerId = ServerId(0);
 const PEER: ServerId = ServerId(1);
 const FAX: FacsimileId = FacsimileId(0);
-const TERMINAL: TerminalId = TerminalId(0);
+const CLIENT: ClientId = ClientId(0);
 const JOB: JobId = JobId(1);
 const OTHER_JOB: JobId = JobId(2);
 const PAGE_SIZE: Bytes = Bytes::new(40);
@@ -134,7 +134,7 @@ impl Fixture {
         self.handle(Event::Output(&output))
     }
 
-    /// Stores a one-page document of `job`, as if a terminal had sent it. The node is not notified.
+    /// Stores a one-page document of `job`, as if a client had sent it. The node is not notified.
     fn submit(&mut self, job: JobId) {
         self.handle(Event::ChunkReceived((job, None), PAGE_SIZE));
         self.handle(Event::TransferComplete { document: (job, None), is_encoded: false });
@@ -160,8 +160,8 @@ fn queued_input(input: Input) -> StationEffect<u32> {
 fn fax_is_stored_encoded_dialled_reported_and_deleted() {
     let mut fixture = Fixture::new();
     fixture.submit(JOB);
-    let (request, header) = (Request::Send(FAX), Header::of_client(TERMINAL));
-    let (from, message) = (Node::Terminal(TERMINAL), Message::Image { job: JOB, request, header });
+    let (request, header) = (Request::Send(FAX), Header::of_client(CLIENT));
+    let (from, message) = (Node::Client(CLIENT), Message::Image { job: JOB, request, header });
     assert_eq!(
         fixture.handle(Event::Input(&Input::Received { from, message })),
         [StationEffect::Encode(JOB)]
@@ -179,7 +179,7 @@ fn fax_is_stored_encoded_dialled_reported_and_deleted() {
         effects.contains(&StationEffect::Send { to: from, message, medium: Medium::Lan }),
         "{effects:?}"
     );
-    // Once the terminal has acknowledged the result, nothing of the fax remains.
+    // Once the client has acknowledged the result, nothing of the fax remains.
     fixture.handle(Event::Input(&Input::Told(JOB)));
     assert_eq!(fixture.station.state, Fixture::new().station.state);
 }

@@ -67,7 +67,7 @@ fn write_row(out: &mut dyn fmt::Write, row: &LogRow) -> fmt::Result {
         "LogRow {{ at: Time({}), direction: {direction}, terminal: TerminalId({}), facsimile: \
          FacsimileId({}), document: {}, pages: {pages} }}",
         row.at.as_nanos(),
-        row.terminal.0,
+        row.client.0,
         row.facsimile.0,
         row.document
     )
@@ -76,7 +76,7 @@ fn write_row(out: &mut dyn fmt::Write, row: &LogRow) -> fmt::Result {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{FacsimileId, TerminalId};
+    use crate::ids::{FacsimileId, ClientId};
     use crate::units::{Span, Time};
 
     #[test]
@@ -84,7 +84,7 @@ mod tests {
         let row = LogRow {
             at: Time::ZERO,
             direction: Direction::Outgoing,
-            terminal: TerminalId(1),
+            client: ClientId(1),
             facsimile: FacsimileId(2),
             document: 3,
             pages: Some(4),

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::registered::RegisteredProtocol;
 use super::{BUILT_IN_POLICIES, DispatcherAction, DynNode, Rules, SharedQueueSettings, entries};
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::{
     CallEnd, CallResult, ClusterLayout, DiagnosisReason, DiagnosisResult, FreeCapacity,
     HandoverSide, Header, Input, Message, Node, Outbox, Output, Part, Parts, Request, RetryPolicy,
@@ -17,7 +17,7 @@ use crate::protocol::{
 use crate::units::{Bytes, Span};
 
 const SERVER_COUNT: u32 = 3;
-const TERMINAL: TerminalId = TerminalId(0);
+const CLIENT: ClientId = ClientId(0);
 
 /// Records the actions of a dispatcher and discards other outputs. At every random choice it picks
 /// the last option.
@@ -47,7 +47,7 @@ fn create_nodes(rules: &Rules) -> Vec<DynNode> {
         retries: RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() },
     };
     let setups: Vec<ServerSetup> = (0..SERVER_COUNT).map(setup).collect();
-    // The only terminal has server 0 as its home server.
+    // The only client has server 0 as its home server.
     rules.nodes(&ClusterLayout::new(&setups, &[ServerId(0)]))
 }
 
@@ -64,18 +64,18 @@ fn any_node() -> impl Strategy<Value = ServerId> {
 fn any_message() -> impl Strategy<Value = Message> {
     let result = prop::sample::select(vec![CallResult::Sent, CallResult::Busy, CallResult::Broken]);
     let request =
-        prop::sample::select(vec![Request::Send(FacsimileId(0)), Request::Keep(TERMINAL)]);
+        prop::sample::select(vec![Request::Send(FacsimileId(0)), Request::Keep(CLIENT)]);
     let side = prop::sample::select(vec![HandoverSide::Giver, HandoverSide::Taker]);
     prop_oneof![
         4 => (any_job(), request, 0..4_u32).prop_map(|(job, request, round)| Message::Image {
             job,
             request,
-            header: Header { round, ..Header::of_client(TERMINAL) },
+            header: Header { round, ..Header::of_client(CLIENT) },
         }),
         1 => (any_job(), 0..4_u32)
             .prop_map(|(job, round)| Message::ReceptionComplete { job, round }),
         1 => any_job().prop_map(Message::ImageRequest),
-        1 => any_job().prop_map(|job| Message::ForwardedRequest { job, terminal: TERMINAL }),
+        1 => any_job().prop_map(|job| Message::ForwardedRequest { job, client: CLIENT }),
         3 => (any_job(), 0..4_u32, result)
             .prop_map(|(job, round, result)| Message::Result { job, round, result }),
         1 => (any_job(), 0..4_u32).prop_map(|(job, round)| Message::Acknowledged { job, round }),
@@ -85,7 +85,7 @@ fn any_message() -> impl Strategy<Value = Message> {
         3 => (0..3_u32, 0..4_u32, 0..9_u32)
             .prop_map(|(lines, taken, number)| Message::CanTake { lines, taken, number }),
         1 => Just(Message::QueueRuns),
-        1 => Just(Message::Search(TERMINAL)),
+        1 => Just(Message::Search(CLIENT)),
     ]
 }
 
@@ -115,13 +115,13 @@ fn any_timer() -> impl Strategy<Value = Timer> {
 }
 
 fn any_input() -> impl Strategy<Value = Input> {
-    let from = prop_oneof![Just(Node::Terminal(TERMINAL)), any_node().prop_map(Node::Server)];
+    let from = prop_oneof![Just(Node::Client(CLIENT)), any_node().prop_map(Node::Server)];
     let any_side = prop::sample::select(vec![HandoverSide::Giver, HandoverSide::Taker]);
     let subject =
         prop_oneof![Just(DiagnosisReason::Work), any_job().prop_map(DiagnosisReason::Job)];
     prop_oneof![
         8 => (from, any_message()).prop_map(|(from, message)| Input::Received { from, message }),
-        2 => any_job().prop_map(|job| Input::Ringing { job, terminal: TERMINAL }),
+        2 => any_job().prop_map(|job| Input::Ringing { job, client: CLIENT }),
         2 => (any_job(), any::<bool>()).prop_map(|(job, last)| Input::Page { job, last }),
         3 => (any_job(), any_call_end()).prop_map(|(job, end)| Input::CallEnded { job, end }),
         3 => (subject, any::<bool>(), 0..3_u32).prop_map(|(subject, fits, idle_lines)| {

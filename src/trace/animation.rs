@@ -144,13 +144,13 @@ impl<'s> AnimationRecorder<'s> {
             low_water: site.low_water.get(),
             name: site.name.into(),
         });
-        let terminals = scenario.terminals.iter().map(|it| (&*it.name, it.lan.id().index()));
+        let clients = scenario.clients.iter().map(|it| (&*it.name, it.lan.id().index()));
         let bridges = scenario.bridges.iter().map(|bridge| {
             (&*bridge.name, bridge.joins.iter().map(|lan| lan.id().index()).collect())
         });
         let network = Topology {
             servers: servers.collect(),
-            terminals: terminals.collect(),
+            clients: clients.collect(),
             facsimiles: scenario.facsimiles.iter().map(|it| &*it.name).collect(),
             lans: scenario.lans.iter().map(|it| &*it.name).collect(),
             bridges: bridges.collect(),
@@ -176,12 +176,12 @@ impl<'s> AnimationRecorder<'s> {
         }
     }
 
-    /// Returns the index of `node` on the map, which numbers servers, terminals and facsimiles
+    /// Returns the index of `node` on the map, which numbers servers, clients and facsimiles
     /// (remote fax machines) in one sequence.
     fn node_index(&self, node: Node) -> usize {
         match node {
             Node::Server(id) => id.index(),
-            Node::Terminal(id) => self.recording.network.terminal_node(id.index()),
+            Node::Client(id) => self.recording.network.client_node(id.index()),
             Node::Facsimile(id) => self.recording.network.facsimile_node(id.index()),
         }
     }

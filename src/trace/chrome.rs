@@ -1,4 +1,4 @@
-//! Exports a run in Chrome's trace event format, which Perfetto opens. Each node (server, terminal
+//! Exports a run in Chrome's trace event format, which Perfetto opens. Each node (server, client
 //! or remote fax machine) is a process with a track for outgoing messages. A server also has a
 //! track of calls for each telephone line, and spans for its failures.
 //!
@@ -56,7 +56,7 @@ struct EventWriter<'r, W> {
 const fn process_id(node: Node) -> u32 {
     match node {
         Node::Server(id) => 1 + id.0,
-        Node::Terminal(id) => 1_000_000 + id.0,
+        Node::Client(id) => 1_000_000 + id.0,
         Node::Facsimile(id) => 2_000_000 + id.0,
     }
 }
@@ -83,10 +83,10 @@ impl<W: Write> EventWriter<'_, W> {
         let scenario = self.scenario;
         let sites = scenario.sites();
         let servers = (0..sites.len()).map(|index| Node::Server(index.into()));
-        let terminals = (0..scenario.terminals.len()).map(|index| Node::Terminal(index.into()));
+        let clients = (0..scenario.clients.len()).map(|index| Node::Client(index.into()));
         let facsimiles = (0..scenario.facsimiles.len()).map(|index| Node::Facsimile(index.into()));
         let metadata_event = |kind: &str, pid: u32, tid: u32, label: &str| json!({ "ph": "M", "name": kind, "pid": pid, "tid": tid, "args": { "name": label } });
-        for node in servers.chain(terminals).chain(facsimiles) {
+        for node in servers.chain(clients).chain(facsimiles) {
             self.write_event(&metadata_event(
                 "process_name",
                 process_id(node),
@@ -160,7 +160,7 @@ impl<W: Write> EventWriter<'_, W> {
             "ts": micros(call.dialled), "dur": duration_micros, "name": format!("job {}", call.job.0),
             "args": {
                 "facsimile": self.scenario.facsimiles[call.facsimile.index()].name,
-                "terminal": self.scenario.terminals[call.terminal.index()].name,
+                "terminal": self.scenario.clients[call.client.index()].name,
                 "pages": call.pages,
                 "end": outcome,
             },

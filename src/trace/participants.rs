@@ -1,4 +1,4 @@
-//! Collects the participants of a sequence chart, which are the servers, terminals (client PCs) and
+//! Collects the participants of a sequence chart, which are the servers, clients and
 //! facsimiles (remote fax machines) that have a lifeline. Also checks whether the text form of the
 //! chart fits the available width.
 
@@ -13,13 +13,13 @@ pub(super) fn node_name(scenario: &Scenario, node: Node) -> &str {
     scenario.name_of(node)
 }
 
-/// Sort key for lifelines from left to right: the kind of node (0 for terminals, 1 for servers, 2
+/// Sort key for lifelines from left to right: the kind of node (0 for clients, 1 for servers, 2
 /// for facsimiles), then its index in the scenario.
 type ColumnKey = (u8, u32);
 
 const fn column_key(node: Node) -> ColumnKey {
     match node {
-        Node::Terminal(id) => (0, id.0),
+        Node::Client(id) => (0, id.0),
         Node::Server(id) => (1, id.0),
         Node::Facsimile(id) => (2, id.0),
     }
@@ -88,8 +88,8 @@ impl<'s> Participants<'s> {
     /// Returns the lifelines of the servers and clients on `lan`, from left to right.
     pub(super) fn columns_on(&self, lan: LanId) -> Vec<usize> {
         let mut nodes = Vec::new();
-        for (index, client) in self.scenario.terminals.iter().enumerate() {
-            nodes.push((Node::Terminal(index.into()), client.lan.id()));
+        for (index, client) in self.scenario.clients.iter().enumerate() {
+            nodes.push((Node::Client(index.into()), client.lan.id()));
         }
         for (index, server) in self.scenario.sites().iter().enumerate() {
             nodes.push((Node::Server(index.into()), server.lan.id()));
@@ -111,10 +111,10 @@ impl<'s> Participants<'s> {
 
 /// Returns the names of all nodes in `scenario`, in lifeline order.
 pub(super) fn names_in_column_order(scenario: &Scenario) -> impl Iterator<Item = String> {
-    let terminals = scenario.terminals.iter().map(|node| node.name.clone());
+    let clients = scenario.clients.iter().map(|node| node.name.clone());
     let servers = scenario.sites().into_iter().map(|node| node.name.clone());
     let facsimiles = scenario.facsimiles.iter().map(|node| node.name.clone());
-    terminals.chain(servers).chain(facsimiles)
+    clients.chain(servers).chain(facsimiles)
 }
 
 /// Returns the length in characters of the longest node name.
@@ -131,7 +131,7 @@ pub(super) fn roles(scenario: &Scenario, names: &[String]) -> Vec<&'static str> 
             if index < scenario.servers.len() { "fax server" } else { "shared queue" },
         );
     }
-    roles.extend(scenario.terminals.iter().map(|node| (&node.name, "client")));
+    roles.extend(scenario.clients.iter().map(|node| (&node.name, "client")));
     roles.extend(scenario.facsimiles.iter().map(|node| (&node.name, "remote fax machine")));
     names.iter().map(|name| roles.get(&name).copied().unwrap_or("not in the scenario")).collect()
 }

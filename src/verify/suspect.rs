@@ -237,7 +237,7 @@ impl Observer for SuspectFinder {
             (Criterion::SlowestResult, TraceEvent::Departure(departure)) => {
                 // Message `e` announces a received fax, and message `m` reports the result of a
                 // sent one.
-                let notifies_client = matches!(departure.to, Node::Terminal(_))
+                let notifies_client = matches!(departure.to, Node::Client(_))
                     && matches!(departure.message.letter(), 'e' | 'm');
                 if let Some(job) = departure.message.job().filter(|_| notifies_client)
                     && let Some(submitted_at) = self.timestamps.remove(&job)

@@ -92,7 +92,7 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
             server: &self.scenario.servers[call.server.index()].name,
             line: call.line + 1,
             job: call.job.0,
-            terminal: &self.scenario.terminals[call.terminal.index()].name,
+            client: &self.scenario.clients[call.client.index()].name,
             facsimile: &self.scenario.facsimiles[call.facsimile.index()].name,
             params: call.answered.map_or(0, |_| call.session.params_with(v34)),
             pages: self.pages,

@@ -65,7 +65,7 @@ pub(in crate::cli) fn job_row<'s>(
     let row = JobRow {
         job: settlement.job.0,
         direction: settlement.direction.name(),
-        terminal: &scenario.terminals[settlement.terminal.index()].name,
+        client: &scenario.clients[settlement.client.index()].name,
         server: &scenario.servers[settlement.home.index()].name,
         pages: settlement.pages,
         arrived_s: settlement.arrived.as_secs_f64(),

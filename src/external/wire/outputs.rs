@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde_json::Value as Json;
 
 use super::values::{DIAL_TIMER, EXPIRY_TIMER, Fax, NamedValue, Part, Purpose};
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::{
     self, CallResult, DiagnosisReason, Medium, Message, Node, Output, RequestTopic, Timer,
 };
@@ -330,13 +330,13 @@ impl NodeOutput {
             Self::RelayPage { job, confirm } => Output::Relay { job: job.id(), confirm },
             Self::ConfirmPage { job } => Output::Confirm(job.id()),
             Self::ReportResult { job, client, result } => {
-                Output::notify_result(TerminalId(client), job.id(), result.into())
+                Output::notify_result(ClientId(client), job.id(), result.into())
             }
             Self::NotifyReceived { job, client } => {
-                Output::notify_received(TerminalId(client), job.id())
+                Output::notify_received(ClientId(client), job.id())
             }
             Self::DeliverImage { job, client } => {
-                Output::deliver_image(TerminalId(client), job.id())
+                Output::deliver_image(ClientId(client), job.id())
             }
             Self::Delete { job } => Output::Discard(job.id()),
             Self::RecordExpired { job } => Output::Expired(job.id()),

@@ -6,7 +6,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
-use crate::ids::{FacsimileId, JobId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ClientId};
 use crate::protocol::{
     self, CustomValue, HandoverPurpose, Header, JobOptions, Message, Parts, Request,
 };
@@ -84,7 +84,7 @@ impl Fax {
     pub(super) const fn new(request: Request, header: Header) -> Self {
         let JobOptions { priority, deferred, expires } = header.handling;
         let (client, number) = match request {
-            Request::Send(number) => (header.terminal.0, Some(number.0)),
+            Request::Send(number) => (header.client.0, Some(number.0)),
             Request::Keep(recipient) => (recipient.0, None),
         };
         Self { client, number, priority, deferred, expires }
@@ -99,7 +99,7 @@ impl Fax {
         purpose: Purpose,
     ) -> Message {
         let Self { client, number, priority, deferred, expires } = self;
-        let client = TerminalId(client);
+        let client = ClientId(client);
         let request = number.map_or(Request::Keep(client), |it| Request::Send(FacsimileId(it)));
         let header = Header {
             round: transfer,

@@ -1,6 +1,6 @@
 //! Fits a scenario to the call log of a site (a real installation of fax servers), and writes it as
 //! a commented file that the user can edit. In that scenario, one `facsimiles` entry stands for
-//! many remote fax machines, and one `terminals` entry for all client PCs of a server.
+//! many remote fax machines, and one `clients` entry for all client PCs of a server.
 
 use std::iter;
 
@@ -101,7 +101,7 @@ impl SiteLog {
         names
     }
 
-    /// Writes each server, with its line count and retry settings, and a terminal for its clients.
+    /// Writes each server, with its line count and retry settings, and one entry for its clients.
     fn write_servers(&self, names: &[String], writer: &mut ScenarioWriter) {
         let retry_keys = [
             ("redial-after-busy", CallOutcome::Busy),
@@ -432,7 +432,7 @@ impl SiteLog {
     }
 }
 
-/// Returns the name of the terminal that represents the clients of `server`.
+/// Returns the name of the entry that represents the clients of `server`.
 pub(super) fn clients_name(server: &str) -> String {
     format!("clients-of-{server}")
 }

@@ -1,5 +1,5 @@
-//! Dispatches each message from a peer server or a terminal (a client PC) to its handler. The
-//! patent calls this "other-terminal information reception" (reference numeral 19).
+//! Dispatches each message from a peer server or a client to its handler. The
+//! patent calls this "other-client information reception" (reference numeral 19).
 //!
 //! In a *handover*, one server (`HandoverSide::Giver`) transfers a job's document to another
 //! (`HandoverSide::Taker`). The `side` of a message about a handover is the side that sent the
@@ -9,7 +9,7 @@ use super::job::HandoverLink;
 use super::lan_paths::PathMessage;
 use super::replication::NOT_VOUCHING;
 use super::{Mutant, RecordMessage, StepContext};
-use crate::ids::{ServerId, TerminalId};
+use crate::ids::{ServerId, ClientId};
 use crate::protocol::interface::{Node, Outbox};
 use crate::protocol::message::{HandoverPurpose, HandoverSide, Message};
 
@@ -17,7 +17,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Dispatches a completely received message.
     pub(super) fn receive(&mut self, from: Node, message: Message) {
         match (from, message) {
-            (Node::Terminal(terminal), _) => self.receive_from_terminal(terminal, message),
+            (Node::Client(client), _) => self.receive_from_client(client, message),
             (Node::Server(peer), _) => self.receive_from_peer(peer, message),
             // A remote fax machine's document arrives page by page through the fax modem, not as a
             // message.
@@ -25,11 +25,11 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    fn receive_from_terminal(&mut self, from: TerminalId, message: Message) {
+    fn receive_from_client(&mut self, from: ClientId, message: Message) {
         match message {
             Message::Image { job, .. } => self.on_submitted(job, message),
-            Message::ImageRequest(job) => self.on_terminal_request(from, job),
-            Message::Search(terminal) => self.on_terminal_poll(terminal),
+            Message::ImageRequest(job) => self.on_client_request(from, job),
+            Message::Search(client) => self.on_client_poll(client),
             _ => {}
         }
     }
@@ -105,7 +105,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 }
             }
             // `Wanted` from the receiver means that the handover is not complete yet, so keep
-            // waiting. The next three messages are exchanged only with terminals.
+            // waiting. The next three messages are exchanged only with clients.
             Message::Wanted { side: HandoverSide::Taker, .. }
             | Message::ImageReceived(_)
             | Message::ImageRequest(_)
@@ -114,7 +114,7 @@ impl<O: Outbox> StepContext<'_, O> {
             | Message::WorkWanted { .. }
             | Message::CanTake { .. }
             | Message::QueueRuns
-            // `Read` goes between terminals.
+            // `Read` goes between clients.
             | Message::Read(_) => {}
         }
     }

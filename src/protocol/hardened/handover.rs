@@ -1,7 +1,7 @@
 //! Hands documents over to helpers and handles their results. From the start of a handover until
 //! the helper confirms, refuses or dies, this server keeps the document but does not work on it.
 //!
-//! A job's *owner* deals with the client's PC, the *terminal*. A *helper* is a peer that processes
+//! A job's *owner* deals with its client. A *helper* is a peer that processes
 //! a job for this server. If this server is
 //! itself a helper, it works for its *delegator*. An *inquiry* is one round of asking the peers for
 //! offers of help. An outbound fax is *in doubt* if it may or may not have been sent. Bold letters
@@ -112,7 +112,7 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn on_handover_failed(&mut self, id: JobId) {
         let pending = self.job(id).and_then(|job| job.pending_handover());
         if pending.is_some_and(|handover| handover.purpose == HandoverPurpose::Adopt) {
-            // The helper may have delivered the image to the terminal.
+            // The helper may have delivered the image to the client.
             self.mark_retrieval_unconfirmed(id);
         }
         let Some(job) = self.job(id) else { return };
@@ -292,7 +292,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         if job.helper_link() == Some(link) || answers_claim {
             if job.is_awaiting_acceptance() {
-                // The same terminal had also submitted the job to the peer.
+                // The same client had also submitted the job to the peer.
                 job.accepted = true;
                 self.out.put(Output::Accept(id));
             }
@@ -306,7 +306,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles a helper's report that the terminal has retrieved the image (**h**). This ends the
+    /// Handles a helper's report that the client has retrieved the image (**h**). This ends the
     /// job here and at the delegator, if any.
     pub(super) fn on_retrieved_from_helper(&mut self, id: JobId, link: HandoverLink) {
         self.send(link.peer, Message::Acknowledged { job: id, round: link.round });
@@ -335,7 +335,7 @@ impl<O: Outbox> StepContext<'_, O> {
             return self.send(link.peer, Message::TransferComplete { job: id, round: link.round });
         }
         if is_awaiting_acceptance {
-            // The terminal that submitted the document can delete its copy.
+            // The client that submitted the document can delete its copy.
             self.out.put(Output::Accept(id));
         }
         self.finish_job(id);

@@ -4,7 +4,7 @@
 //! are ignored.
 //!
 //! With one copy, the receiver is a *helper*, which processes the job for the sender (its
-//! *delegator*). The job's *owner* deals with the client's PC, the *terminal*. A *claim* asks which
+//! *delegator*). The job's *owner* deals with its client. A *claim* asks which
 //! peer is processing a job. Bold letters such as **v** name messages.
 
 use super::job::{
@@ -210,7 +210,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// image.
     fn pass_ownership(&mut self, id: JobId, link: HandoverLink) {
         let Some(job) = self.job(id) else { return };
-        let terminal = job.terminal;
+        let client = job.client;
         // The transfer is over, so there is nothing to withdraw.
         let is_requested = match &mut job.task {
             Task::Send(outbound) => {
@@ -227,7 +227,7 @@ impl<O: Outbox> StepContext<'_, O> {
         };
         self.appoint(id, link.peer, false);
         if is_requested {
-            self.send(link.peer, Message::ForwardedRequest { job: id, terminal });
+            self.send(link.peer, Message::ForwardedRequest { job: id, client });
         }
     }
 

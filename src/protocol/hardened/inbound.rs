@@ -1,8 +1,8 @@
 //! Handles inbound faxes: stores them page by page, relays them to a helper, keeps the confirmed
-//! pages of a dropped call, and delivers them to the terminal on request. This is part of the
+//! pages of a dropped call, and delivers them to the client on request. This is part of the
 //! patent's main control (reference numeral 59).
 //!
-//! A *terminal* is a client PC, and a job's *owner* is the server that deals with it. A *helper* is
+//! A job's *owner* is the server that deals with it. A *helper* is
 //! a peer that stores or decodes a fax for this server.
 //! A *diagnosis* is a check of this server's parts, here its disk. An *inquiry* is one
 //! round of asking the peers for help. Bold letters such as **e** name messages.
@@ -12,7 +12,7 @@ use super::job::{
     Task,
 };
 use super::{Mutant, StepContext};
-use crate::ids::{JobId, TerminalId};
+use crate::ids::{JobId, ClientId};
 use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output};
 use crate::protocol::message::{HandoverPurpose, HandoverSide, JobOptions, Message};
 use crate::protocol::parts::Part;
@@ -24,7 +24,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Handles an inbound call, which brings a new document or the rest of one whose call dropped.
-    pub(super) fn on_ringing(&mut self, id: JobId, terminal: TerminalId) {
+    pub(super) fn on_ringing(&mut self, id: JobId, client: ClientId) {
         if self.server.draining || self.job(id).is_none() && self.server.stores_copy(id) {
             return self.out.put(Output::HangUp(id));
         }
@@ -37,7 +37,7 @@ impl<O: Outbox> StepContext<'_, O> {
             Some(_) => return self.out.put(Output::HangUp(id)),
             None => {
                 let mut job =
-                    Job::inbound(id, terminal, JobOptions::PLAIN, ReceptionState::InProgress);
+                    Job::inbound(id, client, JobOptions::PLAIN, ReceptionState::InProgress);
                 job.is_owner = true;
                 job.term = job.term.after(self.server.setup.id);
                 job.accepted = false;
@@ -106,9 +106,9 @@ impl<O: Outbox> StepContext<'_, O> {
             && self.inbound(id).is_some_and(|inbound| !inbound.stored)
     }
 
-    /// Records that the terminal may or may not have the image of this inbound fax, unless a
+    /// Records that the client may or may not have the image of this inbound fax, unless a
     /// retrieval is already under way or done. Another server may have delivered the image, or the
-    /// terminal may not know which server to ask.
+    /// client may not know which server to ask.
     pub(super) fn mark_retrieval_unconfirmed(&mut self, id: JobId) {
         if let Some(inbound) = self.inbound(id)
             && inbound.retrieval == RetrievalState::NotRequested
@@ -284,8 +284,8 @@ impl<O: Outbox> StepContext<'_, O> {
         self.discard_job(id);
     }
 
-    /// Notifies the terminal (**e**) of a complete document that is not moving, or delivers the
-    /// image if the terminal has requested it.
+    /// Notifies the client (**e**) of a complete document that is not moving, or delivers the
+    /// image if the client has requested it.
     pub(super) fn notify_or_deliver(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         let is_stable =
@@ -294,32 +294,32 @@ impl<O: Outbox> StepContext<'_, O> {
             Some(InboundState { retrieval: RetrievalState::Requested, .. }) if is_stable => {
                 self.resume_retrieval(id);
             }
-            Some(InboundState { notified: false, .. }) => self.notify_terminal(id),
+            Some(InboundState { notified: false, .. }) => self.notify_client(id),
             _ => {}
         }
     }
 
-    /// Notifies the terminal (**e**) if the document is ready. Repeats an earlier notification
-    /// unless the image is already being prepared, on its way or delivered. A terminal that has the
+    /// Notifies the client (**e**) if the document is ready. Repeats an earlier notification
+    /// unless the image is already being prepared, on its way or delivered. A client that has the
     /// image says so in its reply.
-    pub(super) fn notify_terminal(&mut self, id: JobId) {
+    pub(super) fn notify_client(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let (is_ready, terminal) = (job.is_ready_for_retrieval(), job.terminal);
+        let (is_ready, client) = (job.is_ready_for_retrieval(), job.client);
         let Some(inbound) = job.as_inbound() else { return };
         let is_undelivered = matches!(
             inbound.retrieval,
             RetrievalState::NotRequested | RetrievalState::Requested | RetrievalState::Unconfirmed
         );
         if is_ready && (!inbound.notified || is_undelivered) {
-            self.out.put(Output::notify_received(terminal, id));
+            self.out.put(Output::notify_received(client, id));
         }
     }
 
-    /// Answers a terminal's poll (**S**) with a notification (**e**) for each of its documents.
+    /// Answers a client's poll (**S**) with a notification (**e**) for each of its documents.
     /// Omits suspended jobs, whose owner is still uncertain after a restart.
-    pub(super) fn on_terminal_poll(&mut self, terminal: TerminalId) {
+    pub(super) fn on_client_poll(&mut self, client: ClientId) {
         let is_available = |job: &&Job| {
-            job.terminal == terminal
+            job.client == client
                 && job.is_ready_for_retrieval()
                 && !job.suspended
                 && !job.is_ended()
@@ -327,24 +327,24 @@ impl<O: Outbox> StepContext<'_, O> {
         let available_ids: Vec<_> =
             self.server.jobs.iter().filter(is_available).map(|job| job.id).collect();
         for id in available_ids {
-            self.out.put(Output::notify_received(terminal, id));
+            self.out.put(Output::notify_received(client, id));
         }
     }
 
-    /// Handles a terminal's request for its image (**f**). Also forwards the request to all live
+    /// Handles a client's request for its image (**f**). Also forwards the request to all live
     /// peers (**g**) if another server may own the job now. That is the case if the job is unknown
     /// here, is suspended, or has its only copy at a dead peer.
-    pub(super) fn on_terminal_request(&mut self, terminal: TerminalId, id: JobId) {
+    pub(super) fn on_client_request(&mut self, client: ClientId, id: JobId) {
         self.handle_image_request(id);
         if !self.job(id).is_none_or(|job| job.suspended) && !self.is_only_at_dead_peer(id) {
             return;
         }
         for peer in self.live_peers().collect::<Peers>() {
-            self.send(peer, Message::ForwardedRequest { job: id, terminal });
+            self.send(peer, Message::ForwardedRequest { job: id, client });
         }
     }
 
-    /// Handles a request for an image, from the terminal (**f**) or forwarded by its server
+    /// Handles a request for an image, from the client (**f**) or forwarded by its server
     /// (**g**). The request waits while the document is in transit or its owner is uncertain.
     pub(super) fn handle_image_request(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
@@ -365,16 +365,16 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Decodes the image for the terminal, or forwards the request to the helper that has it
+    /// Decodes the image for the client, or forwards the request to the helper that has it
     /// (**g**).
     fn deliver_image(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let terminal = job.terminal;
+        let client = job.client;
         let Some(inbound) = job.as_inbound() else { return };
         match inbound.location {
             DocumentLocation::AtHelper(link) => {
                 inbound.retrieval = RetrievalState::Sent;
-                self.send(link.peer, Message::ForwardedRequest { job: id, terminal });
+                self.send(link.peer, Message::ForwardedRequest { job: id, client });
             }
             DocumentLocation::Local
                 if matches!(
@@ -388,7 +388,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Decodes the image for its terminal.
+    /// Decodes the image for its client.
     fn decode(&mut self, id: JobId) {
         self.cancel_inquiry(id);
         if let Some(job) = self.job(id) {
@@ -413,10 +413,10 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Sends the decoded image directly to the terminal.
+    /// Sends the decoded image directly to the client.
     pub(super) fn on_decoded(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let terminal = job.terminal;
+        let client = job.client;
         let Some(inbound) = job.as_inbound().filter(|it| it.retrieval == RetrievalState::Decoding)
         else {
             return;
@@ -426,7 +426,7 @@ impl<O: Outbox> StepContext<'_, O> {
             // The document has moved, so the helper delivers the image.
             return;
         }
-        self.out.put(Output::deliver_image(terminal, id));
+        self.out.put(Output::deliver_image(client, id));
     }
 
     /// Handles a failure of image processing during decoding. A peer may take over the work
@@ -452,7 +452,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles the image's arrival at the terminal, even if it had been presumed lost.
+    /// Handles the image's arrival at the client, even if it had been presumed lost.
     pub(super) fn on_image_retrieved(&mut self, id: JobId) {
         if self.server.stores_copy(id) {
             self.close_replicated(id);
@@ -462,7 +462,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    /// Handles the expiry of an inbound document. If the terminal may be retrieving the document,
+    /// Handles the expiry of an inbound document. If the client may be retrieving the document,
     /// keeps it until it is known whether the retrieval succeeded.
     pub(super) fn on_inbound_expired(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
@@ -473,8 +473,8 @@ impl<O: Outbox> StepContext<'_, O> {
             RetrievalState::NotRequested
             | RetrievalState::Requested
             | RetrievalState::WaitingForImaging => true,
-            // The terminal may have the image. The first call of this function only notifies the
-            // terminal to find out, and a later call ends the job.
+            // The client may have the image. The first call of this function only notifies the
+            // client to find out, and a later call ends the job.
             RetrievalState::Unconfirmed => was_already_expired,
             RetrievalState::Decoding | RetrievalState::Sent | RetrievalState::Done => false,
         };
@@ -485,9 +485,9 @@ impl<O: Outbox> StepContext<'_, O> {
             self.out.put(Output::Expired(id));
             self.withdraw_and_complete(id);
         } else {
-            // Notify the terminal to find out whether it has the image. If it has, it says so.
+            // Notify the client to find out whether it has the image. If it has, it says so.
             // Otherwise it just acknowledges the notification.
-            self.notify_terminal(id);
+            self.notify_client(id);
         }
     }
 

@@ -1,7 +1,6 @@
 //! The state of a job (one fax): where its document is and what the job is waiting for. The
 //! transitions are in the sibling modules, and [`Job`] describes the roles of owner and helper.
-//!
-//! A *terminal* is a client PC. An *inquiry* is one round of asking the peers for help, and a
+//! An *inquiry* is one round of asking the peers for help, and a
 //! *diagnosis* is a server's check of its own parts, such as its disk and lines. In a *handover*, a
 //! server transfers a document to a peer. A server that has taken over a dead server's job *claims*
 //! it: it asks which peer is processing the job. Bold letters such as **d** name messages.
@@ -9,7 +8,7 @@
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::interface::Medium;
 use crate::protocol::job_table::{JobEntry, first_violation};
 use crate::protocol::message::{
@@ -47,14 +46,14 @@ pub(super) struct HandoverLink {
 /// - An inquiry outlasts the choice of a helper only during encoding and the handover.
 /// - Only the owner receives a document by a call. After a dropped call, the stored pages wait and
 ///   the job is otherwise inactive.
-/// - A terminal retrieves only complete documents.
+/// - A client retrieves only complete documents.
 /// - An ended job has no inquiry.
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct Job {
     pub(super) id: JobId,
     /// The client that the job belongs to, whichever server processes it.
-    pub(super) terminal: TerminalId,
+    pub(super) client: ClientId,
     #[serde(rename = "handling")]
     pub(super) options: JobOptions,
     /// The job expired during an operation that has to finish before the job can time out.
@@ -184,7 +183,7 @@ pub(super) enum SendPhase {
     Ended(CallResult),
 }
 
-/// State of a fax received for a terminal.
+/// State of a fax received for a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct InboundState {
     pub(super) reception: ReceptionState,
@@ -195,7 +194,7 @@ pub(super) struct InboundState {
     pub(super) relayed: bool,
     #[serde(rename = "place")]
     pub(super) location: DocumentLocation,
-    /// The terminal has acknowledged the notification (**e**).
+    /// The client has acknowledged the notification (**e**).
     #[serde(rename = "told")]
     pub(super) notified: bool,
     #[serde(rename = "showing")]
@@ -246,7 +245,7 @@ pub(super) enum DocumentLocation {
     AtHelper(HandoverLink),
 }
 
-/// Progress of the terminal's retrieval of an inbound document.
+/// Progress of the client's retrieval of an inbound document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) enum RetrievalState {
     #[serde(rename = "NotAsked")]
@@ -258,13 +257,13 @@ pub(super) enum RetrievalState {
     Decoding,
     /// Image processing has failed, and no peer offered help.
     WaitingForImaging,
-    /// In transit to the terminal.
+    /// In transit to the client.
     Sent,
-    /// The image may have reached the terminal, but nothing has confirmed that. It can be requested
-    /// again. A terminal that has the image reports so when it is notified (**e**) again.
+    /// The image may have reached the client, but nothing has confirmed that. It can be requested
+    /// again. A client that has the image reports so when it is notified (**e**) again.
     #[serde(rename = "Unsure")]
     Unconfirmed,
-    /// The terminal has the image. A helper reports this to its delegator (**h**).
+    /// The client has the image. A helper reports this to its delegator (**h**).
     Done,
 }
 
@@ -365,10 +364,10 @@ impl JobEntry for Job {
 }
 
 impl Job {
-    fn new(id: JobId, terminal: TerminalId, options: JobOptions, task: Task) -> Self {
+    fn new(id: JobId, client: ClientId, options: JobOptions, task: Task) -> Self {
         Self {
             id,
-            terminal,
+            client,
             options,
             expired: false,
             is_owner: false,
@@ -388,7 +387,7 @@ impl Job {
 
     pub(super) fn outbound(
         id: JobId,
-        terminal: TerminalId,
+        client: ClientId,
         options: JobOptions,
         (to, encoded): (FacsimileId, bool),
         phase: SendPhase,
@@ -410,12 +409,12 @@ impl Job {
             pending_retry: None,
             handed_over_by: None,
         };
-        Self::new(id, terminal, options, Task::Send(outbound))
+        Self::new(id, client, options, Task::Send(outbound))
     }
 
     pub(super) fn inbound(
         id: JobId,
-        terminal: TerminalId,
+        client: ClientId,
         options: JobOptions,
         reception: ReceptionState,
     ) -> Self {
@@ -428,18 +427,18 @@ impl Job {
             notified: false,
             retrieval: RetrievalState::NotRequested,
         };
-        Self::new(id, terminal, options, Task::Receive(inbound))
+        Self::new(id, client, options, Task::Receive(inbound))
     }
 
     /// Creates the receiver's job from a message that carries a document. An outbound job starts in
     /// `phase`. Returns `None` for any other message.
     pub(super) fn from_message(message: Message, phase: SendPhase) -> Option<Self> {
         let (id, request, encoded, header) = message.as_document()?;
-        let Header { terminal, handling, term, .. } = header;
+        let Header { client, handling, term, .. } = header;
         let mut job = match request {
-            Request::Send(to) => Self::outbound(id, terminal, handling, (to, encoded), phase),
-            Request::Keep(terminal) => {
-                Self::inbound(id, terminal, handling, ReceptionState::Complete)
+            Request::Send(to) => Self::outbound(id, client, handling, (to, encoded), phase),
+            Request::Keep(client) => {
+                Self::inbound(id, client, handling, ReceptionState::Complete)
             }
         };
         if let Some(outbound) = job.as_outbound() {
@@ -494,7 +493,7 @@ impl Job {
         )
     }
 
-    /// Returns whether a terminal has submitted the job here and is still waiting for the
+    /// Returns whether a client has submitted the job here and is still waiting for the
     /// acceptance.
     pub(super) const fn is_awaiting_acceptance(&self) -> bool {
         self.is_owner && !self.accepted && self.is_complete()
@@ -588,17 +587,17 @@ impl Job {
         purpose: HandoverPurpose,
         carries_doubt: bool,
     ) -> Message {
-        let Self { id, terminal, options: handling, mut term, .. } = *self;
+        let Self { id, client, options: handling, mut term, .. } = *self;
         // With two copies, the record carries the doubt.
         if carries_doubt && self.is_in_doubt() {
             term.number |= IN_DOUBT_FLAG;
         }
-        let header = Header { terminal, round, purpose, handling, term };
+        let header = Header { client, round, purpose, handling, term };
         match &self.task {
             Task::Send(outbound) => {
                 Message::document(id, Request::Send(outbound.to), outbound.encoded, header)
             }
-            Task::Receive(_) => Message::document(id, Request::Keep(terminal), false, header),
+            Task::Receive(_) => Message::document(id, Request::Keep(client), false, header),
         }
     }
 
@@ -682,7 +681,7 @@ impl Job {
         ) && !self.is_asking_peers()
     }
 
-    /// Returns whether this server can announce the inbound document to its terminal: the job is
+    /// Returns whether this server can announce the inbound document to its client: the job is
     /// owned, accepted and complete, and the document is not about to move. The document may be
     /// local or at a helper.
     pub(super) fn is_ready_for_retrieval(&self) -> bool {

@@ -310,7 +310,7 @@ impl<O: Outbox> StepContext<'_, O> {
         self.out.put(Output::Discard(id));
     }
 
-    /// Sends the acceptance if a terminal is waiting for one, so that the terminal can delete its
+    /// Sends the acceptance if a client is waiting for one, so that the client can delete its
     /// copy.
     fn accept_if_submitted(&mut self, id: JobId) {
         if self.job(id).is_some_and(|job| job.is_awaiting_acceptance()) {

@@ -43,7 +43,7 @@ impl Protocol for Server {
         };
         match input {
             Input::Received { from, message } => context.receive(from, message),
-            Input::Ringing { job, terminal } => context.on_ringing(job, terminal),
+            Input::Ringing { job, client } => context.on_ringing(job, client),
             Input::Page { job, last } => context.on_page_received(job, last),
             Input::Relayed(job) => context.on_page_relayed(job),
             Input::CallEnded { job, end } => context.on_call_ended(job, end),
@@ -73,7 +73,7 @@ impl Protocol for Server {
             Input::CodingFailed(job) => context.on_image_processing_failed(job),
             Input::Shown(_) if context.has_mutant(Mutant::ShownIgnored) => {}
             Input::Shown(job) => context.on_image_retrieved(job),
-            Input::Told(job) => context.on_terminal_ack(job),
+            Input::Told(job) => context.on_client_ack(job),
             Input::Arriving { from, job, round } => {
                 context.on_incoming_transfer_started(from, job, round);
             }

@@ -3,7 +3,7 @@
 //! numeral 59). Inputs that occur for both directions also start here, and are passed on to the
 //! `inbound` module if necessary.
 //!
-//! A job's *owner* deals with the client's PC, the *terminal*. A *helper* processes the job for
+//! A job's *owner* deals with its client. A *helper* processes the job for
 //! another server, its *delegator*. A *diagnosis* is a
 //! check of this server's parts, such as its lines, and an *inquiry* is one round of asking the
 //! peers for help. Bold letters name [messages](Message).
@@ -30,7 +30,7 @@ impl<O: Outbox> StepContext<'_, O> {
             .filter(|outbound| outbound.phase == phase)
     }
 
-    /// Handles a terminal's submission. A duplicate of an accepted job is accepted again.
+    /// Handles a client's submission. A duplicate of an accepted job is accepted again.
     pub(super) fn on_submitted(&mut self, id: JobId, message: Message) {
         let is_resubmission = message.header().is_some_and(|it| it.is_resubmission());
         if self.is_replicating() {
@@ -59,7 +59,7 @@ impl<O: Outbox> StepContext<'_, O> {
         self.accept(id);
     }
 
-    /// Accepts a new job and notifies its sender: a terminal or a calling fax machine.
+    /// Accepts a new job and notifies its sender: a client or a calling fax machine.
     pub(super) fn accept(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
         job.accepted = true;
@@ -72,7 +72,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 inbound.page = PageState::None;
                 self.out.put(Output::Confirm(id));
             }
-            // A terminal submitted the document for another terminal, or a peer relayed it.
+            // A client submitted the document for another client, or a peer relayed it.
             Task::Receive(_) => {
                 self.send_acceptance(id);
                 self.notify_or_deliver(id);
@@ -372,7 +372,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         let is_suspended_or_claimed = job.suspended || job.claimed_from.is_some();
         if job.is_awaiting_acceptance() && job.delegator.is_none() {
-            // No result is sent, because the terminal still has the document and detects the expiry
+            // No result is sent, because the client still has the document and detects the expiry
             // itself.
             self.out.put(Output::Expired(id));
             return self.on_sender_gone(id);
@@ -484,7 +484,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Sends the result to the delegator, if any, and otherwise to the client.
     pub(super) fn report_result(&mut self, id: JobId) {
         let Some(job) = self.job(id) else { return };
-        let (delegator, terminal) = (job.delegator, job.terminal);
+        let (delegator, client) = (job.delegator, job.client);
         let Task::Send(OutboundState { phase: SendPhase::Ended(result), .. }) = &mut job.task
         else {
             return;
@@ -499,13 +499,13 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.stop_helping(id);
             }
         } else {
-            self.out.put(Output::notify_result(terminal, id, result));
+            self.out.put(Output::notify_result(client, id, result));
         }
     }
 
-    /// Handles the terminal's acknowledgement of the last message about the job: the notification
+    /// Handles the client's acknowledgement of the last message about the job: the notification
     /// of a received fax (**e**) or the result (**m**).
-    pub(super) fn on_terminal_ack(&mut self, id: JobId) {
+    pub(super) fn on_client_ack(&mut self, id: JobId) {
         self.on_result_confirmed(id);
         let Some(job) = self.job(id).filter(|job| job.is_owner) else { return };
         if job.is_ended() {
@@ -518,7 +518,7 @@ impl<O: Outbox> StepContext<'_, O> {
         {
             inbound.notified = true;
             if job.expired {
-                // The terminal acknowledged only the notification, so it does not have the image.
+                // The client acknowledged only the notification, so it does not have the image.
                 self.on_inbound_expired(id);
             }
         }

@@ -1,6 +1,6 @@
 //! Handles documents that peers hand over, and answers status requests about them.
 //!
-//! A job's *owner* deals with the client's PC, the *terminal*. A *helper* processes the job for
+//! A job's *owner* deals with its client. A *helper* processes the job for
 //! another server, its *delegator*. A *round* number identifies one transfer. Bold letters such as
 //! **w** name messages.
 
@@ -28,7 +28,7 @@ impl<O: Outbox> StepContext<'_, O> {
         {
             return self.answer_sender(id, link);
         }
-        // Since the offer, the terminal may have failed over to this server.
+        // Since the offer, the client may have failed over to this server.
         if !(self.job(id).is_none() && self.try_use_reservation(id, link)) {
             self.end_incoming_transfer(link.peer, id, link.round);
             return self.refuse_document(id, link);

@@ -1,7 +1,7 @@
 //! Recovery after a restart, a disk failure or a retry timeout. The *journal* is the server's state
 //! as saved after each step.
 //!
-//! A job's *owner* deals with the client's PC, the *terminal*. A *helper* processes the job for
+//! A job's *owner* deals with its client. A *helper* processes the job for
 //! another server, its *delegator*. To *claim* a job is to ask the peers which of them is
 //! processing it.
 
@@ -88,12 +88,12 @@ impl<O: Outbox> StepContext<'_, O> {
         // clock is checked before any call.
         job.options.deferred |= job.options.expires;
         if job.is_ended() {
-            // If the terminal was resubmitting the job, the restart aborted that upload. The
-            // terminal gets the result instead of an acceptance.
+            // If the client was resubmitting the job, the restart aborted that upload. The
+            // client gets the result instead of an acceptance.
             job.accepted |= job.is_awaiting_acceptance();
         }
         if job.is_awaiting_acceptance() && job.delegator.is_none() {
-            // The terminal got no acceptance, so it will submit the job again.
+            // The client got no acceptance, so it will submit the job again.
             self.cancel_takeover(id);
             return self.discard_job(id);
         }
@@ -244,7 +244,7 @@ impl<O: Outbox> StepContext<'_, O> {
         } else {
             self.evacuate(id);
         }
-        self.notify_terminal(id);
+        self.notify_client(id);
     }
 
     /// Handles the loss of all documents on the local disk. Jobs with a copy elsewhere continue
@@ -270,7 +270,7 @@ impl<O: Outbox> StepContext<'_, O> {
             return;
         }
         if job.is_awaiting_acceptance() {
-            // The terminal still has the document.
+            // The client still has the document.
             self.cancel_call(id);
             self.cancel_takeover(id);
             return self.discard_job(id);

@@ -113,7 +113,7 @@ impl Job {
             {
                 Some(settings.confirm_after)
             }
-            // Notify the terminal again from time to time, because it may have retrieved the image
+            // Notify the client again from time to time, because it may have retrieved the image
             // from a server that took the job over. The interval is long, because delivering an
             // image is slow on a congested LAN.
             (ReceptionState::Complete, _, RetrievalState::NotRequested) if self.is_owner => {

@@ -4,7 +4,7 @@
 
 use super::job::{ImageDelivery, InboundFax, InboundPhase, JobTask, PoolJob};
 use super::{DispatcherStep, Outbox};
-use crate::ids::{JobId, ServerId, TerminalId};
+use crate::ids::{JobId, ServerId, ClientId};
 use crate::protocol::{CallEnd, JobOptions, Output};
 
 impl<O: Outbox> DispatcherStep<'_, O> {
@@ -15,13 +15,13 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    pub(super) fn on_ringing(&mut self, server_id: ServerId, id: JobId, terminal: TerminalId) {
+    pub(super) fn on_ringing(&mut self, server_id: ServerId, id: JobId, client: ClientId) {
         let phase = InboundPhase::Receiving(server_id);
         let task = JobTask::Receive(InboundFax { phase, delivery: ImageDelivery::NotRequested });
         let options = JobOptions::PLAIN;
         self.pool.jobs.insert(
             id,
-            PoolJob { id, terminal, options, timer_server: None, stored_at: server_id, task },
+            PoolJob { id, client, options, timer_server: None, stored_at: server_id, task },
         );
         self.pool.receiving.insert(id, server_id);
         self.put(server_id, Output::Answer(id));
@@ -59,35 +59,35 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Notifies the terminal of a received fax (message **e**), through any server that is up.
+    /// Notifies the client of a received fax (message **e**), through any server that is up.
     pub(super) fn notify_received(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (contact_server, terminal) = (self.pool.contact_server(job.terminal), job.terminal);
+        let (contact_server, client) = (self.pool.contact_server(job.client), job.client);
         if let Some(inbound) = self.inbound(id) {
             inbound.phase = InboundPhase::Notifying(contact_server);
             self.pool.receiving.remove(&id);
         }
         if let Some(server) = contact_server {
-            self.put(server, Output::notify_received(terminal, id));
+            self.put(server, Output::notify_received(client, id));
         }
     }
 
-    /// Handles a terminal's search (message **S**) by sending a notification for each of its
+    /// Handles a client's search (message **S**) by sending a notification for each of its
     /// received faxes, wherever they are stored.
-    pub(super) fn on_search(&mut self, server_id: ServerId, terminal: TerminalId) {
+    pub(super) fn on_search(&mut self, server_id: ServerId, client: ClientId) {
         let is_received = |job: &PoolJob| match &job.task {
             JobTask::Receive(inbound) => !matches!(inbound.phase, InboundPhase::Receiving(_)),
             JobTask::Send(_) => false,
         };
         let received =
-            self.pool.jobs.values().filter(|job| job.terminal == terminal && is_received(job));
+            self.pool.jobs.values().filter(|job| job.client == client && is_received(job));
         for id in received.map(|job| job.id).collect::<Vec<_>>() {
-            self.put(server_id, Output::notify_received(terminal, id));
+            self.put(server_id, Output::notify_received(client, id));
         }
     }
 
-    /// Handles the terminal's acknowledgement of a notification. A received fax then waits to be
-    /// retrieved. An outgoing fax is deleted, because the terminal now has its result.
+    /// Handles the client's acknowledgement of a notification. A received fax then waits to be
+    /// retrieved. An outgoing fax is deleted, because the client now has its result.
     pub(super) fn on_notification_acknowledged(&mut self, id: JobId) {
         match self.inbound(id) {
             Some(inbound) => inbound.phase = InboundPhase::Notified,
@@ -114,7 +114,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         // A server that was the last to crash had no replacement at the time.
         if self.pool.servers[server.index()].is_up {
             self.deliver_image(id, server);
-        } else if let Some(replacement) = self.pool.contact_server(self.pool.jobs[&id].terminal) {
+        } else if let Some(replacement) = self.pool.contact_server(self.pool.jobs[&id].client) {
             self.deliver_image(id, replacement);
         }
     }
@@ -122,8 +122,8 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     pub(super) fn deliver_image(&mut self, id: JobId, server: ServerId) {
         let Some(inbound) = self.inbound(id) else { return };
         inbound.delivery = ImageDelivery::Transferring(server);
-        let terminal = self.pool.jobs[&id].terminal;
-        self.put(server, Output::deliver_image(terminal, id));
+        let client = self.pool.jobs[&id].client;
+        self.put(server, Output::deliver_image(client, id));
     }
 
     pub(super) fn on_delivered(&mut self, id: JobId) {

@@ -1,14 +1,14 @@
 //! The state of a job under the `ideal-pool` policy, which runs all servers as one pool: where the
 //! job's document is stored and what the job is waiting for.
 
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::{CallResult, FailedAttempts, JobOptions};
 
 /// One fax in the pool.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct PoolJob {
     pub(super) id: JobId,
-    pub(super) terminal: TerminalId,
+    pub(super) client: ClientId,
     pub(super) options: JobOptions,
     /// The server that runs the job's send-time and expiry timers. `None` if no server is up, or if
     /// the timers have not been armed.
@@ -59,7 +59,7 @@ pub(super) enum OutboundPhase {
     Calling(ServerId),
     /// Waiting for the retry timer, which runs on the given server.
     WaitingToRedial(ServerId),
-    /// The fax has ended, and the given server is notifying the terminal of the result. The server
+    /// The fax has ended, and the given server is notifying the client of the result. The server
     /// is `None` while all servers are down.
     Notifying(Option<ServerId>, CallResult),
 }
@@ -75,20 +75,20 @@ pub(super) struct InboundFax {
 pub(super) enum InboundPhase {
     /// The given server is receiving the call.
     Receiving(ServerId),
-    /// The fax is complete, and the given server is notifying the terminal. The server is `None`
+    /// The fax is complete, and the given server is notifying the client. The server is `None`
     /// while all servers are down.
     Notifying(Option<ServerId>),
-    /// The terminal has acknowledged the notification.
+    /// The client has acknowledged the notification.
     Notified,
 }
 
-/// The progress of delivering an image to its terminal.
+/// The progress of delivering an image to its client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum ImageDelivery {
     NotRequested,
     /// Being decoded, or queued for decoding, on any server. The given server will then deliver the
     /// image.
     Decoding(ServerId),
-    /// The given server is transferring the image to the terminal.
+    /// The given server is transferring the image to the client.
     Transferring(ServerId),
 }

@@ -18,7 +18,7 @@ mod sending;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::ids::{JobId, ServerId, TerminalId};
+use crate::ids::{JobId, ServerId, ClientId};
 use crate::protocol::setup::total_waiting_room;
 use crate::protocol::{
     Assumptions, ClusterLayout, DispatcherAction, Input, Message, Node, NodeView, Outbox, Output,
@@ -30,10 +30,10 @@ use job::{JobTask, OutboundPhase, PoolJob};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Dispatcher {
     servers: Vec<PoolServer>,
-    /// The home server of each terminal (client PC), indexed by terminal ID. A terminal uses its
+    /// The home server of each client, indexed by client ID. A client uses its
     /// home server while that server is up and reachable.
     homes: Vec<ServerId>,
-    /// The servers that each terminal reaches, in order. Empty while the whole network works.
+    /// The servers that each client reaches, in order. Empty while the whole network works.
     reachable: Vec<Arc<[ServerId]>>,
     jobs: BTreeMap<JobId, PoolJob>,
     /// The faxes currently being received, each with the server that answered the call.
@@ -174,10 +174,10 @@ impl Dispatcher {
         }
         let mut step = DispatcherStep { pool: self, out };
         match input {
-            Input::Received { from: Node::Terminal(_), message } => {
-                step.on_terminal_message(server_id, message);
+            Input::Received { from: Node::Client(_), message } => {
+                step.on_client_message(server_id, message);
             }
-            Input::Ringing { job, terminal } => step.on_ringing(server_id, job, terminal),
+            Input::Ringing { job, client } => step.on_ringing(server_id, job, client),
             Input::Page { job, .. } => step.on_page(server_id, job),
             Input::CallEnded { job, end } => step.on_call_ended(server_id, job, end),
             Input::Coded(job) => step.on_converted(server_id, job),
@@ -226,20 +226,20 @@ impl Dispatcher {
         }
     }
 
-    /// Tells the dispatcher which servers each terminal reaches, or nothing if no LAN or bridge is down.
+    /// Tells the dispatcher which servers each client reaches, or nothing if no LAN or bridge is down.
     pub(crate) fn set_reachable(&mut self, reachable: Vec<Arc<[ServerId]>>) {
         self.reachable = reachable;
     }
 
-    /// Returns the first suitable server for `terminal`. Those that it reaches come before the
+    /// Returns the first suitable server for `client`. Those that it reaches come before the
     /// others, and its home server comes first among either.
     fn preferred_server(
         &self,
-        terminal: TerminalId,
+        client: ClientId,
         is_suitable: impl Fn(&ServerId) -> bool,
     ) -> Option<ServerId> {
-        let home = self.homes.get(terminal.index()).copied().filter(&is_suitable);
-        if let Some(reachable) = self.reachable.get(terminal.index())
+        let home = self.homes.get(client.index()).copied().filter(&is_suitable);
+        if let Some(reachable) = self.reachable.get(client.index())
             && home.is_none_or(|home| !reachable.contains(&home))
             && let Some(server) = reachable.iter().copied().find(&is_suitable)
         {
@@ -248,9 +248,9 @@ impl Dispatcher {
         home.or_else(|| (0..self.servers.len()).map(ServerId::from).find(is_suitable))
     }
 
-    /// Returns the server that communicates with `terminal`.
-    fn contact_server(&self, terminal: TerminalId) -> Option<ServerId> {
-        self.preferred_server(terminal, |server| self.servers[server.index()].is_up)
+    /// Returns the server that communicates with `client`.
+    fn contact_server(&self, client: ClientId) -> Option<ServerId> {
+        self.preferred_server(client, |server| self.servers[server.index()].is_up)
     }
 
     /// Whether the server that stores the job's document is up.
@@ -265,13 +265,13 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         self.out.act(DispatcherAction::At(server, output));
     }
 
-    fn on_terminal_message(&mut self, server_id: ServerId, message: Message) {
+    fn on_client_message(&mut self, server_id: ServerId, message: Message) {
         match message {
             Message::Image { job, request, header } => {
                 self.on_submitted(server_id, job, request, header);
             }
             Message::ImageRequest(job) => self.on_image_request(server_id, job),
-            Message::Search(terminal) => self.on_search(server_id, terminal),
+            Message::Search(client) => self.on_search(server_id, client),
             _ => {}
         }
     }

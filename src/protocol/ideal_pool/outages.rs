@@ -21,7 +21,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     }
 
     /// Prepares for the imminent failure of a server's disk, by moving its documents away. Image
-    /// deliveries from that server will be interrupted, and their terminals will request the images
+    /// deliveries from that server will be interrupted, and their clients will request the images
     /// again.
     pub(super) fn before_storage_failure(&mut self, server_id: ServerId) {
         self.evacuate(server_id);
@@ -95,7 +95,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
             self.arm_timers(id);
         }
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let contact_server = self.pool.contact_server(job.terminal);
+        let contact_server = self.pool.contact_server(job.client);
         match &job.task {
             JobTask::Send(outbound) => match outbound.phase {
                 OutboundPhase::WaitingToRedial(assigned_server) if assigned_server == server_id => {

@@ -1,4 +1,4 @@
-//! Submissions by terminals and outgoing faxes under the `ideal-pool` policy, which runs all
+//! Submissions by clients and outgoing faxes under the `ideal-pool` policy, which runs all
 //! servers as one pool. A fax is encoded by any image processor and sent on any line.
 
 use super::job::{
@@ -18,13 +18,13 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Handles a document that a terminal submits for a fax machine or for another terminal.
+    /// Handles a document that a client submits for a fax machine or for another client.
     pub(super) fn on_submitted(
         &mut self,
         server_id: ServerId,
         id: JobId,
         request: Request,
-        Header { terminal, handling: options, .. }: Header,
+        Header { client, handling: options, .. }: Header,
     ) {
         let task = match request {
             Request::Send(to) => {
@@ -48,7 +48,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         };
         self.pool.jobs.insert(
             id,
-            PoolJob { id, terminal, options, timer_server: None, stored_at: server_id, task },
+            PoolJob { id, client, options, timer_server: None, stored_at: server_id, task },
         );
         self.put(server_id, Output::Accept(id));
         self.arm_timers(id);
@@ -62,7 +62,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// Arms the job's send-time and expiry timers on a server that is up.
     pub(super) fn arm_timers(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (timer_server, expires) = (self.pool.contact_server(job.terminal), job.options.expires);
+        let (timer_server, expires) = (self.pool.contact_server(job.client), job.options.expires);
         let is_deferred =
             matches!(&job.task, JobTask::Send(it) if it.phase == OutboundPhase::Deferred);
         if let Some(job) = self.pool.jobs.get_mut(&id) {
@@ -77,7 +77,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     }
 
     /// Handles the expiry of a job. An outgoing fax whose call is in progress expires only if that
-    /// call fails. An image that the terminal has requested is kept until it is delivered.
+    /// call fails. An image that the client has requested is kept until it is delivered.
     pub(super) fn on_expired(&mut self, id: JobId) {
         let Some(job) = self.pool.jobs.get_mut(&id) else { return };
         let (stored_at, timer_server) = (job.stored_at, job.timer_server);
@@ -142,9 +142,9 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Returns a server that may have an idle line, preferring the terminal's home server.
+    /// Returns a server that may have an idle line, preferring the client's home server.
     fn select_dialling_server(&self, id: JobId) -> Option<ServerId> {
-        self.pool.preferred_server(self.pool.jobs[&id].terminal, |&server| self.can_dial(server))
+        self.pool.preferred_server(self.pool.jobs[&id].client, |&server| self.can_dial(server))
     }
 
     fn can_dial(&self, server: ServerId) -> bool {
@@ -200,10 +200,10 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     }
 
     /// Schedules a redial after a busy or unanswered call, or ends the job if the retry policy of
-    /// the terminal's home server allows no more.
+    /// the client's home server allows no more.
     fn redial_or_give_up(&mut self, server_id: ServerId, id: JobId, result: CallResult) {
-        let terminal = self.pool.jobs[&id].terminal;
-        let home = self.pool.homes.get(terminal.index()).copied().unwrap_or(server_id);
+        let client = self.pool.jobs[&id].client;
+        let home = self.pool.homes.get(client.index()).copied().unwrap_or(server_id);
         let retries = self.pool.servers[home.index()].retries;
         let Some(outbound) = self.outbound(id) else { return };
         let Some(retry_delay) = outbound.failures.record(result, &retries) else {
@@ -232,22 +232,22 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         }
     }
 
-    /// Ends a job and reports `result` to the terminal. The document is kept until the terminal
+    /// Ends a job and reports `result` to the client. The document is kept until the client
     /// acknowledges.
     pub(super) fn finish(&mut self, id: JobId, result: CallResult) {
         self.dequeue(id);
         self.notify_result(id, result);
     }
 
-    /// Notifies the terminal of the result, through any server that is up.
+    /// Notifies the client of the result, through any server that is up.
     pub(super) fn notify_result(&mut self, id: JobId, result: CallResult) {
         let Some(job) = self.pool.jobs.get(&id) else { return };
-        let (contact_server, terminal) = (self.pool.contact_server(job.terminal), job.terminal);
+        let (contact_server, client) = (self.pool.contact_server(job.client), job.client);
         if let Some(outbound) = self.outbound(id) {
             outbound.phase = OutboundPhase::Notifying(contact_server, result);
         }
         if let Some(server) = contact_server {
-            self.put(server, Output::notify_result(terminal, id, result));
+            self.put(server, Output::notify_result(client, id, result));
         }
     }
 }

@@ -59,7 +59,7 @@ impl<O: Outbox> PatentStep<'_, O> {
 
     /// Continues without a helper although the local part `shortage` is unusable. The image
     /// processor gets the fax in any case, because it may only be slow. Otherwise the fax is sent, or
-    /// announced to its terminal, as usual.
+    /// announced to its client, as usual.
     pub(super) fn continue_locally(&mut self, id: JobId, shortage: Part) {
         let Some(fax) = self.fax(id) else { return };
         if shortage == Part::Imaging {
@@ -116,7 +116,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     }
 
     /// Handles the helper's confirmation that it has the complete document of an incoming fax
-    /// (message **d**). Deletes the local copy, and then notifies the terminal or forwards its
+    /// (message **d**). Deletes the local copy, and then notifies the client or forwards its
     /// waiting image request.
     pub(super) fn on_reception_complete(&mut self, id: JobId, helper: ServerId) {
         let Some(fax) = self.fax(id).filter(|fax| fax.location == FaxLocation::MovingTo(helper))
@@ -133,14 +133,14 @@ impl<O: Outbox> PatentStep<'_, O> {
         }
     }
 
-    /// Handles an image request, sent by the terminal (message **f**) or forwarded by its server
+    /// Handles an image request, sent by the client (message **f**) or forwarded by its server
     /// (message **g**). If a helper has the image, forwards the request to it.
     pub(super) fn on_image_request(&mut self, id: JobId) {
         let medium = self.control_medium();
         match self.fax(id) {
             Some(fax) if let FaxLocation::At(helper) = fax.location => {
                 if fax.destination.is_none() && !fax.is_receiving() {
-                    let message = Message::ForwardedRequest { job: id, terminal: fax.terminal };
+                    let message = Message::ForwardedRequest { job: id, client: fax.client };
                     self.out.put(Output::Send { to: Node::Server(helper), message, way: medium });
                 }
             }
@@ -148,7 +148,7 @@ impl<O: Outbox> PatentStep<'_, O> {
         }
     }
 
-    /// Removes a fax whose image the helper has delivered to the terminal (message **h**).
+    /// Removes a fax whose image the helper has delivered to the client (message **h**).
     pub(super) fn on_transfer_complete(&mut self, id: JobId) {
         if self.fax(id).is_some_and(|fax| {
             fax.destination.is_none() && matches!(fax.location, FaxLocation::At(_))
@@ -157,7 +157,7 @@ impl<O: Outbox> PatentStep<'_, O> {
         }
     }
 
-    /// Forwards a helper's result (message **m**) to the terminal. Under the policies that forward
+    /// Forwards a helper's result (message **m**) to the client. Under the policies that forward
     /// without asking, the result "no line" counts as a failed forward instead.
     ///
     /// The result is forwarded even if this server forgot the handover in a crash and restarted the

@@ -1,5 +1,5 @@
-//! Dispatches each message from a peer or terminal to its handler. The patent calls this component
-//! "other-terminal information reception" (reference numeral 19).
+//! Dispatches each message from a peer or client to its handler. The patent calls this component
+//! "other-client information reception" (reference numeral 19).
 
 use super::PatentStep;
 use super::sharing::Fax;
@@ -11,9 +11,9 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// Dispatches a completely received message.
     pub(super) fn on_message(&mut self, from: Node, message: Message) {
         match (from, message) {
-            (Node::Terminal(_), Message::ImageRequest(job)) => self.on_image_request(job),
-            (Node::Terminal(terminal), Message::Search(_)) => self.spooler().on_search(terminal),
-            (Node::Terminal(_), _) => self.run_spooler(Input::Received { from, message }),
+            (Node::Client(_), Message::ImageRequest(job)) => self.on_image_request(job),
+            (Node::Client(client), Message::Search(_)) => self.spooler().on_search(client),
+            (Node::Client(_), _) => self.run_spooler(Input::Received { from, message }),
             (Node::Server(peer), _) => self.on_peer_message(peer, message),
             // A fax machine's document arrives page by page through the modem, not as a message.
             (Node::Facsimile(_), _) => {}
@@ -43,7 +43,7 @@ impl<O: Outbox> PatentStep<'_, O> {
             Message::TransferComplete { job, .. } => self.on_transfer_complete(job),
             Message::Result { job, result, .. } => self.on_helper_result(job, peer, result),
             Message::StatusRequest { job, .. } => self.on_status_request(peer, job),
-            // Messages that, under these policies, pass only between a server and a terminal.
+            // Messages that, under these policies, pass only between a server and a client.
             Message::ImageReceived(_)
             | Message::ImageRequest(_)
             | Message::Search(_)

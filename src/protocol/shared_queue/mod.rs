@@ -4,7 +4,7 @@
 //! - `server` uploads submitted and received faxes to the queue, and fetches as many outgoing faxes
 //!   as it has idle lines.
 //! - `queue` assigns waiting faxes to servers, by priority and then by age. It also notifies
-//!   terminals (the client PCs) of results and received faxes, and delivers the images of received
+//!   clients of results and received faxes, and delivers the images of received
 //!   faxes.
 //! - `index` finds the next fax and its server without a scan.
 //! - `history` lets the queue recognise a repeated upload of a fax that it has finished.

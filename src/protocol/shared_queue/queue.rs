@@ -1,6 +1,6 @@
 //! The node that holds the shared queue and the document store.
 //!
-//! The queue keeps each document until the terminal (the client PC) has acknowledged the result or
+//! The queue keeps each document until the client has acknowledged the result or
 //! fetched the image. All its state is journalled (saved to disk after each step), so a crash loses
 //! nothing.
 //!
@@ -15,7 +15,7 @@ use smallvec::SmallVec;
 use super::SharedQueueSettings;
 use super::history::JobHistory;
 use super::index::{CachedIndex, QueueIndex, QueuePlace};
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::retries::priority_after_failure;
 use crate::protocol::setup::total_waiting_room;
 use crate::protocol::{
@@ -43,7 +43,7 @@ pub(crate) struct QueueNode {
     jobs: BTreeMap<JobId, QueuedJob>,
     /// The jobs that are waiting to be assigned to a server.
     waiting: BTreeSet<QueuePlace>,
-    /// The outgoing faxes whose terminals have acknowledged the result.
+    /// The outgoing faxes whose clients have acknowledged the result.
     #[serde(default)]
     finished: JobHistory,
     /// The last round number issued.
@@ -92,7 +92,7 @@ enum QueuedJob {
 /// The state of an outgoing fax.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct OutboundJob {
-    terminal: TerminalId,
+    client: ClientId,
     #[serde(rename = "handling")]
     options: JobOptions,
     to: FacsimileId,
@@ -128,7 +128,7 @@ enum SendPhase {
     /// redial delay, or zero in the first case.
     #[serde(rename = "Redialling")]
     WaitingToDial(Span),
-    /// The terminal is being notified of the result.
+    /// The client is being notified of the result.
     #[serde(rename = "Over")]
     Finished(CallResult),
 }
@@ -136,13 +136,13 @@ enum SendPhase {
 /// The state of an incoming fax.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct InboundJob {
-    terminal: TerminalId,
+    client: ClientId,
     /// Whether the fax has an expiry time.
     expires: bool,
-    /// Whether the terminal has acknowledged the notification.
+    /// Whether the client has acknowledged the notification.
     #[serde(rename = "told")]
     notified: bool,
-    /// While the image is being decoded or delivered: the server that forwarded the terminal's
+    /// While the image is being decoded or delivered: the server that forwarded the client's
     /// request for it.
     #[serde(rename = "shown_for")]
     requested_via: Option<ServerId>,
@@ -291,7 +291,7 @@ impl<O: Outbox> QueueStep<'_, O> {
             Message::Image { job, request, header } => self.on_uploaded(from, job, request, header),
             Message::StatusRequest { job, round, .. } => self.on_status_request(from, job, round),
             Message::ForwardedRequest { job, .. } => self.on_image_request(from, job),
-            Message::Search(terminal) => self.on_search(terminal),
+            Message::Search(client) => self.on_search(client),
             Message::Result { job, round, result } => {
                 self.on_result(from, job, round, result);
                 // The number may now be free for another server.
@@ -311,9 +311,9 @@ impl<O: Outbox> QueueStep<'_, O> {
     // Adding and removing jobs.
 
     /// Stores and acknowledges a document that a server has uploaded. A repeated upload is only
-    /// acknowledged. Received faxes need no history, because terminals ignore those that they have.
+    /// acknowledged. Received faxes need no history, because clients ignore those that they have.
     fn on_uploaded(&mut self, from: ServerId, id: JobId, request: Request, header: Header) {
-        let Header { terminal, handling: options, .. } = header;
+        let Header { client, handling: options, .. } = header;
         let confirmation = Message::ReceptionComplete { job: id, round: header.round };
         self.send(from, confirmation);
         if self.queue.jobs.contains_key(&id) {
@@ -324,7 +324,7 @@ impl<O: Outbox> QueueStep<'_, O> {
         }
         let job = match request {
             Request::Send(to) => QueuedJob::Send(OutboundJob {
-                terminal,
+                client,
                 options,
                 to,
                 home: from,
@@ -337,7 +337,7 @@ impl<O: Outbox> QueueStep<'_, O> {
             Request::Keep(_) => {
                 let expires = options.expires;
                 QueuedJob::Receive(InboundJob {
-                    terminal,
+                    client,
                     expires,
                     notified: false,
                     requested_via: None,
@@ -349,7 +349,7 @@ impl<O: Outbox> QueueStep<'_, O> {
         match request {
             Request::Send(_) if options.deferred => self.defer(id),
             Request::Send(_) => self.enqueue(id),
-            Request::Keep(_) => self.out.put(Output::notify_received(terminal, id)),
+            Request::Keep(_) => self.out.put(Output::notify_received(client, id)),
         }
     }
 
@@ -526,8 +526,8 @@ impl<O: Outbox> QueueStep<'_, O> {
         let round = self.queue.last_round;
         self.set_phase(id, SendPhase::Assigned { to, round, transferred: false });
         let Some(outbound) = self.outbound_job_mut(id) else { return };
-        let OutboundJob { terminal, options, .. } = *outbound;
-        let header = Header { round, handling: options, ..Header::of_client(terminal) };
+        let OutboundJob { client, options, .. } = *outbound;
+        let header = Header { round, handling: options, ..Header::of_client(client) };
         let message = Message::Image { job: id, request: Request::Send(outbound.to), header };
         self.out.put(Output::Disarm(Timer::Retry(id)));
         self.send(to, message);
@@ -650,8 +650,8 @@ impl<O: Outbox> QueueStep<'_, O> {
         }
     }
 
-    /// Ends a job and reports `result` to the terminal (message **m**). The document is kept until
-    /// the terminal acknowledges.
+    /// Ends a job and reports `result` to the client (message **m**). The document is kept until
+    /// the client acknowledges.
     fn finish(&mut self, id: JobId, result: CallResult) {
         let Some(outbound) = self.outbound_job_mut(id) else { return };
         // A failure says nothing about a server that may have delivered the fax.
@@ -663,26 +663,26 @@ impl<O: Outbox> QueueStep<'_, O> {
         for timer in [Timer::Redial(id), Timer::Retry(id)] {
             self.out.put(Output::Disarm(timer));
         }
-        self.notify_terminal(id);
+        self.notify_client(id);
     }
 
-    fn notify_terminal(&mut self, id: JobId) {
+    fn notify_client(&mut self, id: JobId) {
         match self.queue.jobs.get(&id) {
             Some(&QueuedJob::Send(OutboundJob {
-                terminal,
+                client,
                 phase: SendPhase::Finished(result),
                 ..
             })) => {
-                self.out.put(Output::notify_result(terminal, id, result));
+                self.out.put(Output::notify_result(client, id, result));
             }
-            Some(&QueuedJob::Receive(InboundJob { terminal, notified: false, .. })) => {
-                self.out.put(Output::notify_received(terminal, id));
+            Some(&QueuedJob::Receive(InboundJob { client, notified: false, .. })) => {
+                self.out.put(Output::notify_received(client, id));
             }
             _ => {}
         }
     }
 
-    /// Handles the terminal's acknowledgement of a result or of a received fax.
+    /// Handles the client's acknowledgement of a result or of a received fax.
     fn on_notification_acknowledged(&mut self, id: JobId) {
         match self.queue.jobs.get_mut(&id) {
             Some(QueuedJob::Send(OutboundJob { phase: SendPhase::Finished(_), .. })) => {
@@ -694,20 +694,20 @@ impl<O: Outbox> QueueStep<'_, O> {
         }
     }
 
-    // Delivering images to terminals.
+    // Delivering images to clients.
 
-    /// Handles a terminal's search for received faxes (message **S**), forwarded by a server.
-    fn on_search(&mut self, terminal: TerminalId) {
-        let is_for_terminal =
-            |job: &QueuedJob| matches!(job, QueuedJob::Receive(it) if it.terminal == terminal);
+    /// Handles a client's search for received faxes (message **S**), forwarded by a server.
+    fn on_search(&mut self, client: ClientId) {
+        let is_for_client =
+            |job: &QueuedJob| matches!(job, QueuedJob::Receive(it) if it.client == client);
         let received =
-            self.queue.jobs.iter().filter(|(_, job)| is_for_terminal(job)).map(|(&id, _)| id);
+            self.queue.jobs.iter().filter(|(_, job)| is_for_client(job)).map(|(&id, _)| id);
         for id in received.collect::<Vec<_>>() {
-            self.out.put(Output::notify_received(terminal, id));
+            self.out.put(Output::notify_received(client, id));
         }
     }
 
-    /// Handles a terminal's image request, forwarded by a server (message **g**).
+    /// Handles a client's image request, forwarded by a server (message **g**).
     fn on_image_request(&mut self, from: ServerId, id: JobId) {
         if let Some(QueuedJob::Receive(inbound)) = self.queue.jobs.get_mut(&id)
             && inbound.requested_via.is_none()
@@ -718,10 +718,10 @@ impl<O: Outbox> QueueStep<'_, O> {
     }
 
     fn on_decoded(&mut self, id: JobId) {
-        if let Some(&QueuedJob::Receive(InboundJob { terminal, requested_via: Some(_), .. })) =
+        if let Some(&QueuedJob::Receive(InboundJob { client, requested_via: Some(_), .. })) =
             self.queue.jobs.get(&id)
         {
-            self.out.put(Output::deliver_image(terminal, id));
+            self.out.put(Output::deliver_image(client, id));
         }
     }
 
@@ -800,13 +800,13 @@ impl<O: Outbox> QueueStep<'_, O> {
                     SendPhase::WaitingToDial(span) => {
                         self.out.put(Output::Arm { timer: Timer::Redial(id), span });
                     }
-                    SendPhase::Finished(_) => self.notify_terminal(id),
+                    SendPhase::Finished(_) => self.notify_client(id),
                 },
                 Some(QueuedJob::Receive(inbound)) => {
-                    // If an image was being delivered, notify the terminal again. The terminal may
+                    // If an image was being delivered, notify the client again. The client may
                     // already have received the image, and if so it reports that in reply.
                     inbound.notified &= inbound.requested_via.take().is_none();
-                    self.notify_terminal(id);
+                    self.notify_client(id);
                 }
                 None => {}
             }

@@ -12,7 +12,7 @@ use std::ops::Deref;
 use serde::{Deserialize, Serialize};
 
 use super::{HEARTBEAT, SharedQueueSettings};
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::{
     CallEnd, CallResult, DiagnosisReason, DiagnosisResult, HandoverId, HandoverPurpose,
     HandoverSide, Header, Input, JobOptions, Medium, Message, Node, NodeView, Outbox, Output, Part,
@@ -48,7 +48,7 @@ pub(crate) struct WorkerNode {
 enum WorkerJob {
     /// Being received from a fax machine.
     Receiving {
-        terminal: TerminalId,
+        client: ClientId,
         #[serde(rename = "is_last")]
         has_last_page: bool,
         /// Whether a page has arrived that is not stored yet.
@@ -93,24 +93,24 @@ enum UploadProgress {
 /// The metadata of a document that is being uploaded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct UploadInfo {
-    terminal: TerminalId,
+    client: ClientId,
     #[serde(rename = "handling")]
     options: JobOptions,
     request: Request,
-    /// Whether a terminal submitted the document, as opposed to a fax machine sending it. A
-    /// terminal resubmits its document until the document is accepted.
+    /// Whether a client submitted the document, as opposed to a fax machine sending it. A
+    /// client resubmits its document until the document is accepted.
     is_submitted: bool,
     /// Whether the document may have reached the queue: an upload from this server has completed,
-    /// or the terminal has submitted the document before.
+    /// or the client has submitted the document before.
     #[serde(default)]
     may_be_queued: bool,
 }
 
 impl UploadInfo {
     /// Describes a fax received from a fax machine.
-    fn received(terminal: TerminalId) -> Self {
-        let (options, request) = (JobOptions::PLAIN, Request::Keep(terminal));
-        Self { terminal, options, request, is_submitted: false, may_be_queued: false }
+    fn received(client: ClientId) -> Self {
+        let (options, request) = (JobOptions::PLAIN, Request::Keep(client));
+        Self { client, options, request, is_submitted: false, may_be_queued: false }
     }
 }
 
@@ -237,11 +237,11 @@ impl WorkerNode {
         let queue = self.queue;
         let mut step = WorkerStep { server: self, settings, out };
         match input {
-            Input::Received { from: Node::Terminal(from), message } => {
-                step.on_terminal_message(from, message);
+            Input::Received { from: Node::Client(from), message } => {
+                step.on_client_message(from, message);
             }
             Input::Received { message, .. } => step.on_queue_message(message),
-            Input::Ringing { job, terminal } => step.on_ringing(job, terminal),
+            Input::Ringing { job, client } => step.on_ringing(job, client),
             Input::Page { job, last } => step.on_page(job, last),
             Input::CallEnded { job, end } => step.on_call_ended(job, end),
             Input::Diagnosed { subject: DiagnosisReason::Work, findings: diagnosis } => {
@@ -337,17 +337,17 @@ impl<O: Outbox> WorkerStep<'_, O> {
         self.check_capacity();
     }
 
-    // Faxes from terminals and incoming calls.
+    // Faxes from clients and incoming calls.
 
-    /// Handles a terminal's submission, image request or search.
-    fn on_terminal_message(&mut self, terminal: TerminalId, message: Message) {
+    /// Handles a client's submission, image request or search.
+    fn on_client_message(&mut self, client: ClientId, message: Message) {
         match message {
             Message::Image { job, request, header } => match self.server.jobs.get(&job) {
                 Some(WorkerJob::Uploading { .. }) | None => {
-                    let Header { terminal, handling: options, .. } = header;
+                    let Header { client, handling: options, .. } = header;
                     let may_be_queued = header.is_resubmission();
                     let info = UploadInfo {
-                        terminal,
+                        client,
                         options,
                         request,
                         is_submitted: true,
@@ -367,15 +367,15 @@ impl<O: Outbox> WorkerStep<'_, O> {
                 }
             },
             Message::ImageRequest(job) => {
-                self.send_to_queue(Message::ForwardedRequest { job, terminal });
+                self.send_to_queue(Message::ForwardedRequest { job, client });
             }
-            Message::Search(_) => self.send_to_queue(Message::Search(terminal)),
+            Message::Search(_) => self.send_to_queue(Message::Search(client)),
             _ => {}
         }
     }
 
-    fn on_ringing(&mut self, id: JobId, terminal: TerminalId) {
-        let job = WorkerJob::Receiving { terminal, has_last_page: false, page_pending: false };
+    fn on_ringing(&mut self, id: JobId, client: ClientId) {
+        let job = WorkerJob::Receiving { client, has_last_page: false, page_pending: false };
         self.server.jobs.insert(id, job);
         self.out.put(Output::Answer(id));
         self.check_capacity();
@@ -414,9 +414,9 @@ impl<O: Outbox> WorkerStep<'_, O> {
             .insert(id, WorkerJob::Uploading { info, progress: UploadProgress::InTransit });
         self.out.put(Output::Disarm(Timer::Retry(id)));
         self.server.last_round += 1;
-        let UploadInfo { terminal, options, request, .. } = info;
+        let UploadInfo { client, options, request, .. } = info;
         let (round, purpose) = (self.server.last_round, HandoverPurpose::Help);
-        let header = Header { round, purpose, handling: options, ..Header::of_client(terminal) };
+        let header = Header { round, purpose, handling: options, ..Header::of_client(client) };
         self.send_to_queue(Message::Image { job: id, request, header });
     }
 
@@ -451,11 +451,11 @@ impl<O: Outbox> WorkerStep<'_, O> {
         if document.may_be_queued {
             return;
         }
-        let (to, terminal) = (self.server.queue, document.terminal);
+        let (to, client) = (self.server.queue, document.client);
         self.out.put(Output::Abort { job: id, to });
         self.out.put(Output::Disarm(Timer::Retry(id)));
         if matches!(document.request, Request::Send(_)) {
-            self.out.put(Output::notify_result(terminal, id, CallResult::TimedOut));
+            self.out.put(Output::notify_result(client, id, CallResult::TimedOut));
         } else {
             self.out.put(Output::Expired(id));
         }
@@ -490,7 +490,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
         }
     }
 
-    /// Completes an upload that the queue has stored, and sends the acceptance if a terminal
+    /// Completes an upload that the queue has stored, and sends the acceptance if a client
     /// submitted the document. If the confirmation came so late that the upload is being repeated,
     /// aborts the repeat.
     fn complete_upload(&mut self, id: JobId) {
@@ -636,8 +636,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
 
     fn on_call_ended(&mut self, id: JobId, end: CallEnd) {
         match self.server.jobs.get(&id) {
-            Some(&WorkerJob::Receiving { terminal, .. }) if end == CallEnd::Complete => {
-                self.upload(id, UploadInfo::received(terminal));
+            Some(&WorkerJob::Receiving { client, .. }) if end == CallEnd::Complete => {
+                self.upload(id, UploadInfo::received(client));
             }
             // The caller knows that the fax failed, so the partial document can be deleted.
             Some(WorkerJob::Receiving { .. }) => self.discard(id),
@@ -672,7 +672,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
 
     // Failures.
 
-    /// Handles the loss of all local documents. Terminals resubmit the faxes that were not accepted
+    /// Handles the loss of all local documents. Clients resubmit the faxes that were not accepted
     /// yet, and the queue still has the outgoing jobs. Received faxes that were not uploaded yet
     /// are lost.
     fn on_storage_failed(&mut self) {
@@ -699,17 +699,17 @@ impl<O: Outbox> WorkerStep<'_, O> {
         self.check_capacity();
     }
 
-    /// Recovers after a restart. Terminals resubmit the documents that were not accepted. Outgoing
+    /// Recovers after a restart. Clients resubmit the documents that were not accepted. Outgoing
     /// jobs are returned to the queue, even if the remote fax machine may have received them.
     fn on_restarted(&mut self) {
         self.server.is_diagnosing = false;
         self.server.reported_lines = None;
         for (id, job) in self.server.jobs.by_id.clone() {
             match job {
-                WorkerJob::Receiving { terminal, has_last_page: true, page_pending: false } => {
-                    self.upload(id, UploadInfo::received(terminal));
+                WorkerJob::Receiving { client, has_last_page: true, page_pending: false } => {
+                    self.upload(id, UploadInfo::received(client));
                 }
-                // During a download, the terminal may have resubmitted the document.
+                // During a download, the client may have resubmitted the document.
                 WorkerJob::Receiving { .. } | WorkerJob::Downloading => self.discard(id),
                 WorkerJob::Uploading { info: document, .. } if document.is_submitted => {
                     self.discard(id);

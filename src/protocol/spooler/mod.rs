@@ -34,15 +34,15 @@ use super::line_queue::LineQueue;
 use super::message::{CallResult, HandoverId, Header, JobOptions, Message, Request};
 use super::parts::{Part, Parts};
 use super::retries::{FailedAttempts, RetryPolicy};
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::units::Span;
 
-/// The interval at which an unacknowledged notification is resent to a terminal.
+/// The interval at which an unacknowledged notification is resent to a client.
 const RENOTIFY_INTERVAL: Span = Span::from_secs(120);
 
 /// The spooler behaviour that differs between protocols.
 pub(super) struct SpoolerConfig {
-    /// Whether to notify terminals that their fax is accepted. The patent has no such message.
+    /// Whether to notify clients that their fax is accepted. The patent has no such message.
     pub(super) sends_accept: bool,
     pub(super) precheck: PrecheckPolicy,
     pub(super) notify: NotifyPolicy,
@@ -63,7 +63,7 @@ pub(super) enum PrecheckPolicy {
     /// Before sending a fax, but not before storing one. This models the commercial products, which
     /// forward faxes for lack of a line, but not for lack of disk space.
     BeforeSending,
-    /// Before sending a fax, and also before storing one for a terminal, because the patent's
+    /// Before sending a fax, and also before storing one for a client, because the patent's
     /// servers share disk space as well.
     Always,
 }
@@ -119,13 +119,13 @@ pub(super) trait SharingState: Default {
 pub(super) struct SpooledFax<H> {
     pub(super) id: JobId,
     /// The destination of an outgoing fax, or `None` for an incoming fax, which is addressed to
-    /// `terminal`.
+    /// `client`.
     #[serde(rename = "to")]
     pub(super) destination: Option<FacsimileId>,
-    /// The terminal that submitted the fax or, for an incoming fax, its recipient.
-    pub(super) terminal: TerminalId,
+    /// The client that submitted the fax or, for an incoming fax, its recipient.
+    pub(super) client: ClientId,
     /// The peer that handed the fax over, if any. Notifications go to that peer instead of the
-    /// terminal.
+    /// client.
     #[serde(rename = "asker")]
     pub(super) requester: Option<ServerId>,
     #[serde(rename = "handling")]
@@ -174,19 +174,19 @@ pub(super) enum FaxPhase {
         #[serde(rename = "page_waits")]
         page_pending: bool,
     },
-    /// The fax is complete, and the terminal may request it.
+    /// The fax is complete, and the client may request it.
     #[serde(rename = "HasCome")]
     Received,
-    /// The fax is complete, and the terminal has acknowledged the notification.
+    /// The fax is complete, and the client has acknowledged the notification.
     #[serde(rename = "IsKnown")]
     Notified,
-    /// The image is being transferred to the terminal.
+    /// The image is being transferred to the client.
     #[serde(rename = "Showing")]
     Delivering,
 
     // Phases of both directions.
     /// The image processor is encoding the document for a fax machine, or decoding it for a
-    /// terminal.
+    /// client.
     #[serde(rename = "Coding")]
     Converting,
     /// Waiting for the image processor to be repaired.
@@ -221,7 +221,7 @@ impl<H: SharingState> SpooledFax<H> {
         Self {
             id,
             destination,
-            terminal: header.terminal,
+            client: header.client,
             requester: None,
             options: header.handling,
             overdue: false,
@@ -241,22 +241,22 @@ impl<H: SharingState> SpooledFax<H> {
             Request::Send(to) => {
                 Self { encoded, ..Self::new(id, Some(to), header, FaxPhase::Diagnosing) }
             }
-            Request::Keep(terminal) => {
-                Self { terminal, ..Self::new(id, None, header, FaxPhase::Received) }
+            Request::Keep(client) => {
+                Self { client, ..Self::new(id, None, header, FaxPhase::Received) }
             }
         })
     }
 
     /// Returns the message that transfers this fax to a peer.
     pub(super) fn to_message(&self, round: HandoverId) -> Message {
-        let request = self.destination.map_or(Request::Keep(self.terminal), Request::Send);
-        let header = Header { round, handling: self.options, ..Header::of_client(self.terminal) };
+        let request = self.destination.map_or(Request::Keep(self.client), Request::Send);
+        let header = Header { round, handling: self.options, ..Header::of_client(self.client) };
         Message::document(self.id, request, self.encoded, header)
     }
 
     /// Returns the node that receives notifications about this fax.
     fn client(&self) -> Node {
-        self.requester.map_or(Node::Terminal(self.terminal), Node::Server)
+        self.requester.map_or(Node::Client(self.client), Node::Server)
     }
 
     /// Whether this is a completely received fax that no peer handed over to this server, and that
@@ -297,13 +297,13 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     #[inline]
     pub(super) fn handle_input(&mut self, input: Input) -> Option<(JobId, Part)> {
         match input {
-            Input::Received { from: Node::Terminal(_), message } if message.is_document() => {
+            Input::Received { from: Node::Client(_), message } if message.is_document() => {
                 self.admit(SpooledFax::from_message(message)?);
             }
             Input::Received { message: Message::ImageRequest(job), .. } => {
                 self.on_image_request(job);
             }
-            Input::Ringing { job, terminal } => self.on_ringing(job, terminal),
+            Input::Ringing { job, client } => self.on_ringing(job, client),
             Input::Page { job, last } => self.on_page(job, last),
             Input::CallEnded { job, end } => return self.on_call_ended(job, end),
             Input::Diagnosed { subject: DiagnosisReason::Job(job), findings: diagnosis } => {
@@ -370,7 +370,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         if !is_under_way && !self.insert(fax) {
             return;
         }
-        // A terminal submits unencoded documents.
+        // A client submits unencoded documents.
         if requester.is_none() && !encoded && self.config.sends_accept {
             self.out.put(Output::Accept(id));
         }
@@ -427,8 +427,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// Moves a fax to `phase` and performs that phase's entry action.
     pub(super) fn enter_phase(&mut self, id: JobId, phase: FaxPhase) {
         let Some(fax) = self.spooler.faxes.get_mut(id) else { return };
-        let (destination, terminal, location, options) =
-            (fax.destination, fax.terminal, fax.location, fax.options);
+        let (destination, client, location, options) =
+            (fax.destination, fax.client, fax.location, fax.options);
         if mem::replace(&mut fax.phase, phase) == FaxPhase::WaitingForLine {
             self.spooler.waiting_for_line.remove(options.priority, id);
         }
@@ -450,13 +450,13 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
             }
             (FaxPhase::Ended(result), _) => {
                 self.notify_client(
-                    Node::Terminal(terminal),
+                    Node::Client(client),
                     Message::Result { job: id, round: 0, result },
                 );
             }
             (FaxPhase::Received, _) => self.notify_received(id),
             (FaxPhase::Delivering, _) => {
-                self.out.put(Output::deliver_image(terminal, id));
+                self.out.put(Output::deliver_image(client, id));
                 self.arm_resend_timer(id);
             }
             _ => {}

@@ -7,7 +7,7 @@ use crate::protocol::message::CallResult;
 
 impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// Handles the expiry of a fax. The expiry does not interrupt an outgoing call, a delivery that
-    /// the terminal has requested, or the work of a helper (a peer that has taken over the fax). If
+    /// the client has requested, or the work of a helper (a peer that has taken over the fax). If
     /// a helper stores an incoming fax, only the local entry is removed; the helper deletes the
     /// document when its own timer fires.
     pub(super) fn on_expired(&mut self, id: JobId) {

@@ -1,18 +1,18 @@
-//! Handles incoming faxes: stores them page by page, notifies the terminal (the client PC), and
+//! Handles incoming faxes: stores them page by page, notifies the client, and
 //! delivers the image on request. The handlers of inputs that concern both directions are also
 //! here. Bold letters, as in "message **e**", are the one-letter codes of the message types.
 
 use super::{FaxLocation, FaxPhase, NotifyPolicy, SharingState, SpooledFax, SpoolerStep};
-use crate::ids::{JobId, TerminalId};
+use crate::ids::{JobId, ClientId};
 use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output, Timer};
 use crate::protocol::message::{Header, Message};
 use crate::protocol::parts::Part;
 
 impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// Handles an incoming call. The patent's servers answer every call.
-    pub(super) fn on_ringing(&mut self, id: JobId, terminal: TerminalId) {
+    pub(super) fn on_ringing(&mut self, id: JobId, client: ClientId) {
         let phase = FaxPhase::Receiving { has_last_page: false, page_pending: false };
-        if self.insert(SpooledFax::new(id, None, Header::of_client(terminal), phase)) {
+        if self.insert(SpooledFax::new(id, None, Header::of_client(client), phase)) {
             self.out.put(Output::Answer(id));
         }
     }
@@ -67,8 +67,8 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         } else if fax.destination.is_some() || resends_notifications {
             return None;
         } else if has_space {
-            // This was the disk check for a complete fax that a terminal submitted for another
-            // terminal.
+            // This was the disk check for a complete fax that a client submitted for another
+            // client.
             self.notify_received(id);
         }
         (!has_space).then_some((id, Part::Storage))
@@ -94,7 +94,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         None
     }
 
-    /// Notifies the terminal of a received fax (message **e**), provided that the notify policy
+    /// Notifies the client of a received fax (message **e**), provided that the notify policy
     /// covers received faxes, the fax is complete, it did not come from a peer, and no handover is
     /// in progress.
     pub(in crate::protocol) fn notify_received(&mut self, id: JobId) {
@@ -106,18 +106,18 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
-    /// Handles a terminal's search (message **S**) by sending a notification for each of its
+    /// Handles a client's search (message **S**) by sending a notification for each of its
     /// received faxes.
-    pub(in crate::protocol) fn on_search(&mut self, terminal: TerminalId) {
+    pub(in crate::protocol) fn on_search(&mut self, client: ClientId) {
         self.for_each_fax(|step, id| {
-            if step.fax(id).is_some_and(|fax| fax.terminal == terminal && fax.is_ready_for_pickup())
+            if step.fax(id).is_some_and(|fax| fax.client == client && fax.is_ready_for_pickup())
             {
-                step.out.put(Output::notify_received(terminal, id));
+                step.out.put(Output::notify_received(client, id));
             }
         });
     }
 
-    /// Handles a terminal's request for an image by starting to decode it.
+    /// Handles a client's request for an image by starting to decode it.
     pub(in crate::protocol) fn on_image_request(&mut self, id: JobId) {
         let may_redeliver = self.config.tolerates_lost_replies;
         let Some(fax) = self.fax(id).filter(|fax| fax.location == FaxLocation::Local) else {
@@ -131,7 +131,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     }
 
     /// Handles the end of encoding or decoding: dials the fax machine, or delivers the image to the
-    /// terminal.
+    /// client.
     #[inline]
     pub(super) fn on_converted(&mut self, id: JobId) {
         let Some(fax) = self.fax(id).filter(|fax| fax.phase == FaxPhase::Converting) else {
@@ -145,7 +145,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         }
     }
 
-    /// Handles the delivery of an image to its terminal, and deletes the fax. If a peer handed the
+    /// Handles the delivery of an image to its client, and deletes the fax. If a peer handed the
     /// fax over, notifies that peer (message **h**).
     #[inline]
     pub(super) fn on_delivered(&mut self, id: JobId) {

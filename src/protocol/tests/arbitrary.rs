@@ -3,7 +3,7 @@
 
 use proptest::prelude::*;
 
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::*;
 use crate::units::Bytes;
 
@@ -24,7 +24,7 @@ fn part() -> impl Strategy<Value = Part> {
 fn node() -> impl Strategy<Value = Node> {
     prop_oneof![
         3 => peer_id().prop_map(Node::Server),
-        2 => Just(Node::Terminal(TerminalId(0))),
+        2 => Just(Node::Client(ClientId(0))),
         1 => Just(Node::Facsimile(FacsimileId(0))),
     ]
 }
@@ -34,7 +34,7 @@ fn side() -> impl Strategy<Value = HandoverSide> {
 }
 
 fn request() -> impl Strategy<Value = Request> {
-    prop_oneof![Just(Request::Send(FacsimileId(0))), Just(Request::Keep(TerminalId(0))),]
+    prop_oneof![Just(Request::Send(FacsimileId(0))), Just(Request::Keep(ClientId(0))),]
 }
 
 fn term() -> impl Strategy<Value = Term> {
@@ -56,7 +56,7 @@ fn free_capacity() -> FreeCapacity {
 fn message() -> impl Strategy<Value = Message> {
     let (free, space) = (free_capacity(), Bytes::ZERO);
     let to = FacsimileId(0);
-    let terminal = TerminalId(0);
+    let client = ClientId(0);
     let purpose = prop::sample::select(vec![
         HandoverPurpose::Help,
         HandoverPurpose::Mirror,
@@ -66,7 +66,7 @@ fn message() -> impl Strategy<Value = Message> {
         .prop_map(|(priority, deferred, expires)| JobOptions { priority, deferred, expires });
     let header = (0..3_u32, purpose.clone(), options).prop_map(move |(round, purpose, options)| {
         let term = Term { number: round, server: ServerId(1) };
-        Header { terminal, round, purpose, handling: options, term }
+        Header { client, round, purpose, handling: options, term }
     });
     let result = prop::sample::select(vec![CallResult::Sent, CallResult::Busy]);
     prop_oneof![
@@ -86,7 +86,7 @@ fn message() -> impl Strategy<Value = Message> {
         3 => (job(), 0..3_u32)
             .prop_map(|(job, round)| Message::ReceptionComplete { job, round }),
         1 => job().prop_map(Message::ImageRequest),
-        1 => job().prop_map(move |job| Message::ForwardedRequest { job, terminal }),
+        1 => job().prop_map(move |job| Message::ForwardedRequest { job, client }),
         1 => (job(), 0..3_u32).prop_map(|(job, round)| Message::TransferComplete { job, round }),
         2 => (job(), 0..3_u32, result)
             .prop_map(|(job, round, result)| Message::Result { job, round, result }),
@@ -110,7 +110,7 @@ fn message() -> impl Strategy<Value = Message> {
         }),
         1 => (0..3_u32).prop_map(|taken| Message::WorkWanted { lines: 1, taken }),
         1 => Just(Message::QueueRuns),
-        1 => Just(Message::Search(terminal)),
+        1 => Just(Message::Search(client)),
     ]
 }
 
@@ -145,7 +145,7 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
     let peer_and_call_end = (peer_id(), call_end.clone());
     prop_oneof![
         8 => (node(), message()).prop_map(|(from, message)| Input::Received { from, message }),
-        2 => job().prop_map(|job| Input::Ringing { job, terminal: TerminalId(0) }),
+        2 => job().prop_map(|job| Input::Ringing { job, client: ClientId(0) }),
         3 => (job(), any::<bool>()).prop_map(|(job, is_last)| Input::Page { job, last: is_last }),
         3 => (job(), call_end).prop_map(|(job, call_end)| Input::CallEnded { job, end: call_end }),
         6 => (diagnosis_reason(), parts(), any::<bool>()).prop_map(move |(reason, unusable, fits)| {

@@ -1,6 +1,6 @@
 //! Tests of `FaxSpooler`, the building block for custom protocols.
 
-use crate::ids::{FacsimileId, JobId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ClientId};
 use crate::protocol::*;
 
 const JOB: JobId = JobId(1);
@@ -18,9 +18,9 @@ fn step(spooler: &mut FaxSpooler, input: Input) -> Vec<Output> {
 #[test]
 fn fax_is_encoded_again_only_after_a_failure() {
     let mut spooler = FaxSpooler::new(RetryPolicy::default());
-    let (request, header) = (Request::Send(FacsimileId(0)), Header::of_client(TerminalId(0)));
+    let (request, header) = (Request::Send(FacsimileId(0)), Header::of_client(ClientId(0)));
     let message = Message::Image { job: JOB, request, header };
-    let submitted = Input::Received { from: Node::Terminal(TerminalId(0)), message };
+    let submitted = Input::Received { from: Node::Client(ClientId(0)), message };
     // `Output::Code` requests that the fax be encoded.
     assert_eq!(step(&mut spooler, submitted), [Output::Accept(JOB), Output::Code(JOB)]);
     assert_eq!(step(&mut spooler, Input::Usable(Part::Imaging)), []);

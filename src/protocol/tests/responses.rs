@@ -1,7 +1,7 @@
 //! Generates possible responses to a server's outputs, including ones that no correct peer would
 //! send. Such responses take a test deeper into a message exchange than arbitrary inputs do.
 
-use crate::ids::{FacsimileId, TerminalId};
+use crate::ids::{FacsimileId, ClientId};
 use crate::protocol::*;
 use crate::units::Bytes;
 
@@ -33,7 +33,7 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
                 inputs.extend([true, true, false].map(ended));
             }
         }
-        Output::Send { to: responder @ Node::Terminal(_), message, .. } => {
+        Output::Send { to: responder @ Node::Client(_), message, .. } => {
             if let Some(job) = message.job() {
                 let message = Message::ImageRequest(job);
                 let request = Input::Received { from: responder, message };
@@ -89,11 +89,11 @@ fn peer_replies(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
         // an encoded outbound fax, or a received fax to keep for a client.
         Message::Answer { job, round, usable: true, .. } => {
             let header =
-                |purpose| Header { round, purpose, term, ..Header::of_client(TerminalId(0)) };
-            let (to, terminal) = (FacsimileId(0), TerminalId(0));
+                |purpose| Header { round, purpose, term, ..Header::of_client(ClientId(0)) };
+            let (to, client) = (FacsimileId(0), ClientId(0));
             let document_messages = |purpose| {
                 let header = header(purpose);
-                let incoming_fax = Message::Image { job, request: Request::Keep(terminal), header };
+                let incoming_fax = Message::Image { job, request: Request::Keep(client), header };
                 [Message::CodedData { job, to, header }, incoming_fax]
             };
             [HandoverPurpose::Help, HandoverPurpose::Adopt]

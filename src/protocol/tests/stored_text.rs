@@ -6,13 +6,13 @@ use std::fmt::Debug;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::*;
 use crate::units::{Bytes, Span};
 
 const JOB: JobId = JobId(1);
 const PEER: ServerId = ServerId(2);
-const CLIENT: TerminalId = TerminalId(4);
+const CLIENT: ClientId = ClientId(4);
 const TERM: Term = Term { number: 3, server: PEER };
 const HEADER: Header = Header::of_client(CLIENT);
 
@@ -41,7 +41,7 @@ fn inputs_keep_their_text() {
             Input::Received { from: Node::Server(PEER), message: Message::QueueRuns },
             r#"{"Received":{"from":{"Server":2},"message":"QueueRuns"}}"#,
         ),
-        (Input::Ringing { job: JOB, terminal: CLIENT }, r#"{"Ringing":{"job":1,"terminal":4}}"#),
+        (Input::Ringing { job: JOB, client: CLIENT }, r#"{"Ringing":{"job":1,"terminal":4}}"#),
         (Input::Page { job: JOB, last: true }, r#"{"Page":{"job":1,"last":true}}"#),
         (
             Input::CallEnded { job: JOB, end: CallEnd::Busy },
@@ -135,7 +135,7 @@ fn messages_keep_their_text() {
         (Message::ImageReceived(JOB), r#"{"ImageReceived":1}"#),
         (Message::ImageRequest(JOB), r#"{"ImageRequest":1}"#),
         (
-            Message::ForwardedRequest { job: JOB, terminal: CLIENT },
+            Message::ForwardedRequest { job: JOB, client: CLIENT },
             r#"{"ForwardedRequest":{"job":1,"terminal":4}}"#,
         ),
         (
@@ -266,7 +266,7 @@ fn call_outcomes_keep_their_text() {
 fn nodes_and_handovers_keep_their_text() {
     assert_variants_stored_as(&[
         (Node::Server(PEER), r#"{"Server":2}"#),
-        (Node::Terminal(CLIENT), r#"{"Terminal":4}"#),
+        (Node::Client(CLIENT), r#"{"Terminal":4}"#),
         (Node::Facsimile(FacsimileId(6)), r#"{"Facsimile":6}"#),
     ]);
     assert_variants_stored_as(&[

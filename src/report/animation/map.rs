@@ -1,7 +1,7 @@
 //! Lays out the network map and routes messages across it.
 //!
 //! From top to bottom, the map shows the facsimiles (remote fax machines), the telephone network
-//! (PSTN), a row of servers, their LANs and the terminals (client PCs). Servers that do not fit
+//! (PSTN), a row of servers, their LANs and the clients. Servers that do not fit
 //! wrap into further rows. A vertical line on the left, the PSTN backbone, then joins the rows to
 //! the telephone network. One on the right, the LAN backbone, joins the LANs. Each runs 8 pixels
 //! from its edge of the map.
@@ -16,11 +16,11 @@ pub(super) type Point = [i32; 2];
 const MARGIN: i32 = 20;
 /// The spacing between neighbouring elements.
 pub(super) const GAP: i32 = 12;
-/// The size of a [`Chip`], the box for a terminal or facsimile.
+/// The size of a [`Chip`], the box for a client or facsimile.
 pub(super) const CHIP_SIZE: Point = [104, 24];
-/// The vertical distance from a LAN to its terminals, which leaves space for the LAN's name.
-const LAN_TO_TERMINALS_DISTANCE: i32 = 25;
-/// The distance from a terminal's left edge to its wire. The LAN's name starts to the right of that
+/// The vertical distance from a LAN to its clients, which leaves space for the LAN's name.
+const LAN_TO_CLIENTS_DISTANCE: i32 = 25;
+/// The distance from a client's left edge to its wire. The LAN's name starts to the right of that
 /// wire.
 pub(super) const WIRE_OFFSET: i32 = 8;
 /// With more servers than this, the map uses compact cards.
@@ -42,7 +42,7 @@ pub(super) struct MapLayout {
     card_margins: [i32; 2],
     /// The top left corner of each server's card.
     pub(super) cards: Vec<Point>,
-    /// The boxes for terminals and facsimiles.
+    /// The boxes for clients and facsimiles.
     pub(super) chips: Vec<Chip>,
     /// The horizontal lines that represent the LANs, as `(LAN index, left end, right end)`. A LAN
     /// has one for each row that its servers occupy.
@@ -59,7 +59,7 @@ pub(super) struct MapLayout {
     pub(super) backbone_paths: [Vec<Vec<Point>>; 2],
 }
 
-/// A small box for a terminal or facsimile, or for a group of them.
+/// A small box for a client or facsimile, or for a group of them.
 #[derive(Debug)]
 pub(super) struct Chip {
     pub(super) at: Point,
@@ -99,7 +99,7 @@ impl MapLayout {
         map.place_nodes(network, columns)
     }
 
-    /// Places the facsimiles, then each LAN with its servers and terminals, then the bridge names.
+    /// Places the facsimiles, then each LAN with its servers and clients, then the bridge names.
     /// `columns` is the number of cards that fit into a row.
     fn place_nodes(mut self, network: &Topology<'_>, columns: i32) -> Self {
         let facsimiles =
@@ -117,10 +117,10 @@ impl MapLayout {
         for lan in 0..network.lans.len() {
             let is_on_lan = |it: &usize| network.servers[*it].lan == lan;
             let servers: Vec<_> = (0..network.servers.len()).filter(is_on_lan).collect();
-            let terminals =
-                (0..network.terminals.len()).filter(|it| network.terminals[*it].1 == lan);
-            let terminals: Vec<_> = terminals.map(|it| network.terminal_node(it)).collect();
-            if servers.is_empty() && terminals.is_empty() {
+            let clients =
+                (0..network.clients.len()).filter(|it| network.clients[*it].1 == lan);
+            let clients: Vec<_> = clients.map(|it| network.client_node(it)).collect();
+            if servers.is_empty() && clients.is_empty() {
                 continue;
             }
             let lan_columns = (servers.len().max(1) as i32).min(columns);
@@ -136,16 +136,16 @@ impl MapLayout {
                 segment_end = self.place_server_row(lan, row, [left, row_y]);
                 row_y = segment_end[1] + GAP;
             }
-            let terminals_at = [left, segment_end[1] + LAN_TO_TERMINALS_DISTANCE];
+            let clients_at = [left, segment_end[1] + LAN_TO_CLIENTS_DISTANCE];
             for (at, node) in
-                self.place_chips(terminals, "clients", terminals_at, segment_end[0] - left)
+                self.place_chips(clients, "clients", clients_at, segment_end[0] - left)
             {
                 let x = at[0] + WIRE_OFFSET;
                 self.backbone_paths[0][node] =
                     vec![[x, at[1]], [x, segment_end[1]], [self.size[0] - 8, segment_end[1]]];
                 self.add_wire((false, [x, segment_end[1]], [x, at[1]]));
             }
-            bottom = bottom.max(segment_end[1] + LAN_TO_TERMINALS_DISTANCE + CHIP_SIZE[1] + GAP);
+            bottom = bottom.max(segment_end[1] + LAN_TO_CLIENTS_DISTANCE + CHIP_SIZE[1] + GAP);
         }
         self.size[1] = bottom;
         self.connect_rows();

@@ -36,13 +36,13 @@ pub(crate) struct Recording<'a> {
 
 /// The nodes and links shown on the map.
 ///
-/// Nodes share one index space: servers first, then terminals (client PCs), then facsimiles (remote
+/// Nodes share one index space: servers first, then clients, then facsimiles (remote
 /// fax machines).
 #[derive(Debug)]
 pub(crate) struct Topology<'a> {
     pub(crate) servers: Vec<MapServer<'a>>,
-    /// The name and LAN index of each terminal.
-    pub(crate) terminals: Vec<(&'a str, usize)>,
+    /// The name and LAN index of each client.
+    pub(crate) clients: Vec<(&'a str, usize)>,
     pub(crate) facsimiles: Vec<&'a str>,
     pub(crate) lans: Vec<&'a str>,
     /// The name of each bridge and the indices of the LANs that it joins.
@@ -63,21 +63,21 @@ pub(crate) struct MapServer<'a> {
 }
 
 impl Topology<'_> {
-    /// Returns the node index of the terminal at `index`.
-    pub(crate) const fn terminal_node(&self, index: usize) -> usize {
+    /// Returns the node index of the client at `index`.
+    pub(crate) const fn client_node(&self, index: usize) -> usize {
         self.servers.len() + index
     }
 
     /// Returns the node index of the facsimile at `index`.
     pub(crate) const fn facsimile_node(&self, index: usize) -> usize {
-        self.terminal_node(self.terminals.len()) + index
+        self.client_node(self.clients.len()) + index
     }
 
     /// Returns the names of all nodes, in index order.
     pub(super) fn node_names(&self) -> impl Iterator<Item = &str> {
         let servers = self.servers.iter().map(|server| &*server.name);
-        let terminals = self.terminals.iter().map(|(name, _)| *name);
-        servers.chain(terminals).chain(self.facsimiles.iter().copied())
+        let clients = self.clients.iter().map(|(name, _)| *name);
+        servers.chain(clients).chain(self.facsimiles.iter().copied())
     }
 }
 
@@ -145,7 +145,7 @@ fn test_topology(server_count: usize, lan_count: usize) -> Topology<'static> {
     };
     Topology {
         servers: (0..server_count).map(server).collect(),
-        terminals: (0..server_count).map(|index| ("pc", index % lan_count)).collect(),
+        clients: (0..server_count).map(|index| ("pc", index % lan_count)).collect(),
         facsimiles: vec!["fax57"],
         lans: vec!["lan11"; lan_count],
         bridges: vec![("bridge13", (0..lan_count).collect())],

@@ -133,7 +133,7 @@ fn boxes_are_wired_as_the_scenario_says() {
                 "seed {seed}"
             );
             let clients = scenario
-                .terminals
+                .clients
                 .iter()
                 .filter(|it| it.lan.id().index() == index)
                 .map(|it| &*it.name);

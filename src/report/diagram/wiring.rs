@@ -244,7 +244,7 @@ impl Wiring {
             self.link(element, Relation::Wire, group.servers.iter().map(|it| server(it.id())));
         }
         let mut numbers = Vec::new();
-        for (index, client) in scenario.terminals.iter().enumerate() {
+        for (index, client) in scenario.clients.iter().enumerate() {
             let element = self.add(Kind::Client, &client.name, None);
             self.link(element, Relation::Wire, [client.lan.id().index()]);
             self.link(element, Relation::SendsVia, [server(client.servers[0])]);
@@ -272,7 +272,7 @@ impl Wiring {
         let mut is_called = vec![scenario.hunt_groups.is_empty(); scenario.servers.len()];
         let in_groups = scenario.hunt_groups.iter().flat_map(|it| &it.servers).map(Name::id);
         let numbers = scenario
-            .terminals
+            .clients
             .iter()
             .map(|it| &it.number)
             .chain(scenario.traffic.iter().flat_map(|it| &it.other_numbers));
@@ -289,7 +289,7 @@ impl Wiring {
     fn add_domains(&mut self, scenario: &Scenario, offsets: Offsets) {
         for domain in scenario.failure_domains.iter().filter(|domain| !domain.parts.is_empty()) {
             let element = self.add(Kind::Domain, &domain.name, None);
-            for (index, client) in scenario.terminals.iter().enumerate() {
+            for (index, client) in scenario.clients.iter().enumerate() {
                 if domain.parts.contains(&Part::Lan(client.lan.id()))
                     && !domain.parts.contains(&Part::Client(index.into()))
                 {

@@ -229,7 +229,7 @@ fn message_data<'a>(recording: &'a Recording<'_>) -> Vec<MessageData<'a>> {
     let network = &recording.network;
     let names: Vec<_> = network.node_names().collect();
     let endpoint = |node: usize| {
-        let kind = if node < network.terminal_node(0) {
+        let kind = if node < network.client_node(0) {
             "server"
         } else if node < network.facsimile_node(0) {
             "client"

@@ -227,12 +227,12 @@ fn sentence_for_message<'s>(
         Message::WorkWanted { lines, .. } | Message::CanTake { lines, .. } => {
             return Some(Sentence::Network(NetworkEvent::CanTake(sender, receiver, lines)));
         }
-        Message::Search(terminal) => {
-            let terminal_name = scenario.name_of(Node::Terminal(terminal));
+        Message::Search(client) => {
+            let client_name = scenario.name_of(Node::Client(client));
             return Some(Sentence::Network(NetworkEvent::Searches(
                 sender,
                 receiver,
-                terminal_name,
+                client_name,
             )));
         }
         Message::QueueRuns => {
@@ -268,17 +268,17 @@ fn message_kind<'s>(
             (Node::Server(_), queue, _) if context.is_queue(queue) => MessageKind::IntoQueue,
             (queue, Node::Server(_), _) if context.is_queue(queue) => MessageKind::FromQueue,
             (Node::Server(_), Node::Server(_), _) => MessageKind::HandOver(header.purpose),
-            (_, Node::Terminal(terminal), _) => {
-                MessageKind::Image(context.scenario.terminals[terminal.index()].resolution)
+            (_, Node::Client(client), _) => {
+                MessageKind::Image(context.scenario.clients[client.index()].resolution)
             }
-            (Node::Terminal(_), _, Request::Keep(terminal)) => {
-                MessageKind::Submission(name_of(Node::Terminal(terminal)))
+            (Node::Client(_), _, Request::Keep(client)) => {
+                MessageKind::Submission(name_of(Node::Client(client)))
             }
             (_, _, Request::Send(facsimile)) => {
                 MessageKind::Submission(name_of(Node::Facsimile(facsimile)))
             }
-            (_, _, Request::Keep(terminal)) => {
-                MessageKind::Reception(name_of(Node::Terminal(terminal)))
+            (_, _, Request::Keep(client)) => {
+                MessageKind::Reception(name_of(Node::Client(client)))
             }
         },
         Message::CodedData { header, .. } => match to {
@@ -299,8 +299,8 @@ fn message_kind<'s>(
         ),
         Message::ImageReceived(_) => MessageKind::HasCome,
         Message::ImageRequest(_) => MessageKind::Request,
-        Message::ForwardedRequest { terminal, .. } => {
-            MessageKind::PassedOn(name_of(Node::Terminal(terminal)))
+        Message::ForwardedRequest { client, .. } => {
+            MessageKind::PassedOn(name_of(Node::Client(client)))
         }
         Message::TransferComplete { .. } => MessageKind::Shown,
         Message::Result { result, .. } => MessageKind::Report(result),

@@ -1,7 +1,7 @@
 //! Phrases protocol messages as sentences that give the sender, the content, the receivers and the
 //! letter that abbreviates the message type in traces.
 //!
-//! A job is one fax, a terminal is a client PC, and a facsimile is a remote fax machine. In a
+//! A job is one fax, and a facsimile is a remote fax machine. In a
 //! handover, one server passes a job to another. A second copy is a replica that a peer keeps in
 //! case the job's server fails.
 
@@ -47,7 +47,7 @@ pub(crate) enum CancelReason {
 /// The meaning of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum MessageKind<'a> {
-    /// A terminal submits a document for the named facsimile or terminal.
+    /// A client submits a document for the named facsimile or client.
     Submission(&'a str),
     /// A server hands a document over to another server.
     HandOver(HandoverPurpose),
@@ -55,11 +55,11 @@ pub(crate) enum MessageKind<'a> {
     IntoQueue,
     /// The shared queue gives a server a document to send.
     FromQueue,
-    /// A facsimile sends a document for the named terminal.
+    /// A facsimile sends a document for the named client.
     Reception(&'a str),
     /// A server sends a document to the destination facsimile.
     Sending,
-    /// A server sends a terminal the image of a received fax, optionally scaled to the given
+    /// A server sends a client the image of a received fax, optionally scaled to the given
     /// resolution.
     Image(Option<DotsPerInch>),
     /// A server lacks the given part (a resource such as a line or disk space) and asks its peers
@@ -80,13 +80,13 @@ pub(crate) enum MessageKind<'a> {
     LineRefused,
     /// The sender has stored the whole document that was handed over for the given purpose.
     Stored(HandoverPurpose),
-    /// Arrival notification: a server notifies a terminal of a received document.
+    /// Arrival notification: a server notifies a client of a received document.
     HasCome,
-    /// A terminal requests the image of a received fax.
+    /// A client requests the image of a received fax.
     Request,
-    /// A server forwards the named terminal's request for an image.
+    /// A server forwards the named client's request for an image.
     PassedOn(&'a str),
-    /// The sender reports that the terminal has received the image that it requested.
+    /// The sender reports that the client has received the image that it requested.
     Shown,
     /// The result of sending a fax.
     Report(CallResult),
@@ -104,7 +104,7 @@ pub(crate) enum MessageKind<'a> {
     Claim(&'a str),
     /// The sender has permanently taken over one of the receiver's jobs.
     Adopted,
-    /// A terminal notifies another that a circulated document has been read or sent. A circulated
+    /// A client notifies another that a circulated document has been read or sent. A circulated
     /// document is one that goes to several recipients, one after another.
     Read,
     /// A message defined by a custom protocol, whose meaning the story does not know.
@@ -186,8 +186,8 @@ impl StoryMessage<'_> {
             }
             MessageKind::IntoQueue => format!("passes job {job} on to {to}"),
             MessageKind::FromQueue => format!("gives {to} job {job} to send"),
-            MessageKind::Reception(terminal) => {
-                format!("starts sending job {job} to {to}, a fax for {terminal}")
+            MessageKind::Reception(client) => {
+                format!("starts sending job {job} to {to}, a fax for {client}")
             }
             MessageKind::Sending => format!("starts sending job {job} to {to}"),
             MessageKind::Image(None) => format!("sends {to} the image of job {job}"),
@@ -219,8 +219,8 @@ impl StoryMessage<'_> {
             MessageKind::Stored(_) => format!("confirms to {to} that it has job {job} on disk"),
             MessageKind::HasCome => format!("notifies {to} that job {job} has been received"),
             MessageKind::Request => format!("asks {to} for the image of job {job}"),
-            MessageKind::PassedOn(terminal) => {
-                format!("forwards {terminal}'s request for the image of job {job} to {to}")
+            MessageKind::PassedOn(client) => {
+                format!("forwards {client}'s request for the image of job {job} to {to}")
             }
             MessageKind::Shown => {
                 format!("tells {to} that the client has the image of job {job}")

@@ -3,7 +3,7 @@
 //!
 //! - `events`: converts trace events to sentences.
 //! - `context`: state gathered from earlier events, needed to phrase later ones.
-//! - `message`: sentences for messages between servers, terminals (client PCs) and facsimiles
+//! - `message`: sentences for messages between servers, clients and facsimiles
 //!   (remote fax machines).
 //! - `news`: sentences for job and network events other than messages.
 
@@ -104,7 +104,7 @@ impl<'a> Sentence<'a> {
     }
 
     /// Returns whether the sentence is a routine message about jobs in general: a server's capacity
-    /// for the shared queue, a terminal's poll for received faxes, or a custom message without a job. Such sentences would clutter
+    /// for the shared queue, a client's poll for received faxes, or a custom message without a job. Such sentences would clutter
     /// the story of a single job.
     pub(crate) const fn concerns_all_jobs(&self) -> bool {
         matches!(

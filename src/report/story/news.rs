@@ -339,8 +339,8 @@ pub(crate) enum NetworkEvent<'a> {
     CanTake(&'a str, &'a str, u32),
     /// The shared queue has restarted and queries a server's capacity: `(queue, server)`.
     AsksWhat(&'a str, &'a str),
-    /// A poll for the documents received for a terminal (a client PC): `(from, to, terminal)`.
-    /// `from` is the terminal itself or a server that forwards its poll; `to` is a server or the
+    /// A poll for the documents received for a client: `(from, to, client)`.
+    /// `from` is the client itself or a server that forwards its poll; `to` is a server or the
     /// shared queue.
     Searches(&'a str, &'a str, &'a str),
     /// A server's view of a peer changes: `(server, peer, reachability)`.
@@ -446,8 +446,8 @@ impl fmt::Display for NetworkEvent<'_> {
             Self::AsksWhat(queue, server) => {
                 write!(f, "{queue} asks {server} how many faxes it can take (o).")
             }
-            Self::Searches(from, to, terminal) => {
-                let recipient = if from == terminal { "it" } else { terminal };
+            Self::Searches(from, to, client) => {
+                let recipient = if from == client { "it" } else { client };
                 write!(f, "{from} asks {to} which faxes have been received for {recipient} (S).")
             }
             Self::Reach(server, peer, reachability) => match reachability {

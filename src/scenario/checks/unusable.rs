@@ -4,7 +4,7 @@
 //! faults, because `faxsim failover` and `faxsim plan` add their own: a trunk or standby that is
 //! needed only after some failure counts as usable.
 
-use crate::ids::{ServerId, TerminalId};
+use crate::ids::{ServerId, ClientId};
 use crate::ordering::CompactSet;
 use crate::scenario::FaxNumber;
 use crate::scenario::sections::phone_numbers::{HuntGroupSpec, PhoneNumber};
@@ -118,7 +118,7 @@ impl<'s> Usage<'s> {
     fn new(scenario: &'s Scenario, root: &'s Table) -> Self {
         let mut usage = Self {
             scenario,
-            clients: vec![Work::default(); scenario.terminals.len()],
+            clients: vec![Work::default(); scenario.clients.len()],
             servers: vec![Work::default(); scenario.servers.len()],
             listed_numbers: CompactSet::new(),
             dialled_numbers: CompactSet::new(),
@@ -135,8 +135,8 @@ impl<'s> Usage<'s> {
                 usage.add_number(number, Some(node), is_dialled.then_some(traffic.channels));
             }
         }
-        let client_tables = named_tables(root, EntityKind::Terminal).map(|(_, table)| table);
-        for (index, (client, table)) in scenario.terminals.iter().zip(client_tables).enumerate() {
+        let client_tables = named_tables(root, EntityKind::Client).map(|(_, table)| table);
+        for (index, (client, table)) in scenario.clients.iter().zip(client_tables).enumerate() {
             let work = usage.clients[index];
             usage.add_number(&client.number, table.get("number"), work.inbound);
             for server in &client.servers {
@@ -161,7 +161,7 @@ impl<'s> Usage<'s> {
                 for row in &replay.rows {
                     let is_inbound = row.direction == Direction::Incoming;
                     self.add_to_clients(
-                        &[row.terminal],
+                        &[row.client],
                         if is_inbound { inbound } else { outbound },
                     );
                 }
@@ -170,8 +170,8 @@ impl<'s> Usage<'s> {
         };
         match route {
             Route::ToFacsimile(senders, _) => self.add_to_clients(senders, outbound),
-            Route::ToTerminal(_, recipients) => self.add_to_clients(recipients, inbound),
-            Route::BetweenTerminals(senders, recipients) => {
+            Route::ToClient(_, recipients) => self.add_to_clients(recipients, inbound),
+            Route::BetweenClients(senders, recipients) => {
                 self.add_to_clients(senders, Work::INTERNAL);
                 self.add_to_clients(recipients, Work::INTERNAL);
             }
@@ -181,14 +181,14 @@ impl<'s> Usage<'s> {
                 self.add_to_clients(senders, sent);
                 // The readers of a circular forward it.
                 let received = if *service == Service::Circulation { sent } else { Work::INTERNAL };
-                let readers: Vec<_> = recipients.iter().filter_map(|it| it.terminal_id()).collect();
+                let readers: Vec<_> = recipients.iter().filter_map(|it| it.client_id()).collect();
                 self.add_to_clients(&readers, received);
             }
         }
-        matches!(route, Route::ToTerminal(..))
+        matches!(route, Route::ToClient(..))
     }
 
-    fn add_to_clients(&mut self, clients: &[TerminalId], work: Work) {
+    fn add_to_clients(&mut self, clients: &[ClientId], work: Work) {
         for client in clients {
             self.clients[client.index()].add(work);
         }
@@ -281,7 +281,7 @@ impl<'s> Usage<'s> {
         let scenario = self.scenario;
         let all_lines: u32 = scenario.servers.iter().map(|spec| spec.lines).sum();
         let policy = scenario.rules_of(scenario.rules).map(|rules| rules.assumptions());
-        let mut clients = scenario.terminals.iter().zip(&self.clients);
+        let mut clients = scenario.clients.iter().zip(&self.clients);
         let is_alone = policy.is_some_and(|policy| {
             !(policy.knows_peers || policy.has_queue || policy.one_dispatcher)
         }) && scenario.line_use(server).incoming_only

@@ -193,7 +193,7 @@ fn check_line_faults(
 }
 
 /// Checks that all servers, trunks, load balancers and the queue can reach each other, and that each
-/// terminal (client PC) can reach its primary server.
+/// client can reach its primary server.
 fn check_connectivity(
     scenario: &Scenario,
     table: &Table,
@@ -210,9 +210,9 @@ fn check_connectivity(
         .servers
         .iter()
         .map(|server| ("servers", &server.name, server.lan.id(), first_server));
-    let terminal_routes = scenario.terminals.iter().map(|terminal| {
-        let server = &scenario.servers[terminal.servers[0].index()];
-        ("terminals", &terminal.name, terminal.lan.id(), server)
+    let client_routes = scenario.clients.iter().map(|client| {
+        let server = &scenario.servers[client.servers[0].index()];
+        ("terminals", &client.name, client.lan.id(), server)
     });
     let queue_routes = scenario.queues.iter().filter_map(|queue| {
         let lan = queue.lan.as_ref()?;
@@ -226,7 +226,7 @@ fn check_connectivity(
         place_routes
             .extend(scenario.place_of(name).iter().map(|&lan| (section, name, lan, first_server)));
     }
-    let mut routes = server_routes.chain(terminal_routes).chain(queue_routes).chain(place_routes);
+    let mut routes = server_routes.chain(client_routes).chain(queue_routes).chain(place_routes);
     let Some((section, name, lan, server)) =
         routes.find(|(_, _, lan, server)| are_disconnected(*lan, server.lan.id()))
     else {

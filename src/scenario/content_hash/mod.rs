@@ -15,7 +15,7 @@ use super::calendar::{Clock, Moment};
 use super::{
     Arrivals, Direction, DocumentSpec, Endpoint, FailedCall, Fault, FaultSchedule, LogRow,
     LoggedCalls, MessageFault, Named, PhoneNumber, RateStage, Replay, RetryIntervals, Route,
-    Scenario, Service, TerminalSpec, Traffic, TrafficMix, WhenFull,
+    Scenario, Service, ClientSpec, Traffic, TrafficMix, WhenFull,
 };
 use crate::engine::Distribution;
 use crate::ordering::CompactMap;
@@ -129,7 +129,7 @@ container!([] f64, |number| number.to_bits());
 container!([] Clock, |clock| clock.since_monday());
 
 has_content!(hashed bool, u8, u16, u32, u64, usize, str, String, Service, protocol::Node, protocol::CallResult);
-has_content!(hashed ids::Part, ids::LanId, ids::ServerId, ids::TerminalId, ids::FacsimileId);
+has_content!(hashed ids::Part, ids::LanId, ids::ServerId, ids::ClientId, ids::FacsimileId);
 has_content!(hashed units::Time, units::Span, units::Date, units::Bytes, units::DotsPerInch);
 has_content!(hashed units::BitRate, units::EventRate, units::Erlangs, network::facsimile::V34Rate);
 has_content!(hashed network::page::Resolution, network::page::PageSizes, network::facsimile::Coding);
@@ -146,13 +146,13 @@ has_content!(struct TrafficMix { route, documents });
 has_content!(struct RateStage { at, rate });
 // The hash of a log is the same in every model revision, so the module `site` hashes the details.
 has_content!(struct Replay { rows, start } ignoring left_out, details);
-has_content!(struct LogRow { at, direction, terminal, facsimile, document, pages, call_time });
+has_content!(struct LogRow { at, direction, client, facsimile, document, pages, call_time });
 has_content!(struct LoggedCalls { failed, is_given_up, call_time, preceding, arrives_with_preceding, following });
 has_content!(struct FailedCall { result, duration, pages });
 has_content!(struct PhoneNumber { servers, owner });
 has_content!(struct DocumentSpec { pages, count, resolution, holding_time });
 has_content!(struct RetryIntervals { after_busy, after_no_answer, after_broken });
-has_content!(struct TerminalSpec { lan, servers, number, read_after, ask_again_after, search_every, resolution });
+has_content!(struct ClientSpec { lan, servers, number, read_after, ask_again_after, search_every, resolution });
 has_content!(variants of Direction {
     "Outgoing" => Outgoing,
     "Incoming" => Incoming,
@@ -168,7 +168,7 @@ has_content!(variants of WhenFull {
     "NoAnswer" => NoAnswer,
 });
 has_content!(variants of Endpoint {
-    "Terminal" => Terminal(id),
+    "Terminal" => Client(id),
     "Facsimile" => Facsimile(id),
 });
 has_content!(variants of Moment {
@@ -178,8 +178,8 @@ has_content!(variants of Moment {
 });
 has_content!(variants of Route {
     "ToFacsimile" => ToFacsimile(from, to),
-    "ToTerminal" => ToTerminal(from, to),
-    "BetweenTerminals" => BetweenTerminals(from, to),
+    "ToTerminal" => ToClient(from, to),
+    "BetweenTerminals" => BetweenClients(from, to),
     "ToAll" => ToAll(service, from, to),
 });
 has_content!(variants of Arrivals {

@@ -25,7 +25,7 @@ impl HasContent for SiteWithoutProtocol<'_> {
         #[rustfmt::skip]
         let Scenario {
             rules, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
-            failover, setup_time, lans, bridges, servers, queues, hunt_groups, trunks, terminals,
+            failover, setup_time, lans, bridges, servers, queues, hunt_groups, trunks, clients,
             facsimiles, documents, traffic, faults, drains, disturbances,
             reactions, failure_domains, excerpt, withheld_source,
             // These follow from the servers and the hunt groups.
@@ -41,7 +41,7 @@ impl HasContent for SiteWithoutProtocol<'_> {
         let values: &[&dyn HasContent] = &[
             rules, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
             failover, setup_time, lans, bridges, servers, queues, hunt_groups, trunks,
-            terminals, facsimiles, documents, traffic, &replays, faults, drains, disturbances, reactions,
+            clients, facsimiles, documents, traffic, &replays, faults, drains, disturbances, reactions,
             failure_domains, excerpt, withheld_source,
         ];
         values.write_to(out);

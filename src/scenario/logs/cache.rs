@@ -1,6 +1,6 @@
 //! Loads and caches the logs that a scenario's traffic refers to. The logs supply defaults for the
 //! start and length of a run. A party (sender or recipient) in a log that the scenario does not
-//! define is represented by a stand-in: one of the scenario's terminals (client PCs) or facsimiles
+//! define is represented by a stand-in: one of the scenario's clients or facsimiles
 //! (remote fax machines).
 
 use std::cell::RefCell;
@@ -233,7 +233,7 @@ impl LogCache {
     /// Gives default stand-ins to each traffic source that needs them: its log has parties that the
     /// scenario does not define, and the source lists no stand-ins itself.
     fn add_stand_ins(&self, root: &mut Table, source: &ScenarioSource) {
-        for kind in [EntityKind::Terminal, EntityKind::Facsimile] {
+        for kind in [EntityKind::Client, EntityKind::Facsimile] {
             let needs_stand_ins = |traffic: &Table| {
                 traffic.get(kind.key()).is_none()
                     && self.load_for(traffic, source).is_ok_and(|log| {
@@ -334,13 +334,13 @@ impl TrafficLog {
     }
 
     /// Returns whether the log has a party that the scenario does not define. `kind` selects the
-    /// end of the calls to check: terminals for the local end, facsimiles for the remote end. For a
+    /// end of the calls to check: clients for the local end, facsimiles for the remote end. For a
     /// table of faxes, `kind` is ignored and any phone number counts as unknown.
     fn has_unknown_parties(&self, kind: EntityKind, root: &Table) -> bool {
         let is_defined = |name: &str| defaults::has_entity(root, kind, name);
         match self {
             Self::Calls(log) => log.calls.iter().any(|call| {
-                let party = if kind == EntityKind::Terminal { call.near } else { call.far };
+                let party = if kind == EntityKind::Client { call.near } else { call.far };
                 let name = log.resolve(party.name);
                 // An address `user@host` also matches an entity called `user`.
                 !is_defined(name) && !name.split('@').next().is_some_and(is_defined)

@@ -6,8 +6,8 @@
 //! duration and the page count; other columns are ignored, except for the one in which faxsim
 //! itself lists the failed and shared calls of an inlined log.
 //!
-//! Each fax is between a terminal (client PC) and a facsimile (remote fax machine). One of the two
-//! may be given as a phone number; a terminal or facsimile of the scenario then stands in for that
+//! Each fax is between a client and a facsimile (remote fax machine). One of the two
+//! may be given as a phone number; a client or facsimile of the scenario then stands in for that
 //! number.
 
 use std::path::{Path, PathBuf};
@@ -19,7 +19,7 @@ use crate::call_logs::{
     Candidate, DELIMITERS, LogText, ParsedDate, Splitter, field_start_column, find_candidates,
     is_phone_number, parse_duration,
 };
-use crate::ids::{FacsimileId, TerminalId};
+use crate::ids::{FacsimileId, ClientId};
 use crate::ordering::StableSort as _;
 use crate::scenario::calendar::{Clock, Moment};
 use crate::scenario::sections::traffic::{Direction, LogRow};
@@ -266,16 +266,16 @@ impl FaxTable {
     }
 
     /// Resolves the rows against the scenario and returns them in order of time. `stand_ins` are
-    /// the terminals and facsimiles that represent phone numbers.
+    /// the clients and facsimiles that represent phone numbers.
     pub(in crate::scenario) fn resolve_rows(
         &self,
         stand_ins: &StandIns,
         reader: &ScenarioReader,
     ) -> Result<Vec<LogRow>, ScenarioError> {
-        let mut terminals = EndpointMapper::new(&stand_ins.terminals, "terminals", reader);
+        let mut clients = EndpointMapper::new(&stand_ins.clients, "terminals", reader);
         let mut facsimiles = EndpointMapper::new(&stand_ins.facsimiles, "facsimiles", reader);
         let rows = self.rows.iter().map(|row| {
-            let resolved = row.resolve(reader, &mut terminals, &mut facsimiles);
+            let resolved = row.resolve(reader, &mut clients, &mut facsimiles);
             resolved.map_err(|(field, message)| self.field_error(row.position, field, &message))
         });
         let mut rows = rows.collect::<Result<Vec<_>, _>>()?;
@@ -391,7 +391,7 @@ impl Row {
     fn resolve(
         &self,
         reader: &ScenarioReader,
-        terminals: &mut EndpointMapper<TerminalId>,
+        clients: &mut EndpointMapper<ClientId>,
         facsimiles: &mut EndpointMapper<FacsimileId>,
     ) -> Result<LogRow, (usize, String)> {
         // The fields are 1 for `from`, 2 for `to` and 3 for `document`.
@@ -401,7 +401,7 @@ impl Row {
         // Yields `Ok(None)` for a phone number, which needs a stand-in.
         let resolve_party = |name: &str| {
             let is_number = reader.names.find(name).is_none() && is_phone_number(name);
-            let party_kinds = [EntityKind::Terminal, EntityKind::Facsimile];
+            let party_kinds = [EntityKind::Client, EntityKind::Facsimile];
             if is_number { Ok(None) } else { reader.names.resolve(name, &party_kinds).map(Some) }
         };
         let parties =
@@ -410,29 +410,29 @@ impl Row {
         // call. Passing a call interval of zero length means that no stand-in is ever busy, so each
         // phone number keeps a single one.
         let empty_interval = (Date::MONDAY, Date::MONDAY);
-        let (resolve_terminal, resolve_facsimile) = (
-            |number| terminals.resolve(number, empty_interval, None),
+        let (resolve_client, resolve_facsimile) = (
+            |number| clients.resolve(number, empty_interval, None),
             |number| facsimiles.resolve(number, empty_interval, None),
         );
-        let (mut terminal_for, mut facsimile_for) = (resolve_terminal, resolve_facsimile);
-        let (direction, terminal, facsimile) = match parties {
-            (Some((EntityKind::Terminal, from)), Some((EntityKind::Facsimile, to))) => {
+        let (mut client_for, mut facsimile_for) = (resolve_client, resolve_facsimile);
+        let (direction, client, facsimile) = match parties {
+            (Some((EntityKind::Client, from)), Some((EntityKind::Facsimile, to))) => {
                 (Direction::Outgoing, from.into(), to.into())
             }
-            (Some((EntityKind::Facsimile, from)), Some((EntityKind::Terminal, to))) => {
+            (Some((EntityKind::Facsimile, from)), Some((EntityKind::Client, to))) => {
                 (Direction::Incoming, to.into(), from.into())
             }
-            (Some((EntityKind::Terminal, from)), None) => {
+            (Some((EntityKind::Client, from)), None) => {
                 (Direction::Outgoing, from.into(), facsimile_for(to).map_err(in_field(2))?)
             }
-            (None, Some((EntityKind::Terminal, to))) => {
+            (None, Some((EntityKind::Client, to))) => {
                 (Direction::Incoming, to.into(), facsimile_for(from).map_err(in_field(1))?)
             }
             (Some((EntityKind::Facsimile, from)), None) => {
-                (Direction::Incoming, terminal_for(to).map_err(in_field(2))?, from.into())
+                (Direction::Incoming, client_for(to).map_err(in_field(2))?, from.into())
             }
             (None, Some((EntityKind::Facsimile, to))) => {
-                (Direction::Outgoing, terminal_for(from).map_err(in_field(1))?, to.into())
+                (Direction::Outgoing, client_for(from).map_err(in_field(1))?, to.into())
             }
             (Some((kind, _)), Some(_)) => {
                 let message = format!(
@@ -453,7 +453,7 @@ impl Row {
         Ok(LogRow {
             at,
             direction,
-            terminal,
+            client,
             facsimile,
             document,
             pages: self.pages,

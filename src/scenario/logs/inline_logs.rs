@@ -1,6 +1,6 @@
 //! Exports a scenario as a self-contained text, without references to log files. Each log that the
 //! scenario replays is inlined as CSV rows, one per fax. The rows identify senders and recipients
-//! by the names of the scenario's terminals (client PCs) and facsimiles (remote fax machines).
+//! by the names of the scenario's clients and facsimiles (remote fax machines).
 //! Names and phone numbers that occur only in the logs are therefore not exported.
 
 use std::fmt::Write as _;
@@ -42,11 +42,11 @@ fn format_rows(scenario: &Scenario, rows: &[LogRow], calls: &CallsByRow) -> Stri
     text.push('\n');
     for (index, row) in rows.iter().enumerate() {
         let calls = calls.get(&index);
-        let terminal = &scenario.terminals[row.terminal.index()].name;
+        let client = &scenario.clients[row.client.index()].name;
         let facsimile = &scenario.facsimiles[row.facsimile.index()].name;
         let [from, to] = match row.direction {
-            Direction::Outgoing => [terminal, facsimile],
-            Direction::Incoming => [facsimile, terminal],
+            Direction::Outgoing => [client, facsimile],
+            Direction::Incoming => [facsimile, client],
         };
         let document = &scenario.documents[row.document].name;
         let pages = row.pages.map_or_else(String::new, |pages| pages.to_string());

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use super::logged_calls::{CallsByRow, FailedCall, LoggedCalls, ReplayDetails, link_to_preceding};
 use super::stand_ins::{self, EndpointMapper};
 use crate::call_logs::{Call, CallLog, CallOutcome, CallParty, LogServers, LoggedFax};
-use crate::ids::{FacsimileId, TerminalId};
+use crate::ids::{FacsimileId, ClientId};
 use crate::ordering::StableSort as _;
 use crate::protocol::CallResult;
 use crate::scenario::sections::traffic::{Direction, LogRow, Replay};
@@ -23,10 +23,10 @@ use crate::units::{Date, Span, Time};
 
 const MINUTE: Span = Span::from_secs(60);
 
-/// The terminals (client PCs) and facsimiles (remote fax machines) that represent logged endpoints
+/// The clients and facsimiles (remote fax machines) that represent logged endpoints
 /// whose names match nothing in the scenario.
 pub(in crate::scenario) struct StandIns {
-    pub(in crate::scenario) terminals: Vec<Name<TerminalId>>,
+    pub(in crate::scenario) clients: Vec<Name<ClientId>>,
     pub(in crate::scenario) facsimiles: Vec<Name<FacsimileId>>,
 }
 
@@ -41,7 +41,7 @@ pub(in crate::scenario) fn build_replay(
     reader: &ScenarioReader,
 ) -> Result<Replay, ScenarioError> {
     let run_start = reader.start_date.expect("a log with calls has a first date");
-    let mut terminals = EndpointMapper::new(&stand_ins.terminals, "terminals", reader);
+    let mut clients = EndpointMapper::new(&stand_ins.clients, "terminals", reader);
     let mut facsimiles = EndpointMapper::new(&stand_ins.facsimiles, "facsimiles", reader);
     let servers = LogServers::new(log);
     let faxes = log.faxes();
@@ -59,14 +59,14 @@ pub(in crate::scenario) fn build_replay(
         // to a minute. Shorten it by that much.
         let slack = if log.capabilities.has_seconds { Span::ZERO } else { MINUTE };
         let call_end = call_start + first_call.duration.unwrap_or(Span::ZERO).saturating_sub(slack);
-        // A call occupies the facsimile but not the terminal, so the terminal gets an empty
+        // A call occupies the facsimile but not the client, so the client gets an empty
         // interval.
-        let terminal = terminals.resolve(log.resolve(near.name), (call_start, call_start), server);
+        let client = clients.resolve(log.resolve(near.name), (call_start, call_start), server);
         let facsimile = facsimiles.resolve(log.resolve(far.name), (call_start, call_end), None);
         rows.push(LogRow {
             at: Time::ZERO,
             direction: first_call.direction,
-            terminal: terminal.map_err(|message| to_error(near, message))?,
+            client: client.map_err(|message| to_error(near, message))?,
             facsimile: facsimile.map_err(|message| to_error(far, message))?,
             document,
             pages: fax.pages,

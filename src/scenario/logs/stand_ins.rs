@@ -1,4 +1,4 @@
-//! Maps the endpoints named in a call log to terminals (client PCs) and facsimiles (remote fax
+//! Maps the endpoints named in a call log to clients and facsimiles (remote fax
 //! machines) of the scenario.
 //!
 //! An endpoint maps to the entity of the same name if there is one. Otherwise it is assigned a
@@ -22,10 +22,10 @@ pub(super) fn find_server(name: &str, reader: &ScenarioReader) -> Option<ServerI
     found.map(|(_, index)| index.into())
 }
 
-/// Returns the primary server of the terminal called `terminal`.
-fn primary_server(terminal: &str, reader: &ScenarioReader) -> Option<ServerId> {
+/// Returns the primary server of the client called `client`.
+fn primary_server(client: &str, reader: &ScenarioReader) -> Option<ServerId> {
     let configured =
-        reader.root.table(EntityKind::Terminal.key())?.table(terminal)?.get("server")?;
+        reader.root.table(EntityKind::Client.key())?.table(client)?.get("server")?;
     let first = match &configured.value {
         Value::List(servers) => servers.first()?,
         _ => configured,
@@ -42,7 +42,7 @@ pub(in crate::scenario) struct EndpointMapper<'a, I> {
     /// The scenario key that lists the stand-ins, for error messages.
     key: &'static str,
     reader: &'a ScenarioReader<'a>,
-    /// The primary server of each stand-in, or `None` if the stand-in is not a terminal.
+    /// The primary server of each stand-in, or `None` if the stand-in is not a client.
     primary_servers: Vec<Option<ServerId>>,
     /// The end of each stand-in's latest call.
     busy_until: Vec<Option<Date>>,

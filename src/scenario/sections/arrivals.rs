@@ -1,7 +1,7 @@
 //! Validates the keys of a traffic source and converts them to a [`Traffic`]. A source must have
 //! exactly one arrival process and one direction. Clock times are converted to simulation time.
 //!
-//! Terminals are client PCs, and facsimiles are remote fax machines.
+//! Facsimiles are remote fax machines.
 
 use std::sync::Arc;
 
@@ -41,7 +41,7 @@ pub(in crate::scenario) const LOG_ONLY_KEYS: [&str; 10] = [
     "year",
     "time-zone",
 ];
-/// The keys that apply only to faxes that terminals submit.
+/// The keys that apply only to faxes that clients submit.
 const SUBMISSION_KEYS: [&str; 4] = ["priority", "send-at", "hours", "expires-after"];
 /// The default of the `priority` key.
 const DEFAULT_PRIORITY: u8 = 127;
@@ -104,7 +104,7 @@ pub(super) fn resolve_traffic(
         Arrivals::Renewal { interval, mix: resolve_mix(&mut keys, table, reader)? }
     } else if let (Some(sources), Some(think_time)) = (keys.sources, keys.think_time.take()) {
         let mix = resolve_mix(&mut keys, table, reader)?;
-        if !matches!(mix.route, Route::ToFacsimile(..) | Route::BetweenTerminals(..)) {
+        if !matches!(mix.route, Route::ToFacsimile(..) | Route::BetweenClients(..)) {
             let message = "`sources` requires faxes that clients send to one recipient each";
             return Err(reader.error_at_keys(table, &["sources"], message));
         }
@@ -151,7 +151,7 @@ pub(super) fn resolve_traffic(
 }
 
 /// Builds the arrivals of a source that replays a log. A log may name senders and recipients that
-/// the scenario does not define. These are replaced by stand-ins, which the keys `terminals` and
+/// the scenario does not define. These are replaced by stand-ins, which the keys `clients` and
 /// `facsimiles` list.
 fn resolve_replay(
     keys: &mut TrafficKeys,
@@ -159,7 +159,7 @@ fn resolve_replay(
     reader: &ScenarioReader,
 ) -> Result<Replay, ScenarioError> {
     let stand_ins = StandIns {
-        terminals: keys.terminals.take().unwrap_or_default(),
+        clients: keys.clients.take().unwrap_or_default(),
         facsimiles: keys.facsimiles.take().unwrap_or_default(),
     };
     match reader
@@ -254,13 +254,13 @@ fn resolve_route(
         (EndpointList::Mixed, ..) => {
             error_at("from", "`from` mixes clients and remote fax machines; list only one kind")
         }
-        (EndpointList::Facsimiles(from), Service::Send, EndpointList::Terminals(to)) => {
+        (EndpointList::Facsimiles(from), Service::Send, EndpointList::Clients(to)) => {
             let is_set = |key: &&str| match *key {
                 "priority" => keys.priority != DEFAULT_PRIORITY,
                 key => table.get(key).is_some(),
             };
             let Some(key) = SUBMISSION_KEYS.into_iter().find(is_set) else {
-                return Ok(Route::ToTerminal(from, to));
+                return Ok(Route::ToClient(from, to));
             };
             let message = format!("`{key}` applies only to faxes that clients submit; remove it");
             error_at(key, &message)
@@ -274,45 +274,45 @@ fn resolve_route(
             "only clients can use this service; set `service` to `send`, or list only clients in \
              `from`",
         ),
-        (EndpointList::Terminals(from), Service::Send, EndpointList::Facsimiles(to)) => {
+        (EndpointList::Clients(from), Service::Send, EndpointList::Facsimiles(to)) => {
             Ok(Route::ToFacsimile(from, to))
         }
-        (EndpointList::Terminals(from), Service::Send, EndpointList::Terminals(to)) => {
-            Ok(Route::BetweenTerminals(from, to))
+        (EndpointList::Clients(from), Service::Send, EndpointList::Clients(to)) => {
+            Ok(Route::BetweenClients(from, to))
         }
-        (EndpointList::Terminals(_), Service::Send, EndpointList::Mixed) => error_at(
+        (EndpointList::Clients(_), Service::Send, EndpointList::Mixed) => error_at(
             "to",
             "`to` mixes clients and remote fax machines; list only one kind, or set `service` to \
              `broadcast` or `circulation`",
         ),
         (
-            EndpointList::Terminals(_),
+            EndpointList::Clients(_),
             Service::Board,
             EndpointList::Facsimiles(_) | EndpointList::Mixed,
         ) => error_at("to", "only clients can read a bulletin board; list only clients in `to`"),
-        (EndpointList::Terminals(_), ..) if has_duplicate => {
+        (EndpointList::Clients(_), ..) if has_duplicate => {
             error_at("to", "a recipient is listed twice; list each only once")
         }
-        (EndpointList::Terminals(from), ..) => Ok(Route::ToAll(service, from, to)),
+        (EndpointList::Clients(from), ..) => Ok(Route::ToAll(service, from, to)),
     }
 }
 
 /// The senders or the recipients of a traffic source, classified by kind.
 enum EndpointList {
-    Terminals(Vec<crate::ids::TerminalId>),
+    Clients(Vec<crate::ids::ClientId>),
     Facsimiles(Vec<crate::ids::FacsimileId>),
-    /// Both terminals and facsimiles.
+    /// Both clients and facsimiles.
     Mixed,
 }
 
 impl EndpointList {
     fn new(endpoints: &[Endpoint]) -> Self {
-        let terminals: Vec<_> =
-            endpoints.iter().filter_map(|endpoint| endpoint.terminal_id()).collect();
+        let clients: Vec<_> =
+            endpoints.iter().filter_map(|endpoint| endpoint.client_id()).collect();
         let facsimiles: Vec<_> =
             endpoints.iter().filter_map(|endpoint| endpoint.facsimile_id()).collect();
-        match (terminals.is_empty(), facsimiles.is_empty()) {
-            (false, true) => Self::Terminals(terminals),
+        match (clients.is_empty(), facsimiles.is_empty()) {
+            (false, true) => Self::Clients(clients),
             (true, false) => Self::Facsimiles(facsimiles),
             _ => Self::Mixed,
         }

@@ -4,7 +4,7 @@
 use super::phone_numbers::FaxNumberParser;
 use super::root::Scenario;
 use super::traffic::{Arrivals, Direction, Route};
-use crate::ids::{LanId, Part, ServerId, TerminalId, TrunkId};
+use crate::ids::{LanId, Part, ServerId, ClientId, TrunkId};
 use crate::ordering::CompactSet;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::entity_tables::named_tables;
@@ -208,8 +208,8 @@ impl Scenario {
         number.servers(self).into_iter().any(|server| self.is_wired_to(number, server))
     }
 
-    pub(crate) fn number_of_client(&self, client: TerminalId) -> FaxNumber {
-        self.terminals[client.index()].number.owner
+    pub(crate) fn number_of_client(&self, client: ClientId) -> FaxNumber {
+        self.clients[client.index()].number.owner
     }
 
     /// Returns the `other-numbers` of a traffic source.
@@ -229,9 +229,9 @@ impl Scenario {
                         .rows
                         .iter()
                         .filter(|row| row.direction == Direction::Incoming)
-                        .map(|row| row.terminal),
+                        .map(|row| row.client),
                 );
-            } else if let Some(Route::ToTerminal(_, clients)) = traffic.mix().map(|mix| &mix.route)
+            } else if let Some(Route::ToClient(_, clients)) = traffic.mix().map(|mix| &mix.route)
             {
                 called.extend(clients.iter().copied());
             }

@@ -1,4 +1,4 @@
-//! Fills in what a minimal scenario omits: a LAN, client PCs (terminals), a remote fax machine
+//! Fills in what a minimal scenario omits: a LAN, clients, a remote fax machine
 //! (facsimile), a document type, and the senders and recipients of traffic.
 //!
 //! The defaults are added to the parsed TOML tree with the origin "default", so that
@@ -19,7 +19,7 @@ use crate::scenario::syntax::names::declared_names;
 use crate::scenario::syntax::tree::{Entry, Node, Table, Value};
 
 const LAN_NAME: &str = "lan";
-/// The name of the default terminal. With several servers, each gets a terminal with this suffix,
+/// The name of the default client. With several servers, each gets a client with this suffix,
 /// as in `server1-clients`.
 const CLIENTS_NAME: &str = "clients";
 const REMOTE_NAME: &str = "remote";
@@ -63,7 +63,7 @@ pub(in crate::scenario) fn add_missing_entities(root: &mut Table) {
         || super::shorthands::has_server_as_endpoint(root);
     let uses_facsimile = refers_to(&endpoint_keys, |name| name == REMOTE_NAME);
     let uses_document = refers_to(&["documents"], |name| name == DOCUMENT_NAME);
-    if (lacks_endpoints || uses_clients) && has_none(root, EntityKind::Terminal) {
+    if (lacks_endpoints || uses_clients) && has_none(root, EntityKind::Client) {
         add_clients(root);
     } else {
         merge_default_clients(root);
@@ -76,7 +76,7 @@ pub(in crate::scenario) fn add_missing_entities(root: &mut Table) {
     }
 }
 
-/// Returns the names of the default terminals or facsimiles, adding them if necessary. They stand
+/// Returns the names of the default clients or facsimiles, adding them if necessary. They stand
 /// in for senders and recipients that appear in a log but are not defined in the scenario.
 pub(in crate::scenario) fn ensure_stand_ins(root: &mut Table, kind: EntityKind) -> Value {
     let default_names = |root: &Table| {
@@ -84,7 +84,7 @@ pub(in crate::scenario) fn ensure_stand_ins(root: &mut Table, kind: EntityKind) 
         defaults.map(|(name, _)| name.to_owned()).collect::<Vec<_>>()
     };
     if default_names(root).is_empty() {
-        if kind == EntityKind::Terminal {
+        if kind == EntityKind::Client {
             add_clients(root);
         } else {
             add_entity(root, kind, REMOTE_NAME);
@@ -99,7 +99,7 @@ fn is_default(kind: EntityKind, name: &str, entity: &Table) -> bool {
     let has_default_name = match kind {
         EntityKind::Facsimile => name == REMOTE_NAME,
         EntityKind::Document => name == DOCUMENT_NAME,
-        EntityKind::Terminal => {
+        EntityKind::Client => {
             name.ends_with(CLIENTS_NAME)
                 && entity.get("server").is_some_and(|it| it.location == SourceLocation::Default)
         }
@@ -181,14 +181,14 @@ pub(in crate::scenario) fn has_entity(root: &Table, kind: EntityKind, name: &str
     entries.iter().any(|entry| entry.key == name) || groups::is_member(entries, name)
 }
 
-/// Removes the default terminals of servers that an override has made standbys.
+/// Removes the default clients of servers that an override has made standbys.
 pub(in crate::scenario) fn remove_clients_of_standbys(root: &mut Table) {
     let standbys = standby_names(root);
-    let Some(terminals) = root.existing_table_mut(EntityKind::Terminal.key()) else { return };
-    terminals.entries.retain(|entry| {
-        let Value::Table(terminal) = &entry.node.value else { return true };
-        let server = terminal.get("server").and_then(|node| first_name(&node.value));
-        terminal.location != SourceLocation::Default
+    let Some(clients) = root.existing_table_mut(EntityKind::Client.key()) else { return };
+    clients.entries.retain(|entry| {
+        let Value::Table(client) = &entry.node.value else { return true };
+        let server = client.get("server").and_then(|node| first_name(&node.value));
+        client.location != SourceLocation::Default
             || standbys.iter().all(|standby| Some(standby.as_str()) != server)
     });
 }
@@ -221,7 +221,7 @@ fn standby_names(root: &Table) -> Vec<String> {
     standbys.map(|(name, _)| name.to_owned()).collect()
 }
 
-/// Returns the name of each default terminal with that of its server. Standbys have none.
+/// Returns the name of each default client with that of its server. Standbys have none.
 fn default_clients(root: &Table) -> Vec<(String, String)> {
     let servers: Vec<_> = entities(root, EntityKind::Server).collect();
     let mut clients = Vec::new();
@@ -237,37 +237,37 @@ fn default_clients(root: &Table) -> Vec<(String, String)> {
 
 fn add_clients(root: &mut Table) {
     for (name, server) in default_clients(root) {
-        let name = add_entity(root, EntityKind::Terminal, &name);
+        let name = add_entity(root, EntityKind::Client, &name);
         set_default_server(root, &name, server);
     }
 }
 
 fn set_default_server(root: &mut Table, client: &str, server: String) {
-    let clients = root.existing_table_mut(EntityKind::Terminal.key());
+    let clients = root.existing_table_mut(EntityKind::Client.key());
     if let Some(client) = clients.and_then(|clients| clients.existing_table_mut(client)) {
         set_if_absent(client, "server", Some(&Value::Text(server)));
     }
 }
 
-/// Adds the other default terminals, if the file's terminals only change some of them. Tables that all
-/// state both `server` and `lan` are a complete list of terminals, as in a proposal.
+/// Adds the other default clients, if the file's clients only change some of them. Tables that all
+/// state both `server` and `lan` are a complete list of clients, as in a proposal.
 fn merge_default_clients(root: &mut Table) {
     let defaults = default_clients(root);
     let position = |name: &str| defaults.iter().position(|(default, _)| default == name);
     let is_complete =
         |client: &Table| client.get("server").is_some() && client.get("lan").is_some();
-    if entities(root, EntityKind::Terminal).any(|(name, _)| position(name).is_none())
-        || entities(root, EntityKind::Terminal).all(|(_, client)| is_complete(client))
+    if entities(root, EntityKind::Client).any(|(name, _)| position(name).is_none())
+        || entities(root, EntityKind::Client).all(|(_, client)| is_complete(client))
     {
         return;
     }
     for (name, server) in &defaults {
-        if !has_entity(root, EntityKind::Terminal, name) {
-            add_entity(root, EntityKind::Terminal, name);
+        if !has_entity(root, EntityKind::Client, name) {
+            add_entity(root, EntityKind::Client, name);
         }
         set_default_server(root, name, server.clone());
     }
-    if let Some(clients) = root.existing_table_mut(EntityKind::Terminal.key()) {
+    if let Some(clients) = root.existing_table_mut(EntityKind::Client.key()) {
         clients.entries.stable_sort_by_key(|entry| position(&entry.key).unwrap_or(usize::MAX));
     }
 }
@@ -292,13 +292,13 @@ pub(super) fn add_entity(root: &mut Table, kind: EntityKind, name: &str) -> Stri
     unique_name
 }
 
-/// Adds the keys of servers, terminals and facsimiles that can be inferred from the rest of the file.
+/// Adds the keys of servers, clients and facsimiles that can be inferred from the rest of the file.
 /// Runs after the overrides are applied and group members have inherited their group's keys.
 pub(in crate::scenario) fn infer_part_keys(root: &mut Table) {
     let only_lan = sole_name(root, EntityKind::Lan);
     entities_mut(root, EntityKind::Server)
         .for_each(|server| set_if_absent(server, "lan", only_lan.as_ref()));
-    infer_terminal_keys(root);
+    infer_client_keys(root);
     entities_mut(root, EntityKind::Facsimile).for_each(infer_facsimile_keys);
 }
 
@@ -312,8 +312,8 @@ fn infer_facsimile_keys(facsimile: &mut Table) {
     }
 }
 
-/// Defaults each terminal's `server` to the only server, and its `lan` to the LAN of its server.
-fn infer_terminal_keys(root: &mut Table) {
+/// Defaults each client's `server` to the only server, and its `lan` to the LAN of its server.
+fn infer_client_keys(root: &mut Table) {
     let value_of = |table: &Table, key: &str| table.get(key).map(|node| node.value.clone());
     let only_server = sole_name(root, EntityKind::Server);
     let lan_groups: CompactSet<_> = entities(root, EntityKind::Lan)
@@ -331,30 +331,30 @@ fn infer_terminal_keys(root: &mut Table) {
     });
     let server_entries =
         root.table(EntityKind::Server.key()).map_or_else(Vec::new, |it| it.entries.clone());
-    // A default terminal for a group of servers becomes a group of the same size.
+    // A default client for a group of servers becomes a group of the same size.
     let default_clients = default_clients(root);
     for entry in root
-        .existing_table_mut(EntityKind::Terminal.key())
+        .existing_table_mut(EntityKind::Client.key())
         .into_iter()
         .flat_map(|it| &mut it.entries)
     {
-        if let Value::Table(terminal) = &mut entry.node.value
-            && (terminal.location == SourceLocation::Default
+        if let Value::Table(client) = &mut entry.node.value
+            && (client.location == SourceLocation::Default
                 || default_clients.iter().any(|(name, _)| *name == entry.key))
-            && let Some(server) = terminal.get("server").and_then(|it| first_name(&it.value))
+            && let Some(server) = client.get("server").and_then(|it| first_name(&it.value))
             && let Some((_, count)) = lan_and_count_by_server.get(server)
         {
-            set_if_absent(terminal, COUNT_KEY, count.as_ref());
+            set_if_absent(client, COUNT_KEY, count.as_ref());
         }
     }
-    for terminal in entities_mut(root, EntityKind::Terminal) {
-        let is_terminal_group = terminal.get(COUNT_KEY).is_some();
-        // If the only server is a group, it is the default only for a group of terminals. For a
-        // single terminal, it would be unclear which member is meant.
-        if is_terminal_group || lan_and_count_by_server.values().all(|(_, count)| count.is_none()) {
-            set_if_absent(terminal, "server", only_server.as_ref());
+    for client in entities_mut(root, EntityKind::Client) {
+        let is_client_group = client.get(COUNT_KEY).is_some();
+        // If the only server is a group, it is the default only for a group of clients. For a
+        // single client, it would be unclear which member is meant.
+        if is_client_group || lan_and_count_by_server.values().all(|(_, count)| count.is_none()) {
+            set_if_absent(client, "server", only_server.as_ref());
         }
-        let server = terminal.get("server").and_then(|server| first_name(&server.value));
+        let server = client.get("server").and_then(|server| first_name(&server.value));
         let Some(server) = server else { continue };
         if let Some(Entry { key: group, .. }) = groups::group_of(&server_entries, server) {
             // The server is a member of a server group. If that group's `lan` is a group of LANs,
@@ -365,37 +365,37 @@ fn infer_terminal_keys(root: &mut Table) {
             let is_lan_group = |lan: &&str| lan_groups.contains(*lan);
             let member_lan = lan.filter(is_lan_group).map(|lan| format!("{lan}{number}"));
             let lan_name = member_lan.or_else(|| lan.map(str::to_owned));
-            set_if_absent(terminal, "lan", lan_name.map(Value::Text).as_ref());
+            set_if_absent(client, "lan", lan_name.map(Value::Text).as_ref());
             continue;
         }
         let Some((lan, count)) = lan_and_count_by_server.get(server) else {
             // With any LAN, the reader gets as far as the unknown server, and reports that.
-            set_if_absent(terminal, "lan", any_lan.as_ref());
+            set_if_absent(client, "lan", any_lan.as_ref());
             continue;
         };
-        // If `lan` is a group of LANs, terminal n would be put on LAN n. That is certain to be its
-        // server's LAN only if the terminal group and the server group have the same size.
+        // If `lan` is a group of LANs, client n would be put on LAN n. That is certain to be its
+        // server's LAN only if the client group and the server group have the same size.
         let is_lan_group =
             lan.as_ref().and_then(first_name).is_some_and(|lan| lan_groups.contains(lan));
-        let is_same_size = match (value_of(terminal, COUNT_KEY), count) {
-            (Some(Value::Integer(terminal_count)), Some(Value::Integer(server_count))) => {
-                terminal_count == *server_count
+        let is_same_size = match (value_of(client, COUNT_KEY), count) {
+            (Some(Value::Integer(client_count)), Some(Value::Integer(server_count))) => {
+                client_count == *server_count
             }
             _ => false,
         };
         if is_same_size || !is_lan_group {
-            set_if_absent(terminal, "lan", lan.as_ref());
+            set_if_absent(client, "lan", lan.as_ref());
         }
     }
 }
 
-/// Defaults `documents` to the only document type, `from` to all terminals and `to` to all
-/// facsimiles. If `from` names a facsimile or `to` names a terminal, the traffic is taken to be
+/// Defaults `documents` to the only document type, `from` to all clients and `to` to all
+/// facsimiles. If `from` names a facsimile or `to` names a client, the traffic is taken to be
 /// incoming, and the defaults of `from` and `to` are swapped.
 pub(in crate::scenario) fn infer_traffic_keys(root: &mut Table) {
     let only_document = sole_name(root, EntityKind::Document);
-    let [terminals, facsimiles] =
-        [EntityKind::Terminal, EntityKind::Facsimile].map(|kind| EndpointSet::new(root, kind));
+    let [clients, facsimiles] =
+        [EntityKind::Client, EntityKind::Facsimile].map(|kind| EndpointSet::new(root, kind));
     for traffic in root.tables_mut(EntityKind::Traffic.key()).filter(|it| it.get("log").is_none()) {
         set_if_absent(traffic, "documents", only_document.as_ref());
         if traffic.get("xferfaxlog").is_some() {
@@ -403,10 +403,10 @@ pub(in crate::scenario) fn infer_traffic_keys(root: &mut Table) {
         }
         let first_in = |key: &str| traffic.get(key).and_then(|node| first_name(&node.value));
         let is_incoming = first_in("from").is_some_and(|from| facsimiles.contains(from))
-            || first_in("to").is_some_and(|to| terminals.contains(to));
+            || first_in("to").is_some_and(|to| clients.contains(to));
         let is_plain_send = first_in("service").is_none_or(|service| service == "send");
         let (from, to) =
-            if is_incoming { (&facsimiles, &terminals) } else { (&terminals, &facsimiles) };
+            if is_incoming { (&facsimiles, &clients) } else { (&clients, &facsimiles) };
         set_if_absent(traffic, "from", from.names.as_ref());
         // Only the `send` service has default recipients. Those of a broadcast, a circulation (a
         // fax passed to each recipient in turn) or a bulletin board cannot be inferred.
@@ -416,7 +416,7 @@ pub(in crate::scenario) fn infer_traffic_keys(root: &mut Table) {
     }
 }
 
-/// All terminals or all facsimiles of a scenario.
+/// All clients or all facsimiles of a scenario.
 struct EndpointSet {
     entries: Vec<Entry>,
     /// The names of the endpoints, as a value for `from` or `to`. `None` if there are no endpoints.

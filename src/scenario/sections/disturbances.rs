@@ -63,7 +63,7 @@ impl Disturbance {
     }
 }
 
-/// Parses the name of a node on the LAN: a server, a terminal (client PC), or the central queue of
+/// Parses the name of a node on the LAN: a server, a client, or the central queue of
 /// the `shared-queue` policy.
 struct NodeNameParser;
 
@@ -82,11 +82,11 @@ impl ValueParser for NodeNameParser {
         let Value::Text(text) = &node.value else {
             return Err(reader.type_error(node, &self.expected()));
         };
-        let kinds = [EntityKind::Server, EntityKind::Terminal, EntityKind::Queue];
+        let kinds = [EntityKind::Server, EntityKind::Client, EntityKind::Queue];
         let found = reader.names.resolve(text, &kinds);
         let (kind, index) = found.map_err(|message| reader.error_at(&node.location, message))?;
         Ok(match kind {
-            EntityKind::Terminal => Node::Terminal(index.into()),
+            EntityKind::Client => Node::Client(index.into()),
             // The central queue is addressed like a server.
             EntityKind::Queue => Node::Server(reader.queue_id()),
             _ => Node::Server(index.into()),

@@ -92,7 +92,7 @@ impl Part {
     pub fn owner(self, scenario: &Scenario) -> &str {
         match self {
             Self::Balancer(index) => &scenario.hunt_groups[index as usize].name,
-            Self::Client(id) => &scenario.terminals[id.index()].name,
+            Self::Client(id) => &scenario.clients[id.index()].name,
             Self::Lan(id) => &scenario.lans[id.index()].name,
             Self::Bridge(id) => &scenario.bridges[id.index()].name,
             Self::Trunk(id) => &scenario.trunks[id.index()].name,
@@ -244,7 +244,7 @@ const WHOLE_PARTS: [EntityKind; 8] = [
     EntityKind::Queue,
     EntityKind::Trunk,
     EntityKind::HuntGroup,
-    EntityKind::Terminal,
+    EntityKind::Client,
     EntityKind::Facsimile,
 ];
 
@@ -258,7 +258,7 @@ fn resolve_part(text: &str, reader: &ScenarioReader) -> Result<Part, String> {
             EntityKind::Trunk => Part::Trunk(index.into()),
             EntityKind::Facsimile => Part::Facsimile(index.into()),
             EntityKind::HuntGroup => Part::Balancer(index as u32),
-            EntityKind::Terminal => Part::Client(index.into()),
+            EntityKind::Client => Part::Client(index.into()),
             EntityKind::Queue => Part::Server(reader.queue_id()),
             _ => Part::Server(index.into()),
         });

@@ -5,7 +5,7 @@ use super::call_paths::FaxNumber;
 use super::phone_numbers::PhoneNumber;
 use super::redundancy::CheckDepth;
 use super::root::Scenario;
-use crate::ids::{ServerId, TerminalId};
+use crate::ids::{ServerId, ClientId};
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
@@ -121,9 +121,9 @@ impl Scenario {
         (&group.name, &group.balancer)
     }
 
-    /// Returns the load balancer behind the number of `terminal`, if there is one.
-    pub(crate) fn load_balancer(&self, terminal: TerminalId) -> Option<&LoadBalancer> {
-        Some(self.load_balancer_at(self.balancer_of_terminal(terminal)?).1)
+    /// Returns the load balancer behind the number of `client`, if there is one.
+    pub(crate) fn load_balancer(&self, client: ClientId) -> Option<&LoadBalancer> {
+        Some(self.load_balancer_at(self.balancer_of_client(client)?).1)
     }
 
     /// Returns the index in [`Self::load_balancers`] of the one behind `number`, if there is one.
@@ -133,11 +133,11 @@ impl Scenario {
     }
 
     /// Like [`Self::load_balancer`], but returns the index in [`Self::load_balancers`].
-    pub(crate) fn balancer_of_terminal(&self, terminal: TerminalId) -> Option<usize> {
-        self.balancer_of(&self.terminals[terminal.index()].number)
+    pub(crate) fn balancer_of_client(&self, client: ClientId) -> Option<usize> {
+        self.balancer_of(&self.clients[client.index()].number)
     }
 
-    /// Like [`Self::balancer_of_terminal`], for each of the `other-numbers` of a traffic source.
+    /// Like [`Self::balancer_of_client`], for each of the `other-numbers` of a traffic source.
     pub(crate) fn balancers_of_traffic(&self, source: usize) -> Vec<Option<usize>> {
         self.traffic[source].other_numbers.iter().map(|number| self.balancer_of(number)).collect()
     }

@@ -4,7 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::call_paths::{FaxNumber, Place};
 use super::load_balancers::LoadBalancer;
-use crate::ids::{LanId, ServerId, TerminalId};
+use crate::ids::{LanId, ServerId, ClientId};
 use crate::scenario::Scenario;
 use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
@@ -51,16 +51,16 @@ pub(crate) const fn dialled_number_index(alternative_count: usize, attempt: u32)
 
 impl Scenario {
     /// Returns the number that a remote caller dials on its 1-based `attempt` to send a fax to
-    /// `terminal` (a client PC). `source` is the index of the fax's traffic source.
+    /// `client`. `source` is the index of the fax's traffic source.
     pub(crate) fn dialled_number(
         &self,
         source: u32,
-        terminal: TerminalId,
+        client: ClientId,
         attempt: u32,
     ) -> &PhoneNumber {
         let alternatives = &self.traffic[source as usize].other_numbers;
         match dialled_number_index(alternatives.len(), attempt) {
-            0 => &self.terminals[terminal.index()].number,
+            0 => &self.clients[client.index()].number,
             index => &alternatives[index - 1],
         }
     }

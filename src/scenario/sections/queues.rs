@@ -59,12 +59,12 @@ impl Scenario {
         self.servers.len().into()
     }
 
-    /// Returns the name of a server, queue, terminal (client PC) or facsimile (remote fax machine).
+    /// Returns the name of a server, queue, client or facsimile (remote fax machine).
     #[doc(hidden)]
     pub fn name_of(&self, node: protocol::Node) -> &str {
         match node {
             protocol::Node::Server(id) => self.server_name(id),
-            protocol::Node::Terminal(id) => &self.terminals[id.index()].name,
+            protocol::Node::Client(id) => &self.clients[id.index()].name,
             protocol::Node::Facsimile(id) => &self.facsimiles[id.index()].name,
         }
     }

@@ -16,7 +16,7 @@ use super::redundancy::{ASSUME_REDUNDANT_KEY, AssumedParts, FailoverKeys};
 use super::settings::Settings;
 use super::study::Study;
 use super::targets::TargetParser;
-use super::topology::{BridgeSpec, FacsimileSpec, LanSpec, ServerSpec, TerminalKeys, TerminalSpec};
+use super::topology::{BridgeSpec, FacsimileSpec, LanSpec, ServerSpec, ClientKeys, ClientSpec};
 use super::traffic::{Arrivals, Traffic, TrafficKeys};
 use super::trunks::TrunkSpec;
 use crate::ids::{Part, ServerId};
@@ -112,7 +112,7 @@ section! {
         /// Clients, by name. If there are none and traffic omits `from` or `to`, each server gets
         /// one called `clients`.
         #[doc(hidden)]
-        pub terminals: Vec<Named<TerminalSpec>> = named_tables::<TerminalKeys>(), default "{}";
+        pub clients: Vec<Named<ClientSpec>> = named_tables::<ClientKeys>(), default "{}";
         /// Remote fax machines, by name. If there are none and traffic omits `from` or `to`, one
         /// called `remote` with many lines is created.
         pub(crate) facsimiles: Vec<Named<FacsimileSpec>> = named_tables::<FacsimileSpec>(), default "{}";

@@ -41,7 +41,7 @@ impl ValueParser for MessageParser {
             [letter] => letter,
             [from, to, letter, "lan" | "pstn"] => {
                 let kinds = [
-                    EntityKind::Terminal,
+                    EntityKind::Client,
                     EntityKind::Server,
                     EntityKind::Queue,
                     EntityKind::Facsimile,

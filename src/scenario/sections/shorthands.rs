@@ -59,7 +59,7 @@ fn clients_of(server: &Node, declared: &Table, expanded: &Table) -> Vec<Node> {
     let Value::Text(name) = &server.value else { return Vec::new() };
     let servers = groups::members(declared, EntityKind::Server, name);
     let mut clients = Vec::new();
-    for (client, table) in named_tables(expanded, EntityKind::Terminal) {
+    for (client, table) in named_tables(expanded, EntityKind::Client) {
         let first_server = table.get("server").and_then(|node| defaults::first_name(&node.value));
         if servers.iter().any(|server| Some(server.as_str()) == first_server) {
             clients.push(Node {

@@ -142,8 +142,8 @@ fn user_of(scenario: &Scenario, server: ServerId) -> Option<String> {
     if let Some(group) = scenario.hunt_groups.iter().find(|it| it.servers.iter().any(is_server)) {
         return Some(format!("the load balancer `{}` lists it", group.name));
     }
-    let mut terminals = scenario.terminals.iter();
-    if let Some(it) = terminals.find(|it| it.servers[0] == server || it.number.servers == [server])
+    let mut clients = scenario.clients.iter();
+    if let Some(it) = clients.find(|it| it.servers[0] == server || it.number.servers == [server])
     {
         return Some(format!("the client `{}` has it as its `server` or `number`", it.name));
     }

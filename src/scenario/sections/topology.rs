@@ -1,5 +1,4 @@
-//! The scenario sections that describe the network: LANs, bridges, fax servers, terminals (client
-//! PCs) and facsimiles (remote fax machines).
+//! The scenario sections that describe the network: LANs, bridges, fax servers, clients and facsimiles (remote fax machines).
 
 use serde_json::Value as Json;
 
@@ -212,7 +211,7 @@ impl ValueParser for FirstIntervalParser {
 
 section! {
     /// A client of a fax server, such as a PC or workstation.
-    pub(in crate::scenario) struct TerminalKeys => TerminalSpec, resolve_terminal {
+    pub(in crate::scenario) struct ClientKeys => ClientSpec, resolve_client {
         /// Number of identical copies: `count = 3` turns `NAME` into `NAME1`, `NAME2` and `NAME3`.
         /// Default: one, called `NAME`.
         count: Option<u32> = integer(1, 10_000), optional;
@@ -240,21 +239,21 @@ section! {
 
 /// A client of a fax server: a PC or workstation (reference numerals 52 to 55 in the patent).
 #[derive(Clone, Debug, PartialEq)]
-pub struct TerminalSpec {
-    /// The LAN that the terminal is attached to.
+pub struct ClientSpec {
+    /// The LAN that the client is attached to.
     pub lan: Name<LanId>,
-    /// The terminal's primary server, followed by its failover servers. Under the `hardened`
-    /// policy, the terminal uses the first one that is neither down nor drained.
+    /// The client's primary server, followed by its failover servers. Under the `hardened`
+    /// policy, the client uses the first one that is neither down nor drained.
     pub servers: Vec<ServerId>,
-    /// The number that callers dial to send a fax to this terminal.
+    /// The number that callers dial to send a fax to this client.
     pub number: PhoneNumber,
     /// The time from the notification of a fax to the request to view it.
     pub read_after: Distribution,
-    /// The timeout after which the terminal repeats an unanswered request.
+    /// The timeout after which the client repeats an unanswered request.
     pub ask_again_after: Span,
-    /// The interval at which the terminal polls for new faxes, if it polls.
+    /// The interval at which the client polls for new faxes, if it polls.
     pub(crate) search_every: Option<Span>,
-    /// The resolution that images are scaled to for this terminal, if any.
+    /// The resolution that images are scaled to for this client, if any.
     pub resolution: Option<DotsPerInch>,
 }
 
@@ -344,18 +343,18 @@ fn check_server(
     Err(reader.error_at_keys(table, &["low-water", "storage"], &message))
 }
 
-/// Builds a terminal from its keys. The `server` key holds a list, with the primary server first.
-fn resolve_terminal(
-    keys: TerminalKeys,
+/// Builds a client from its keys. The `server` key holds a list, with the primary server first.
+fn resolve_client(
+    keys: ClientKeys,
     table: &Table,
     reader: &ScenarioReader,
-) -> Result<TerminalSpec, ScenarioError> {
+) -> Result<ClientSpec, ScenarioError> {
     reject_duplicates(&keys.server, "server", table, reader)?;
-    let TerminalKeys { lan, server, number, read_after, .. } = keys;
-    let TerminalKeys { ask_again_after, search_every, resolution, .. } = keys;
+    let ClientKeys { lan, server, number, read_after, .. } = keys;
+    let ClientKeys { ask_again_after, search_every, resolution, .. } = keys;
     let servers: Vec<_> = server.iter().map(Name::id).collect();
     let number = number.unwrap_or_else(|| PhoneNumber::of_server(servers[0]));
-    Ok(TerminalSpec { lan, servers, number, read_after, ask_again_after, search_every, resolution })
+    Ok(ClientSpec { lan, servers, number, read_after, ask_again_after, search_every, resolution })
 }
 
 fn check_facsimile(

@@ -7,7 +7,7 @@ use super::day_variation::MAX_DAY_VARIATION;
 use super::phone_numbers::{PhoneNumber, phone_number};
 pub use crate::call_logs::Direction;
 use crate::engine::Distribution;
-use crate::ids::{FacsimileId, TerminalId};
+use crate::ids::{FacsimileId, ClientId};
 use crate::scenario::calendar::Moment;
 use crate::scenario::hours::{WeeklyHours, hours};
 use crate::scenario::logs::cache::LogPathParser;
@@ -111,7 +111,7 @@ section! {
         logged_call_times: Option<bool> = boolean(), optional;
         /// Clients that stand in, in turn, for logged senders and called numbers that match no
         /// client. Default: additional clients of the servers.
-        terminals: Option<Vec<Name<TerminalId>>> = one_or_many(name()), optional;
+        clients: Option<Vec<Name<ClientId>>> = one_or_many(name()), optional;
         /// Remote fax machines that stand in, in turn, for logged destinations and callers that
         /// match none. Default: one with many lines.
         facsimiles: Option<Vec<Name<FacsimileId>>> = one_or_many(name()), optional;
@@ -164,7 +164,7 @@ pub struct Traffic {
     /// The send window for faxes to facsimiles (remote fax machines), or `None` for any time.
     pub(crate) hours: Option<WeeklyHours>,
     /// How long after it becomes due a fax expires. `None` means the default for faxes to facsimiles, and
-    /// never for faxes to terminals (client PCs).
+    /// never for faxes to clients.
     pub(crate) expires_after: Option<Span>,
     /// The lifetime of a fax to a facsimile if `expires_after` is `None`.
     pub(crate) default_expiry: Span,
@@ -176,7 +176,7 @@ pub struct Traffic {
     pub(crate) redial_after: Distribution,
     /// The number of trunk channels that each call occupies.
     pub(crate) channels: u32,
-    /// Alternative numbers for retries. Attempts cycle through the terminal's own number and then
+    /// Alternative numbers for retries. Attempts cycle through the client's own number and then
     /// these.
     pub(crate) other_numbers: Vec<PhoneNumber>,
     /// The time between the faxes of a batch, or `None` if they arrive together.
@@ -271,7 +271,7 @@ pub struct Replay {
     pub(in crate::scenario) details: ReplayDetails,
 }
 
-/// How a document submitted by a terminal is distributed to its recipients.
+/// How a document submitted by a client is distributed to its recipients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Service {
     /// Sent to one of the possible recipients, chosen at random.
@@ -298,15 +298,15 @@ pub struct TrafficMix {
 /// and the second the recipients. No list is empty.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Route {
-    /// From a terminal (a client PC) to a facsimile (a remote fax machine), each chosen uniformly
+    /// From a client to a facsimile (a remote fax machine), each chosen uniformly
     /// at random.
-    ToFacsimile(Vec<TerminalId>, Vec<FacsimileId>),
-    /// From a facsimile to a terminal, each chosen uniformly at random.
-    ToTerminal(Vec<FacsimileId>, Vec<TerminalId>),
-    /// From a terminal of the first list to one of the second, each chosen uniformly at random.
-    BetweenTerminals(Vec<TerminalId>, Vec<TerminalId>),
-    /// From a terminal chosen uniformly at random to all listed endpoints, using the given service.
-    ToAll(Service, Vec<TerminalId>, Vec<Endpoint>),
+    ToFacsimile(Vec<ClientId>, Vec<FacsimileId>),
+    /// From a facsimile to a client, each chosen uniformly at random.
+    ToClient(Vec<FacsimileId>, Vec<ClientId>),
+    /// From a client of the first list to one of the second, each chosen uniformly at random.
+    BetweenClients(Vec<ClientId>, Vec<ClientId>),
+    /// From a client chosen uniformly at random to all listed endpoints, using the given service.
+    ToAll(Service, Vec<ClientId>, Vec<Endpoint>),
 }
 
 /// An arrival rate that applies from a given time on.
@@ -325,8 +325,8 @@ pub struct LogRow {
     pub at: Time,
     /// Whether the fax is outgoing or incoming.
     pub direction: Direction,
-    /// The terminal (client PC) that sends or receives the fax.
-    pub terminal: TerminalId,
+    /// The client that sends or receives the fax.
+    pub client: ClientId,
     /// The remote fax machine at the other end of the call.
     pub facsimile: FacsimileId,
     /// The document type, as an index into the scenario's documents.

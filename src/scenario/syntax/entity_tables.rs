@@ -34,7 +34,7 @@ impl LoadedScenario {
     /// Returns the names of the file's client tables that leave `server` to its default.
     pub(crate) fn clients_with_default_server(&self) -> Vec<&str> {
         let is_default = |location: &SourceLocation| *location == SourceLocation::Default;
-        let clients = named_tables(self.root(), EntityKind::Terminal).filter(|(_, client)| {
+        let clients = named_tables(self.root(), EntityKind::Client).filter(|(_, client)| {
             !is_default(&client.location)
                 && client.get("server").is_none_or(|server| is_default(&server.location))
         });
@@ -43,7 +43,7 @@ impl LoadedScenario {
 
     /// Returns whether the user has described any client.
     pub(in crate::scenario) fn declares_clients(&self) -> bool {
-        named_tables(self.root(), EntityKind::Terminal)
+        named_tables(self.root(), EntityKind::Client)
             .any(|(_, client)| client.location != SourceLocation::Default)
     }
 

@@ -15,7 +15,7 @@ use crate::scenario::sections::redundancy::ASSUME_REDUNDANT_KEY;
 pub(in crate::scenario) const COUNT_KEY: &str = "count";
 const MAX_MEMBERS: i128 = 10_000;
 const GROUPABLE_KINDS: [EntityKind; 4] =
-    [EntityKind::Lan, EntityKind::Server, EntityKind::Terminal, EntityKind::Facsimile];
+    [EntityKind::Lan, EntityKind::Server, EntityKind::Client, EntityKind::Facsimile];
 /// Keys of a group member that refer to one other entity (a client's `server` may be a list). A
 /// group name here resolves to one member of that group, paired by number: with `lan = "lan"`,
 /// `server2` is on `lan2`.

@@ -98,7 +98,8 @@ fn closest_match<'a, S: AsRef<str>>(word: &str, candidates: &'a [S]) -> Option<&
 
 /// Converts a Rust field name to its kebab-case key, dropping the `r#` of a raw identifier.
 pub(in crate::scenario) fn key_for_field(field: &str) -> String {
-    field.strip_prefix("r#").unwrap_or(field).replace('_', "-")
+    let key = field.strip_prefix("r#").unwrap_or(field).replace('_', "-");
+    WordKind::Key.older(&key).to_owned()
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ pub(in crate::scenario) enum EntityKind {
     HuntGroup,
     Trunk,
     /// A client PC.
-    Terminal,
+    Client,
     /// A remote fax machine.
     Facsimile,
     /// A page type.
@@ -41,7 +41,7 @@ impl EntityKind {
         Self::Policy,
         Self::HuntGroup,
         Self::Trunk,
-        Self::Terminal,
+        Self::Client,
         Self::Facsimile,
         Self::Page,
         Self::Document,
@@ -62,7 +62,7 @@ impl EntityKind {
             Self::Policy => "policies",
             Self::HuntGroup => "hunt-groups",
             Self::Trunk => "trunks",
-            Self::Terminal => "terminals",
+            Self::Client => "terminals",
             Self::Facsimile => "facsimiles",
             Self::Page => "pages",
             Self::Document => "documents",
@@ -84,7 +84,7 @@ impl EntityKind {
             Self::Policy => "selection strategy",
             Self::HuntGroup => "load balancer",
             Self::Trunk => "trunk",
-            Self::Terminal => "client",
+            Self::Client => "client",
             Self::Facsimile => "remote fax machine",
             Self::Page => "page type",
             Self::Document => "document",

@@ -9,7 +9,7 @@ use super::groups::{self, Group, Groups};
 use super::hints::{hint, quoted_list};
 use super::kind::EntityKind;
 use super::tree::{Node, Table, Value};
-use crate::ids::{BridgeId, FacsimileId, LanId, ServerId, TerminalId, TrunkId};
+use crate::ids::{BridgeId, FacsimileId, LanId, ServerId, ClientId, TrunkId};
 use crate::network::page::charts;
 use crate::ordering::CompactMap;
 use crate::record::metrics;
@@ -76,7 +76,7 @@ impl_entity_id!(
     BridgeId is Bridge,
     ServerId is Server,
     TrunkId is Trunk,
-    TerminalId is Terminal,
+    ClientId is Client,
     FacsimileId is Facsimile
 );
 

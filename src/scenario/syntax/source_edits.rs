@@ -64,7 +64,7 @@ fn with_needed_defaults(root: &Table, lists_clients: bool) -> Table {
     let mut root = without_derived_values(root);
     for kind in EntityKind::ALL {
         let is_needed = root.get(kind.key()).is_some_and(has_override)
-            || lists_clients && kind == EntityKind::Terminal;
+            || lists_clients && kind == EntityKind::Client;
         let Some(section) = root.existing_table_mut(kind.key()).filter(|_| is_needed) else {
             continue;
         };
@@ -76,7 +76,7 @@ fn with_needed_defaults(root: &Table, lists_clients: bool) -> Table {
     }
     // Unless a log names its clients, it gets default ones.
     for traffic in root.tables_mut(EntityKind::Traffic.key()).filter(|_| lists_clients) {
-        let key = EntityKind::Terminal.key();
+        let key = EntityKind::Client.key();
         let clients = traffic.get(key).filter(|node| node.location == SourceLocation::Default);
         if let Some(listed) =
             clients.and_then(|node| Node::parse(&node.to_toml(), &SourceLocation::SetOption(0)))

@@ -2,7 +2,7 @@
 //! the loader accepts. Most messages are stored as snapshots.
 
 use super::{FULL_SCENARIO, parse_text, with_placeholder, with_unix_wording};
-use crate::ids::{FacsimileId, TerminalId};
+use crate::ids::{FacsimileId, ClientId};
 use crate::scenario::{
     Arrivals, Direction, LogRow, Overrides, Replay, Scenario, load, parse, template,
 };
@@ -438,12 +438,12 @@ fn csv_log_rows_are_parsed() {
     };
     // The blank row and the row of empty fields are skipped.
     assert_eq!(rows.len(), 2);
-    // The run starts on Monday at 08:00. Terminal 1 is `pc53`, facsimile 0 is `fax57`, and document
+    // The run starts on Monday at 08:00. Client 1 is `pc53`, facsimile 0 is `fax57`, and document
     // type 1 is `paper`.
     let expected = LogRow {
         at: super::hours_after_start(24),
         direction: Direction::Incoming,
-        terminal: TerminalId(1),
+        client: ClientId(1),
         facsimile: FacsimileId(0),
         document: 1,
         pages: None,

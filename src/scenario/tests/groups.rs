@@ -1,7 +1,7 @@
 //! Tests of groups (tables with a `count`): their expansion into members, and their errors.
 
 use super::options::assert_explain_round_trips;
-use crate::ids::{LanId, Part, ServerId, TerminalId};
+use crate::ids::{LanId, Part, ServerId, ClientId};
 use crate::protocol::Node;
 use crate::scenario::{
     Arrivals, LoadedScenario, Name, Named, Overrides, Route, Scenario, ScenarioError, parse,
@@ -9,7 +9,7 @@ use crate::scenario::{
 
 /// A central server and three branch servers, which are identical except that the second has more
 /// lines. `centre` has the server ID 0, and `s1` to `s3` have the IDs 1 to 3. The clients `pc1` to
-/// `pc7` have the terminal IDs 0 to 6.
+/// `pc7` have the IDs 0 to 6.
 const BRANCHES: &str = r#"
 length = "1 h"
 
@@ -103,12 +103,12 @@ fn table_with_count_expands_to_numbered_members() {
 #[test]
 fn group_reference_expands_according_to_its_key() {
     let scenario = scenario_with(&[]);
-    let servers_by_terminal: Vec<_> =
-        scenario.terminals.iter().map(|terminal| &terminal.servers[..]).collect();
+    let servers_by_client: Vec<_> =
+        scenario.clients.iter().map(|client| &client.servers[..]).collect();
     let expected = [1, 2, 3, 1, 2, 3, 1].map(|number| [ServerId(number), ServerId(0)]);
-    assert_eq!(servers_by_terminal, expected, "references to a smaller group wrap around");
+    assert_eq!(servers_by_client, expected, "references to a smaller group wrap around");
     // The phone number of `pc5` is that of its branch server, `s2`.
-    assert_eq!(scenario.terminals[4].number.servers, [ServerId(2)]);
+    assert_eq!(scenario.clients[4].number.servers, [ServerId(2)]);
     let hunt_group: Vec<_> = scenario.hunt_groups[0].servers.iter().map(Name::id).collect();
     assert_eq!(hunt_group, [1, 2, 3, 0].map(ServerId));
     assert_eq!(scenario.bridges[0].joins.len(), 4);
@@ -118,7 +118,7 @@ fn group_reference_expands_according_to_its_key() {
     let Route::ToFacsimile(from, _) = &mix.route else { panic!("expected a route to facsimiles") };
     assert_eq!(
         *from,
-        (0..7).map(TerminalId).collect::<Vec<_>>(),
+        (0..7).map(ClientId).collect::<Vec<_>>(),
         "every member is a possible sender"
     );
     let faults: Vec<_> = scenario.faults.iter().map(|it| (it.name.as_str(), it.part)).collect();
@@ -138,10 +138,10 @@ fn group_reference_expands_according_to_its_key() {
     let Arrivals::Poisson { mix, .. } = &with_recipients.traffic[0].arrivals else {
         panic!("expected Poisson arrivals")
     };
-    let Route::BetweenTerminals(_, to) = &mix.route else {
+    let Route::BetweenClients(_, to) = &mix.route else {
         panic!("expected a route between terminals")
     };
-    assert_eq!(*to, [1, 4].map(TerminalId));
+    assert_eq!(*to, [1, 4].map(ClientId));
 }
 
 #[test]
@@ -194,9 +194,9 @@ fn documented_group_example_behaves_as_described() {
     // The example has ten servers `s` with 4 lines each, except that `s3` has 8. Its 200 clients
     // are assigned to them in turn, so `pc12` (index 11) belongs to `s2` (ID 1).
     let scenario = load_example(&[]);
-    assert_eq!((scenario.servers.len(), scenario.terminals.len()), (10, 200));
+    assert_eq!((scenario.servers.len(), scenario.clients.len()), (10, 200));
     assert_eq!((scenario.servers[2].lines, scenario.servers[3].lines), (8, 4));
-    assert_eq!(scenario.terminals[11].servers, [ServerId(1)]);
+    assert_eq!(scenario.clients[11].servers, [ServerId(1)]);
     assert_eq!(scenario.faults[1].name, "fault1-s2");
     let lines =
         load_example(&["s.lines=6"]).servers.iter().map(|server| server.lines).collect::<Vec<_>>();

@@ -2,7 +2,7 @@
 
 use super::options::assert_explain_round_trips;
 use super::parse_text;
-use crate::ids::{FacsimileId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, ServerId, ClientId};
 use crate::scenario::{Arrivals, LoadedScenario, Overrides, Route, Scenario, parse, schema};
 
 /// The smallest scenario with any traffic.
@@ -30,7 +30,7 @@ fn one_server_and_a_rate_suffice() {
     let loaded = load_checked(MINIMAL);
     let scenario = &loaded.scenario;
     assert_eq!(scenario.length.to_string(), "1 d");
-    assert_eq!(*route(scenario, 0), Route::ToFacsimile(vec![TerminalId(0)], vec![FacsimileId(0)]));
+    assert_eq!(*route(scenario, 0), Route::ToFacsimile(vec![ClientId(0)], vec![FacsimileId(0)]));
     let explained = loaded.explain();
     for key_and_value in
         ["length = \"1 d\"", "lan = \"lan\"", "from = \"clients\"", "documents = \"letter\""]
@@ -49,9 +49,9 @@ fn default_entities_can_be_referenced_and_overridden() {
     let set = ["fax.count=3", "clients.read-after=1 min", "remote.busy=0.5", "letter.count=3"];
     let overrides = Overrides { seed: None, set: set.map(str::to_owned).to_vec() };
     let scenario = parse("office.toml", &text, &overrides).unwrap().scenario;
-    let terminals = vec![TerminalId(0), TerminalId(1), TerminalId(2)];
-    assert_eq!(*route(&scenario, 1), Route::ToTerminal(vec![FacsimileId(0)], terminals));
-    let servers: Vec<_> = scenario.terminals.iter().map(|terminal| terminal.servers[0]).collect();
+    let clients = vec![ClientId(0), ClientId(1), ClientId(2)];
+    assert_eq!(*route(&scenario, 1), Route::ToClient(vec![FacsimileId(0)], clients));
+    let servers: Vec<_> = scenario.clients.iter().map(|client| client.servers[0]).collect();
     assert_eq!(servers, [ServerId(0), ServerId(1), ServerId(2)], "each server has clients");
     assert!(scenario.facsimiles[0].busy > 0.4);
 }
@@ -61,7 +61,7 @@ fn each_server_has_clients_on_its_own_lan() {
     let lans = "[lans.a]\n[lans.b]\n[bridges.x]\njoins = [\"a\", \"b\"]\n";
     let servers = "[servers.north]\nlan = \"a\"\n[servers.south]\nlan = \"b\"\n";
     let scenario = load_checked(&format!("{lans}{servers}[[traffic]]\nrate = \"1 /h\"\n")).scenario;
-    let clients = scenario.terminals.iter().map(|it| (it.name.as_str(), it.lan.to_string()));
+    let clients = scenario.clients.iter().map(|it| (it.name.as_str(), it.lan.to_string()));
     let expected = [("north-clients", "a".to_owned()), ("south-clients", "b".to_owned())];
     assert_eq!(clients.collect::<Vec<_>>(), expected);
 }
@@ -76,7 +76,7 @@ fn declared_entities_take_precedence_over_defaults() {
     assert_eq!((scenario.facsimiles.len(), scenario.documents.len()), (1, 1));
     let without_traffic = load_checked("[lans.a]\n[servers.fax]\nlan = \"a\"\n").scenario;
     assert!(
-        without_traffic.terminals.is_empty()
+        without_traffic.clients.is_empty()
             && without_traffic.facsimiles.is_empty()
             && without_traffic.documents.is_empty()
     );

@@ -17,7 +17,7 @@ use std::path::{MAIN_SEPARATOR, Path};
 
 use super::*;
 use crate::engine::Distribution;
-use crate::ids::{BridgeId, FacsimileId, LanId, Part, ServerId, TerminalId};
+use crate::ids::{BridgeId, FacsimileId, LanId, Part, ServerId, ClientId};
 use crate::network::facsimile::{Coding, Modem};
 use crate::network::page::{Resolution, charts};
 use crate::protocol::{
@@ -31,7 +31,7 @@ use crate::units::{BitRate, Bytes, EventRate, Span, Time};
 ///
 /// - LANs: `lan12`, `lan11`, `lan9`.
 /// - Servers: `server14`, `server15`. The shared queue `store` follows with the server ID 2.
-/// - Terminals (client PCs): `pc52`, `pc53`.
+/// - Clients: `pc52`, `pc53`.
 /// - Facsimiles (remote fax machines): `fax57`.
 /// - Document types: `letter`, `paper`.
 const FULL_SCENARIO: &str = include_str!("full.toml");
@@ -118,22 +118,22 @@ fn full_scenario_is_parsed() {
     assert_eq!(server.low_water, Bytes::new(512 << 10));
     assert_eq!(server.modem, Modem::V17At12000);
     assert_eq!(scenario.servers[1].storage, Bytes::new(20 << 30));
-    let terminal = &scenario.terminals[0];
-    assert_eq!((terminal.lan.id(), &terminal.servers[..]), (LanId(1), &[ServerId(0)][..]));
+    let client = &scenario.clients[0];
+    assert_eq!((client.lan.id(), &client.servers[..]), (LanId(1), &[ServerId(0)][..]));
     assert_eq!(
-        terminal.number.servers,
+        client.number.servers,
         [ServerId(0)],
         "the number defaults to that of the primary server"
     );
-    assert_eq!(scenario.terminals[1].servers, [ServerId(1), ServerId(0)]);
-    assert_eq!(scenario.terminals[1].number.servers, [ServerId(0), ServerId(1)]);
+    assert_eq!(scenario.clients[1].servers, [ServerId(1), ServerId(0)]);
+    assert_eq!(scenario.clients[1].number.servers, [ServerId(0), ServerId(1)]);
     let queue = &scenario.queues[0];
     assert_eq!((queue.name.as_str(), queue.storage), ("store", Some(Bytes::new(40 << 20))));
     let queue_node = scenario.queue_id();
     assert_eq!(scenario.server_name(queue_node), "store");
     assert_eq!(scenario.sites().len(), 2, "the policy has no queue");
     assert_eq!(scenario.hunt_groups[0].name, "ward");
-    assert_eq!(terminal.read_after, Distribution::Lognormal { mean: 300.0, cv: 0.5 });
+    assert_eq!(client.read_after, Distribution::Lognormal { mean: 300.0, cv: 0.5 });
     assert_eq!(scenario.facsimiles[0].coding, Coding::Mmr);
     assert!(!scenario.facsimiles[0].in_directory);
 }
@@ -212,14 +212,14 @@ fn traffic_is_resolved_to_simulation_time() {
         expected.map(|(hour, text)| RateStage { at: hours_after_start(hour), rate: rate(text) })
     );
     assert_eq!(*period, Some(calendar::DAY));
-    let recipients = vec![TerminalId(0), TerminalId(1)];
-    assert_eq!(mix.route, Route::ToTerminal(vec![FacsimileId(0)], recipients));
+    let recipients = vec![ClientId(0), ClientId(1)];
+    assert_eq!(mix.route, Route::ToClient(vec![FacsimileId(0)], recipients));
     assert_eq!(mix.documents, [(0, 0.7), (1, 0.3)]);
     let Arrivals::Poisson { stages, period: None, mix } = &unnamed.arrivals else {
         panic!("expected a constant Poisson rate")
     };
     assert_eq!(*stages, [RateStage { at: Time::ZERO, rate: rate("0.5 /min") }]);
-    assert_eq!(mix.route, Route::ToFacsimile(vec![TerminalId(0)], vec![FacsimileId(0)]));
+    assert_eq!(mix.route, Route::ToFacsimile(vec![ClientId(0)], vec![FacsimileId(0)]));
     assert_eq!((unnamed.priority, unnamed.expires_after), (7, Some(Span::from_secs(6 * 3_600))));
     let send_at = unnamed.send_at.expect("`send-at` is set");
     // `send-at` is 22:00. At 23:00 on Monday, its next occurrence is on Tuesday.
@@ -227,8 +227,8 @@ fn traffic_is_resolved_to_simulation_time() {
     let Arrivals::At { mix, .. } = &notices.arrivals else {
         panic!("expected fixed arrival times")
     };
-    let readers = [0, 1].map(|index| Endpoint::Terminal(TerminalId(index)));
-    let board = Route::ToAll(Service::Board, vec![TerminalId(1)], readers.into());
+    let readers = [0, 1].map(|index| Endpoint::Client(ClientId(index)));
+    let board = Route::ToAll(Service::Board, vec![ClientId(1)], readers.into());
     assert_eq!(mix.route, board);
     let Arrivals::At { instants, .. } = &once.arrivals else {
         panic!("expected fixed arrival times")
@@ -313,12 +313,12 @@ fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
     };
     let queue_node = Node::Server(ServerId(2));
     assert_eq!(delay.from, Some(vec![Node::Server(server), queue_node]));
-    assert_eq!(delay.to, Some(vec![Node::Terminal(TerminalId(0))]));
+    assert_eq!(delay.to, Some(vec![Node::Client(ClientId(0))]));
     assert_eq!(
         (delay.effect, delay.messages, delay.by),
         (MessageFault::Late, Some(3), Span::from_secs(20))
     );
-    let (from, to) = (queue_node, Node::Terminal(TerminalId(0)));
+    let (from, to) = (queue_node, Node::Client(ClientId(0)));
     // The delay applies for ten minutes, from one hour after the start.
     assert!(
         delay.applies_to(hours_after_start(1), from, to)
@@ -352,6 +352,6 @@ fn non_repeating_stages_start_with_zero_rate() {
 fn template_loads() {
     let loaded = parse_text(template()).unwrap_or_else(|error| panic!("{error}"));
     assert_eq!(loaded.scenario.servers.len(), 2);
-    assert!(!loaded.scenario.facsimiles.is_empty() && !loaded.scenario.terminals.is_empty());
+    assert!(!loaded.scenario.facsimiles.is_empty() && !loaded.scenario.clients.is_empty());
     assert!(!loaded.scenario.traffic.is_empty() && !loaded.scenario.faults.is_empty());
 }

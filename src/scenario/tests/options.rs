@@ -49,7 +49,7 @@ fn set_overrides_top_level_keys_and_named_entities() {
     assert!(scenario_with("holiday.active=true").drains[1].active);
     assert_eq!(scenario_with("drain1.for=5 min").drains[0].r#for, Span::from_secs(300));
     assert_eq!(scenario_with("ward.servers=[\"server15\"]").hunt_groups[0].servers.len(), 1);
-    assert_eq!(scenario_with("pc52.server=server15").terminals[0].servers, [ServerId(1)]);
+    assert_eq!(scenario_with("pc52.server=server15").clients[0].servers, [ServerId(1)]);
     let bridges = scenario_with("bridge13.joins=['lan12', \"lan11\"]").bridges;
     assert_eq!(bridges[0].joins[0].id(), LanId(0));
     // The run starts at 08:00.
@@ -86,17 +86,17 @@ fn patent_is_an_alias_of_the_seed_policy() {
 }
 
 #[test]
-fn terminal_resolution_and_poll_interval_can_be_set() {
-    // `seed=1` only changes the random seed, so the terminal is as in the file.
-    let unchanged = &scenario_with("seed=1").terminals[0];
+fn client_resolution_and_poll_interval_can_be_set() {
+    // `seed=1` only changes the random seed, so the client is as in the file.
+    let unchanged = &scenario_with("seed=1").clients[0];
     assert_eq!((unchanged.resolution, unchanged.search_every), (None, None));
     for resolution in ["72 dpi", "300x600 dpi"] {
         let option = format!("pc52.resolution={resolution}");
-        let text = scenario_with(&option).terminals[0].resolution.map(|dpi| dpi.to_string());
+        let text = scenario_with(&option).clients[0].resolution.map(|dpi| dpi.to_string());
         assert_eq!(text.as_deref(), Some(resolution));
         assert!(load_with(&[&option]).unwrap().explain().contains(&format!("\"{resolution}\"")));
     }
-    let poll_interval = scenario_with("pc52.search-every=30 min").terminals[0].search_every;
+    let poll_interval = scenario_with("pc52.search-every=30 min").clients[0].search_every;
     assert_eq!(poll_interval, Some(Span::from_secs(1_800)));
     let expected = "expected dots per inch from 1 to 10000, such as \"72 dpi\" or \"300x600 dpi\" \
                   (horizontal x vertical)";

@@ -2,14 +2,14 @@
 //! errors.
 
 use super::{with_placeholder, with_unix_wording};
-use crate::ids::{FacsimileId, TerminalId};
+use crate::ids::{FacsimileId, ClientId};
 use crate::scenario::{Arrivals, Direction, LoadedScenario, Overrides, Replay, parse};
 use crate::units::{Span, Time};
 
 /// Four rows of a real log; see `tests/fixtures/README.md`.
 const REAL_LOG: &str = include_str!("../../../tests/fixtures/xferfaxlog");
 
-/// A scenario without traffic: one server, two terminals (client PCs) and two facsimiles (remote
+/// A scenario without traffic: one server, two clients and two facsimiles (remote
 /// fax machines).
 const NETWORK: &str = r#"
 length = "1 d"
@@ -28,7 +28,7 @@ server = "server14"
 pages = ["itu1", "itu4"]
 "#;
 
-/// A traffic source that replays the log file `first`. The listed terminals and facsimiles stand in
+/// A traffic source that replays the log file `first`. The listed clients and facsimiles stand in
 /// for logged names that match nothing in the scenario.
 const LOG_TRAFFIC: &str = "[[traffic]]\nxferfaxlog = \"first\"\nterminals = [\"pc52\", \"pc53\"]\n\
                        facsimiles = [\"fax57\", \"fax58\"]\ndocuments = \"letter\"\n";
@@ -100,13 +100,13 @@ fn real_log_is_replayed() {
         .rows
         .iter()
         .map(|row| {
-            (row.at.as_secs_f64() / 60.0, row.direction, row.terminal, row.facsimile, row.pages)
+            (row.at.as_secs_f64() / 60.0, row.direction, row.client, row.facsimile, row.pages)
         })
         .collect();
-    let (pc52, pc53) = (TerminalId(0), TerminalId(1));
+    let (pc52, pc53) = (ClientId(0), ClientId(1));
     let (fax57, fax58) = (FacsimileId(0), FacsimileId(1));
     let outgoing = Direction::Outgoing;
-    // Minutes since the start, direction, terminal, facsimile and page count (`None` if no page was
+    // Minutes since the start, direction, client, facsimile and page count (`None` if no page was
     // logged). The log's first two rows are attempts to send the same fax.
     let expected = [
         (0.0, outgoing, pc52, fax57, None),
@@ -192,7 +192,7 @@ fn endpoints_map_to_entities_of_the_same_name() {
     let traffic = "[[traffic]]\nxferfaxlog = \"first\"\ndocuments = \"letter\"\n";
     let loaded = load_with_logs("", traffic, &[&log]).unwrap();
     for row in &replays(&loaded)[0].rows {
-        assert_eq!((row.terminal, row.facsimile), (TerminalId(1), FacsimileId(1)));
+        assert_eq!((row.client, row.facsimile), (ClientId(1), FacsimileId(1)));
     }
 }
 
@@ -248,7 +248,7 @@ fn unknown_endpoints_get_default_stand_ins() {
     let loaded = load_with_logs("", "[[traffic]]\nxferfaxlog = \"first\"\n", &[&log]).unwrap();
     let scenario = &loaded.scenario;
     for row in &replays(&loaded)[0].rows {
-        assert_eq!(scenario.terminals[row.terminal.index()].name, "clients");
+        assert_eq!(scenario.clients[row.client.index()].name, "clients");
         assert_eq!(scenario.facsimiles[row.facsimile.index()].name, "remote");
     }
     assert_eq!(scenario.traffic[0].redials, 0, "the log already contains every retry");

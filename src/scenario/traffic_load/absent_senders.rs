@@ -1,6 +1,6 @@
 //! The traffic that is not offered, or is offered later, because its clients are down.
 
-use crate::ids::{Part, TerminalId};
+use crate::ids::{Part, ClientId};
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Direction, FaultSchedule, Route, Scenario, Traffic};
 use crate::units::{Span, Time};
@@ -14,12 +14,12 @@ impl Scenario {
         if outages.is_empty() {
             return None;
         }
-        let is_present = |client: &TerminalId| outages.iter().all(|(absent, _)| absent != client);
+        let is_present = |client: &ClientId| outages.iter().all(|(absent, _)| absent != client);
         let mut scenario = self.clone();
         for traffic in &mut scenario.traffic {
             if let Arrivals::Log(replay) = &mut traffic.arrivals {
                 replay.rows.retain(|row| {
-                    row.direction == Direction::Incoming || is_present(&row.terminal)
+                    row.direction == Direction::Incoming || is_present(&row.client)
                 });
             } else if let Some(senders) = senders_of(traffic) {
                 traffic.active &=
@@ -69,7 +69,7 @@ impl Scenario {
                 > traffic.due_in(self, earlier, None) + 0.5
     }
 
-    fn client_outages(&self) -> Vec<(TerminalId, Window)> {
+    fn client_outages(&self) -> Vec<(ClientId, Window)> {
         let mut outages = Vec::new();
         for fault in self.active_faults() {
             if let (Part::Client(client), FaultSchedule::At { instants, repair_after }) =
@@ -85,17 +85,17 @@ impl Scenario {
     }
 }
 
-fn misses_batch(traffic: &Traffic, client: TerminalId, outage: Window) -> bool {
+fn misses_batch(traffic: &Traffic, client: ClientId, outage: Window) -> bool {
     let Arrivals::At { instants, .. } = &traffic.arrivals else { return false };
     instants.iter().any(|&at| outage.contains(at))
         && senders_of(traffic).is_some_and(|senders| senders.contains(&client))
 }
 
-fn senders_of(traffic: &Traffic) -> Option<&[TerminalId]> {
+fn senders_of(traffic: &Traffic) -> Option<&[ClientId]> {
     match &traffic.mix()?.route {
         Route::ToFacsimile(senders, _)
-        | Route::BetweenTerminals(senders, _)
+        | Route::BetweenClients(senders, _)
         | Route::ToAll(_, senders, _) => Some(senders),
-        Route::ToTerminal(..) => None,
+        Route::ToClient(..) => None,
     }
 }

@@ -15,9 +15,9 @@ impl Traffic {
             | Arrivals::Poisson { mix, .. }
             | Arrivals::Renewal { mix, .. }
             | Arrivals::Sources { mix, .. } => match mix.route {
-                Route::ToTerminal(..) => [true, false],
+                Route::ToClient(..) => [true, false],
                 Route::ToFacsimile(..) | Route::ToAll(..) => [false, true],
-                Route::BetweenTerminals(..) => [false, false],
+                Route::BetweenClients(..) => [false, false],
             },
             Arrivals::Log(replay) => [Direction::Incoming, Direction::Outgoing]
                 .map(|direction| replay.rows.iter().any(|row| row.direction == direction)),

@@ -2,7 +2,7 @@
 
 use super::profile::Load;
 use crate::engine::Distribution;
-use crate::ids::{FacsimileId, TerminalId};
+use crate::ids::{FacsimileId, ClientId};
 use crate::network::call_timing::CallTiming;
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, negotiate};
@@ -20,7 +20,7 @@ const MAX_ENDPOINTS: usize = 16;
 pub(crate) struct CallSource<'s> {
     pub(crate) traffic: &'s Traffic,
     pub(crate) direction: Direction,
-    pub(crate) clients: Vec<TerminalId>,
+    pub(crate) clients: Vec<ClientId>,
     calls: Calls,
 }
 
@@ -52,14 +52,14 @@ impl<'s> CallSource<'s> {
                     call_secs(
                         scenario,
                         row.direction,
-                        (row.terminal, row.facsimile),
+                        (row.client, row.facsimile),
                         document,
                         row.pages,
                     )
                 },
                 Span::as_secs_f64,
             );
-            let key = (row.terminal, row.direction == Direction::Incoming);
+            let key = (row.client, row.direction == Direction::Incoming);
             by_client.entry(key).or_default().push((row.at, seconds));
         }
         let sources = by_client.into_iter().map(|((client, is_incoming), calls)| {
@@ -73,7 +73,7 @@ impl<'s> CallSource<'s> {
         let mix = traffic.mix()?;
         let (direction, clients, remotes, fraction) = match &mix.route {
             Route::ToFacsimile(from, to) => (Direction::Outgoing, from, to.clone(), 1.0),
-            Route::ToTerminal(from, to) => (Direction::Incoming, to, from.clone(), 1.0),
+            Route::ToClient(from, to) => (Direction::Incoming, to, from.clone(), 1.0),
             Route::ToAll(_, from, to) => {
                 let mut remotes = Vec::new();
                 for endpoint in to {
@@ -84,7 +84,7 @@ impl<'s> CallSource<'s> {
                 let fraction = remotes.len() as f64 / to.len() as f64;
                 (Direction::Outgoing, from, remotes, fraction)
             }
-            Route::BetweenTerminals(..) => return None,
+            Route::BetweenClients(..) => return None,
         };
         let (mut seconds, mut total_weight) = (0.0, 0.0);
         for client in spread(clients) {
@@ -129,14 +129,14 @@ fn spread<T: Copy>(endpoints: &[T]) -> impl Iterator<Item = T> {
 fn call_secs(
     scenario: &Scenario,
     direction: Direction,
-    (client, remote): (TerminalId, FacsimileId),
+    (client, remote): (ClientId, FacsimileId),
     document: &DocumentSpec,
     pages: Option<u32>,
 ) -> f64 {
     if let Some(holding_time) = &document.holding_time {
         return holding_time.mean();
     }
-    let server = scenario.terminals[client.index()].servers[0];
+    let server = scenario.clients[client.index()].servers[0];
     let (near, far) = (&scenario.servers[server.index()], &scenario.facsimiles[remote.index()]);
     let times = CallTimes::new(negotiate(
         Capabilities { modem: near.modem, ecm: near.ecm, coding: Coding::Mmr },

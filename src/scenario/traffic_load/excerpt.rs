@@ -126,7 +126,7 @@ impl Scenario {
     /// calls or only for incoming ones. The scenario must allow excerpts.
     pub(crate) fn busy_hours_of_calls(&self, incoming_only: bool) -> Vec<Window> {
         let makes_calls = |traffic: &&Traffic| match traffic.mix().map(|mix| &mix.route) {
-            Some(Route::ToTerminal(..)) => true,
+            Some(Route::ToClient(..)) => true,
             Some(Route::ToFacsimile(..)) => !incoming_only,
             _ => false,
         };

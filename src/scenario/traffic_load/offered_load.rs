@@ -2,7 +2,7 @@
 //! simulation. Also lists the scenario's scheduled outages.
 
 use super::busy_hour::step_times;
-use crate::ids::{Part, TerminalId};
+use crate::ids::{Part, ClientId};
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::sections::faults::FaultSchedule;
@@ -47,11 +47,11 @@ impl Traffic {
     }
 
     /// Returns the clients whose servers handle the faxes. A log names them row by row instead.
-    pub(crate) fn clients(&self) -> &[TerminalId] {
+    pub(crate) fn clients(&self) -> &[ClientId] {
         self.mix().map_or(&[], |mix| match &mix.route {
             Route::ToFacsimile(clients, _)
-            | Route::ToTerminal(_, clients)
-            | Route::BetweenTerminals(_, clients)
+            | Route::ToClient(_, clients)
+            | Route::BetweenClients(_, clients)
             | Route::ToAll(_, clients, _) => clients,
         })
     }
@@ -75,13 +75,13 @@ impl Traffic {
     pub(super) fn has_route(&self, direction: Direction) -> bool {
         self.mix().is_some_and(|mix| match mix.route {
             Route::ToFacsimile(..) => direction == Direction::Outgoing,
-            Route::ToTerminal(..) => direction == Direction::Incoming,
-            Route::BetweenTerminals(..) => direction == Direction::Internal,
+            Route::ToClient(..) => direction == Direction::Incoming,
+            Route::BetweenClients(..) => direction == Direction::Internal,
             // The recipients of a broadcast or the like can be remote machines, clients or both.
             Route::ToAll(_, _, ref recipients) => {
                 recipients.iter().any(|recipient| match recipient {
                     Endpoint::Facsimile(_) => direction == Direction::Outgoing,
-                    Endpoint::Terminal(_) => direction == Direction::Internal,
+                    Endpoint::Client(_) => direction == Direction::Internal,
                 })
             }
         })

@@ -13,7 +13,7 @@ use super::offered_load::direction_of;
 use super::profile::{Load, LoadProfile};
 use super::schedule::{Entry, Schedule};
 use super::timeline::Timeline;
-use crate::ids::TerminalId;
+use crate::ids::ClientId;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::events::Direction;
 use crate::record::window::Window;
@@ -179,8 +179,8 @@ impl<'s> Peaks<'s> {
 
     /// Divides the faxes of `sources` in `direction` by the LANs and the servers of their clients.
     fn streams_by_route(&self, sources: &[(usize, f64)], direction: Direction) -> Vec<Stream> {
-        let route_of = |client: TerminalId| {
-            let client = &self.scenario.terminals[client.index()];
+        let route_of = |client: ClientId| {
+            let client = &self.scenario.clients[client.index()];
             let servers = if direction == Direction::Incoming {
                 &client.number.servers
             } else {
@@ -201,7 +201,7 @@ impl<'s> Peaks<'s> {
             }
             let rows = if let Arrivals::Log(log) = &traffic.arrivals { &log.rows[..] } else { &[] };
             for row in rows.iter().filter(|row| direction_of(row) == direction) {
-                streams.entry(route_of(row.terminal)).or_default().logged.push(row.at);
+                streams.entry(route_of(row.client)).or_default().logged.push(row.at);
             }
         }
         let mut streams: Vec<_> = streams.into_values().collect();

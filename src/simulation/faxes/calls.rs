@@ -19,10 +19,10 @@ impl Faxes {
     #[inline]
     pub(crate) fn fax_departure(&self, call: &Call) -> Departure {
         let (job, server) = (call.job(), Node::Server(call.server));
-        let (terminal, facsimile) = (self.get(job).terminal, self.get(job).facsimile);
-        let header = Header::of_client(terminal);
+        let (client, facsimile) = (self.get(job).client, self.get(job).facsimile);
+        let header = Header::of_client(client);
         let (from, to, message) = if call.kind == CallKind::Incoming {
-            let request = Request::Keep(terminal);
+            let request = Request::Keep(client);
             (Node::Facsimile(facsimile), server, Message::Image { job, request, header })
         } else {
             (server, Node::Facsimile(facsimile), Message::CodedData { job, to: facsimile, header })
@@ -160,12 +160,12 @@ impl Faxes {
         outcome: DialOutcome,
     ) -> DialAttempt {
         let job = self.get(id);
-        let (direction, flow, terminal) = (job.direction, job.flow, job.terminal);
+        let (direction, flow, client) = (job.direction, job.flow, job.client);
         DialAttempt {
             job: id,
             direction,
             flow,
-            terminal,
+            client,
             number: job.dials,
             server,
             finds: outcome,

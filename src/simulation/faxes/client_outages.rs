@@ -6,7 +6,7 @@
 use super::jobs::{Circulation, Direction, SubmissionState};
 use super::multi_recipient::due_and_expiry;
 use super::references::JobRef;
-use crate::ids::{JobId, Part, TerminalId};
+use crate::ids::{JobId, Part, ClientId};
 use crate::ordering::StableSort as _;
 use crate::protocol::Node;
 use crate::record::causes::Cause;
@@ -23,7 +23,7 @@ pub(super) struct SuspendedWork {
     reads: Vec<JobRef>,
 }
 
-pub(super) fn is_down(run: &Core<'_, '_>, client: TerminalId) -> bool {
+pub(super) fn is_down(run: &Core<'_, '_>, client: ClientId) -> bool {
     run.outages.down().contains(&Part::Client(client))
 }
 
@@ -83,7 +83,7 @@ pub(crate) fn holds_upload(run: &mut Core<'_, '_>, id: JobId) -> bool {
 
 /// Puts off the request for a received fax if its recipient is down. Returns whether it did.
 pub(super) fn holds_read(run: &mut Core<'_, '_>, id: JobId) -> bool {
-    let is_held = is_down(run, run.faxes.get(id).terminal);
+    let is_held = is_down(run, run.faxes.get(id).client);
     if is_held {
         let fax = run.faxes.reference(id);
         run.faxes.suspended.reads.push(fax);
@@ -92,13 +92,13 @@ pub(super) fn holds_read(run: &mut Core<'_, '_>, id: JobId) -> bool {
 }
 
 /// Ends the uploads and requests of `client`, which has just failed. Its timers repeat the requests.
-pub(crate) fn interrupt(run: &mut Core<'_, '_>, client: TerminalId) {
+pub(crate) fn interrupt(run: &mut Core<'_, '_>, client: ClientId) {
     let mut uploads = run.lans.sessions().submissions();
     uploads.retain(|&(id, _)| run.faxes.get(id).sender == client);
     for &(id, _) in &uploads {
         holds_upload(run, id);
     }
-    run.drop_transfers(run.lans.sessions().transfers_from(Node::Terminal(client)));
+    run.drop_transfers(run.lans.sessions().transfers_from(Node::Client(client)));
     // Other submissions may have been queued behind these.
     for (id, _) in uploads {
         run.servers.notify_space_freed(&mut run.context, run.faxes.get(id).home);

@@ -14,7 +14,7 @@ use super::attribution::Attribution;
 use super::causes::initial_cause;
 use super::references::{JobRef, JobRefCounts};
 use crate::engine::EventKey;
-use crate::ids::{FacsimileId, JobId, Part as FailingPart, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, Part as FailingPart, ServerId, ClientId};
 use crate::network::facsimile::Coding;
 use crate::network::page::PageSizes;
 use crate::protocol::{CallResult, HandoverPurpose, Header, JobOptions, Medium, Message, Part};
@@ -32,14 +32,14 @@ pub(crate) struct Job {
     pub(crate) id: JobId,
     pub(crate) direction: Direction,
     /// The client: the sender of an outgoing fax, otherwise the recipient.
-    pub(crate) terminal: TerminalId,
-    /// The remote fax machine. Unused for internal faxes, which go from one terminal to another.
+    pub(crate) client: ClientId,
+    /// The remote fax machine. Unused for internal faxes, which go from one client to another.
     pub(crate) facsimile: FacsimileId,
-    /// The terminal that submits the job. Unused for incoming faxes.
-    pub(crate) sender: TerminalId,
-    /// The terminal whose servers receive the submission. This is normally `terminal`, but for a
+    /// The client that submits the job. Unused for incoming faxes.
+    pub(crate) sender: ClientId,
+    /// The client whose servers receive the submission. This is normally `client`, but for a
     /// document posted to a bulletin board it is `sender`.
-    pub(crate) submitted_for: TerminalId,
+    pub(crate) submitted_for: ClientId,
     pub(crate) options: JobOptions,
     /// The earliest time at which the fax may be sent.
     pub(crate) due: Time,
@@ -51,12 +51,12 @@ pub(crate) struct Job {
     pub(crate) circulation: Circulation,
     /// The scheduled event at which the client treats the job as expired.
     pub(crate) expiry_event: Option<(EventKey, JobRef)>,
-    /// Keeps the job alive on behalf of its originator: a terminal until the servers accept the
+    /// Keeps the job alive on behalf of its originator: a client until the servers accept the
     /// job, or a caller until it gets through or gives up.
     pub(crate) origin_ref: Option<JobRef>,
     /// The index of the traffic source that generated the job.
     pub(crate) flow: u32,
-    /// The server that receives the terminal's submission or answers the facsimile's call.
+    /// The server that receives the client's submission or answers the facsimile's call.
     pub(crate) home: ServerId,
     /// The index of the job's document type in the scenario.
     pub(crate) document: u32,
@@ -143,23 +143,23 @@ pub(crate) struct Job {
     /// Whether the client is being referred from its server to a peer with free space. The job then
     /// skips that peer's admission queue.
     pub(crate) is_referred: bool,
-    /// The server that last notified the terminal of the received document (message **e**).
+    /// The server that last notified the client of the received document (message **e**).
     pub(crate) notified_by: Option<ServerId>,
 }
 
-/// Whether the sending terminal still holds a document, and how far its submission has progressed.
+/// Whether the sending client still holds a document, and how far its submission has progressed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SubmissionState {
-    /// The terminal holds the document until a server accepts it.
+    /// The client holds the document until a server accepts it.
     Pending,
-    /// The terminal must resubmit: a server received the whole document, then stopped or lost it.
+    /// The client must resubmit: a server received the whole document, then stopped or lost it.
     Failed,
-    /// The terminal must resubmit: a server received the whole document and refused it.
+    /// The client must resubmit: a server received the whole document and refused it.
     Rejected,
-    /// This server has received the whole document but not yet accepted it. The terminal still
+    /// This server has received the whole document but not yet accepted it. The client still
     /// holds it.
     ReceivedBy(ServerId),
-    /// The terminal has released the document, or never held on to it.
+    /// The client has released the document, or never held on to it.
     Released,
 }
 
@@ -183,7 +183,7 @@ pub(crate) enum Circulation {
     Inactive,
     /// Once this job's recipient has the document, `originator`, its first sender, is notified. Job
     /// `next`, for the following recipient if there is one, is then submitted.
-    Forward { next: Option<JobId>, originator: TerminalId },
+    Forward { next: Option<JobId>, originator: ClientId },
 }
 
 /// A document transfer in progress between two servers.
@@ -212,17 +212,17 @@ impl Handover {
     }
 }
 
-/// The recipient terminal's progress in fetching a received document.
+/// The recipient client's progress in fetching a received document.
 #[derive(Debug)]
 pub(crate) enum ReadState {
-    /// The terminal has not been notified of the document.
+    /// The client has not been notified of the document.
     Unaware,
-    /// The terminal requests the image when `event` fires. `first_request` is the time of its first
+    /// The client requests the image when `event` fires. `first_request` is the time of its first
     /// request, if it has made one.
     Requesting { event: (EventKey, JobRef), first_request: Option<Time> },
-    /// The document has expired, and the terminal no longer requests it.
+    /// The document has expired, and the client no longer requests it.
     Expired,
-    /// The terminal has the image.
+    /// The client has the image.
     Done,
 }
 
@@ -230,9 +230,9 @@ pub(crate) enum ReadState {
 pub(crate) struct NewJob {
     pub(crate) flow: u32,
     pub(crate) direction: Direction,
-    pub(crate) terminal: TerminalId,
+    pub(crate) client: ClientId,
     pub(crate) facsimile: FacsimileId,
-    pub(crate) sender: TerminalId,
+    pub(crate) sender: ClientId,
     pub(crate) options: JobOptions,
     pub(crate) due: Time,
     pub(crate) expires: Option<Time>,
@@ -302,11 +302,11 @@ impl Job {
         self.pages.iter().map(|&page_type| page_types[page_type as usize].raw).sum()
     }
 
-    /// Returns the size of the bitmap delivered to the terminal. Each page is scaled to the
-    /// terminal's display or print resolution, if it has one (patent \[0007\]).
+    /// Returns the size of the bitmap delivered to the client. Each page is scaled to the
+    /// client's display or print resolution, if it has one (patent \[0007\]).
     pub(crate) fn image_size(&self, scenario: &Scenario) -> Bytes {
         let documents = &scenario.documents;
-        let Some(target_resolution) = scenario.terminals[self.terminal.index()].resolution else {
+        let Some(target_resolution) = scenario.clients[self.client.index()].resolution else {
             return self.raw_size(documents);
         };
         let scan_resolution = documents[self.document as usize].resolution;
@@ -318,13 +318,13 @@ impl Job {
     /// Returns the number of bitmap bytes that image processing (reference numeral 62 in the
     /// patent) must process.
     ///
-    /// An outgoing document is encoded in full. A document for a terminal is decoded and scaled in
+    /// An outgoing document is encoded in full. A document for a client is decoded and scaled in
     /// one pass, whose duration depends on the larger of the two bitmaps. This is an assumption:
     /// the patent says only that image processing scales the image.
     #[inline]
     pub(crate) fn imaging_work(&self, scenario: &Scenario) -> Bytes {
         let raw_size = self.raw_size(&scenario.documents);
-        let is_scaled = scenario.terminals[self.terminal.index()].resolution.is_some();
+        let is_scaled = scenario.clients[self.client.index()].resolution.is_some();
         match self.direction {
             Direction::Incoming | Direction::Internal if is_scaled => {
                 raw_size.max(self.image_size(scenario))
@@ -357,7 +357,7 @@ pub(crate) struct JobTable {
     id_offset: u32,
     /// Jobs with a handover in progress, listed under both the sender and the receiver.
     in_handover: BTreeSet<(ServerId, JobId)>,
-    /// Jobs that a server has fully received from a terminal but not yet accepted.
+    /// Jobs that a server has fully received from a client but not yet accepted.
     unaccepted: BTreeSet<(ServerId, JobId)>,
     /// One pin for each stopped server that has a journal to replay; see [`JournalPin`].
     journal_pins: Vec<JournalPin>,
@@ -389,10 +389,10 @@ impl JobTable {
         let job = Job {
             id,
             direction: new.direction,
-            terminal: new.terminal,
+            client: new.client,
             facsimile: new.facsimile,
             sender: new.sender,
-            submitted_for: new.terminal,
+            submitted_for: new.client,
             options: new.options,
             due: new.due,
             expires: new.expires,
@@ -589,7 +589,7 @@ impl JobTable {
         previous
     }
 
-    /// Returns the jobs that `server` has fully received from terminals but not yet accepted.
+    /// Returns the jobs that `server` has fully received from clients but not yet accepted.
     pub(crate) fn unaccepted_at(&self, server: ServerId) -> Vec<JobId> {
         jobs_at_server(&self.unaccepted, server)
     }
@@ -674,13 +674,13 @@ mod tests {
     const SERVER_B: ServerId = ServerId(1);
 
     fn add_job(jobs: &mut JobTable) -> JobId {
-        let (terminal, facsimile) = (TerminalId(0), FacsimileId(0));
+        let (client, facsimile) = (ClientId(0), FacsimileId(0));
         jobs.add(&NewJob {
             flow: 0,
             direction: Direction::Outgoing,
-            terminal,
+            client,
             facsimile,
-            sender: terminal,
+            sender: client,
             options: JobOptions::PLAIN,
             due: Time::ZERO,
             expires: None,
@@ -733,7 +733,7 @@ mod tests {
         let message = Message::CodedData {
             job: first,
             to: FacsimileId(0),
-            header: Header::of_client(TerminalId(0)),
+            header: Header::of_client(ClientId(0)),
         };
         let handover_to = |to| Handover {
             from: SERVER_A,

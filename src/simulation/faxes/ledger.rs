@@ -110,7 +110,7 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
     Settlement {
         job: job.id,
         direction: job.direction,
-        terminal: job.terminal,
+        client: job.client,
         home: job.home,
         pages: job.page_count(),
         arrived: job.arrived,
@@ -298,7 +298,7 @@ impl Core<'_, '_> {
 
     /// Returns the accepted jobs without an outcome that have no copy left, or only copies on servers
     /// that will never restart, in the order of their IDs. Such jobs can still be referenced, for
-    /// example by a terminal that keeps requesting the image.
+    /// example by a client that keeps requesting the image.
     pub(crate) fn lost_jobs(&self) -> Vec<JobId> {
         let is_permanently_down = |&server: &ServerId| self.servers[server].is_permanently_down;
         // A fax that has failed is deleted before its result arrives.

@@ -34,7 +34,7 @@ use std::collections::BTreeSet;
 use std::ops::{Deref, DerefMut};
 
 use crate::engine::{KeyedStreams, RandomStream, RandomStreams};
-use crate::ids::{JobId, ServerId, TerminalId};
+use crate::ids::{JobId, ServerId, ClientId};
 use crate::scenario::Scenario;
 use crate::units::Time;
 use jobs::JobTable;
@@ -51,7 +51,7 @@ pub(crate) struct Faxes {
     job_streams: JobStreams,
     suspended: client_outages::SuspendedWork,
     /// The faxes of polling clients that failover may have left on another server than usual.
-    diverted: BTreeSet<(TerminalId, JobId)>,
+    diverted: BTreeSet<(ClientId, JobId)>,
     /// The servers that have announced an unread internal fax before another server did.
     earlier_notifiers: Vec<(JobId, ServerId)>,
 }

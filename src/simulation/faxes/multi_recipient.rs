@@ -5,7 +5,7 @@
 //! forwards the document to the next. The servers are unaware of these services.
 
 use super::jobs::{Circulation, Direction, ImageGroup, Outcome, ReadState, SubmissionState};
-use crate::ids::{JobId, ServerId, TerminalId};
+use crate::ids::{JobId, ServerId, ClientId};
 use crate::protocol::{Message, Node};
 use crate::record::causes::FailureReason;
 use crate::scenario::{Endpoint, Scenario, Service};
@@ -23,14 +23,14 @@ impl Core<'_, '_> {
         &mut self,
         flow: u32,
         service: Service,
-        sender: TerminalId,
+        sender: ClientId,
         recipients: &[Endpoint],
         document: usize,
     ) {
         let jobs: Vec<JobId> = recipients
             .iter()
             .map(|&recipient| match recipient {
-                Endpoint::Terminal(to) => {
+                Endpoint::Client(to) => {
                     self.faxes.new_internal_job(&self.context, flow, sender, to, document)
                 }
                 Endpoint::Facsimile(to) => {
@@ -65,21 +65,21 @@ impl Core<'_, '_> {
         }
     }
 
-    /// If the document of job `id` circulates, forwards it from terminal `holder` to the next
+    /// If the document of job `id` circulates, forwards it from client `holder` to the next
     /// recipient. Called once the job has been delivered or has failed. If `was_delivered`, also
     /// notifies the originator, the document's first sender.
     #[inline]
     pub(crate) fn advance_circulation(
         &mut self,
         id: JobId,
-        holder: TerminalId,
+        holder: ClientId,
         was_delivered: bool,
     ) {
         let circulation =
             std::mem::replace(&mut self.faxes.get_mut(id).circulation, Circulation::Inactive);
         let Circulation::Forward { next, originator } = circulation else { return };
         if was_delivered && holder != originator && !super::client_outages::is_down(self, holder) {
-            let (from, to) = (Node::Terminal(holder), Node::Terminal(originator));
+            let (from, to) = (Node::Client(holder), Node::Client(originator));
             self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(Message::Read(id)));
         }
         let Some(next) = next else { return };
@@ -94,7 +94,7 @@ impl Core<'_, '_> {
         job.expires = expires;
         // The client of an outgoing fax is its sender, which is now `holder`.
         if job.direction == Direction::Outgoing {
-            (job.terminal, job.submitted_for) = (holder, holder);
+            (job.client, job.submitted_for) = (holder, holder);
         }
         self.record_arrival(next);
         self.start_submission(next);
@@ -113,7 +113,7 @@ impl Core<'_, '_> {
             && !matches!(job.submission(), SubmissionState::ReceivedBy(_))
             && !job.holders.iter().any(|&holder| self.context.is_shared_queue(holder));
         if is_on_no_server && job.outcome.is_none() {
-            let from = Node::Terminal(sender);
+            let from = Node::Client(sender);
             let upload_transfers = self
                 .lans
                 .sessions()

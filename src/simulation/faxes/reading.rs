@@ -1,4 +1,4 @@
-//! Models how a terminal (a client PC) fetches a received document. The terminal learns of the
+//! Models how a client fetches a received document. The client learns of the
 //! document from a notification or by polling its servers. After a delay, it requests the
 //! document's image.
 //!
@@ -7,7 +7,7 @@
 use super::Faxes;
 use super::client_outages;
 use super::jobs::ReadState;
-use crate::ids::{JobId, ServerId, TerminalId};
+use crate::ids::{JobId, ServerId, ClientId};
 use crate::protocol::{Input, Message, Node};
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
@@ -22,18 +22,18 @@ impl Core<'_, '_> {
     /// Handles a fully received document, if the protocol leaves it to clients to check for
     /// documents (patent \[0007\]). Does nothing if the protocol notifies them.
     ///
-    /// A terminal that is not configured to poll is assumed to learn of the document immediately.
+    /// A client that is not configured to poll is assumed to learn of the document immediately.
     pub(crate) fn on_document_received(&mut self, id: JobId) {
-        let terminal = self.faxes.get(id).terminal;
-        let client = &self.context.scenario.terminals[terminal.index()];
-        let terminal_polls = client.search_every.is_some();
+        let client = self.faxes.get(id).client;
+        let spec = &self.context.scenario.clients[client.index()];
+        let client_polls = spec.search_every.is_some();
         // `clients_look` means that the protocol does not notify clients. `Cause::Reader`
         // attributes the fax's time to the wait for its recipient's request.
-        match (self.context.assumptions.clients_look, terminal_polls) {
-            (true, false) => self.notify_terminal(id, None),
+        match (self.context.assumptions.clients_look, client_polls) {
+            (true, false) => self.notify_client(id, None),
             (true, true) => {
-                if self.context.scenario.failover || client.servers.len() > 1 {
-                    self.faxes.diverted.insert((terminal, id));
+                if self.context.scenario.failover || spec.servers.len() > 1 {
+                    self.faxes.diverted.insert((client, id));
                 }
                 self.charge_time_to(id, Cause::Reader);
             }
@@ -41,21 +41,21 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Sends a poll for new documents (message **S**) to the server that the terminal currently
+    /// Sends a poll for new documents (message **S**) to the server that the client currently
     /// uses, to the servers that answer its fax number, and to those that failover has given its
     /// faxes. Skips servers to which a poll is still in transit. Then schedules the next poll.
-    pub(crate) fn poll_for_documents(&mut self, terminal: TerminalId) {
-        if client_outages::is_down(self, terminal) {
-            return schedule_poll(&mut self.context, terminal);
+    pub(crate) fn poll_for_documents(&mut self, client: ClientId) {
+        if client_outages::is_down(self, client) {
+            return schedule_poll(&mut self.context, client);
         }
-        let current_server = ServerChoice::of(self, terminal).reading_server();
-        let answering_servers = &self.context.scenario.terminals[terminal.index()].number.servers;
-        let (from, message) = (Node::Terminal(terminal), Message::Search(terminal));
+        let current_server = ServerChoice::of(self, client).reading_server();
+        let answering_servers = &self.context.scenario.clients[client.index()].number.servers;
+        let (from, message) = (Node::Client(client), Message::Search(client));
         let others = answering_servers.iter().copied().filter(|&server| server != current_server);
         // A standby keeps the faxes that it received in its primary's place.
         let standbys =
             answering_servers.iter().flat_map(|&it| self.context.scenario.standbys_for(it));
-        let diverted = self.faxes.servers_with_unseen_faxes(terminal);
+        let diverted = self.faxes.servers_with_unseen_faxes(client);
         for server in std::iter::once(current_server)
             .chain(others)
             .chain(standbys)
@@ -67,13 +67,13 @@ impl Core<'_, '_> {
                 self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));
             }
         }
-        schedule_poll(&mut self.context, terminal);
+        schedule_poll(&mut self.context, client);
     }
 
-    /// Notifies a terminal of a received document. The first notification schedules the terminal's
+    /// Notifies a client of a received document. The first notification schedules the client's
     /// request for the image. `notifier` is the server that sent the notification (message **e**),
     /// if any.
-    pub(crate) fn notify_terminal(&mut self, id: JobId, notifier: Option<ServerId>) {
+    pub(crate) fn notify_client(&mut self, id: JobId, notifier: Option<ServerId>) {
         self.mark_client_notified(id);
         let previous_server = retrieval_server(self, id);
         let job = self.faxes.get_mut(id);
@@ -90,7 +90,7 @@ impl Core<'_, '_> {
         let has_server_changed = retrieval_server(self, id) != previous_server;
         match &self.faxes.get(id).read_state {
             ReadState::Unaware => {}
-            // The terminal's unanswered request went to a different server than the one that now
+            // The client's unanswered request went to a different server than the one that now
             // offers the document, so repeat the request immediately.
             ReadState::Requesting { event: (event, _), first_request: Some(_) }
                 if has_server_changed =>
@@ -101,8 +101,8 @@ impl Core<'_, '_> {
             _ => return,
         }
         self.charge_time_to(id, Cause::Reader);
-        let terminal = self.faxes.get(id).terminal;
-        let read_delay = &self.context.scenario.terminals[terminal.index()].read_after;
+        let client = self.faxes.get(id).client;
+        let read_delay = &self.context.scenario.clients[client.index()].read_after;
         let mut stream = self.faxes.job_streams.reading.at(u64::from(id.0), 0);
         let at = self.context.now + Span::from_secs_f64(read_delay.sample(&mut stream));
         stream.fold_into(&mut self.context.digest);
@@ -111,17 +111,17 @@ impl Core<'_, '_> {
         self.faxes.get_mut(id).read_state = ReadState::Requesting { event, first_request: None };
     }
 
-    /// Sends a terminal's request for the image (message **f**) and schedules a retry.
+    /// Sends a client's request for the image (message **f**) and schedules a retry.
     pub(crate) fn request_image(&mut self, id: JobId) {
         let job = self.faxes.get(id);
-        let (terminal, server) = (job.terminal, retrieval_server(self, id));
+        let (client, server) = (job.client, retrieval_server(self, id));
         if !matches!(job.read_state, ReadState::Requesting { .. })
             || client_outages::holds_read(self, id)
         {
             return;
         }
         let retry_at =
-            self.context.now + self.context.scenario.terminals[terminal.index()].ask_again_after;
+            self.context.now + self.context.scenario.clients[client.index()].ask_again_after;
         let retry_event = self.context.queue.push_cancellable(retry_at, SimEvent::Read { job: id });
         if let ReadState::Requesting { event: (event, _), first_request } =
             &mut self.faxes.get_mut(id).read_state
@@ -131,11 +131,11 @@ impl Core<'_, '_> {
         }
         self.set_time_cause_at(server, id, Cause::Transfer);
         let message = Message::ImageRequest(id);
-        let (from, to) = (Node::Terminal(terminal), Node::Server(server));
+        let (from, to) = (Node::Client(client), Node::Server(server));
         self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));
     }
 
-    /// Handles the arrival of the image at the recipient terminal.
+    /// Handles the arrival of the image at the recipient client.
     pub(crate) fn on_image_delivered(&mut self, id: JobId) {
         if self.context.clients_know_jobs() && self.faxes.is_image_delivered(id) {
             // The client recognizes the duplicate by its job ID and ignores it.
@@ -148,7 +148,7 @@ impl Core<'_, '_> {
                 self.context.enqueue_input(server, Input::Shown(id));
             }
         }
-        let reader = self.faxes.get(id).terminal;
+        let reader = self.faxes.get(id).client;
         // If the document circulates (passes from one recipient to the next), forward it. `true`
         // means that it was delivered.
         self.advance_circulation(id, reader, true);
@@ -166,15 +166,15 @@ impl Core<'_, '_> {
     }
 }
 
-pub(crate) fn schedule_poll(context: &mut Context<'_>, terminal: TerminalId) {
-    if let Some(interval) = context.scenario.terminals[terminal.index()].search_every {
-        context.queue.push(context.now + interval, SimEvent::Poll { terminal });
+pub(crate) fn schedule_poll(context: &mut Context<'_>, client: ClientId) {
+    if let Some(interval) = context.scenario.clients[client.index()].search_every {
+        context.queue.push(context.now + interval, SimEvent::Poll { client });
     }
 }
 
 impl Faxes {
     /// Returns the servers with a diverted fax of which `client` has not learnt yet.
-    fn servers_with_unseen_faxes(&mut self, client: TerminalId) -> Vec<ServerId> {
+    fn servers_with_unseen_faxes(&mut self, client: ClientId) -> Vec<ServerId> {
         let mut servers = Vec::new();
         let own_faxes = self.diverted.range((client, JobId(0))..=(client, JobId(u32::MAX)));
         for (_, id) in own_faxes.copied().collect::<Vec<_>>() {
@@ -187,7 +187,7 @@ impl Faxes {
         servers
     }
 
-    /// Stops the terminal from requesting the image of an expired document.
+    /// Stops the client from requesting the image of an expired document.
     pub(super) fn cancel_image_request(&mut self, context: &mut Context<'_>, id: JobId) {
         let state = &mut self.get_mut(id).read_state;
         if let ReadState::Requesting { event: (event, _), .. } =
@@ -197,7 +197,7 @@ impl Faxes {
         }
     }
 
-    /// Returns whether the recipient terminal already has the image.
+    /// Returns whether the recipient client already has the image.
     pub(crate) fn is_image_delivered(&self, id: JobId) -> bool {
         matches!(self.get(id).read_state, ReadState::Done)
     }

@@ -61,7 +61,7 @@ impl Core<'_, '_> {
     /// Redirects a fax's client to the peer with the most free space, if any has enough. Among
     /// peers with ample space, it takes one of the `spare_lines` of the peer that has the most.
     fn refer_to_peer(&mut self, server: ServerId, job: JobId, spare_lines: &mut [(ServerId, i64)]) {
-        let client = &self.context.scenario.terminals[self.faxes.get(job).sender.index()];
+        let client = &self.context.scenario.clients[self.faxes.get(job).sender.index()];
         if self.lans.model().failed_hop(self.servers[server].lan, client.lan.id()).is_some() {
             // The client cannot be told.
             return;
@@ -103,7 +103,7 @@ impl Core<'_, '_> {
     /// peer's disk, whose own clients would then be sent the other way, and neither side would recover.
     fn is_link_backlogged(&self, job: JobId, peer: ServerId, bytes: Bytes) -> bool {
         let client = self.faxes.get(job).sender;
-        let client_lan = self.context.scenario.terminals[client.index()].lan.id();
+        let client_lan = self.context.scenario.clients[client.index()].lan.id();
         let peer_lan = self.servers[peer].lan;
         if client_lan == peer_lan || self.lans.model().is_ideal(client_lan) {
             return false;

@@ -52,15 +52,15 @@ impl Core<'_, '_> {
         // One call has one remote machine, although the rows may have got different stand-ins.
         let preceding = calls.and_then(|calls| self.faxes.job_of_row(flow, calls.preceding?));
         let preceding = preceding.map(|job| self.faxes.get(job));
-        let (terminal, facsimile) =
-            preceding.map_or((row.terminal, row.facsimile), |job| (job.terminal, job.facsimile));
+        let (client, facsimile) =
+            preceding.map_or((row.client, row.facsimile), |job| (job.client, job.facsimile));
         let (has_calls, is_first) = (calls.is_some(), preceding.is_none());
         let (job, setup_time) = match row.direction {
             scenario::Direction::Outgoing => (
                 self.faxes.new_outgoing_job(
                     &self.context,
                     flow,
-                    row.terminal,
+                    row.client,
                     facsimile,
                     row.document,
                 ),
@@ -68,7 +68,7 @@ impl Core<'_, '_> {
             ),
             // A server's log measures an incoming call from the answer.
             scenario::Direction::Incoming => (
-                self.faxes.new_incoming_job(&self.context, flow, facsimile, terminal, row.document),
+                self.faxes.new_incoming_job(&self.context, flow, facsimile, client, row.document),
                 if is_first { self.context.scenario.ringing_time() } else { Span::ZERO },
             ),
         };

@@ -103,7 +103,7 @@ impl Core<'_, '_> {
             // The recipient has not requested the fax. A stopped or unreachable server is to blame
             // only if the recipient has not been notified yet.
             Cause::Reader => {
-                let lan = self.context.scenario.terminals[job.terminal.index()].lan.id();
+                let lan = self.context.scenario.clients[job.client.index()].lan.id();
                 stuck_on_server()
                     .or_else(|| self.lans.failed_hop(lan, self.servers[server].lan))
                     .filter(|_| matches!(job.read_state, ReadState::Unaware))
@@ -167,8 +167,8 @@ impl Core<'_, '_> {
     fn failure_to_transfer(&self, job: &Job) -> Option<Part> {
         let server = job.attribution.server;
         let is_uploading = job.direction != Direction::Incoming && job.holders.is_empty();
-        let client = if is_uploading { job.sender } else { job.terminal };
-        let client_lan = self.context.scenario.terminals[client.index()].lan.id();
+        let client = if is_uploading { job.sender } else { job.client };
+        let client_lan = self.context.scenario.clients[client.index()].lan.id();
         let down_server =
             || self.outages.part_if_down(Part::Server(server)).filter(|_| is_uploading);
         let queue = self.context.assumptions.has_queue.then(|| self.context.scenario.queue_id());

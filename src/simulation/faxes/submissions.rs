@@ -1,5 +1,5 @@
-//! Models how terminals (client PCs) resubmit documents. If clients track job IDs, a terminal holds
-//! a document until a server accepts it. The terminal resubmits the document if the server refuses
+//! Models how clients resubmit documents. If clients track job IDs, each holds
+//! a document until a server accepts it. The client resubmits the document if the server refuses
 //! it, loses it, or stops before accepting it.
 
 use super::Faxes;
@@ -10,7 +10,7 @@ use crate::simulation::lans::sessions::Transfer;
 use crate::simulation::{Context, Core, FollowUp};
 
 impl Core<'_, '_> {
-    /// Aborts the terminal's upload of the document, if one is in progress or waiting for space.
+    /// Aborts the client's upload of the document, if one is in progress or waiting for space.
     pub(crate) fn abort_upload(&mut self, id: JobId) {
         let upload = self.lans.sessions().document_transfers(id).find(|(_, it)| it.is_submission());
         let Some((token, &Transfer { to: Node::Server(server), .. })) = upload else { return };
@@ -38,7 +38,7 @@ impl Faxes {
         peers
     }
 
-    /// Makes the sending terminal release its copy of the document.
+    /// Makes the sending client release its copy of the document.
     #[inline]
     pub(crate) fn release_client_copy(&mut self, id: JobId) {
         // `set_submission` returns the previous state.
@@ -47,7 +47,7 @@ impl Faxes {
         }
     }
 
-    /// Makes the terminal resubmit a document because `server` lost it or stopped before accepting
+    /// Makes the client resubmit a document because `server` lost it or stopped before accepting
     /// it.
     pub(crate) fn fail_submission(
         &mut self,
@@ -59,7 +59,7 @@ impl Faxes {
     }
 
     /// Schedules the resubmission of a document that `server` has received but will not accept.
-    /// Does nothing unless the terminal is waiting for that server's answer.
+    /// Does nothing unless the client is waiting for that server's answer.
     pub(crate) fn return_to_client(
         &mut self,
         context: &mut Context<'_>,

@@ -7,7 +7,7 @@ use super::jobs::{Direction, NewJob};
 use super::multi_recipient::{due_and_expiry, requested_send_time};
 use super::replay::ReplayState;
 use crate::engine::{Distribution, RandomStream, RandomStreams, choose_weighted};
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::{JobOptions, Output};
 use crate::scenario::{
     Arrivals, DocumentSpec, Endpoint, RateStage, Route, Service, Traffic, TrafficMix,
@@ -41,11 +41,11 @@ impl FlowState {
 
 /// The sender and then the recipients of a new document.
 enum JobEndpoints<'a> {
-    Outgoing(TerminalId, FacsimileId),
-    Incoming(FacsimileId, TerminalId),
-    Internal(TerminalId, TerminalId),
+    Outgoing(ClientId, FacsimileId),
+    Incoming(FacsimileId, ClientId),
+    Internal(ClientId, ClientId),
     /// A document for several recipients. The `Service` says how it is distributed to them.
-    MultiRecipient(Service, TerminalId, &'a [Endpoint]),
+    MultiRecipient(Service, ClientId, &'a [Endpoint]),
 }
 
 /// Samples the next arrival after `from` of a Poisson process with piecewise constant rates. The
@@ -109,11 +109,11 @@ fn sample_mix<'a>(mix: &'a TrafficMix, stream: &mut RandomStream) -> (JobEndpoin
         Route::ToFacsimile(from, to) => {
             JobEndpoints::Outgoing(sample_uniform(from, stream), sample_uniform(to, stream))
         }
-        Route::ToTerminal(from, to) => {
+        Route::ToClient(from, to) => {
             let to = sample_uniform(to, stream);
             JobEndpoints::Incoming(sample_uniform(from, stream), to)
         }
-        Route::BetweenTerminals(from, to) => {
+        Route::BetweenClients(from, to) => {
             JobEndpoints::Internal(sample_uniform(from, stream), sample_uniform(to, stream))
         }
         Route::ToAll(service, from, to) => {
@@ -327,45 +327,45 @@ impl Faxes {
         }
     }
 
-    /// Creates a job from a terminal to a facsimile. Its home server is the first in the sender's
+    /// Creates a job from a client to a facsimile. Its home server is the first in the sender's
     /// list.
     pub(super) fn new_outgoing_job(
         &mut self,
         context: &Context<'_>,
         flow: u32,
-        from: TerminalId,
+        from: ClientId,
         to: FacsimileId,
         document_type: usize,
     ) -> JobId {
-        let home = context.scenario.terminals[from.index()].servers[0];
+        let home = context.scenario.clients[from.index()].servers[0];
         self.new_job(context, flow, Direction::Outgoing, (from, from, to), home, document_type)
     }
 
-    /// Creates a job from a facsimile to a terminal. Its home server is the first that answers the
+    /// Creates a job from a facsimile to a client. Its home server is the first that answers the
     /// recipient's number.
     pub(super) fn new_incoming_job(
         &mut self,
         context: &Context<'_>,
         flow: u32,
         from: FacsimileId,
-        to: TerminalId,
+        to: ClientId,
         document_type: usize,
     ) -> JobId {
-        let home = context.scenario.terminals[to.index()].number.servers[0];
+        let home = context.scenario.clients[to.index()].number.servers[0];
         self.new_job(context, flow, Direction::Incoming, (to, to, from), home, document_type)
     }
 
-    /// Creates a job from one terminal to another. Its home server is the first in the recipient's
+    /// Creates a job from one client to another. Its home server is the first in the recipient's
     /// list.
     pub(super) fn new_internal_job(
         &mut self,
         context: &Context<'_>,
         flow: u32,
-        from: TerminalId,
-        to: TerminalId,
+        from: ClientId,
+        to: ClientId,
         document_type: usize,
     ) -> JobId {
-        let home = context.scenario.terminals[to.index()].servers[0];
+        let home = context.scenario.clients[to.index()].servers[0];
         let no_facsimile = FacsimileId(u32::MAX);
         self.new_job(
             context,
@@ -377,15 +377,15 @@ impl Faxes {
         )
     }
 
-    /// Creates a job. `sender` is the terminal that submits it, and is unused for an incoming fax.
-    /// `terminal` is its client: the sender of an outgoing fax, otherwise the recipient. `home` is
+    /// Creates a job. `sender` is the client that submits it, and is unused for an incoming fax.
+    /// `client` is the sender of an outgoing fax, otherwise the recipient. `home` is
     /// the server expected to receive the submission or answer the call.
     fn new_job(
         &mut self,
         context: &Context<'_>,
         flow: u32,
         direction: Direction,
-        (sender, terminal, facsimile): (TerminalId, TerminalId, FacsimileId),
+        (sender, client, facsimile): (ClientId, ClientId, FacsimileId),
         home: ServerId,
         document_type: usize,
     ) -> JobId {
@@ -405,7 +405,7 @@ impl Faxes {
         self.add(&NewJob {
             flow,
             direction,
-            terminal,
+            client,
             facsimile,
             sender,
             options,

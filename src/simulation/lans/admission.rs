@@ -1,7 +1,7 @@
 //! The queue of documents waiting for disk space at a server. Each document is a transfer,
 //! identified by a number (its token), in the session from its sender to the server. A session is
 //! identified by a `Direction`, which is a `(sender, receiver)` pair. A submission is a document
-//! from a terminal (a client PC).
+//! from a client.
 //!
 //! When space is freed, only the head of each session is examined, however long the queue is.
 
@@ -10,9 +10,9 @@ use std::ops::Bound;
 
 use crate::network::transport::Direction;
 
-/// A document's position in the queue: `(is_from_terminal, priority, sequence number)`, lowest
+/// A document's position in the queue: `(is_from_client, priority, sequence number)`, lowest
 /// first. A lower priority value is more urgent. Documents from peers go before those from
-/// terminals, because a peer's document occupies space on that peer while it waits.
+/// clients, because a peer's document occupies space on that peer while it waits.
 pub(crate) type AdmissionRank = (bool, u8, u64);
 
 /// The documents waiting for admission to one server.
@@ -33,11 +33,11 @@ impl AdmissionQueue {
         &mut self,
         session_id: Direction,
         token: u32,
-        is_from_terminal: bool,
+        is_from_client: bool,
         priority: u8,
     ) {
         self.queued_count += 1;
-        self.insert(session_id, token, (is_from_terminal, priority, self.queued_count));
+        self.insert(session_id, token, (is_from_client, priority, self.queued_count));
     }
 
     /// Queues a transfer at `rank`.
@@ -64,28 +64,28 @@ impl AdmissionQueue {
         session.is_some_and(|session| session[0].0.1 <= priority)
     }
 
-    /// Returns the priority of the least urgent submission from a terminal, or 0 if none is
+    /// Returns the priority of the least urgent submission from a client, or 0 if none is
     /// waiting.
     pub(crate) fn least_urgent_priority(&self) -> u8 {
         let tails = self.sessions.values().filter_map(VecDeque::back).map(|&(rank, _)| rank);
-        // `rank.0` is `is_from_terminal`, and `rank.1` is the priority.
+        // `rank.0` is `is_from_client`, and `rank.1` is the priority.
         tails.filter(|rank| rank.0).map(|rank| rank.1).max().unwrap_or_default()
     }
 
-    /// Returns whether a submission from a terminal is queued ahead of `rank`.
+    /// Returns whether a submission from a client is queued ahead of `rank`.
     pub(crate) fn has_submission_before(&self, rank: AdmissionRank) -> bool {
         // `(true, 0, 0)` is the lowest rank that a submission can have.
         self.heads.range((true, 0, 0)..rank).next().is_some()
     }
 
-    /// Returns whether any submission from a terminal is waiting.
+    /// Returns whether any submission from a client is waiting.
     pub(crate) fn has_submissions(&self) -> bool {
         self.has_submission_before((true, u8::MAX, u64::MAX))
     }
 
-    /// Returns the tokens of the submissions from terminals, in rank order.
+    /// Returns the tokens of the submissions from clients, in rank order.
     pub(crate) fn submissions(&self) -> impl Iterator<Item = u32> {
-        // `rank.0` is `is_from_terminal`.
+        // `rank.0` is `is_from_client`.
         let mut entries: Vec<_> =
             self.sessions.values().flatten().filter(|(rank, _)| rank.0).collect();
         entries.sort_unstable();
@@ -152,7 +152,7 @@ mod tests {
     #[test]
     fn peers_go_first_and_sessions_stay_in_order() {
         let mut queue = AdmissionQueue::default();
-        // The arguments of `push` are the session, token, `is_from_terminal` and priority. These
+        // The arguments of `push` are the session, token, `is_from_client` and priority. These
         // 990 documents get the sequence numbers 1 to 990.
         for token in 10..1_000 {
             queue.push(PC, token, true, 127);

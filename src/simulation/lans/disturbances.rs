@@ -67,15 +67,15 @@ impl Lans {
     /// limit. Counts the transfer towards that limit, and returns the disturbance's effect and
     /// delay.
     ///
-    /// Documents between servers or to terminals can only be lost, not delayed or duplicated.
-    /// Documents submitted by terminals are never disturbed.
+    /// Documents between servers or to clients can only be lost, not delayed or duplicated.
+    /// Documents submitted by clients are never disturbed.
     #[inline]
     fn match_disturbance(
         &mut self,
         context: &Context<'_>,
         transfer: &Transfer,
     ) -> Option<(MessageFault, Span)> {
-        let is_submission = matches!(transfer.from, Node::Terminal(_)) && transfer.is_document();
+        let is_submission = matches!(transfer.from, Node::Client(_)) && transfer.is_document();
         if is_submission {
             return None;
         }

@@ -1,7 +1,7 @@
 //! Sends and delivers messages and documents over the LANs.
 //!
 //! Each message or document is a transfer, identified by a number (its token), in the session
-//! between two nodes (servers or terminals). A submission is a document from a terminal, and a
+//! between two nodes (servers or clients). A submission is a document from a client, and a
 //! handover is a document from one server to another. A document consists of a header (the job's
 //! metadata) and an image.
 //!
@@ -186,7 +186,7 @@ impl Core<'_, '_> {
         if self.context.assumptions.refuses_without_space && !transfer.is_submission() {
             return true;
         }
-        // A rank is `(is_from_terminal, priority, sequence number)`.
+        // A rank is `(is_from_client, priority, sequence number)`.
         let (priority, last_rank) = (transfer.priority(), (true, u8::MAX, u64::MAX));
         let is_behind_others = queue.has_at_least_as_urgent(session_id, priority)
             || transfer.is_submission() && queue.has_submission_before((true, priority, 0))
@@ -236,7 +236,7 @@ impl Core<'_, '_> {
     /// Allocates space for a document at `server`, and returns whether the transfer may start.
     ///
     /// If the server is down, a peer does not know it, so the peer's document is admitted and then
-    /// lost. A terminal does know, and waits.
+    /// lost. A client does know, and waits.
     fn try_allocate_space(
         &mut self,
         server: ServerId,
@@ -247,8 +247,8 @@ impl Core<'_, '_> {
         let site = &self.servers[server];
         match from {
             Node::Server(_) if !site.is_up() => true,
-            Node::Terminal(_) if !site.accepts_jobs() => false,
-            Node::Terminal(_) => self.try_store_submission(server, job, bytes),
+            Node::Client(_) if !site.accepts_jobs() => false,
+            Node::Client(_) => self.try_store_submission(server, job, bytes),
             _ => self.try_store(server, job, server_id(from), bytes),
         }
     }
@@ -281,7 +281,7 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Withdraws a terminal's document from a server's admission queue.
+    /// Withdraws a client's document from a server's admission queue.
     pub(crate) fn withdraw_submission(&mut self, token: u32) {
         self.detach_transfer(token);
         self.lans.sessions.remove(token);
@@ -308,7 +308,7 @@ impl Core<'_, '_> {
         // receiver, medium and the one-letter name of the message type. The second is the job.
         let node_bits = |node| match node {
             Node::Server(server) => u64::from(server.0),
-            Node::Terminal(terminal) => 1 << 16 | u64::from(terminal.0),
+            Node::Client(client) => 1 << 16 | u64::from(client.0),
             Node::Facsimile(facsimile) => 2 << 16 | u64::from(facsimile.0),
         };
         let route_bits = node_bits(from) << 40 | node_bits(to) << 16 | (medium as u64) << 8;
@@ -370,7 +370,7 @@ impl Core<'_, '_> {
                 }
                 if let (Some(id), true) = (message.job(), message.is_document()) {
                     match from {
-                        Node::Terminal(_) => self.on_submission_received(server, id),
+                        Node::Client(_) => self.on_submission_received(server, id),
                         Node::Server(peer) => {
                             let is_encoded = matches!(message, Message::CodedData { .. });
                             self.on_handover_complete(peer, server, id, is_encoded);
@@ -386,7 +386,7 @@ impl Core<'_, '_> {
                 }
                 self.context.enqueue_input(server, Input::Received { from, message });
             }
-            Node::Terminal(_) => self.deliver_to_terminal(from, message),
+            Node::Client(_) => self.deliver_to_client(from, message),
             Node::Facsimile(_) => {}
         }
     }
@@ -399,13 +399,13 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Delivers a message to a terminal, which acknowledges it to the server: with `Input::Shown`
+    /// Delivers a message to a client, which acknowledges it to the server: with `Input::Shown`
     /// for an image, and with `Input::Told` for a notification (`Message::ImageReceived`) or a
     /// result.
-    fn deliver_to_terminal(&mut self, from: Node, message: Message) {
+    fn deliver_to_client(&mut self, from: Node, message: Message) {
         let Node::Server(server) = from else { return };
         match message {
-            // The terminal already has the image, so it acknowledges the image instead of the
+            // The client already has the image, so it acknowledges the image instead of the
             // notification.
             Message::ImageReceived(job)
                 if self.context.clients_know_jobs() && self.faxes.is_image_delivered(job) =>
@@ -413,7 +413,7 @@ impl Core<'_, '_> {
                 self.context.enqueue_input(server, Input::Shown(job));
             }
             Message::ImageReceived(job) => {
-                self.notify_terminal(job, Some(server));
+                self.notify_client(job, Some(server));
                 self.context.enqueue_input(server, Input::Told(job));
             }
             Message::Image { job, request: Request::Keep(_), .. } => {
@@ -467,7 +467,7 @@ impl Core<'_, '_> {
 
     /// Drops the transfers from and to a server that has stopped or is restarting, with two
     /// exceptions. Heartbeats to the server are kept, and arrive if it restarts in time.
-    /// Submissions from terminals are uploaded again once it is back.
+    /// Submissions from clients are uploaded again once it is back.
     pub(crate) fn break_sessions(&mut self, server: ServerId) {
         self.abort_document_transfers(server);
         self.lans.cancel_heartbeats(&mut self.context, server);

@@ -1,7 +1,7 @@
 //! The LANs, their bridges, and the messages in transit on them.
 //!
 //! Start with `messages`. A message travels in the session between two nodes (see `sessions`). Here
-//! a node is a server or a terminal (a client PC). A document first waits until its receiver has
+//! a node is a server or a client. A document first waits until its receiver has
 //! space for it (`admission`), and `pipelining` decides when it leaves and is delivered.
 //! Heartbeats and state announcements go to all peers of a server, so
 //! they have batched fast paths (`failure_detector`, `announcements`). `heartbeats` sends unbatched

@@ -115,7 +115,7 @@ impl Core<'_, '_> {
         let to_lan = self.servers.lan_of(scenario, transfer.to);
         if from_lan != to_lan
             && let Some(dispatcher) = self.servers.dispatcher()
-            && let Node::Terminal(client) = transfer.from
+            && let Node::Client(client) = transfer.from
             && transfer.is_document()
         {
             return [from_lan, dispatcher.entry_lan(self, client).unwrap_or(to_lan)];

@@ -1,8 +1,8 @@
 //! Tracks the transfers in each LAN session, whether in transit, queued or waiting for admission.
 //!
-//! A session carries transfers from one node (a server or terminal) to another, in order. A
+//! A session carries transfers from one node (a server or client) to another, in order. A
 //! transfer is identified by a number, its token. A document is admitted to its session once the
-//! receiver has space for it. A submission is a document from a terminal.
+//! receiver has space for it. A submission is a document from a client.
 //!
 //! The cost of an operation does not grow with the traffic in other sessions. This module does not
 //! depend on what the messages mean.
@@ -13,7 +13,7 @@ use std::collections::hash_map::Entry;
 use smallvec::SmallVec;
 
 use crate::engine::{EventKey, FastMap};
-use crate::ids::{JobId, ServerId, TerminalId};
+use crate::ids::{JobId, ServerId, ClientId};
 use crate::network::transport::{Direction, Transport};
 use crate::ordering::StableSort as _;
 use crate::protocol::{JobOptions, Message, Node};
@@ -73,9 +73,9 @@ impl Transfer {
         self.payload.is_document()
     }
 
-    /// Returns whether this is a document submitted by a terminal.
+    /// Returns whether this is a document submitted by a client.
     pub(crate) const fn is_submission(&self) -> bool {
-        matches!(self.from, Node::Terminal(_)) && self.is_document()
+        matches!(self.from, Node::Client(_)) && self.is_document()
     }
 
     pub(crate) const fn is_heartbeat(&self) -> bool {
@@ -110,7 +110,7 @@ impl Connection for Transfer {
 pub(crate) const fn server_id(node: Node) -> Option<ServerId> {
     match node {
         Node::Server(server) => Some(server),
-        Node::Terminal(_) | Node::Facsimile(_) => None,
+        Node::Client(_) | Node::Facsimile(_) => None,
     }
 }
 
@@ -158,7 +158,7 @@ impl Payload {
 /// All LAN sessions of a network.
 #[derive(Debug)]
 pub(crate) struct Sessions {
-    /// The number of servers, including the shared queue if there is one. Terminals are numbered
+    /// The number of servers, including the shared queue if there is one. Clients are numbered
     /// after them.
     server_count: u32,
     transfers: ConnectionTable<Transfer>,
@@ -194,7 +194,7 @@ impl Sessions {
         let address_offset = u32::from(matches!(message, Message::Heartbeat { .. })) << 24;
         let address = |node| match node {
             Node::Server(server) => server.0 + address_offset,
-            Node::Terminal(terminal) => self.server_count + terminal.0 + address_offset,
+            Node::Client(client) => self.server_count + client.0 + address_offset,
             Node::Facsimile(_) => unreachable!("a facsimile is on no LAN"),
         };
         (address(from), address(to))
@@ -395,13 +395,13 @@ impl Sessions {
         !self.transport.tokens(self.session_for(from, to, message)).is_empty()
     }
 
-    /// Returns the sizes of the admitted transfers from `terminal` to `server`.
+    /// Returns the sizes of the admitted transfers from `client` to `server`.
     pub(crate) fn upload_sizes(
         &self,
-        terminal: TerminalId,
+        client: ClientId,
         server: ServerId,
     ) -> impl Iterator<Item = Bytes> {
-        let tokens = self.transport.tokens((self.server_count + terminal.0, server.0));
+        let tokens = self.transport.tokens((self.server_count + client.0, server.0));
         tokens.iter().map(|&token| self.transfers[token].bytes)
     }
 
@@ -469,16 +469,16 @@ impl Sessions {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::TerminalId;
+    use crate::ids::ClientId;
     use crate::protocol::{CallResult, Header, Request};
 
     const SERVER: Node = Node::Server(ServerId(0));
     const PEER: Node = Node::Server(ServerId(1));
-    const PC: Node = Node::Terminal(TerminalId(0));
+    const PC: Node = Node::Client(ClientId(0));
 
     fn document(job: u32) -> Payload {
-        let request = Request::Keep(TerminalId(0));
-        let header = Header::of_client(TerminalId(0));
+        let request = Request::Keep(ClientId(0));
+        let header = Header::of_client(ClientId(0));
         Payload::Document(Message::Image { job: JobId(job), request, header })
     }
 

@@ -59,16 +59,16 @@ struct CallGroup {
 impl CallGrouping {
     fn new(scenario: &Scenario) -> Self {
         let other_numbers = scenario.traffic.iter().map(|traffic| &traffic.other_numbers);
-        let terminal_numbers = scenario.terminals.iter().map(|terminal| &terminal.number);
+        let client_numbers = scenario.clients.iter().map(|client| &client.number);
         // A number is identified by the servers that answer it.
         let mut endpoint_by_number: CompactMap<&[ServerId], usize> = CompactMap::new();
-        for number in terminal_numbers.clone().chain(other_numbers.clone().flatten()) {
+        for number in client_numbers.clone().chain(other_numbers.clone().flatten()) {
             let next_endpoint = endpoint_by_number.len();
             endpoint_by_number.entry(&number.servers).or_insert(next_endpoint);
         }
         let endpoint_of = |number: &PhoneNumber| endpoint_by_number[&number.servers[..]];
         let endpoints = EndpointIndex {
-            terminals: terminal_numbers.map(endpoint_of).collect(),
+            clients: client_numbers.map(endpoint_of).collect(),
             other_numbers: other_numbers
                 .map(|other_numbers| other_numbers.iter().map(endpoint_of).collect())
                 .collect(),

@@ -2,7 +2,7 @@
 //! that the scenario is expected to offer. Does not depend on the outcome of any call.
 
 use super::endpoints::EndpointIndex;
-use crate::ids::TerminalId;
+use crate::ids::ClientId;
 use crate::ordering::CompactMap;
 use crate::scenario::traffic_load::busy_hour::{busiest_hours, disjoint_hours, step_times};
 use crate::scenario::{Arrivals, Direction, Replay, Route, Scenario};
@@ -107,17 +107,17 @@ impl BusyHourFinder {
                         .iter()
                         .map(|at| traffic.expected_due_until(scenario, *at));
                     let profile = profile.collect();
-                    let calling_endpoint = |it: &TerminalId| {
-                        endpoints.calling(scenario.terminals[it.index()].servers[0])
+                    let calling_endpoint = |it: &ClientId| {
+                        endpoints.calling(scenario.clients[it.index()].servers[0])
                     };
                     let traffic_endpoints: Vec<_> = match &mix.route {
                         Route::ToFacsimile(from, _) | Route::ToAll(_, from, _) => {
                             from.iter().map(calling_endpoint).collect()
                         }
-                        Route::ToTerminal(_, to) => {
+                        Route::ToClient(_, to) => {
                             to.iter().map(|it| endpoints.called(*it)).collect()
                         }
-                        Route::BetweenTerminals(..) => continue,
+                        Route::BetweenClients(..) => continue,
                     };
                     finder.add_profile(index, profile, &traffic_endpoints);
                 }
@@ -149,9 +149,9 @@ impl BusyHourFinder {
         for row in &replay.rows {
             let endpoint = match row.direction {
                 Direction::Outgoing => {
-                    endpoints.calling(scenario.terminals[row.terminal.index()].servers[0])
+                    endpoints.calling(scenario.clients[row.client.index()].servers[0])
                 }
-                Direction::Incoming => endpoints.called(row.terminal),
+                Direction::Incoming => endpoints.called(row.client),
             };
             call_times_by_endpoint.entry(endpoint).or_default().push(row.at);
         }

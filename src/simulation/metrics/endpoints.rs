@@ -1,7 +1,7 @@
 //! Indexes the endpoints at which calls are counted. An incoming call is counted at the fax number
 //! that was called, and an outgoing call at the server that makes it.
 
-use crate::ids::{ServerId, TerminalId};
+use crate::ids::{ServerId, ClientId};
 use crate::scenario::dialled_number_index;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::DialAttempt;
@@ -10,8 +10,8 @@ use crate::simulation::observer::DialAttempt;
 /// servers.
 #[derive(Debug)]
 pub(crate) struct EndpointIndex {
-    /// The endpoint of each terminal's fax number.
-    pub(super) terminals: Vec<usize>,
+    /// The endpoint of each client's fax number.
+    pub(super) clients: Vec<usize>,
     /// For each traffic source, the endpoints of the alternative fax numbers that its callers try
     /// when they redial.
     pub(super) other_numbers: Vec<Vec<usize>>,
@@ -20,9 +20,9 @@ pub(crate) struct EndpointIndex {
 }
 
 impl EndpointIndex {
-    /// Returns the endpoint for incoming calls to `terminal`.
-    pub(crate) fn called(&self, terminal: TerminalId) -> usize {
-        self.terminals[terminal.index()]
+    /// Returns the endpoint for incoming calls to `client`.
+    pub(crate) fn called(&self, client: ClientId) -> usize {
+        self.clients[client.index()]
     }
 
     /// Returns the endpoint for outgoing calls from `server`.
@@ -39,8 +39,8 @@ impl EndpointIndex {
         let other_numbers = &self.other_numbers[dial.flow as usize];
         // `dial.number` is the ordinal of the call attempt, not a fax number.
         match dialled_number_index(other_numbers.len(), dial.number) {
-            // Index 0 is the terminal's own number. The alternative numbers follow it.
-            0 => self.called(dial.terminal),
+            // Index 0 is the client's own number. The alternative numbers follow it.
+            0 => self.called(dial.client),
             number_index => other_numbers[number_index - 1],
         }
     }

@@ -23,7 +23,7 @@ pub struct JobFacts<'s> {
     pub outcome: Option<Outcome>,
     /// Whether the servers have taken responsibility for the job.
     pub accepted: bool,
-    /// Whether the sending terminal still holds the document.
+    /// Whether the sending client still holds the document.
     pub(crate) is_kept: bool,
     /// The holders: the servers that store a complete copy.
     pub(crate) whole_at: &'s [ServerId],

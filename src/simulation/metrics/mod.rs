@@ -71,7 +71,7 @@ pub struct MetricsCollector {
     /// The number of outgoing faxes that waited longer than `acceptable_wait` for their first call,
     /// or ended without one.
     waited_too_long: u64,
-    /// The time from a terminal's first request for an image until it received the image.
+    /// The time from a client's first request for an image until it received the image.
     reading_time: SpanSample,
     /// The time from a request for help until the helper had the whole fax.
     takeover_time: SpanSample,

@@ -348,9 +348,9 @@ fn network_topology(scenario: &Scenario) -> NetworkLayout {
     let lan_id = |index: usize| crate::ids::LanId::from(index);
     let lans = scenario.lans.iter().enumerate().map(|(index, lan)| {
         let servers = sites.iter().filter(|site| site.lan.id() == lan_id(index));
-        let terminal_count =
-            scenario.terminals.iter().filter(|terminal| terminal.lan.id() == lan_id(index)).count();
-        (lan.name.clone(), servers.map(|server| server.name.clone()).collect(), terminal_count)
+        let client_count =
+            scenario.clients.iter().filter(|client| client.lan.id() == lan_id(index)).count();
+        (lan.name.clone(), servers.map(|server| server.name.clone()).collect(), client_count)
     });
     let bridges = scenario.bridges.iter().map(|bridge| {
         let joined_lans =

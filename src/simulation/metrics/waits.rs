@@ -147,7 +147,7 @@ impl<'r, 's> WaitFacts<'r, 's> {
         let sessions = self.0.lans.sessions();
         sessions.unadmitted_submissions().filter_map(|(job, token)| match sessions.get(token).to {
             Node::Server(server) => Some((job, server)),
-            Node::Terminal(_) | Node::Facsimile(_) => None,
+            Node::Client(_) | Node::Facsimile(_) => None,
         })
     }
 
@@ -155,7 +155,7 @@ impl<'r, 's> WaitFacts<'r, 's> {
     /// taken over from that server.
     pub(crate) fn own_server(&self, job: JobId) -> ServerId {
         let client = self.0.faxes.get(job).submitted_for;
-        self.0.servers.acting_server(self.0.context.scenario.terminals[client.index()].servers[0])
+        self.0.servers.acting_server(self.0.context.scenario.clients[client.index()].servers[0])
     }
 
     /// Returns the faxes whose upload has not ended, each with its server.
@@ -168,14 +168,14 @@ impl<'r, 's> WaitFacts<'r, 's> {
     }
 
     pub(crate) fn sender_lan(&self, job: JobId) -> LanId {
-        self.0.context.scenario.terminals[self.0.faxes.get(job).sender.index()].lan.id()
+        self.0.context.scenario.clients[self.0.faxes.get(job).sender.index()].lan.id()
     }
 
     /// Returns the servers among which the client of `job` may choose.
     pub(crate) fn permitted_servers(&self, job: JobId) -> Vec<ServerId> {
         let (context, servers) = (&self.0.context, &self.0.servers);
         let listed =
-            &context.scenario.terminals[self.0.faxes.get(job).submitted_for.index()].servers;
+            &context.scenario.clients[self.0.faxes.get(job).submitted_for.index()].servers;
         let mut permitted: Vec<_> =
             listed.iter().map(|&server| servers.acting_server(server)).collect();
         if context.assumptions.one_dispatcher {

@@ -32,7 +32,7 @@ pub(super) fn fraction_in_time(scenario: &Scenario, server: ServerId, peer: Serv
                 add(faxes / replay.rows.len() as f64, is_in_time.into());
             }
         } else if let Some(mix) = traffic.mix()
-            && let Route::ToTerminal(callers, _) = &mix.route
+            && let Route::ToClient(callers, _) = &mix.route
         {
             let total_weight: f64 = mix.documents.iter().map(|(_, weight)| weight).sum();
             for &(document, weight) in &mix.documents {

@@ -4,7 +4,7 @@ use super::{NetworkState, copy_calls};
 use crate::ids::{Part, ServerId};
 use crate::protocol::Assumptions;
 use crate::record::events::Direction;
-use crate::scenario::{Named, TerminalSpec};
+use crate::scenario::{Named, ClientSpec};
 
 impl NetworkState<'_, '_> {
     /// Whether a fax that `server` has stored gets the copies that the policy demands.
@@ -45,14 +45,14 @@ impl NetworkState<'_, '_> {
     /// Returns the fraction of the inbound faxes that `server` copies to `peer` by a call before
     /// their callers hang up.
     fn copy_by_call(&self, server: ServerId, peer: ServerId) -> f64 {
-        let is_cut_off = |client: &Named<TerminalSpec>| {
+        let is_cut_off = |client: &Named<ClientSpec>| {
             let mut servers = client.number.servers.iter();
             servers.any(|&it| self.reactions.acting_server(it) == server)
                 && !self.reaches(client.lan.id(), server)
         };
         // The caller occupies a line, and so do the calls about faxes that cannot be read.
         let stays_unread =
-            !self.can_render(server) || self.model.scenario.terminals.iter().any(is_cut_off);
+            !self.can_render(server) || self.model.scenario.clients.iter().any(is_cut_off);
         if self.working_lines(server) < 2 || stays_unread {
             return 0.0;
         }

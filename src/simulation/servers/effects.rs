@@ -87,7 +87,7 @@ impl Core<'_, '_> {
                 self.emit_for_job(job, TraceEvent::Released { server, asker: requester, job });
             }
             StationEffect::Deleted(job) => self.on_copy_removed(server, job),
-            // The partial document came from peer `from`, or from a terminal if there is none.
+            // The partial document came from peer `from`, or from a client if there is none.
             StationEffect::PartialDeleted((job, Some(from))) => {
                 self.restore_store_reservation(server, job, from);
             }
@@ -256,7 +256,7 @@ impl Core<'_, '_> {
             (Node::Server(peer), Message::Image { job, .. } | Message::CodedData { job, .. }) => {
                 self.hand_over(from, peer, job, message, medium);
             }
-            (Node::Terminal(_), Message::Image { job, .. }) => {
+            (Node::Client(_), Message::Image { job, .. }) => {
                 let bytes = self.faxes.get(job).image_size(self.context.scenario);
                 let from = Node::Server(from);
                 if !(self.context.clients_know_jobs()
@@ -272,7 +272,7 @@ impl Core<'_, '_> {
             }
             (Node::Server(peer), Message::State(_))
                 if medium == Medium::Lan && self.try_batch_announcement(from, peer, message) => {}
-            (Node::Terminal(_), Message::Result { job, round, result: CallResult::TimedOut }) => {
+            (Node::Client(_), Message::Result { job, round, result: CallResult::TimedOut }) => {
                 let result = self.faxes.result_of_expired_fax(job);
                 self.send_control_message(from, to, Message::Result { job, round, result }, medium);
             }

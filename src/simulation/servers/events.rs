@@ -241,7 +241,7 @@ impl Core<'_, '_> {
             if self.faxes.is_alive(id) {
                 let job = self.faxes.get(id);
                 let is_outgoing = job.direction == Direction::Outgoing;
-                JobAddresses::Known(job.terminal, is_outgoing.then_some(job.facsimile))
+                JobAddresses::Known(job.client, is_outgoing.then_some(job.facsimile))
             } else if (JobId(1)..=self.faxes.newest_id()).contains(&id) {
                 JobAddresses::Forgotten
             } else {

@@ -213,7 +213,7 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Aborts all document transfers into and out of the disk of `server`. Uploads from terminals
+    /// Aborts all document transfers into and out of the disk of `server`. Uploads from clients
     /// go back into the admission queue.
     pub(crate) fn abort_document_transfers(&mut self, server: ServerId) {
         let node = Node::Server(server);
@@ -228,7 +228,7 @@ impl Core<'_, '_> {
         self.restart_submissions(server);
     }
 
-    /// Stores `bytes` of a document from a peer, or from a terminal if `from` is `None`. Returns
+    /// Stores `bytes` of a document from a peer, or from a client if `from` is `None`. Returns
     /// `false` if there is no space. With session feedback, the document counts as stored only once
     /// it is complete.
     pub(crate) fn try_store(
@@ -252,7 +252,7 @@ impl Core<'_, '_> {
         fits
     }
 
-    /// Discards a partly received document that came from the peer `from`, or from a terminal if
+    /// Discards a partly received document that came from the peer `from`, or from a client if
     /// `from` is `None`.
     pub(crate) fn discard_partial_document(
         &mut self,

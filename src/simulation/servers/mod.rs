@@ -186,7 +186,7 @@ impl<'s> Servers<'s> {
     pub(crate) fn lan_of(&self, scenario: &Scenario, node: Node) -> LanId {
         match node {
             Node::Server(server) => self[server].lan,
-            Node::Terminal(terminal) => scenario.terminals[terminal.index()].lan.id(),
+            Node::Client(client) => scenario.clients[client.index()].lan.id(),
             Node::Facsimile(_) => unreachable!("a facsimile is on no LAN"),
         }
     }

@@ -14,7 +14,7 @@ use crate::station::Event;
 use crate::units::Bytes;
 
 impl Core<'_, '_> {
-    /// Writes `bytes` of a terminal's upload to the disk of `server` and reserves as much in the
+    /// Writes `bytes` of a client's upload to the disk of `server` and reserves as much in the
     /// shared store. Returns `false` if either lacks the space.
     pub(crate) fn try_store_submission(
         &mut self,
@@ -22,7 +22,7 @@ impl Core<'_, '_> {
         job: JobId,
         bytes: Bytes,
     ) -> bool {
-        // `None` means that the document comes from a terminal rather than a peer.
+        // `None` means that the document comes from a client rather than a peer.
         let is_stored = self.servers.storage(server).fits_incoming((job, None), bytes)
             && self.servers.check_store_space(&self.context, server, bytes)
             && self.try_store(server, job, None, bytes);

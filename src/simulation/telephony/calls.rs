@@ -596,7 +596,7 @@ impl Core<'_, '_> {
             line: call.line,
             job: job.id,
             direction: job.direction,
-            terminal: job.terminal,
+            client: job.client,
             facsimile: job.facsimile,
             pages: job.page_count(),
             dialled: call.dialled_at,

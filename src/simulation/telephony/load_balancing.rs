@@ -81,8 +81,8 @@ impl HuntRoute<'_> {
 pub(super) struct Balancers {
     /// One for each of [`Scenario::load_balancers`].
     states: Vec<BalancerState>,
-    /// The balancer behind each terminal's number.
-    by_terminal: Vec<Option<usize>>,
+    /// The balancer behind each client's number.
+    by_client: Vec<Option<usize>>,
     /// The balancers behind the alternative numbers of each traffic source.
     by_traffic: Vec<Vec<Option<usize>>>,
 }
@@ -98,11 +98,11 @@ impl Balancers {
             next_turn: 0,
             streams: streams.keyed(&format!("routing {name}")),
         });
-        let terminals = 0..scenario.terminals.len();
+        let clients = 0..scenario.clients.len();
         let traffic = 0..scenario.traffic.len();
         Some(Box::new(Self {
             states: states.collect(),
-            by_terminal: terminals.map(|it| scenario.balancer_of_terminal(it.into())).collect(),
+            by_client: clients.map(|it| scenario.balancer_of_client(it.into())).collect(),
             by_traffic: traffic.map(|it| scenario.balancers_of_traffic(it)).collect(),
         }))
     }
@@ -159,7 +159,7 @@ impl<'s> Core<'s, '_> {
     pub(super) fn route_incoming_call(&mut self, id: JobId) -> HuntRoute<'s> {
         let job = self.faxes.get(id);
         let group =
-            &self.context.scenario.dialled_number(job.flow, job.terminal, job.dials).servers[..];
+            &self.context.scenario.dialled_number(job.flow, job.client, job.dials).servers[..];
         let is_plain = self.telephony.balancers.is_none()
             && self.servers.standbys().is_empty()
             && self.outages.down().is_empty();
@@ -208,7 +208,7 @@ impl<'s> Core<'s, '_> {
         let job = self.faxes.get(id);
         let alternatives = &balancers.by_traffic[job.flow as usize];
         match dialled_number_index(alternatives.len(), job.dials) {
-            0 => balancers.by_terminal[job.terminal.index()],
+            0 => balancers.by_client[job.client.index()],
             number => alternatives[number - 1],
         }
     }

@@ -12,7 +12,7 @@ pub(super) struct NumberTable {
 impl NumberTable {
     pub(super) fn new(scenario: &Scenario) -> Self {
         Self {
-            by_client: (0..scenario.terminals.len())
+            by_client: (0..scenario.clients.len())
                 .map(|client| scenario.number_of_client(client.into()))
                 .collect(),
             by_traffic: (0..scenario.traffic.len())
@@ -26,7 +26,7 @@ impl NumberTable {
     pub(super) fn dialled(&self, fax: &Job) -> FaxNumber {
         let alternatives = &self.by_traffic[fax.flow as usize];
         match dialled_number_index(alternatives.len(), fax.dials) {
-            0 => self.by_client[fax.terminal.index()],
+            0 => self.by_client[fax.client.index()],
             number => alternatives[number - 1],
         }
     }

@@ -47,7 +47,7 @@ fn batches_add_up_to_the_run() {
     assert!(batches.windows(2).all(|pair| pair[0] != pair[1]));
 }
 
-/// The terminal is moved to the second LAN, away from its server, so all traffic on that LAN
+/// The client is moved to the second LAN, away from its server, so all traffic on that LAN
 /// crosses the bridge.
 #[test]
 fn bridge_utilisation_is_relative_to_the_bridge_rate() {

@@ -1,8 +1,8 @@
-//! Tests of terminals (client PCs): they keep a document until it is accepted, ignore repeated
+//! Tests of clients: they keep a document until it is accepted, ignore repeated
 //! results, and acknowledge notifications.
 //!
-//! `S14` and `S15` are servers. By second 20, the terminal has submitted `OUTGOING_JOB` to `S14`.
-//! `Input::Told` tells a server that the terminal has acknowledged its message.
+//! `S14` and `S15` are servers. By second 20, the client has submitted `OUTGOING_JOB` to `S14`.
+//! `Input::Told` tells a server that the client has acknowledged its message.
 
 use super::*;
 use crate::protocol::CallResult;
@@ -41,7 +41,7 @@ fn unaccepted_document_is_resubmitted_after_a_crash() {
     assert_eq!(script.stored_bytes(S14, OUTGOING_JOB), 0);
     script.run_until(60);
     let is_resubmission = |(to, input): &(ServerId, Input)| {
-        *to == S14 && matches!(input, Input::Received { from: Node::Terminal(_), .. })
+        *to == S14 && matches!(input, Input::Received { from: Node::Client(_), .. })
     };
     assert_eq!(script.take_inputs().iter().filter(|input| is_resubmission(input)).count(), 1);
     assert_eq!(script.stored_bytes(S14, OUTGOING_JOB), bytes);
@@ -66,7 +66,7 @@ fn unaccepted_document_is_not_lost_with_its_server() {
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
     script.fail(ids::Part::Server(S14));
-    // Server 14 (index 0) never restarts. The job is not lost, because the terminal still has the
+    // Server 14 (index 0) never restarts. The job is not lost, because the client still has the
     // document.
     script.sim.state.servers[S14].is_permanently_down = true;
     script.sim.core_mut().unpin_journal_jobs(S14);
@@ -74,10 +74,10 @@ fn unaccepted_document_is_not_lost_with_its_server() {
     assert_eq!(script.sim.state.faxes.get(OUTGOING_JOB).outcome, None);
 }
 
-/// Returns the output with which a server reports `result` for `OUTGOING_JOB` to the terminal.
+/// Returns the output with which a server reports `result` for `OUTGOING_JOB` to the client.
 fn report_result(result: CallResult) -> Output {
     let message = Message::Result { job: OUTGOING_JOB, round: 0, result };
-    Output::Send { to: Node::Terminal(PC), message, way: Medium::Lan }
+    Output::Send { to: Node::Client(PC), message, way: Medium::Lan }
 }
 
 fn duplicate_count(script: &ScriptedRun) -> usize {
@@ -120,13 +120,13 @@ fn fax_with_unknown_result_is_in_doubt_and_abandoned() {
 }
 
 #[test]
-fn terminal_acknowledges_a_received_fax_notification() {
+fn client_acknowledges_a_received_fax_notification() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(0);
     script.run_until(300);
     script.inputs.clear();
-    let to = Node::Terminal(PC);
+    let to = Node::Client(PC);
     let message = Message::ImageReceived(INCOMING_JOB);
     script.execute(S15, Output::Send { to, message, way: Medium::Lan });
     script.run_until(310);

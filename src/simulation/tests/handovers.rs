@@ -171,18 +171,18 @@ fn handover_call_drops_when_the_helper_fails() {
 }
 
 #[test]
-fn peer_document_is_admitted_before_a_terminal_submission() {
+fn peer_document_is_admitted_before_a_client_submission() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    // Size the disk of server 16 to hold just one submitted document. A second terminal submits
+    // Size the disk of server 16 to hold just one submitted document. A second client submits
     // `JobId(3)` to that server at 400 s.
     let capacity_kib = script.stored_bytes(S14, OUTGOING_JOB) / 1024 + 1;
-    let second_terminal_toml = "[terminals.pc53]\nlan = \"lan12\"\nserver = \"server16\"\n\
+    let second_client_toml = "[terminals.pc53]\nlan = \"lan12\"\nserver = \"server16\"\n\
                     [[traffic]]\nfrom = \"pc53\"\nto = \"fax57\"\ndocuments = \"letter\"\nat = \"400 s\"";
     let storage_override = format!("server16.storage={capacity_kib} KiB");
     let scenario =
-        network_with(&[&storage_override, "server16.low-water=1 KiB"], second_terminal_toml);
+        network_with(&[&storage_override, "server16.low-water=1 KiB"], second_client_toml);
     let mut script = script_with_document(&scenario);
     // Reserve 16 KiB, which keeps the submission out.
     script.reserve(S16, S15, OUTGOING_JOB, RequestTopic::Trouble(Part::Storage), 1 << 14);

@@ -17,7 +17,7 @@ mod time_series;
 use super::observer::{Observer, TraceEvent};
 use super::{FollowUp, Simulation};
 use crate::ids;
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::{
     DiagnosisReason, HandoverId, HandoverPurpose, HandoverSide, HardenedSettings, Header, Input,
     Medium, Message, Node, Output, Part, Parts, Request, RequestTopic, Rules, Timer,
@@ -31,7 +31,7 @@ fn simulation_is_send() {
     assert_send::<Simulation<'static, ()>>();
 }
 
-/// Three servers with two lines each, on two LANs, a terminal (a client PC) and a facsimile (a
+/// Three servers with two lines each, on two LANs, a client and a facsimile (a
 /// remote fax machine). Job 1 is an incoming fax and job 2 an outgoing one, each of three pages.
 /// Both go to server 14. The policy `seed` is the patent's protocol.
 const NETWORK: &str = r#"
@@ -89,7 +89,7 @@ const OUTGOING_JOB: JobId = JobId(2);
 const S14: ServerId = ServerId(0);
 const S15: ServerId = ServerId(1);
 const S16: ServerId = ServerId(2);
-const PC: TerminalId = TerminalId(0);
+const PC: ClientId = ClientId(0);
 const FAX: FacsimileId = FacsimileId(0);
 
 fn network(overrides: &[&str]) -> Scenario {

@@ -396,7 +396,7 @@ fn share_number(site: &LoadedScenario) -> Option<Edit> {
     if !has_incoming || servers.len() < 2 {
         return None;
     }
-    let mut direct: Vec<_> = scenario.terminals.iter().collect();
+    let mut direct: Vec<_> = scenario.clients.iter().collect();
     for group in &scenario.hunt_groups {
         let members: Vec<_> = group.servers.iter().map(Name::id).collect();
         direct.retain(|client| client.number.servers != members);
@@ -485,12 +485,12 @@ fn complete_peers(site: &LoadedScenario) -> Option<Edit> {
 fn spread_clients(site: &LoadedScenario) -> Option<Edit> {
     let (scenario, mut set, mut moves) = (&site.scenario, Vec::new(), Vec::new());
     let mut counts = vec![0; scenario.servers.len()];
-    for client in &scenario.terminals {
+    for client in &scenario.clients {
         counts[client.servers[0].index()] += 1;
     }
     let mut unused = active_servers(scenario);
     unused.retain(|server| counts[server.index()] == 0);
-    for client in scenario.terminals.iter().rev() {
+    for client in scenario.clients.iter().rev() {
         let to = unused.iter().copied().min_by_key(|server| counts[server.index()])?;
         let option = format!("terminals.{}.server='{}'", client.name, scenario.server_name(to));
         if let [from] = client.servers[..]

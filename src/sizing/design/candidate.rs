@@ -178,7 +178,7 @@ impl Structure {
 fn has_own_calls(scenario: &Scenario, server: &str) -> bool {
     let mut clients = CallSource::all(scenario).into_iter().flat_map(|source| source.clients);
     clients
-        .any(|client| scenario.server_name(scenario.terminals[client.index()].servers[0]) == server)
+        .any(|client| scenario.server_name(scenario.clients[client.index()].servers[0]) == server)
 }
 
 /// Returns each server with its lines, and each trunk with its channels.

@@ -359,7 +359,7 @@ fn bridges(site: &LoadedScenario, failed: &[Part]) -> Vec<NewPart> {
 
 /// Returns the bridge from the first client to the new `server`, if its LAN has none yet.
 fn link_to(scenario: &Scenario, server: &NewPart) -> Option<NewPart> {
-    let lans = vec![scenario.terminals.first()?.lan.to_string(), server.lans[0].clone()];
+    let lans = vec![scenario.clients.first()?.lan.to_string(), server.lans[0].clone()];
     let mut joined = scenario.bridges.iter().flat_map(|bridge| &bridge.joins);
     if scenario.bridges.is_empty()
         || lans[0] == lans[1]

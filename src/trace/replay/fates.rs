@@ -177,9 +177,9 @@ fn count_queued_messages(world: &World) -> CompactMap<MessageKey, usize> {
 }
 
 /// Returns whether `departure` is a document that the model transfers over several steps instead of
-/// queueing it as a message. This applies to all documents except those sent to terminals.
+/// queueing it as a message. This applies to all documents except those sent to clients.
 fn is_bulk_transfer(departure: &Departure) -> bool {
-    departure.message.is_document() && !matches!(departure.to, Node::Terminal(_))
+    departure.message.is_document() && !matches!(departure.to, Node::Client(_))
 }
 
 /// Returns whether the document of `departure` is still being transferred in `world`: between
@@ -194,7 +194,7 @@ fn is_transfer_active(world: &World, departure: &Departure) -> bool {
         (Node::Server(from), Node::Facsimile(_)) => {
             world.sites()[from.index()].calls.contains_key(&job)
         }
-        (Node::Terminal(_), Node::Server(to)) => {
+        (Node::Client(_), Node::Server(to)) => {
             world.job(job).sender() == Some(ClientState::Sends(to))
         }
         _ => false,

@@ -6,7 +6,7 @@
 use super::fates::FateTracker;
 use super::source::{EntryKind, ReplayEntry};
 use crate::ids;
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::ordering::CompactSet;
 use crate::protocol::{
     CallEnd, HandoverSide, Header, Input, Medium, Message, Node, Output, Part, Parts, Request,
@@ -38,8 +38,8 @@ pub(crate) struct ReplayRecorder<'s> {
     fates: FateTracker,
     /// The calls dialled during the current action.
     dialled: Vec<(ServerId, JobId)>,
-    /// The terminal (client PC) of each job, in order of job ID.
-    terminals: Vec<TerminalId>,
+    /// The client of each job, in order of job ID.
+    clients: Vec<ClientId>,
     /// A crash that is scheduled for the middle of the next action: the step that scheduled it, and
     /// the server that will crash.
     pending_crash: Option<(u32, ServerId)>,
@@ -95,7 +95,7 @@ impl<'s> ReplayRecorder<'s> {
             clock: Span::ZERO,
             fates: FateTracker::default(),
             dialled: Vec::new(),
-            terminals: Vec::new(),
+            clients: Vec::new(),
             pending_crash: None,
             before: WorldSnapshot::default(),
         }
@@ -149,20 +149,20 @@ impl<'s> ReplayRecorder<'s> {
             Action::Submit(job, to) => self.add_submission(world, job, to),
             // A client's upload completes.
             Action::Arrive(id) => {
-                let terminal = Node::Terminal(world.job(id).terminal);
+                let client = Node::Client(world.job(id).client);
                 let to = world.job(id).sender().and_then(|client_state| match client_state {
                     ClientState::Sends(to) => Some(to),
                     _ => None,
                 });
                 if let Some(to) = to {
-                    self.fates.on_document_end(terminal, server_node(to), id, true);
+                    self.fates.on_document_end(client, server_node(to), id, true);
                 }
             }
             Action::GiveUp(job) => self.add_job_event(FACSIMILE, job, JobEvent::GivenUpCalling),
             Action::Read(job, from) => {
-                let terminal = Node::Terminal(world.job(job).terminal);
+                let client = Node::Client(world.job(job).client);
                 self.add_message(
-                    terminal,
+                    client,
                     server_node(from),
                     Medium::Lan,
                     Message::ImageRequest(job),
@@ -258,10 +258,10 @@ impl<'s> ReplayRecorder<'s> {
         let job = world.job(id);
         let request = match job.journey {
             JobProgress::Outgoing { .. } => Request::Send(FacsimileId(0)),
-            JobProgress::Incoming { .. } => Request::Keep(job.terminal),
+            JobProgress::Incoming { .. } => Request::Keep(job.client),
         };
-        let message = Message::Image { job: id, request, header: Header::of_client(job.terminal) };
-        self.add_message(Node::Terminal(job.terminal), Node::Server(to), Medium::Lan, message);
+        let message = Message::Image { job: id, request, header: Header::of_client(job.client) };
+        self.add_message(Node::Client(job.client), Node::Server(to), Medium::Lan, message);
     }
 
     fn add_custom_arrival(&mut self, world: &World, envelope: &Envelope) {
@@ -284,7 +284,7 @@ impl<'s> ReplayRecorder<'s> {
             }
             // A second acknowledgement has no effect worth telling.
             Payload::Told(_) | Payload::Shown(_) if fault == MessageFault::Doubled => {}
-            // These payloads are a terminal's acknowledgement of a server's message. The event
+            // These payloads are a client's acknowledgement of a server's message. The event
             // describes that original message, so `from` and `to` are swapped.
             Payload::Told(job) | Payload::Shown(job) => {
                 self.add_job_event(envelope.to, job, JobEvent::TakenUnheard(to, from));
@@ -319,9 +319,9 @@ impl<'s> ReplayRecorder<'s> {
             // The server answers an incoming fax call.
             Output::Answer(job) => {
                 // Job IDs start at 1.
-                let Some(terminal) = self.terminals.get(job.index() - 1).copied() else { return };
-                let header = Header::of_client(terminal);
-                let message = Message::Image { job, request: Request::Keep(terminal), header };
+                let Some(client) = self.clients.get(job.index() - 1).copied() else { return };
+                let header = Header::of_client(client);
+                let message = Message::Image { job, request: Request::Keep(client), header };
                 let departure = Departure {
                     from: FACSIMILE,
                     to: from,
@@ -375,7 +375,7 @@ impl<'s> ReplayRecorder<'s> {
                     {
                         if count > count_before.max(1) {
                             let line = Sentence::duplicate(id.0, is_result);
-                            self.add(EntryKind::ModelEvent(Node::Terminal(job.terminal), line));
+                            self.add(EntryKind::ModelEvent(Node::Client(job.client), line));
                         }
                     }
                 }
@@ -412,7 +412,7 @@ impl<'s> ReplayRecorder<'s> {
         for (server, job) in std::mem::take(&mut self.dialled) {
             let site = &world.sites()[server.index()];
             if site.calls.contains_key(&job) && !site.held_calls.contains(&job) {
-                let (to, header) = (FacsimileId(0), Header::of_client(world.job(job).terminal));
+                let (to, header) = (FacsimileId(0), Header::of_client(world.job(job).client));
                 let message = Message::CodedData { job, to, header };
                 self.add_message(Node::Server(server), FACSIMILE, Medium::Pstn, message);
             }
@@ -443,7 +443,7 @@ impl ReplayObserver for ReplayRecorder<'_> {
         self.step += 1;
         self.fates.on_action_start(world, self.step);
         self.before = WorldSnapshot::from_world(world);
-        self.terminals = world.jobs().iter().map(|job| job.terminal).collect();
+        self.clients = world.jobs().iter().map(|job| job.client).collect();
         self.record_action(world, action);
     }
 

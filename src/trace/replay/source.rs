@@ -1,4 +1,4 @@
-//! A trace source for the recorded replay of a model checker's log. Nodes (servers, terminals and
+//! A trace source for the recorded replay of a model checker's log. Nodes (servers, clients and
 //! the remote fax machine) are named as in the log, and events have step numbers instead of times.
 
 use crate::ids;
@@ -44,7 +44,7 @@ pub(crate) struct RecordedReplay<'s> {
 }
 
 /// Builds a scenario whose only purpose is to name the model's nodes: `servers` servers with one
-/// terminal each, a remote fax machine, and the shared queue if the protocol has one.
+/// client each, a remote fax machine, and the shared queue if the protocol has one.
 pub(crate) fn naming_scenario(
     title: &str,
     &Setting { servers, ref rules, .. }: &Setting,

@@ -121,7 +121,7 @@ impl Protocol for Poller {
                     self.poll(out);
                 }
             }
-            Decoded::Other(Input::Received { from: Node::Terminal(_), message })
+            Decoded::Other(Input::Received { from: Node::Client(_), message })
                 if message.is_document() =>
             {
                 self.spooler.step(input, out);

@@ -13,7 +13,7 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use crate::engine::FingerprintHasher;
-use crate::ids::{JobId, ServerId, TerminalId};
+use crate::ids::{JobId, ServerId, ClientId};
 use crate::protocol::{CallEnd, Input, JobOptions, Node, Output, Timer};
 use crate::systems::Rules;
 use crate::verify::invariants;
@@ -260,14 +260,14 @@ impl System {
     fn setting(&self, mix: &[(u32, FaxKind)], lines: u32) -> Setting {
         let deferred_options = JobOptions { priority: 0, deferred: true, expires: true };
         let job_spec = |&(server_index, kind): &(u32, FaxKind)| {
-            let terminal = TerminalId(server_index);
+            let client = ClientId(server_index);
             match kind {
                 // Every fax has one page.
-                FaxKind::Outgoing => JobSpec::Outgoing(terminal, 1, JobOptions::PLAIN),
-                FaxKind::SameDocument => JobSpec::Again(terminal, 1, JobOptions::PLAIN),
-                FaxKind::Incoming => JobSpec::Incoming(terminal, 1),
-                FaxKind::Deferred => JobSpec::Outgoing(terminal, 1, deferred_options),
-                FaxKind::Internal => JobSpec::Internal(terminal, 1, deferred_options),
+                FaxKind::Outgoing => JobSpec::Outgoing(client, 1, JobOptions::PLAIN),
+                FaxKind::SameDocument => JobSpec::Again(client, 1, JobOptions::PLAIN),
+                FaxKind::Incoming => JobSpec::Incoming(client, 1),
+                FaxKind::Deferred => JobSpec::Outgoing(client, 1, deferred_options),
+                FaxKind::Internal => JobSpec::Internal(client, 1, deferred_options),
             }
         };
         Setting {

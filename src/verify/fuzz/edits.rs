@@ -23,15 +23,15 @@ pub(super) fn all_have_peers(scenario: &Scenario) -> bool {
 }
 
 /// Returns the actions that let a network survive losing a server. They configure two copies of
-/// each job, and let each terminal fall back on every other server.
+/// each job, and let each client fall back on every other server.
 pub(super) fn redundancy_actions(scenario: &Scenario) -> Vec<PlanAction> {
     let mut actions: Vec<_> = protocol_setting(scenario, "copies", 2).into_iter().collect();
     let servers = names(&scenario.servers);
-    for terminal in &scenario.terminals {
-        let primary = &servers[terminal.servers[0].index()];
+    for client in &scenario.clients {
+        let primary = &servers[client.servers[0].index()];
         let others = servers.iter().filter(|&other| other != primary);
         let list: Vec<String> = std::iter::once(primary).chain(others).cloned().collect();
-        actions.push(PlanAction::set(&["terminals", &terminal.name, "server"], list));
+        actions.push(PlanAction::set(&["terminals", &client.name, "server"], list));
     }
     actions
 }

@@ -115,7 +115,7 @@ impl FaultEvidence {
             TraceEvent::Departure(departure) if departure.message.is_document() => {
                 if let (Node::Server(to), Some(job)) = (departure.to, departure.message.job()) {
                     self.on_transfer(now, job, to, ledger);
-                    if matches!(departure.from, Node::Terminal(_)) {
+                    if matches!(departure.from, Node::Client(_)) {
                         ledger.on_submission(job);
                     }
                 }

@@ -379,14 +379,14 @@ impl PlanGenerator<'_> {
         }
     }
 
-    /// Sets each terminal's delays for reading a fax and for asking again. They are short enough
-    /// that the terminals read their faxes before the run ends.
+    /// Sets each client's delays for reading a fax and for asking again. They are short enough
+    /// that the clients read their faxes before the run ends.
     fn set_read_times(&mut self, actions: &mut Vec<PlanAction>) {
-        for terminal in names(&self.scenario.terminals) {
+        for client in names(&self.scenario.clients) {
             let time = format_seconds(self.rng.log_uniform(1.0, 600.0));
-            actions.push(PlanAction::set(&["terminals", &terminal, "read-after"], time));
+            actions.push(PlanAction::set(&["terminals", &client, "read-after"], time));
             let time = format_seconds(self.rng.log_uniform(20.0, 600.0));
-            actions.push(PlanAction::set(&["terminals", &terminal, "ask-again-after"], time));
+            actions.push(PlanAction::set(&["terminals", &client, "ask-again-after"], time));
         }
     }
 
@@ -399,8 +399,8 @@ impl PlanGenerator<'_> {
     }
 
     fn random_fax(&mut self, at_ms: u64) -> PlanAction {
-        let Scenario { terminals, facsimiles, documents, .. } = self.scenario;
-        let (terminals, facsimiles) = (names(terminals), names(facsimiles));
+        let Scenario { clients, facsimiles, documents, .. } = self.scenario;
+        let (clients, facsimiles) = (names(clients), names(facsimiles));
         let mut keys = Table::new();
         let mut put = |key: &str, value: Value| {
             keys.insert(key.to_owned(), value);
@@ -408,31 +408,31 @@ impl PlanGenerator<'_> {
         let rng = &mut self.rng;
         put("at", format_millis(at_ms).into());
         put("documents", rng.choose(&names(documents)).into());
-        let terminal = rng.choose(&terminals);
+        let client = rng.choose(&clients);
         // The percentage `roll` selects the kind of fax: 0..30 incoming, 30..75 outgoing, 75..82
-        // between terminals, 82..89 broadcast, 89..95 circulation (passed from one recipient to the
+        // between clients, 82..89 broadcast, 89..95 circulation (passed from one recipient to the
         // next), 95..100 bulletin board. Without remote fax machines, the first two also become
         // bulletin board posts.
         let roll = rng.below(100);
         if roll < 30 && !facsimiles.is_empty() {
             put("from", rng.choose(&facsimiles).into());
-            put("to", terminal.into());
+            put("to", client.into());
             put("redials", i64::from(rng.below(5)).into());
             put("redial-after", format_seconds(rng.log_uniform(5.0, 200.0)).into());
             return PlanAction { kind: PlanActionKind::Traffic, keys };
         }
-        put("from", terminal.into());
-        let recipients: Vec<_> = terminals.iter().chain(&facsimiles).cloned().collect();
+        put("from", client.into());
+        let recipients: Vec<_> = clients.iter().chain(&facsimiles).cloned().collect();
         match roll {
             30..75 if !facsimiles.is_empty() => put("to", rng.choose(&facsimiles).into()),
-            75..82 => put("to", rng.choose(&terminals).into()),
+            75..82 => put("to", rng.choose(&clients).into()),
             82..95 => {
                 put("to", rng.choose_subset(&recipients).into());
                 let service = if roll < 89 { "broadcast" } else { "circulation" };
                 put("service", service.into());
             }
             _ => {
-                put("to", rng.choose_subset(&terminals).into());
+                put("to", rng.choose_subset(&clients).into());
                 put("service", "board".into());
             }
         }
@@ -585,8 +585,8 @@ impl PlanGenerator<'_> {
     /// Returns an action that drops, duplicates or delays a few messages.
     fn disturbance(&mut self, fault_kind: FaultKind, at: String, duration: String) -> PlanAction {
         let servers = names(&self.scenario.servers);
-        let terminals = names(&self.scenario.terminals);
-        let nodes: Vec<_> = servers.into_iter().chain(terminals).collect();
+        let clients = names(&self.scenario.clients);
+        let nodes: Vec<_> = servers.into_iter().chain(clients).collect();
         let mut keys = Table::new();
         let mut put = |key: &str, value: Value| {
             keys.insert(key.to_owned(), value);

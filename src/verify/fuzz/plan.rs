@@ -76,10 +76,10 @@ impl BaseNetwork {
     /// Returns this network with the default clients, document and fax machine that it lacks. A file
     /// gets those only if its traffic needs them, so this loads it with one fax.
     fn with_default_entities(&self) -> Result<Self, ScenarioError> {
-        let Scenario { terminals, facsimiles, documents, .. } = &self.scenario;
+        let Scenario { clients, facsimiles, documents, .. } = &self.scenario;
         let mut fax = PlanAction::new(PlanActionKind::Traffic, [("at", "0 s")]);
         for (key, names) in
-            [("from", names(terminals)), ("to", names(facsimiles)), ("documents", names(documents))]
+            [("from", names(clients)), ("to", names(facsimiles)), ("documents", names(documents))]
         {
             if let Some(first) = names.first() {
                 fax.keys.insert(key.to_owned(), first.as_str().into());
@@ -93,8 +93,8 @@ impl BaseNetwork {
 
     /// Checks that plans can be generated for this network. The error names the missing table.
     pub(crate) fn check_fuzzable(&self) -> Result<(), String> {
-        let Scenario { terminals, documents, .. } = &self.scenario;
-        let missing = match (terminals.is_empty(), documents.is_empty()) {
+        let Scenario { clients, documents, .. } = &self.scenario;
+        let missing = match (clients.is_empty(), documents.is_empty()) {
             (true, _) => "terminals",
             (_, true) => "documents",
             _ => return Ok(()),

@@ -98,8 +98,8 @@ impl Generator<'_> {
         ));
         // A single action sets all keys, so that a plan stays valid when it is shrunk.
         let mut actions = vec![PlanAction::set(&["hunt-groups", HUNT_GROUP], keys)];
-        for terminal in self.rng.choose_subset(&names(&self.scenario.terminals)) {
-            actions.push(PlanAction::set(&["terminals", &terminal, "number"], HUNT_GROUP));
+        for client in self.rng.choose_subset(&names(&self.scenario.clients)) {
+            actions.push(PlanAction::set(&["terminals", &client, "number"], HUNT_GROUP));
         }
         actions.push(self.fault(crashed));
         actions
@@ -149,7 +149,7 @@ impl Generator<'_> {
             self.scenario.servers.iter().map(|server| server.lan.to_string()).collect();
         lans.stable_sort();
         lans.dedup();
-        let (server, clients) = (self.rng.choose(self.primaries), names(&self.scenario.terminals));
+        let (server, clients) = (self.rng.choose(self.primaries), names(&self.scenario.clients));
         let mut actions = vec![
             PlanAction::set(
                 &["hunt-groups", SBC, "servers"],

@@ -123,14 +123,14 @@ impl SituationGenerator<'_> {
         )
     }
 
-    /// Returns a fax between a random terminal and a random remote fax machine, or between two
-    /// terminals if the network has no remote fax machines.
+    /// Returns a fax between a random client and a random remote fax machine, or between two
+    /// clients if the network has no remote fax machines.
     fn random_fax(&mut self, at: f64, is_outgoing: bool) -> PlanAction {
-        let Scenario { terminals, facsimiles, documents, .. } = self.scenario;
-        let terminal = self.rng.choose(&names(terminals));
-        let remotes = if facsimiles.is_empty() { names(terminals) } else { names(facsimiles) };
+        let Scenario { clients, facsimiles, documents, .. } = self.scenario;
+        let client = self.rng.choose(&names(clients));
+        let remotes = if facsimiles.is_empty() { names(clients) } else { names(facsimiles) };
         let remote = self.rng.choose(&remotes);
-        let (from, to) = if is_outgoing { (terminal, remote) } else { (remote, terminal) };
+        let (from, to) = if is_outgoing { (client, remote) } else { (remote, client) };
         let document = self.rng.choose(&names(documents));
         PlanAction::new(
             PlanActionKind::Traffic,
@@ -153,8 +153,8 @@ impl SituationGenerator<'_> {
             });
         }
         if self.rng.bernoulli(0.5) {
-            let terminal = self.rng.choose(&names(&self.scenario.terminals));
-            self.set(&["terminals", &terminal, "read-after"], format_seconds(duration));
+            let client = self.rng.choose(&names(&self.scenario.clients));
+            self.set(&["terminals", &client, "read-after"], format_seconds(duration));
         }
         for _ in 0..self.rng.below(12) {
             let (at, is_outgoing) = (self.time_before(duration), self.rng.bernoulli(0.7));
@@ -400,7 +400,7 @@ impl SituationGenerator<'_> {
     /// the plan:
     ///
     /// - It removes disk failures, other permanent crashes and any `neighbours` limit on peers.
-    /// - It configures two copies of each job, and lets each terminal fall back on every server.
+    /// - It configures two copies of each job, and lets each client fall back on every server.
     fn add_second_permanent_crash(&mut self) {
         if !(self.tolerates_losses
             && active_server_count(self.scenario) > 2
@@ -514,9 +514,9 @@ impl SituationGenerator<'_> {
             self.set(&["servers", &server, "own-lines"], 1);
         }
         if self.rng.bernoulli(0.3) {
-            let (terminal, duration) =
-                (self.rng.choose(&names(&scenario.terminals)), self.rng.log_uniform(60.0, 900.0));
-            self.set(&["terminals", &terminal, "search-every"], format_seconds(duration));
+            let (client, duration) =
+                (self.rng.choose(&names(&scenario.clients)), self.rng.log_uniform(60.0, 900.0));
+            self.set(&["terminals", &client, "search-every"], format_seconds(duration));
         }
     }
 }

@@ -70,10 +70,10 @@ impl LogStart {
             let to_error =
                 |reason: &str| log.problem_of_job(index, format!("invalid job; {reason}"));
             let spec: JobSpec = text.parse().map_err(to_error)?;
-            match spec.terminal() {
-                Some(terminal) if terminal.0 >= servers => {
+            match spec.client() {
+                Some(client) if client.0 >= servers => {
                     let valid_names = syntax::describe_names("client", 't', servers);
-                    let message = format!("there is no client t{}; {valid_names}", terminal.0);
+                    let message = format!("there is no client t{}; {valid_names}", client.0);
                     Err(log.problem_of_job(index, message))
                 }
                 _ => Ok(spec),

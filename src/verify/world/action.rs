@@ -4,7 +4,7 @@
 use std::fmt;
 
 use super::{Diagnosis, TransferKey};
-use crate::ids::{JobId, ServerId, TerminalId};
+use crate::ids::{JobId, ServerId, ClientId};
 use crate::protocol::{
     CallEnd, DiagnosisReason, HandoverPurpose, Message, Node, Part, Parts, Timer,
 };
@@ -201,7 +201,7 @@ impl Action {
     }
 }
 
-/// Displays a node as a letter and an index: `s0` for a server, `t0` for a client terminal and `f0`
+/// Displays a node as a letter and an index: `s0` for a server, `t0` for a client and `f0`
 /// for a remote fax machine.
 struct NodeLabel(Node);
 
@@ -211,9 +211,9 @@ impl From<ServerId> for NodeLabel {
     }
 }
 
-impl From<TerminalId> for NodeLabel {
-    fn from(id: TerminalId) -> Self {
-        Self(Node::Terminal(id))
+impl From<ClientId> for NodeLabel {
+    fn from(id: ClientId) -> Self {
+        Self(Node::Client(id))
     }
 }
 
@@ -221,7 +221,7 @@ impl fmt::Display for NodeLabel {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
             Node::Server(id) => write!(f, "s{}", id.0),
-            Node::Terminal(id) => write!(f, "t{}", id.0),
+            Node::Client(id) => write!(f, "t{}", id.0),
             Node::Facsimile(id) => write!(f, "f{}", id.0),
         }
     }

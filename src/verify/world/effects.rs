@@ -31,7 +31,7 @@ impl World {
         let addresses_of = |id: JobId| match self.jobs.get(id.index().wrapping_sub(1)) {
             Some(job) => {
                 let is_outgoing = matches!(job.journey, JobProgress::Outgoing { .. });
-                JobAddresses::Known(job.terminal, is_outgoing.then_some(DESTINATION))
+                JobAddresses::Known(job.client, is_outgoing.then_some(DESTINATION))
             }
             None => JobAddresses::NeverExisted,
         };

@@ -291,7 +291,7 @@ impl World {
         let job = self.job(id);
         match &job.journey {
             JobProgress::Incoming { told: notified_by, shown: false, .. } => {
-                let envelope = Envelope::image_request(job.terminal, from, id);
+                let envelope = Envelope::image_request(job.client, from, id);
                 notified_by.contains(&from)
                     && self.site(from).is_up()
                     && !self.is_in_flight(&envelope)
@@ -386,12 +386,12 @@ impl World {
 
 impl Envelope {
     pub(super) const fn image_request(
-        terminal: crate::ids::TerminalId,
+        client: crate::ids::ClientId,
         to: ServerId,
         job: JobId,
     ) -> Self {
         let payload = Payload::Message(Message::ImageRequest(job));
-        Self { from: Node::Terminal(terminal), to: Node::Server(to), parcel: payload }
+        Self { from: Node::Client(client), to: Node::Server(to), parcel: payload }
     }
 
     /// Returns whether the message is a heartbeat.

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::JobSpec;
-use crate::ids::{JobId, ServerId, TerminalId};
+use crate::ids::{JobId, ServerId, ClientId};
 use crate::protocol::{CallResult, JobOptions};
 
 /// The ledger entry for one fax.
@@ -13,7 +13,7 @@ use crate::protocol::{CallResult, JobOptions};
 pub struct Job {
     /// The client that sends or receives the fax. For a fax between two clients, this is the
     /// recipient.
-    pub terminal: TerminalId,
+    pub client: ClientId,
     /// The number of pages.
     pub pages: u32,
     /// The ID of the first job that has the same document image. It identifies the image on disk,
@@ -123,31 +123,31 @@ impl Job {
     /// Creates the ledger entry for job `id`, which may share its image with the `previous` job.
     pub(super) fn new(id: JobId, spec: JobSpec, previous: Option<&Self>) -> Self {
         let job_with_same_image = previous.filter(|previous| match spec {
-            JobSpec::Again(terminal, pages, _) => {
+            JobSpec::Again(client, pages, _) => {
                 previous.sender().is_some()
-                    && (previous.terminal, previous.pages) == (terminal, pages)
+                    && (previous.client, previous.pages) == (client, pages)
             }
             _ => false,
         });
-        let (terminal, pages, options, progress) = match spec {
-            JobSpec::Outgoing(terminal, pages, options)
-            | JobSpec::Again(terminal, pages, options) => {
+        let (client, pages, options, progress) = match spec {
+            JobSpec::Outgoing(client, pages, options)
+            | JobSpec::Again(client, pages, options) => {
                 let reports = BTreeSet::new();
-                let client = ClientState::Waits;
-                (terminal, pages, options, JobProgress::Outgoing { client, deliveries: 0, reports })
+                let state = ClientState::Waits;
+                (client, pages, options, JobProgress::Outgoing { client: state, deliveries: 0, reports })
             }
-            JobSpec::Internal(terminal, pages, options) => {
-                (terminal, pages, options, JobProgress::incoming(Some(ClientState::Waits), true))
+            JobSpec::Internal(client, pages, options) => {
+                (client, pages, options, JobProgress::incoming(Some(ClientState::Waits), true))
             }
-            JobSpec::Incoming(terminal, pages) => {
-                (terminal, pages, JobOptions::PLAIN, JobProgress::incoming(None, false))
+            JobSpec::Incoming(client, pages) => {
+                (client, pages, JobOptions::PLAIN, JobProgress::incoming(None, false))
             }
             JobSpec::Nothing => {
-                (TerminalId(0), 1, JobOptions::PLAIN, JobProgress::incoming(None, true))
+                (ClientId(0), 1, JobOptions::PLAIN, JobProgress::incoming(None, true))
             }
         };
         Self {
-            terminal,
+            client,
             pages,
             image: job_with_same_image.map_or(id, |previous| previous.image),
             handling: options,
@@ -164,7 +164,7 @@ impl Job {
     /// Returns the home server of the job's client: the server that the client tries first, which
     /// has the same index.
     pub const fn home(&self) -> ServerId {
-        ServerId(self.terminal.0)
+        ServerId(self.client.0)
     }
 
     /// Returns the stage of the job's incoming call to `server`, if there is one.

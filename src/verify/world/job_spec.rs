@@ -4,7 +4,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::ids::TerminalId;
+use crate::ids::ClientId;
 use crate::protocol::JobOptions;
 use crate::words::by_count;
 
@@ -12,15 +12,15 @@ use crate::words::by_count;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum JobSpec {
     /// A fax from the given client to a remote fax machine.
-    Outgoing(TerminalId, u32, JobOptions),
+    Outgoing(ClientId, u32, JobOptions),
     /// An outgoing fax that sends the previous job's document to another recipient. If the previous
     /// job has a different client or page count, or no client sends it, this is an ordinary
     /// outgoing fax.
-    Again(TerminalId, u32, JobOptions),
+    Again(ClientId, u32, JobOptions),
     /// A fax from another client to the given client.
-    Internal(TerminalId, u32, JobOptions),
+    Internal(ClientId, u32, JobOptions),
     /// A fax from a remote fax machine to the given client.
-    Incoming(TerminalId, u32),
+    Incoming(ClientId, u32),
     /// A placeholder that preserves the IDs of the other jobs when a counterexample is shrunk.
     Nothing,
 }
@@ -28,12 +28,12 @@ pub enum JobSpec {
 impl JobSpec {
     /// Returns the client named in the specification: the sender of an outgoing fax, and otherwise
     /// the recipient. `None` for a placeholder.
-    pub const fn terminal(&self) -> Option<TerminalId> {
+    pub const fn client(&self) -> Option<ClientId> {
         match *self {
-            Self::Outgoing(terminal, ..)
-            | Self::Again(terminal, ..)
-            | Self::Internal(terminal, ..)
-            | Self::Incoming(terminal, _) => Some(terminal),
+            Self::Outgoing(client, ..)
+            | Self::Again(client, ..)
+            | Self::Internal(client, ..)
+            | Self::Incoming(client, _) => Some(client),
             Self::Nothing => None,
         }
     }
@@ -60,7 +60,7 @@ impl fmt::Display for OptionsSuffix {
 
 impl fmt::Display for JobSpec {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (pages, preposition, terminal, options) = match *self {
+        let (pages, preposition, client, options) = match *self {
             Self::Outgoing(from, pages, options) | Self::Again(from, pages, options) => {
                 (pages, "from", from, options)
             }
@@ -73,7 +73,7 @@ impl fmt::Display for JobSpec {
         write!(
             f,
             "{pages} {noun} {preposition} t{}{same_document_suffix}{}",
-            terminal.0,
+            client.0,
             OptionsSuffix(options)
         )
     }
@@ -98,12 +98,12 @@ impl FromStr for JobSpec {
         }
         let mut clauses = text.split(", ");
         let words: Vec<_> = clauses.next().unwrap_or_default().split(' ').collect();
-        let [pages, "page" | "pages", preposition, terminal] = words[..] else {
+        let [pages, "page" | "pages", preposition, client] = words[..] else {
             return Err(SYNTAX_HINT);
         };
         let pages = pages.parse().ok().filter(|&pages| pages > 0).ok_or(SYNTAX_HINT)?;
-        let terminal = terminal.strip_prefix('t').and_then(|number| number.parse().ok());
-        let terminal = TerminalId(terminal.ok_or(SYNTAX_HINT)?);
+        let client = client.strip_prefix('t').and_then(|number| number.parse().ok());
+        let client = ClientId(client.ok_or(SYNTAX_HINT)?);
         let mut options = JobOptions::PLAIN;
         for clause in clauses {
             match clause.split_once(' ') {
@@ -116,11 +116,11 @@ impl FromStr for JobSpec {
             }
         }
         match preposition {
-            "from" if is_same_document => Ok(Self::Again(terminal, pages, options)),
-            "from" => Ok(Self::Outgoing(terminal, pages, options)),
+            "from" if is_same_document => Ok(Self::Again(client, pages, options)),
+            "from" => Ok(Self::Outgoing(client, pages, options)),
             _ if is_same_document => Err(OPTIONS_HINT),
-            "to" => Ok(Self::Internal(terminal, pages, options)),
-            "for" if options == JobOptions::PLAIN => Ok(Self::Incoming(terminal, pages)),
+            "to" => Ok(Self::Internal(client, pages, options)),
+            "for" if options == JobOptions::PLAIN => Ok(Self::Incoming(client, pages)),
             "for" => Err(OPTIONS_HINT),
             _ => Err(SYNTAX_HINT),
         }
@@ -136,17 +136,17 @@ mod tests {
         let options = JobOptions { priority: 3, deferred: true, expires: true };
         let deferred = JobOptions { deferred: true, ..JobOptions::PLAIN };
         for (spec, text) in [
-            (JobSpec::Outgoing(TerminalId(0), 1, JobOptions::PLAIN), "1 page from t0"),
+            (JobSpec::Outgoing(ClientId(0), 1, JobOptions::PLAIN), "1 page from t0"),
             (
-                JobSpec::Outgoing(TerminalId(12), 2, options),
+                JobSpec::Outgoing(ClientId(12), 2, options),
                 "2 pages from t12, priority 3, deferred, expires",
             ),
             (
-                JobSpec::Again(TerminalId(0), 2, deferred),
+                JobSpec::Again(ClientId(0), 2, deferred),
                 "2 pages from t0, the same document, deferred",
             ),
-            (JobSpec::Internal(TerminalId(1), 3, deferred), "3 pages to t1, deferred"),
-            (JobSpec::Incoming(TerminalId(1), 3), "3 pages for t1"),
+            (JobSpec::Internal(ClientId(1), 3, deferred), "3 pages to t1, deferred"),
+            (JobSpec::Incoming(ClientId(1), 3), "3 pages for t1"),
             (JobSpec::Nothing, "none"),
         ] {
             assert_eq!(spec.to_string(), text);

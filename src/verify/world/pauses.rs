@@ -88,7 +88,7 @@ impl World {
             }
             Action::Deliver(envelope) | Action::Double(envelope) => match envelope.to {
                 Node::Server(to) => to,
-                Node::Terminal(_) | Node::Facsimile(_) => return false,
+                Node::Client(_) | Node::Facsimile(_) => return false,
             },
             Action::Begin(key) => key.to,
             Action::Call(job) => self.job(job).home(),

@@ -36,7 +36,7 @@ impl World {
                 }
             }
             Action::Read(job, from) => {
-                let request = Envelope::image_request(self.job(job).terminal, from, job);
+                let request = Envelope::image_request(self.job(job).client, from, job);
                 self.send_message(request);
             }
             Action::Deliver(envelope) => {
@@ -181,15 +181,15 @@ impl World {
         }
         let accepts_on_arrival = self.rules.assumptions().accepts_at_once;
         let job = self.job_mut(id);
-        let (terminal, options) = (job.terminal, job.handling);
+        let (client, options) = (job.client, job.handling);
         let request = match job.journey {
             JobProgress::Outgoing { .. } => Request::Send(FacsimileId(0)),
-            JobProgress::Incoming { .. } => Request::Keep(terminal),
+            JobProgress::Incoming { .. } => Request::Keep(client),
         };
         let Some(ClientState::Sends(to)) = job.sender() else { return };
         job.accepted |= accepts_on_arrival;
-        if let Some(client) = job.sender_mut() {
-            *client = if accepts_on_arrival { ClientState::Done } else { ClientState::Sent(to) };
+        if let Some(sender) = job.sender_mut() {
+            *sender = if accepts_on_arrival { ClientState::Done } else { ClientState::Sent(to) };
         }
         self.dials.reset(id, to);
         let bytes = self.space_needed(to, id, false);
@@ -203,26 +203,26 @@ impl World {
         if accepts_on_arrival {
             self.discover_by_polling(id, to);
         }
-        let mut header = Header { handling: options, ..Header::of_client(terminal) };
+        let mut header = Header { handling: options, ..Header::of_client(client) };
         if let Ok(index) = self.resubmissions.binary_search(&id) {
             self.resubmissions.remove(index);
             header.mark_resubmission();
         }
         let message = Message::Image { job: id, request, header };
-        self.enqueue_input(to, Input::Received { from: Node::Terminal(terminal), message });
+        self.enqueue_input(to, Input::Received { from: Node::Client(client), message });
     }
 
     /// Starts an incoming call. A caller that redials resumes after the last page that is both
     /// confirmed and still stored.
     fn start_incoming_call(&mut self, id: JobId) {
         self.on_resubmission(id);
-        let (server, terminal) = (self.job(id).home(), self.job(id).terminal);
+        let (server, client) = (self.job(id).home(), self.job(id).client);
         let stored_pages = self.pages(server, id);
         if let JobProgress::Incoming { confirmed, call, .. } = &mut self.job_mut(id).journey {
             *confirmed = stored_pages.min(*confirmed);
             *call = Some(IncomingCall { server, stage: CallStage::Ringing });
         }
-        self.enqueue_input(server, Input::Ringing { job: id, terminal });
+        self.enqueue_input(server, Input::Ringing { job: id, client });
     }
 
     fn receive_page(&mut self, id: JobId) {

@@ -21,7 +21,7 @@
 //! for seed in $(seq 100); do FAXSIM_LAWS_SEED=$seed cargo test --release hardened_invariants::; done
 //! ```
 
-use faxsim::ids::TerminalId;
+use faxsim::ids::ClientId;
 use faxsim::internals::verify::walk;
 use faxsim::internals::verify::walk::{ActionWeights, Failure};
 use faxsim::internals::verify::world::{Budget, JobSpec, Setting};
@@ -93,19 +93,19 @@ fn budget() -> impl Strategy<Value = Budget> {
     )
 }
 
-/// Generates a job for one of the terminals, of which there is one per server.
+/// Generates a job for one of the clients, of which there is one per server.
 fn offered_job(servers: u32) -> impl Strategy<Value = JobSpec> {
     // 0 is outgoing, 1 is incoming and 2 is internal (from client to client). Repetition sets the
     // weights.
     let kind = prop::sample::select(vec![0, 0, 0, 1, 1, 1, 2]);
     let options = (0..3_u8, prop::bool::weighted(0.2), prop::bool::weighted(0.2))
         .prop_map(|(priority, deferred, expires)| JobOptions { priority, deferred, expires });
-    (0..servers, 1..4_u32, kind, options).prop_map(|(terminal, pages, kind, options)| {
-        let terminal = TerminalId(terminal);
+    (0..servers, 1..4_u32, kind, options).prop_map(|(client, pages, kind, options)| {
+        let client = ClientId(client);
         match kind {
-            0 => JobSpec::Outgoing(terminal, pages, options),
-            1 => JobSpec::Incoming(terminal, pages),
-            _ => JobSpec::Internal(terminal, pages, options),
+            0 => JobSpec::Outgoing(client, pages, options),
+            1 => JobSpec::Incoming(client, pages),
+            _ => JobSpec::Internal(client, pages, options),
         }
     })
 }
@@ -253,7 +253,7 @@ fn shortest_patent_violation(invariant: &str) -> Failure {
     shortest.unwrap_or_else(|| panic!("no walk violates the invariant: {invariant}"))
 }
 
-/// A single lost message is enough to leave a job unfinished: the terminal is never notified of a
+/// A single lost message is enough to leave a job unfinished: the client is never notified of a
 /// received document, or of the result of a sent one.
 #[test]
 fn patent_protocol_leaves_jobs_unfinished() {

@@ -61,7 +61,7 @@ impl Observer for Transfers {
         match event {
             TraceEvent::Departure(departure) if departure.message.is_document() => {
                 match (departure.from, departure.to) {
-                    (Node::Terminal(_), _) => self.submissions.push(seconds),
+                    (Node::Client(_), _) => self.submissions.push(seconds),
                     (Node::Server(_), Node::Server(_)) => self.handovers.push(seconds),
                     _ => {}
                 }

@@ -67,7 +67,7 @@ impl Observer for PagesAfterResult {
         match event {
             TraceEvent::Departure(departure)
                 if departure.message.letter() == 'm'
-                    && matches!(departure.to, Node::Terminal(_)) =>
+                    && matches!(departure.to, Node::Client(_)) =>
             {
                 self.closed.extend(departure.message.job());
             }

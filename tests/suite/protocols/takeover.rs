@@ -1,6 +1,5 @@
 //! Tests of what recipients, callers and senders experience when their server crashes and another
-//! server takes over its faxes. A fax's owner is the server that currently deals with its terminal
-//! (a client PC).
+//! server takes over its faxes. A fax's owner is the server that currently deals with its client.
 
 use faxsim::record::Record;
 use faxsim::scenario::{self, Overrides};
@@ -67,10 +66,10 @@ fn run_network(network: &str, set: &[&str]) -> Record {
     run.expect("the run is not cancelled").results(scenario).record
 }
 
-/// Server 14 notifies the terminal of a fax and then crashes, and server 15 takes the fax over. The
-/// terminal requests the fax from the restarted server 14, and must still get it exactly once.
+/// Server 14 notifies the client of a fax and then crashes, and server 15 takes the fax over. The
+/// client requests the fax from the restarted server 14, and must still get it exactly once.
 #[test]
-fn terminal_gets_the_fax_from_its_new_owner() {
+fn client_gets_the_fax_from_its_new_owner() {
     let record = run(&[]);
     assert_eq!((record.jobs().delivered, record.doubled), (1, 0));
     let longest = record.delivery_time.incoming.max;

@@ -1,5 +1,5 @@
 //! Tests of the faults and drains (graceful shutdowns) that a scenario imposes on the network, and
-//! of how callers and terminals choose a server: by hunt groups, alternative numbers and server
+//! of how callers and clients choose a server: by hunt groups, alternative numbers and server
 //! lists.
 
 use faxsim::protocol::{Message, Node};
@@ -8,7 +8,7 @@ use faxsim::scenario::{self, Overrides};
 use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::units::{Span, Time};
 
-/// Two servers on a LAN, one terminal (a client PC) and one facsimile (a remote fax machine). Each
+/// Two servers on a LAN, one client and one facsimile (a remote fax machine). Each
 /// test activates traffic and appends its own faults. Server 14 has index 0, and server 15 index 1.
 /// A caller that gets no answer retries after the default of three minutes.
 const NETWORK: &str = r#"
@@ -74,7 +74,7 @@ impl EventLog {
         matching.map(|(at, _)| at.since(Time::ZERO)).collect()
     }
 
-    /// Returns the times at which a terminal or facsimile started sending a document to the server
+    /// Returns the times at which a client or facsimile started sending a document to the server
     /// with index `server`: 0 for server 14, and 1 for server 15.
     fn document_times_to_server(&self, server: u32) -> Vec<Span> {
         self.times(|event| match event {
@@ -308,13 +308,13 @@ fn server_restarts_only_after_both_fault_and_drain_end() {
     assert_eq!((record.incoming, record.servers[0].not_answered), (ONE_DELIVERED, 1));
 }
 
-/// Options that submit one fax at 10 min, from a terminal that can fail over from server 14 to
+/// Options that submit one fax at 10 min, from a client that can fail over from server 14 to
 /// server 15.
 const FAILOVER_OPTIONS: [&str; 3] =
     ["rules=hardened", "sent.active=true", "pc52.server=['server14', 'server15']"];
 
 #[test]
-fn terminal_submits_to_its_first_available_server() {
+fn client_submits_to_its_first_available_server() {
     let submissions_per_server = |sections: &[&str], set: &[&str]| {
         let (_, log) = run(sections, &[&FAILOVER_OPTIONS[..], set].concat());
         [0, 1].map(|server| log.document_times_to_server(server).len())

@@ -6,7 +6,7 @@ use faxsim::record::{JobCounts, Record};
 use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
 
-/// Two servers on a LAN, one terminal (a client PC) and one facsimile (a remote fax machine). Each
+/// Two servers on a LAN, one client and one facsimile (a remote fax machine). Each
 /// test appends its own traffic and faults. The policy is the default, the patent's protocol, and
 /// `servers[0]` in a record is server 14.
 const NETWORK: &str = r#"

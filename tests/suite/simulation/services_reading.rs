@@ -1,5 +1,5 @@
 //! Tests of the services for recipients in patent paragraph \[0007\]: an image is scaled for the
-//! display or printer that requests it, and a terminal (a client PC) can poll for incoming faxes.
+//! display or printer that requests it, and a client can poll for incoming faxes.
 //! The key `search-every` sets the polling interval. The policy named `seed` is the patent's
 //! protocol.
 
@@ -9,7 +9,7 @@ use faxsim::scenario::{self, Overrides, Scenario};
 use faxsim::simulation::{self, Departure, Observer, TraceEvent};
 use faxsim::units::{Span, Time};
 
-/// A scenario with one incoming fax of five pages for terminal `pc52`. Server 14 answers the call
+/// A scenario with one incoming fax of five pages for client `pc52`. Server 14 answers the call
 /// but runs out of disk space, so the fax is stored by a helper: its peer, server 15.
 const IMAGE_AT_HELPER: &str = include_str!("../../scenarios/services/display-at-helper.toml");
 
@@ -19,23 +19,23 @@ fn load_scenario(text: &str, set: &[&str]) -> Scenario {
     loaded.unwrap_or_else(|error| panic!("{error}")).scenario
 }
 
-/// Records the events that concern the scenario's only fax and its terminal.
+/// Records the events that concern the scenario's only fax and its client.
 #[derive(Default)]
-struct TerminalLog {
-    /// When the terminal learned that the document had arrived.
+struct ClientLog {
+    /// When the client learned that the document had arrived.
     notified_at: Option<Time>,
-    /// The time from the terminal's request until the image was displayed.
+    /// The time from the client's request until the image was displayed.
     display_time: Option<Span>,
     duplicates: u64,
     /// When the servers accepted responsibility for the document.
     accepted_at: Option<Time>,
-    /// When the terminal polled a server for incoming faxes (message **S**).
+    /// When the client polled a server for incoming faxes (message **S**).
     polls: Vec<Time>,
     /// The time and sender of each arrival notification (**e**).
     notifications: Vec<(Time, Node)>,
 }
 
-impl Observer for TerminalLog {
+impl Observer for ClientLog {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         match event {
             TraceEvent::Result(..) => self.notified_at = Some(now),
@@ -53,16 +53,16 @@ impl Observer for TerminalLog {
 }
 
 /// Runs [`IMAGE_AT_HELPER`] under `policy` with the `--set` options in `set`.
-fn simulate(policy: &str, set: &[&str]) -> TerminalLog {
+fn simulate(policy: &str, set: &[&str]) -> ClientLog {
     simulate_text(IMAGE_AT_HELPER, policy, set)
 }
 
-/// Like [`simulate`], but runs the scenario `text`. Asserts that the terminal gets no duplicate.
-fn simulate_text(text: &str, policy: &str, set: &[&str]) -> TerminalLog {
+/// Like [`simulate`], but runs the scenario `text`. Asserts that the client gets no duplicate.
+fn simulate_text(text: &str, policy: &str, set: &[&str]) -> ClientLog {
     let policy = format!("rules={policy}");
     let set: Vec<_> = [&policy[..]].iter().chain(set).copied().collect();
     let scenario = load_scenario(text, &set);
-    let mut log = TerminalLog::default();
+    let mut log = ClientLog::default();
     simulation::run(&scenario, &mut log, &mut |_| true).expect("the run is not cancelled");
     assert_eq!(log.duplicates, 0, "{set:?}");
     log
@@ -92,7 +92,7 @@ fn display_is_served_faster_than_printer_under_every_policy() {
                 ["72 dpi", "203x98 dpi", "300 dpi"].map(display_time);
             // Image processing runs at 2 Mbit/s, so the five unscaled pages of 256,608 bytes take
             // 5.132 s. Scaling them down for the display takes no less processing, but the smaller
-            // bitmap reaches the terminal sooner. The printer's bitmap is 4.5 times as large as the
+            // bitmap reaches the client sooner. The printer's bitmap is 4.5 times as large as the
             // unscaled one.
             let name = built_in.name;
             assert!(for_display < unscaled, "{name}: {for_display} and {unscaled}");
@@ -141,11 +141,11 @@ fn polling_client_gets_its_document_once_under_every_policy() {
         let set = [ENOUGH_SPACE, "pc52.search-every=50 s", "length=19 min"];
         let log = simulate(name, &set);
         assert!(log.display_time.is_some(), "{name}");
-        // In 19 minutes, the terminal polls 22 times.
+        // In 19 minutes, the client polls 22 times.
         let polled_nodes = if name == "shared-queue" { 2 } else { 1 };
         assert_eq!(log.polls.len(), 22 * polled_nodes, "{name}: a shared queue is polled too");
         // A conventional server reports the fax only in reply to the next poll. Under the other
-        // policies, polling does not change the time at which the terminal is notified.
+        // policies, polling does not change the time at which the client is notified.
         let notified_without_polling =
             simulate(name, &set[..1]).notified_at.unwrap_or_else(|| panic!("{name}"));
         let notified_at = log.notified_at.unwrap_or_else(|| panic!("{name}"));
@@ -161,17 +161,17 @@ fn polling_client_gets_its_document_once_under_every_policy() {
 }
 
 #[test]
-fn terminal_also_polls_the_server_that_answers_its_fax_number() {
+fn client_also_polls_the_server_that_answers_its_fax_number() {
     let set = [ENOUGH_SPACE, "pc52.number=server15", "pc52.search-every=1 min", "length=20 min"];
     let log = simulate("conventional", &set);
     assert!(log.display_time.is_some());
-    // The terminal polls both servers once a minute.
+    // The client polls both servers once a minute.
     assert_eq!(log.polls.len(), 2 * 20);
 }
 
 #[test]
 fn polling_ignores_replicas_helper_copies_and_incomplete_documents() {
-    // Calls arrive at server 14, which is `ServerId(0)`. The terminal's own server, 15, acts as
+    // Calls arrive at server 14, which is `ServerId(0)`. The client's own server, 15, acts as
     // helper or holds the replicas. Both servers are polled, but only server 14 may report the fax,
     // and only after accepting all of it.
     let set = [

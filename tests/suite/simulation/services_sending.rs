@@ -39,7 +39,7 @@ fn load_scenario(text: &str, policy: &str, set: &[&str]) -> Scenario {
 struct JobLog {
     /// When a server started sending each job to a facsimile.
     started: Vec<(JobId, Time)>,
-    /// The jobs for which a read receipt (message **R**) was sent to a terminal.
+    /// The jobs for which a read receipt (message **R**) was sent to a client.
     read_receipts: Vec<JobId>,
     /// How and when each job ended.
     ended: Vec<(JobId, Outcome, Time)>,
@@ -51,7 +51,7 @@ impl Observer for JobLog {
             TraceEvent::Departure(Departure { to: Node::Facsimile(_), message, .. }) => {
                 self.started.extend(message.job().map(|job| (job, now)));
             }
-            TraceEvent::Departure(Departure { to: Node::Terminal(_), message, .. })
+            TraceEvent::Departure(Departure { to: Node::Client(_), message, .. })
                 if message.letter() == 'R' =>
             {
                 self.read_receipts.extend(message.job());

@@ -15,13 +15,13 @@ const FULL_14: &str = "server14.low-water=\"20 MiB\"";
 const FULL_15: &str = "server15.low-water=\"20 MiB\"";
 const FULL_16: &str = "server16.low-water=\"20 MiB\"";
 const TWO_COPIES: &str = "settings.hardened.copies=2";
-/// Options that make terminals 52 and 53 fail over from server 14 to server 15.
+/// Options that make clients 52 and 53 fail over from server 14 to server 15.
 const FAILOVER_52: &str = "pc52.server=[\"server14\", \"server15\"]";
 const FAILOVER_53: &str = "pc53.server=[\"server14\", \"server15\"]";
 
 /// Variants of the scenarios under `scenarios/services/`: the scenario, the variant's name, and its
 /// `--set` options. In the names, `helper` is the peer that has taken over the document, `home` is
-/// a terminal's own server, and `seed` is the patent's protocol. The options activate optional
+/// a client's own server, and `seed` is the patent's protocol. The options activate optional
 /// faults of the scenarios: `dead14` stops server 14 permanently, and `cut14` cuts its line. The
 /// scenario `dropped` has a fax that expires, and `round` is the traffic of `circulation`.
 const SERVICE_VARIANTS: &[(&str, &str, &[&str])] = &[

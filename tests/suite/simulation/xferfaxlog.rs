@@ -68,7 +68,7 @@ repair-after = "5 min"
 /// Traffic that replays the log written by an earlier run.
 const REPLAY: &str = "[[traffic]]\nxferfaxlog = \"out/xferfaxlog\"\ndocuments = \"letter\"\n";
 
-/// A fax: whether it is outgoing, its terminal (the client PC), its facsimile (the remote fax
+/// A fax: whether it is outgoing, its client, its facsimile (the remote fax
 /// machine), and its page count.
 type Fax = (bool, String, String, u32);
 
@@ -88,7 +88,7 @@ fn run(dir: &Path, scenario: &str, out: &str) {
 /// | 2 | call number |
 /// | 3 | server and line |
 /// | 4 | job ID, or the name of the received file |
-/// | 6 | sending terminal, or `fax` for an incoming call |
+/// | 6 | sending client, or `fax` for an incoming call |
 /// | 7 | destination |
 /// | 8 | station ID of the remote facsimile |
 /// | 9 | packed session parameters |
@@ -131,8 +131,8 @@ fn replaying_a_written_log_generates_the_same_faxes() {
         let is_outgoing = row[1] == "SEND";
         let digits: String = row[4].chars().filter(char::is_ascii_digit).collect();
         let job: u32 = digits.parse().unwrap();
-        let (terminal, facsimile) = if is_outgoing { (row[6], row[7]) } else { (row[7], row[8]) };
-        let fax = (is_outgoing, terminal.to_owned(), facsimile.to_owned(), pages_by_job[&job]);
+        let (client, facsimile) = if is_outgoing { (row[6], row[7]) } else { (row[7], row[8]) };
+        let fax = (is_outgoing, client.to_owned(), facsimile.to_owned(), pages_by_job[&job]);
         logged_faxes.insert(job, fax);
         *succeeded_by_job.entry(job).or_insert(false) |= row[13].is_empty();
         *logged_pages.entry(job).or_insert(0) += row[10].parse::<u32>().unwrap();
@@ -151,17 +151,17 @@ fn replaying_a_written_log_generates_the_same_faxes() {
         panic!("the traffic comes from a log")
     };
     let to_fax = |row: &LogRow| {
-        let terminal = loaded.scenario.terminals[row.terminal.index()].name.clone();
+        let client = loaded.scenario.clients[row.client.index()].name.clone();
         let facsimile = loaded.scenario.name_of(Node::Facsimile(row.facsimile)).to_owned();
-        (row.direction == Direction::Outgoing, terminal, facsimile, row.pages.unwrap_or(0))
+        (row.direction == Direction::Outgoing, client, facsimile, row.pages.unwrap_or(0))
     };
     let mut replayed: Vec<_> = replay.rows.iter().map(to_fax).collect();
     // Of a job that never succeeded, the log has only the pages that were confirmed.
     let as_logged = |(job, fax): (&u32, &Fax)| {
-        let (is_outgoing, terminal, facsimile, pages) = fax.clone();
+        let (is_outgoing, client, facsimile, pages) = fax.clone();
         assert!(succeeded_by_job[job] || logged_pages[job] < pages, "{job}");
         let pages = if succeeded_by_job[job] { pages } else { logged_pages[job] };
-        (is_outgoing, terminal, facsimile, pages)
+        (is_outgoing, client, facsimile, pages)
     };
     let mut expected: Vec<_> = logged_faxes.iter().map(as_logged).collect();
     replayed.sort();

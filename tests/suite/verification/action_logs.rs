@@ -3,7 +3,7 @@
 //! counterexample must violate the same invariant. Also checks the example in
 //! `docs/protocol-testing.md`, which `reports/regenerate` updates.
 //!
-//! In a log, `s0` is a server, `t0` is a terminal, `room` is the disk capacity in pages, and
+//! In a log, `s0` is a server, `t0` is a client, `room` is the disk capacity in pages, and
 //! `tidied` turns on state reductions. In a replay's result, `of_log` is the number of the log's
 //! actions that were applied, `taken` lists all applied actions, and `broken` is the violation, if
 //! any.
@@ -12,7 +12,7 @@ use std::fs;
 use std::num::NonZeroUsize;
 
 use crate::support::{doc_figures, programs, repository};
-use faxsim::ids::{JobId, ServerId, TerminalId};
+use faxsim::ids::{JobId, ServerId, ClientId};
 use faxsim::internals::scenario::ActionLog;
 use faxsim::internals::verify::check::timeless;
 use faxsim::internals::verify::check::within_steps::check_within_steps;
@@ -229,12 +229,12 @@ fn ownerless_replica_does_not_restore_a_lost_copy() {
 /// Returns a model configuration with three servers and one job of each kind.
 fn setting(rules: Rules) -> Setting {
     let options = JobOptions { priority: 3, deferred: true, expires: true };
-    let terminal = TerminalId;
-    // The number after each terminal is the page count.
+    let client = ClientId;
+    // The number after each client is the page count.
     let jobs = vec![
-        JobSpec::Outgoing(terminal(0), 2, JobOptions::PLAIN),
-        JobSpec::Incoming(terminal(0), 2),
-        JobSpec::Internal(terminal(1), 1, options),
+        JobSpec::Outgoing(client(0), 2, JobOptions::PLAIN),
+        JobSpec::Incoming(client(0), 2),
+        JobSpec::Internal(client(1), 1, options),
         JobSpec::Nothing,
     ];
     let budget = Budget { losses: 4, doubles: 4, stops: 2, deaths: 1, failures: 3, storages: 1 };

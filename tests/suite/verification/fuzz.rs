@@ -163,7 +163,7 @@ fn document_may_wait_for_a_peer_that_can_hold_its_replica() {
 }
 
 /// Only two servers are still up, and each holds the other's replicas. One has too little space for
-/// a replica of a large document (a drawing), so drawings are rejected and their terminals keep
+/// a replica of a large document (a drawing), so drawings are rejected and their clients keep
 /// resubmitting them. On the other server, these drawings must not keep occupying the space that a
 /// smaller document is waiting for.
 #[test]
@@ -187,7 +187,7 @@ fn server_hangs_up_on_learning_the_fax_was_already_sent() {
     assert_eq!(find_violation(115_775, 11, &lines), None);
 }
 
-/// A server has taken over a fax and is dialling its recipient. The terminal resubmits the fax,
+/// A server has taken over a fax and is dialling its recipient. The client resubmits the fax,
 /// which then expires before the server has accepted it. The server must hang up before deleting
 /// the fax.
 #[test]
@@ -196,7 +196,7 @@ fn server_hangs_up_when_dropping_an_unaccepted_fax() {
     assert_eq!(find_violation(234_265, 11, &lines), None);
 }
 
-/// A terminal never learns that its fax was accepted, and fails over to another server. Both
+/// A client never learns that its fax was accepted, and fails over to another server. Both
 /// servers have the same mirror, the peer that holds their replicas. The first server must not
 /// displace the second server's replica there.
 #[test]
@@ -205,12 +205,12 @@ fn server_abandoned_by_its_client_displaces_no_replica() {
     assert_eq!(find_violation(326_328, 11, &lines), None);
 }
 
-/// The owner of a received fax (the server that deals with its terminal) holds no copy of it, and
-/// the server with the replica fails permanently. Meanwhile the terminal gets the fax from a third
+/// The owner of a received fax (the server that deals with its client) holds no copy of it, and
+/// the server with the replica fails permanently. Meanwhile the client gets the fax from a third
 /// server. In the first log that server is a helper, which stored the fax for the owner. In the
 /// second log the fax has changed owners twice.
 #[test]
-fn owner_learns_from_terminal_that_the_fax_was_delivered() {
+fn owner_learns_from_client_that_the_fax_was_delivered() {
     let helper_case = action_lines(include_str!("../../fixtures/helper-not-heeded.log"));
     assert_eq!(find_violation(420_726, 11, &helper_case), None);
     let new_owner_case = action_lines(include_str!("../../fixtures/taken-over-twice.log"));
@@ -458,7 +458,7 @@ fn permanent_failures_stay_within_the_fault_model() {
         let faults: Vec<_> =
             plan.actions.iter().filter(|it| it.kind == PlanActionKind::Fault).collect();
         // A death is a server failure that is never repaired. A plan with a death must stay within
-        // what `hardened` tolerates: no disk fails, every fax has two copies, and every terminal
+        // what `hardened` tolerates: no disk fails, every fax has two copies, and every client
         // can fail over to every server.
         let deaths = faults.iter().filter(|it| !it.keys.contains_key("repair-after")).count();
         if deaths == 0 {
@@ -482,7 +482,7 @@ fn permanent_failures_stay_within_the_fault_model() {
         );
         let rules = scenario.rules_of(scenario.rules).expect("the policy exists");
         assert_eq!(rules.hardened().expect("the policy is `hardened`").copies, 2);
-        assert!(scenario.terminals.iter().all(|it| it.servers.len() == scenario.servers.len()));
+        assert!(scenario.clients.iter().all(|it| it.servers.len() == scenario.servers.len()));
     }
     assert!(plans_with_death > runs / 10, "{plans_with_death}");
     // The patent's protocol is not designed for permanent failures, so its plans contain none.

@@ -8,7 +8,7 @@
 
 use std::num::NonZeroUsize;
 
-use faxsim::ids::{JobId, ServerId, TerminalId};
+use faxsim::ids::{JobId, ServerId, ClientId};
 use faxsim::internals::verify::check::within_steps::check_within_steps;
 use faxsim::internals::verify::check::{State, Step, timeless};
 use faxsim::internals::verify::log::ChosenAction;
@@ -240,9 +240,9 @@ fn patent_protocol_violates_three_invariants() {
 }
 
 /// A server crashes between confirming the last page and the end of the call. The fax is on disk,
-/// and its terminal finds it by polling.
+/// and its client finds it by polling.
 #[test]
-fn polling_terminal_finds_fax_received_just_before_crash() {
+fn polling_client_finds_fax_received_just_before_crash() {
     let (job, server) = (JobId(1), ServerId(0));
     let mut world = World::new(&Setting {
         rules: protocol::Rules::Conventional.into(),
@@ -250,7 +250,7 @@ fn polling_terminal_finds_fax_received_just_before_crash() {
         lines: 1,
         room: 2,
         attempts: 2,
-        jobs: vec![JobSpec::Incoming(TerminalId(0), 1)],
+        jobs: vec![JobSpec::Incoming(ClientId(0), 1)],
         budget: Budget { stops: 1, ..Budget::default() },
     });
     assert!(world.apply(&Action::Call(job)) && world.apply(&Action::Page(job)));

@@ -463,7 +463,7 @@ impl<O: Outbox> StepContext<'_, O> {
         };
         if replica.ownership_mut().is_some_and(|it| !std::mem::replace(&mut it.has_reported, true))
         {
-            self.out.put(Output::notify_result(header.terminal, id, result));
+            self.out.put(Output::notify_result(header.client, id, result));
         }
     }
 

@@ -403,7 +403,7 @@ impl super::Replica {
     /// Keeps the metadata of `document`, without the details of its transfer.
     pub(super) const fn set_header(&mut self, mut document: Message) {
         if let Message::Image { header, .. } | Message::CodedData { header, .. } = &mut document {
-            let client_header = crate::protocol::Header::of_client(header.terminal);
+            let client_header = crate::protocol::Header::of_client(header.client);
             *header = crate::protocol::Header { handling: header.handling, ..client_header };
         }
         self.header = Some(document);

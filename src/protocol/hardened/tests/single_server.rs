@@ -13,7 +13,7 @@
 //! |---|---|
 //! | `a`, `k` | document: unencoded, encoded |
 //! | `d` | document received |
-//! | `e` | a fax has been received (to the terminal) |
+//! | `e` | a fax has been received (to the client) |
 //! | `g` | forwarded image request |
 //! | `i` | no line: a request for help, or a negative answer |
 //! | `j` | offer of a line |
@@ -30,17 +30,17 @@
 mod peers;
 mod results;
 
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::*;
 use crate::units::{Bytes, Span};
 
 const JOB: JobId = JobId(1);
-const TERMINAL: TerminalId = TerminalId(0);
-const TERMINAL_NODE: Node = Node::Terminal(TERMINAL);
+const CLIENT: ClientId = ClientId(0);
+const CLIENT_NODE: Node = Node::Client(CLIENT);
 const REMOTE_FAX: FacsimileId = FacsimileId(0);
 const PEER_1: ServerId = ServerId(1);
 /// The metadata of a document that a peer hands over in round 1.
-const HEADER: Header = Header { round: 1, ..Header::of_client(TERMINAL) };
+const HEADER: Header = Header { round: 1, ..Header::of_client(CLIENT) };
 const ONE_IDLE_LINE: FreeCapacity = FreeCapacity {
     memory: Bytes::ZERO,
     memory_in_all: Bytes::ZERO,
@@ -94,11 +94,11 @@ impl TestServer {
         self.step(Input::Received { from: Node::Server(ServerId(from)), message })
     }
 
-    /// Makes the terminal submit `JOB`, an outbound fax.
+    /// Makes the client submit `JOB`, an outbound fax.
     fn submit(&mut self) -> Vec<Output> {
-        let header = Header::of_client(TERMINAL);
+        let header = Header::of_client(CLIENT);
         let message = Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header };
-        self.step(Input::Received { from: TERMINAL_NODE, message })
+        self.step(Input::Received { from: CLIENT_NODE, message })
     }
 
     /// Completes the server's check of the parts (line, modem and so on) that `JOB` needs,
@@ -290,7 +290,7 @@ fn at_most_once_abandons_job_of_dead_helper() {
     assert!(outputs.contains(&Output::InDoubt(JOB)));
     let outputs = node.step(Input::Elapsed(Timer::Retry(JOB)));
     let message = Message::Result { job: JOB, round: 0, result: CallResult::Unknown };
-    assert!(outputs.contains(&Output::Send { to: TERMINAL_NODE, message, way: Medium::Lan }));
+    assert!(outputs.contains(&Output::Send { to: CLIENT_NODE, message, way: Medium::Lan }));
 }
 
 #[test]
@@ -309,7 +309,7 @@ fn restarted_helper_requests_status_before_resuming() {
 #[test]
 fn confirmed_pages_are_kept_for_redial() {
     let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
-    let ring = Input::Ringing { job: JOB, terminal: TERMINAL };
+    let ring = Input::Ringing { job: JOB, client: CLIENT };
     assert_eq!(node.step(ring), [Output::Answer(JOB)]);
     node.step(Input::Page { job: JOB, last: false });
     assert!(node.finish_diagnosis(&[]).contains(&Output::Store { job: JOB, confirm: true }));
@@ -326,7 +326,7 @@ fn draining_server_refuses_work_and_evacuates_jobs() {
     let outputs = node.step(Input::Drain(true));
     assert_eq!(sent_letters(&outputs), "nn");
     // The only output for an incoming call is to hang up.
-    assert_eq!(node.step(Input::Ringing { job: JobId(9), terminal: TERMINAL }).len(), 1);
+    assert_eq!(node.step(Input::Ringing { job: JobId(9), client: CLIENT }).len(), 1);
     let (shortage, job, space) = (Part::Line, JobId(8), Bytes::ZERO);
     let after_notice =
         node.receive(2, Message::Notice { trouble: shortage, job, round: 1, room: space });

@@ -4,7 +4,7 @@
 //! parts, such as its lines and modem.
 
 use super::super::PatentServer;
-use crate::ids::{FacsimileId, JobId, ServerId, TerminalId};
+use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::*;
 use crate::units::{Bytes, Span};
 
@@ -17,7 +17,7 @@ const PATENT: Rules = Rules::Seed(PatentSettings {
     waiting_threshold: 0,
 });
 const JOB: JobId = JobId(1);
-const TERMINAL_NODE: Node = Node::Terminal(TerminalId(0));
+const CLIENT_NODE: Node = Node::Client(ClientId(0));
 const REMOTE_FAX: FacsimileId = FacsimileId(0);
 const ONE_IDLE_LINE: FreeCapacity = FreeCapacity {
     memory: Bytes::ZERO,
@@ -29,7 +29,7 @@ const ONE_IDLE_LINE: FreeCapacity = FreeCapacity {
 };
 const ALL_USABLE: DiagnosisResult =
     DiagnosisResult { unusable: Parts::NONE, fits: true, free: ONE_IDLE_LINE, size: Bytes::ZERO };
-const HEADER: Header = Header::of_client(TerminalId(0));
+const HEADER: Header = Header::of_client(ClientId(0));
 /// The metadata of a document that is handed over in round 1.
 const HANDOVER_HEADER: Header = Header { round: 1, ..HEADER };
 
@@ -69,10 +69,10 @@ impl Harness {
         self.step(Input::Received { from, message })
     }
 
-    /// Submits a fax from a terminal while no line is idle.
+    /// Submits a fax from a client while no line is idle.
     fn submit_with_lines_busy(&mut self) -> Vec<Output> {
         self.receive(
-            TERMINAL_NODE,
+            CLIENT_NODE,
             Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header: HEADER },
         );
         let diagnosis = DiagnosisResult { unusable: Parts::of(&[Part::Line]), ..ALL_USABLE };
@@ -113,7 +113,7 @@ fn busy_line_sends_request_to_all_peers_and_arms_timer() {
 fn conventional_server_asks_no_peers() {
     let mut harness = Harness::new(Rules::Conventional);
     let outputs = harness.receive(
-        TERMINAL_NODE,
+        CLIENT_NODE,
         Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header: HEADER },
     );
     assert_eq!(outputs, [Output::Code(JOB)]);
@@ -188,7 +188,7 @@ fn request_starts_diagnosis_but_answer_does_not() {
 fn client_is_notified_after_last_attempt() {
     let mut harness = Harness::new(PATENT);
     harness.receive(
-        TERMINAL_NODE,
+        CLIENT_NODE,
         Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header: HEADER },
     );
     harness.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings: ALL_USABLE });
@@ -199,7 +199,7 @@ fn client_is_notified_after_last_attempt() {
     harness.step(Input::Elapsed(Timer::Redial(JOB)));
     harness.step(Input::Diagnosed { subject: DiagnosisReason::Job(JOB), findings: ALL_USABLE });
     let message = Message::Result { job: JOB, round: 0, result: CallResult::Busy };
-    let notification = Output::Send { to: TERMINAL_NODE, message, way: Medium::Lan };
+    let notification = Output::Send { to: CLIENT_NODE, message, way: Medium::Lan };
     assert_eq!(harness.step(busy), [notification, Output::Discard(JOB)]);
     assert_eq!(harness.server.view(), NodeView::default());
 }
@@ -230,7 +230,7 @@ fn refused_pstn_transfer_tries_next_helper_then_lan() {
 #[test]
 fn pending_page_is_retried_when_space_is_freed() {
     let mut harness = Harness::new(Rules::Conventional);
-    harness.step(Input::Ringing { job: JOB, terminal: TerminalId(0) });
+    harness.step(Input::Ringing { job: JOB, client: ClientId(0) });
     harness.step(Input::Page { job: JOB, last: true });
     let disk_full =
         DiagnosisResult { unusable: Parts::of(&[Part::Storage]), fits: false, ..ALL_USABLE };

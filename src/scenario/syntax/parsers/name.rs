@@ -6,7 +6,7 @@ use std::marker::PhantomData;
 use serde_json::{Value as Json, json};
 
 use super::ValueParser;
-use crate::ids::{FacsimileId, TerminalId};
+use crate::ids::{FacsimileId, ClientId};
 use crate::network::page::charts;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::hint;
@@ -63,29 +63,29 @@ impl<I: EntityId> ValueParser for NameParser<I> {
 /// The sender or recipient of a fax.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Endpoint {
-    /// A terminal (a client PC).
-    Terminal(TerminalId),
+    /// A client.
+    Client(ClientId),
     /// A facsimile (a remote fax machine).
     Facsimile(FacsimileId),
 }
 
 impl Endpoint {
-    pub(in crate::scenario) fn terminal_id(self) -> Option<TerminalId> {
+    pub(in crate::scenario) fn client_id(self) -> Option<ClientId> {
         match self {
-            Self::Terminal(id) => Some(id),
+            Self::Client(id) => Some(id),
             Self::Facsimile(_) => None,
         }
     }
 
     pub(in crate::scenario) fn facsimile_id(self) -> Option<FacsimileId> {
         match self {
-            Self::Terminal(_) => None,
+            Self::Client(_) => None,
             Self::Facsimile(id) => Some(id),
         }
     }
 }
 
-/// Accepts the name of a terminal (a client PC) or facsimile (a remote fax machine).
+/// Accepts the name of a client or facsimile (a remote fax machine).
 pub(in crate::scenario) fn endpoint() -> EndpointParser {
     EndpointParser
 }
@@ -113,9 +113,9 @@ impl ValueParser for EndpointParser {
             );
             return Err(reader.error_at(&node.location, message));
         }
-        let kinds = [EntityKind::Terminal, EntityKind::Facsimile];
+        let kinds = [EntityKind::Client, EntityKind::Facsimile];
         match resolve_name(node, &kinds, &self.expected(), reader)? {
-            (EntityKind::Terminal, index, _) => Ok(Endpoint::Terminal(index.into())),
+            (EntityKind::Client, index, _) => Ok(Endpoint::Client(index.into())),
             (_, index, _) => Ok(Endpoint::Facsimile(index.into())),
         }
     }

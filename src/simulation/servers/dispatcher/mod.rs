@@ -43,9 +43,9 @@ struct SpaceBounds {
     /// An upper bound on the free space of any server that accepts jobs. Reset to the maximum value
     /// whenever space is freed.
     max_free: Cell<Bytes>,
-    /// A lower bound on the size of the documents waiting at their terminals.
+    /// A lower bound on the size of the documents waiting at their clients.
     min_waiting_size: Cell<Bytes>,
-    /// Whether every document waiting at its terminal is queued for its fallback server, the one
+    /// Whether every document waiting at its client is queued for its fallback server, the one
     /// used when no server has space.
     all_at_fallback: Cell<bool>,
 }
@@ -139,7 +139,7 @@ pub(super) fn update_reachability(run: &mut Core<'_, '_>) {
     let (host, mut by_client) = (dispatcher.host, Vec::new());
     if run.outages.down().iter().any(|part| part.is_network()) {
         let mut by_lan = vec![None; run.context.scenario.lans.len()];
-        for (client, spec) in run.context.scenario.terminals.iter().enumerate() {
+        for (client, spec) in run.context.scenario.clients.iter().enumerate() {
             let choice = ServerChoice::of(run, client.into());
             let reachable = dispatcher.servers().filter(|&server| choice.reaches(server));
             let shared = by_lan[spec.lan.id().index()].get_or_insert_with(|| reachable.collect());

@@ -1,4 +1,4 @@
-//! The documents that wait at their terminals for disk space in an ideal pool.
+//! The documents that wait at their clients for disk space in an ideal pool.
 //!
 //! Whenever space is freed, every waiting document that fits is submitted again, in order of
 //! arrival. The first few get the space, and the rest go to the back of their queues. Moving them
@@ -12,7 +12,7 @@ use std::ops::Bound;
 use slab::Slab;
 
 use crate::engine::FastMap;
-use crate::ids::{JobId, ServerId, TerminalId};
+use crate::ids::{JobId, ServerId, ClientId};
 use crate::network::transport::Direction;
 use crate::simulation::lans::admission::AdmissionQueue;
 use crate::units::Bytes;
@@ -25,8 +25,8 @@ pub(super) type Submission = (JobId, u32);
 pub(super) struct GroupKey {
     pub(super) server: ServerId,
     pub(super) session_id: Direction,
-    /// The terminal whose list of servers applies.
-    pub(super) submitted_for: TerminalId,
+    /// The client whose list of servers applies.
+    pub(super) submitted_for: ClientId,
     pub(super) priority: u8,
     pub(super) size: Bytes,
     /// The number of outages that had begun when the documents were queued. Until the next one,

@@ -6,7 +6,7 @@ use std::collections::BinaryHeap;
 
 use super::Dispatcher;
 use super::queue::{GroupId, GroupKey, Pass, Submission};
-use crate::ids::{LanId, ServerId, TerminalId};
+use crate::ids::{LanId, ServerId, ClientId};
 use crate::network::transport;
 use crate::protocol::{Input, Part};
 use crate::simulation::Core;
@@ -27,7 +27,7 @@ impl Dispatcher {
         let (scenario, servers) = (run.context.scenario, &run.servers);
         let client = ServerChoice::of(run, job.sender);
         let bytes = job.raw_size(&scenario.documents);
-        let preferred = &scenario.terminals[job.submitted_for.index()].servers;
+        let preferred = &scenario.clients[job.submitted_for.index()].servers;
         let has_space = |&server: &ServerId| {
             let site = &servers[server];
             site.accepts_jobs() && site.station.storage.fits(bytes)
@@ -52,8 +52,8 @@ impl Dispatcher {
     /// Returns the LAN at which the uploads of `client` enter the pool: that of a working server on the
     /// client's own LAN, or else of its own server. The pool moves them on to any disk at no cost, so
     /// a full disk never sends a client across a thin link.
-    pub(crate) fn entry_lan(&self, run: &Core<'_, '_>, client: TerminalId) -> Option<LanId> {
-        let spec = &run.context.scenario.terminals[client.index()];
+    pub(crate) fn entry_lan(&self, run: &Core<'_, '_>, client: ClientId) -> Option<LanId> {
+        let spec = &run.context.scenario.clients[client.index()];
         let client_lan = spec.lan.id();
         let is_local = |server: &ServerId| run.servers[*server].lan == client_lan;
         let choice = ServerChoice::of(run, client);
@@ -64,12 +64,12 @@ impl Dispatcher {
 
     /// Returns the server to use when none has space for `job`. This is the first whose disk
     /// could hold the job when empty, preferably a reachable one, or else the first in the
-    /// terminal's list.
+    /// client's list.
     fn fallback_server(&self, run: &Core<'_, '_>, job: &Job) -> ServerId {
         let (scenario, servers) = (run.context.scenario, &run.servers);
         let client = ServerChoice::of(run, job.sender);
         let bytes = job.raw_size(&scenario.documents);
-        let preferred = &scenario.terminals[job.submitted_for.index()].servers;
+        let preferred = &scenario.clients[job.submitted_for.index()].servers;
         let is_large_enough = |&server: &ServerId| {
             servers.storage(server).capacity() >= bytes && !servers.is_idle_standby(server)
         };
@@ -160,7 +160,7 @@ impl Servers<'_> {
 }
 
 impl Core<'_, '_> {
-    /// Makes the submission `token` wait at its terminal for space on `server`.
+    /// Makes the submission `token` wait at its client for space on `server`.
     pub(crate) fn queue_in_pool(&mut self, server: ServerId, token: u32, priority: u8) {
         let transfer = self.lans.sessions().get(token);
         let (id, session_id) = (transfer.payload.job(), transfer.session_id);
@@ -174,7 +174,7 @@ impl Core<'_, '_> {
         // Submitting any other document again may change its server, its priority, the bytes to
         // transfer or the cause of its delay.
         let is_ordinary = is_at_fallback
-            && server == self.context.scenario.terminals[submitted_for.index()].servers[0]
+            && server == self.context.scenario.clients[submitted_for.index()].servers[0]
             && !self.faxes.needs_resubmission(id)
             && !self.faxes.has_shared_image(id)
             && job.attribution.failed.is_none();
@@ -191,7 +191,7 @@ impl Core<'_, '_> {
         );
     }
 
-    /// Redirects documents waiting at their terminals to servers that have space, oldest first.
+    /// Redirects documents waiting at their clients to servers that have space, oldest first.
     /// Those that fit at first but come too late lose their place in the queue.
     pub(crate) fn redirect_pool_submissions(&mut self) {
         let max_free = self.servers.max_free_space();

@@ -82,7 +82,7 @@ pub(super) fn ignored_effects(
 
 /// Returns whether a load balancer without overflow uses one of `routings`.
 fn splits_calls(scenario: &Scenario, routings: &[Routing]) -> bool {
-    (0..scenario.terminals.len())
+    (0..scenario.clients.len())
         .filter_map(|client| splitter(scenario, client))
         .any(|balancer| routings.contains(&balancer.routing))
 }

@@ -240,16 +240,16 @@ fn call_streams<'s>(
     for source in sources {
         let mut shares = CompactMap::<_, f64>::new();
         for client in &source.clients {
-            let terminal = &scenario.terminals[client.index()];
+            let spec = &scenario.clients[client.index()];
             let routes = match (source.direction, splitter(scenario, client.index())) {
                 (Direction::Outgoing, _) if sharing == Sharing::None => {
-                    vec![(vec![terminal.servers[0].index()], 1.0)]
+                    vec![(vec![spec.servers[0].index()], 1.0)]
                 }
                 (Direction::Incoming, Some(balancer)) if sharing != Sharing::All => {
                     split_calls(scenario, resource, balancer)?
                 }
                 (Direction::Incoming, None) if sharing != Sharing::All => vec![(
-                    terminal.number.servers.iter().map(|server| server.index()).collect(),
+                    spec.number.servers.iter().map(|server| server.index()).collect(),
                     1.0,
                 )],
                 _ => vec![(active_servers(scenario).collect(), 1.0)],
@@ -297,11 +297,11 @@ pub(super) fn active_servers(scenario: &Scenario) -> impl Iterator<Item = usize>
     (0..scenario.servers.len()).filter(|&server| scenario.standby(server.into()).is_none())
 }
 
-/// Returns the load balancer behind the number of `terminal`, if it offers each call to only one
+/// Returns the load balancer behind the number of `client`, if it offers each call to only one
 /// server.
-pub(super) fn splitter(scenario: &Scenario, terminal: usize) -> Option<&LoadBalancer> {
+pub(super) fn splitter(scenario: &Scenario, client: usize) -> Option<&LoadBalancer> {
     let is_pool = scenario.rules_of(scenario.rules).is_some_and(|rules| rules.are_ideal());
-    scenario.load_balancer(terminal.into()).filter(|balancer| !balancer.overflow && !is_pool)
+    scenario.load_balancer(client.into()).filter(|balancer| !balancer.overflow && !is_pool)
 }
 
 /// Returns the sets of servers among which `balancer` splits its calls, each with its share.

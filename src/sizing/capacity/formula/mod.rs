@@ -146,7 +146,7 @@ pub(super) fn is_outgoing(traffic: &Traffic) -> bool {
 pub(super) fn is_incoming(traffic: &Traffic) -> bool {
     match &traffic.arrivals {
         Arrivals::Log(replay) => replay.rows.iter().any(|row| row.direction == Direction::Incoming),
-        _ => matches!(route(traffic), Some(Route::ToTerminal(..))),
+        _ => matches!(route(traffic), Some(Route::ToClient(..))),
     }
 }
 

@@ -100,7 +100,7 @@ fn margins(scenario: &Scenario, random: &mut RandomStream) -> [f64; 2] {
         }
         _ => 0.0,
     });
-    let reading_delays = scenario.terminals.iter().map(|it| it.read_after.mean());
+    let reading_delays = scenario.clients.iter().map(|it| it.read_after.mean());
     let memory = gaps.chain(reading_delays).fold(0.0, f64::max);
     let expiry = traffic().filter_map(|it| it.expires_after).max().map_or(0.0, Span::as_secs_f64);
     // The random part keeps a failure from always meeting regular arrivals in the same phase.

@@ -1,4 +1,4 @@
-//! Invariant: a terminal gets one result per job. It may get another only if the job is in doubt,
+//! Invariant: a client gets one result per job. It may get another only if the job is in doubt,
 //! meaning that a server could not tell whether it was delivered. A job reported as sent has been
 //! delivered.
 

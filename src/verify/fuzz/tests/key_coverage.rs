@@ -80,7 +80,7 @@ const EXEMPT: &[Exemption] = &[
     ("[trunks.NAME]", "other-traffic other-call-time", ENDLESS),
 ];
 
-/// Two bridged LANs with five servers on one and a terminal on the other, plus a remote fax machine
+/// Two bridged LANs with five servers on one and a client on the other, plus a remote fax machine
 /// and a document.
 const NETWORK: &str = "[lans.a]\n[lans.b]\n[bridges.ab]\njoins = ['a', 'b']\n[servers.s]\ncount = 5\nlan = 'a'\n\
     [terminals.pc]\nlan = 'b'\nserver = 's1'\n[facsimiles.far]\n[documents.letter]\npages = ['itu1']\n";

@@ -53,7 +53,7 @@ impl Observer for Trace {
             TraceEvent::CallOver(call) => self.calls.push((call, self.trunk.take(), now)),
             TraceEvent::Offered { job, source, .. } => _ = self.offered.insert(job, (source, now)),
             TraceEvent::Departure(departure) => {
-                if let Node::Terminal(client) = departure.from {
+                if let Node::Client(client) = departure.from {
                     self.messages_from_failed_clients +=
                         u32::from(self.down_at(now).contains(&Part::Client(client)));
                 }
@@ -116,7 +116,7 @@ fn calls_use_only_the_trunks_numbers_and_lines_that_they_may() {
             } else if scenario.traffic[trace.offered[&call.job].0 as usize].other_numbers.is_empty()
             {
                 let client =
-                    scenario.terminals[call.terminal.index()].name.trim_end_matches(['1', '2']);
+                    scenario.clients[call.client.index()].name.trim_end_matches(['1', '2']);
                 let number = site.0["terminals"][client]["number"].as_str().unwrap();
                 for (kind, part) in &path {
                     assert!(

@@ -351,7 +351,7 @@ impl SiteGenerator {
             self.file.insert(kind.into(), parts.into());
         }
         let mut parts =
-            [lans, names(&scenario.bridges), balancers, trunks.clone(), names(&scenario.terminals)]
+            [lans, names(&scenario.bridges), balancers, trunks.clone(), names(&scenario.clients)]
                 .concat();
         let office = self.rng.choose_subset(&[parts.clone(), names(&scenario.servers)].concat());
         self.add(

@@ -1,6 +1,6 @@
 //! End-to-end tests of `faxsim replay` with counterexample logs from `faxsim check`.
 //!
-//! In the logs, `s0` is a server, `t0` a terminal and `f0` a remote fax machine. Single letters
+//! In the logs, `s0` is a server, `t0` a client and `f0` a remote fax machine. Single letters
 //! such as `m` are the codes of message types. `seed` is the name of the patent's policy, and
 //! `room` is the disk capacity in pages.
 //!

@@ -52,7 +52,7 @@ fn sent_row(date: &str, job: &str, sender: &str) -> String {
 /// The results of replaying a log.
 struct ReplayResult {
     /// The cells of each row of `jobs.csv`. Counting from 0, the tests use columns 1 (direction), 2
-    /// (terminal), 3 (server) and 5 (the time at which the fax was offered, in seconds).
+    /// (client), 3 (server) and 5 (the time at which the fax was offered, in seconds).
     jobs: Vec<Vec<String>>,
     /// The text of `metrics.csv`.
     metrics: String,
@@ -79,8 +79,8 @@ impl ReplayResult {
         Self { jobs, metrics: read("metrics.csv"), notes: output.stderr }
     }
 
-    /// Returns the number of jobs and the number of distinct terminals. For outgoing faxes, each
-    /// terminal stands for one sender in the log.
+    /// Returns the number of jobs and the number of distinct clients. For outgoing faxes, each
+    /// client stands for one sender in the log.
     fn job_and_sender_counts(&self) -> (usize, usize) {
         let senders: BTreeSet<_> = self.jobs.iter().map(|job| &job[2]).collect();
         (self.jobs.len(), senders.len())

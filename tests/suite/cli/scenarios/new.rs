@@ -108,7 +108,7 @@ fn a_scenario_of_five_lines_runs_compares_plans_and_traces() {
 
 #[test]
 fn short_scenario_may_refer_to_implicit_defaults() {
-    // `remote`, `clients`, `lan` and `letter` are the default fax machine, terminals, LAN and
+    // `remote`, `clients`, `lan` and `letter` are the default fax machine, clients, LAN and
     // document.
     for scenario in [
         "[servers.n]\ncount = 2\n[terminals.a]\nserver = \"n1\"\n[[traffic]]\nrate = \"9 /h\"\n",

@@ -41,16 +41,16 @@ pub(crate) enum Regression {
     HelpsWithoutUnit,
     /// A helper does not confirm that it has received the document (**d**).
     NoReceptionComplete,
-    /// The terminal is not notified that its image has arrived (**e**).
+    /// The client is not notified that its image has arrived (**e**).
     NoImageReceived,
-    /// A helper does not report that it has transferred the image to the terminal (**h**).
+    /// A helper does not report that it has transferred the image to the client (**h**).
     NoTransferComplete,
     /// An incoming page that is waiting for disk space when the handover starts is not relayed to
     /// the helper.
     WaitingPageNotRelayed,
     /// The peers are asked for disk space only once per document, instead of again for later pages.
     StorageAskedForOnce,
-    /// A helper ignores a terminal's request for an image, which the requester has forwarded to it
+    /// A helper ignores a client's request for an image, which the requester has forwarded to it
     /// (**g**).
     ForwardedRequestIgnored,
     /// No result (**m**) is reported.

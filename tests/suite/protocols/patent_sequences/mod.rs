@@ -80,7 +80,7 @@ fn embodiment_4_the_lan_is_congested() {
 
 /// Claim 5: the questions and answers about disk space and lines, the image data for the peer, and
 /// the forwarded request for the image (**g**) bypass the congested LAN. The peer's confirmations
-/// (**d** and **h**) and all traffic to and from the terminal still use the LAN.
+/// (**d** and **h**) and all traffic to and from the client still use the LAN.
 #[test]
 fn claim_5_everything_goes_over_the_pstn() {
     let expected = "fax57 server14 a pstn | server14 server15 b pstn | server14 server16 b pstn

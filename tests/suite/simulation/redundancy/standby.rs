@@ -105,8 +105,8 @@ fn standby_works_only_while_it_has_taken_over_under_every_policy() {
 fn standby_gets_no_default_client() {
     let text = "[servers.a]\n[servers.b]\n[[traffic]]\nrate = '1 /h'\n";
     let loaded = parse(text, &["b.standby-for=a", "b.switchover-time=0 s"]).unwrap();
-    assert_eq!(loaded.scenario.terminals.len(), 1);
-    assert_eq!(parse(text, &["b.standby-for=[]"]).unwrap().scenario.terminals.len(), 2);
+    assert_eq!(loaded.scenario.clients.len(), 1);
+    assert_eq!(parse(text, &["b.standby-for=[]"]).unwrap().scenario.clients.len(), 2);
 }
 
 #[test]

@@ -43,7 +43,7 @@ fn failure_of_adopted_fax_is_certain_only_after_the_former_owner_confirms() {
             inputs.swap(0, is_late.into());
             let outputs = inputs.map(|input| node.step(input)).concat();
             let reported = [CallResult::TimedOut, CallResult::Unknown]
-                .map(|result| outputs.contains(&Output::notify_result(TERMINAL, JOB, result)));
+                .map(|result| outputs.contains(&Output::notify_result(CLIENT, JOB, result)));
             assert_eq!(reported, [round == 1, round == 0], "{outputs:?}");
         }
     }
