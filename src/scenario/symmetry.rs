@@ -23,7 +23,7 @@ const KINDS: [EntityKind; 8] = [
     EntityKind::Bridge,
     EntityKind::Server,
     EntityKind::Queue,
-    EntityKind::HuntGroup,
+    EntityKind::LoadBalancer,
     EntityKind::Trunk,
     EntityKind::Client,
     EntityKind::Facsimile,
@@ -48,7 +48,7 @@ enum Likeness {
     /// Only names.
     #[default]
     Identical,
-    /// Also the order of the servers in hunt groups that spread calls evenly.
+    /// Also the order of the servers in load balancers that spread calls evenly.
     Lookalike,
     /// Also their order in the policy.
     Approximate,
@@ -126,7 +126,7 @@ impl NetworkGraph {
                 | (EntityKind::Traffic, "from")
                 | (_, "lan" | "numbers") => false,
                 (EntityKind::Traffic, "to") => is_circulation,
-                (EntityKind::HuntGroup, "servers") => {
+                (EntityKind::LoadBalancer, "servers") => {
                     self.likeness == Likeness::Identical || !spreads_calls_evenly(table)
                 }
                 _ => true,
@@ -218,10 +218,10 @@ impl NetworkGraph {
     }
 }
 
-fn spreads_calls_evenly(hunt_group: &Table) -> bool {
-    let routing = hunt_group.get("routing").map(|node| &node.value);
+fn spreads_calls_evenly(load_balancer: &Table) -> bool {
+    let routing = load_balancer.get("routing").map(|node| &node.value);
     matches!(routing, Some(Value::Text(name)) if name != "ordered")
-        && hunt_group.get("weights").is_none()
+        && load_balancer.get("weights").is_none()
 }
 
 /// Returns whether the entities of `kind` differ in ways that their tables do not show.

@@ -94,7 +94,7 @@ impl<'s> Access<'s> {
     #[inline]
     pub(crate) fn cuts_balancer(&self, server: ServerId, number: FaxNumber) -> Option<Part> {
         let FaxNumber::Balancer(index) = number else { return None };
-        let place = &self.scenario.hunt_groups[index as usize].place;
+        let place = &self.scenario.load_balancers[index as usize].place;
         self.if_down(number.owner()).or_else(|| self.failed_hop(server, place))
     }
 

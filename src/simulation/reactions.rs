@@ -19,7 +19,7 @@ use crate::units::{Span, Time};
 pub(crate) struct Reactions {
     /// Pairs of a primary and the standby that has taken over from it.
     pub(super) takeovers: Vec<(ServerId, ServerId)>,
-    /// Pairs of a load balancer's index and a position in its hunt group that gets no calls.
+    /// Pairs of a load balancer's index and a position in its load balancer that gets no calls.
     pub(super) out_of_rotation: Vec<(usize, usize)>,
     /// The failed LANs and bridges around which the routes lead.
     pub(super) avoided: Vec<Part>,
@@ -99,7 +99,7 @@ pub(crate) struct ReactionReplay<'s> {
     scenario: &'s Scenario,
     detection: Detection<'s>,
     standbys: Vec<StandbyState>,
-    /// For each load balancer, the check of each position in its hunt group.
+    /// For each load balancer, the check of each position in its load balancer.
     checks: Vec<Vec<HealthCheck>>,
 }
 

@@ -111,7 +111,7 @@ fn boxes_are_wired_as_the_scenario_says() {
                 "seed {seed}"
             );
             let numbers = scenario
-                .hunt_groups
+                .load_balancers
                 .iter()
                 .filter(|it| it.servers.iter().any(|it| it.id().index() == index));
             let numbers = numbers.map(|it| &*it.name).collect();

@@ -125,7 +125,7 @@ impl Wiring {
             servers,
             trunks,
             balancers,
-            clients: balancers + scenario.hunt_groups.len(),
+            clients: balancers + scenario.load_balancers.len(),
         };
         wiring.add_numbers_of_trunks(scenario, offsets);
         wiring.add_clients_and_balancers(scenario, offsets);
@@ -227,7 +227,7 @@ impl Wiring {
     fn add_clients_and_balancers(&mut self, scenario: &Scenario, offsets: Offsets) {
         let server = |id: ServerId| offsets.servers + id.index();
 
-        for group in &scenario.hunt_groups {
+        for group in &scenario.load_balancers {
             let element = self.add(Kind::Balancer, &group.name, None);
             let place = scenario.place_of(&group.name);
             self.link(element, Relation::StandsOn, place.iter().map(|lan| lan.index()));
@@ -269,8 +269,8 @@ impl Wiring {
 
     /// On a site with hunt groups, a server that is in none and has no number is probably forgotten.
     fn flag_servers_without_callers(&mut self, scenario: &Scenario, offsets: Offsets) {
-        let mut is_called = vec![scenario.hunt_groups.is_empty(); scenario.servers.len()];
-        let in_groups = scenario.hunt_groups.iter().flat_map(|it| &it.servers).map(Name::id);
+        let mut is_called = vec![scenario.load_balancers.is_empty(); scenario.servers.len()];
+        let in_groups = scenario.load_balancers.iter().flat_map(|it| &it.servers).map(Name::id);
         let numbers = scenario
             .clients
             .iter()

@@ -7,7 +7,7 @@
 use crate::ids::{ServerId, ClientId};
 use crate::ordering::CompactSet;
 use crate::scenario::FaxNumber;
-use crate::scenario::sections::phone_numbers::{HuntGroupSpec, PhoneNumber};
+use crate::scenario::sections::phone_numbers::{LoadBalancerSpec, PhoneNumber};
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::traffic::{Arrivals, Direction, Route, Service, Traffic};
 use crate::scenario::sections::trunks::TrunkSpec;
@@ -32,7 +32,7 @@ pub(in crate::scenario) struct UnusablePart {
 /// Returns the unusable parts of a valid `scenario`. One without traffic describes only a network,
 /// and has none.
 pub(in crate::scenario) fn find(scenario: &Scenario, reader: &ScenarioReader) -> Vec<UnusablePart> {
-    let has_candidates = !scenario.hunt_groups.is_empty()
+    let has_candidates = !scenario.load_balancers.is_empty()
         || !scenario.trunks.is_empty()
         || scenario.has_standby()
         || scenario.incoming_only_lines() > 0;
@@ -49,10 +49,10 @@ pub(in crate::scenario) fn find(scenario: &Scenario, reader: &ScenarioReader) ->
         }
     };
     let tables = |kind| named_tables(reader.root, kind);
-    for (index, entry) in tables(EntityKind::HuntGroup).enumerate() {
-        let group = &scenario.hunt_groups[index];
+    for (index, entry) in tables(EntityKind::LoadBalancer).enumerate() {
+        let group = &scenario.load_balancers[index];
         let unwired = usage.number_problem(FaxNumber::Balancer(index as u32));
-        add("load balancer", entry, unwired.or(usage.hunt_group_problem(&group.name, group)));
+        add("load balancer", entry, unwired.or(usage.load_balancer_problem(&group.name, group)));
     }
     for (trunk, entry) in scenario.trunks.iter().zip(tables(EntityKind::Trunk)) {
         add("trunk", entry, usage.trunk_problem(trunk));
@@ -248,7 +248,7 @@ impl<'s> Usage<'s> {
         }
     }
 
-    fn hunt_group_problem(&self, name: &str, group: &HuntGroupSpec) -> Option<String> {
+    fn load_balancer_problem(&self, name: &str, group: &LoadBalancerSpec) -> Option<String> {
         if !self.listed_numbers.contains(name) {
             return Some(format!(
                 "it is no client's number; give the clients that it serves `number = \"{name}\"`"

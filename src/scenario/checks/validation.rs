@@ -221,7 +221,7 @@ fn check_connectivity(
     let mut place_routes = Vec::new();
     let trunks = scenario.trunks.iter().map(|trunk| ("trunks", &trunk.name));
     for (section, name) in
-        trunks.chain(scenario.hunt_groups.iter().map(|group| ("hunt-groups", &group.name)))
+        trunks.chain(scenario.load_balancers.iter().map(|group| ("hunt-groups", &group.name)))
     {
         place_routes
             .extend(scenario.place_of(name).iter().map(|&lan| (section, name, lan, first_server)));

@@ -25,10 +25,10 @@ impl HasContent for SiteWithoutProtocol<'_> {
         #[rustfmt::skip]
         let Scenario {
             rules, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
-            failover, setup_time, lans, bridges, servers, queues, hunt_groups, trunks, clients,
+            failover, setup_time, lans, bridges, servers, queues, load_balancers, trunks, clients,
             facsimiles, documents, traffic, faults, drains, disturbances,
             reactions, failure_domains, excerpt, withheld_source,
-            // These follow from the servers and the hunt groups.
+            // These follow from the servers and the load balancers.
             standbys: _, balancing_groups: _,
             // The seed is a part of the run. The policy and the documents hold what they use.
             seed: _, settings: _, policies: _, pages: _,
@@ -40,7 +40,7 @@ impl HasContent for SiteWithoutProtocol<'_> {
         #[rustfmt::skip]
         let values: &[&dyn HasContent] = &[
             rules, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
-            failover, setup_time, lans, bridges, servers, queues, hunt_groups, trunks,
+            failover, setup_time, lans, bridges, servers, queues, load_balancers, trunks,
             clients, facsimiles, documents, traffic, &replays, faults, drains, disturbances, reactions,
             failure_domains, excerpt, withheld_source,
         ];

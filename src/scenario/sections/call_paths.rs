@@ -59,7 +59,7 @@ impl LineUse {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum FaxNumber {
     Server(ServerId),
-    /// An index in the hunt groups.
+    /// An index in the load balancers.
     Balancer(u32),
 }
 
@@ -78,7 +78,7 @@ impl FaxNumber {
         match self {
             Self::Server(server) => vec![server],
             Self::Balancer(index) => {
-                scenario.hunt_groups[index as usize].servers.iter().map(Name::id).collect()
+                scenario.load_balancers[index as usize].servers.iter().map(Name::id).collect()
             }
         }
     }
@@ -129,7 +129,7 @@ impl Scenario {
     /// Returns the name and the LANs of each trunk and load balancer.
     pub(in crate::scenario) fn places(&self) -> impl Iterator<Item = (&String, &Vec<LanId>)> {
         let of_trunks = self.trunks.iter().map(|trunk| (&trunk.name, &trunk.place));
-        of_trunks.chain(self.hunt_groups.iter().map(|group| (&group.name, &group.place)))
+        of_trunks.chain(self.load_balancers.iter().map(|group| (&group.name, &group.place)))
     }
 
     pub(crate) fn has_places(&self) -> bool {

@@ -91,7 +91,7 @@ impl Part {
     /// of that server.
     pub fn owner(self, scenario: &Scenario) -> &str {
         match self {
-            Self::Balancer(index) => &scenario.hunt_groups[index as usize].name,
+            Self::Balancer(index) => &scenario.load_balancers[index as usize].name,
             Self::Client(id) => &scenario.clients[id.index()].name,
             Self::Lan(id) => &scenario.lans[id.index()].name,
             Self::Bridge(id) => &scenario.bridges[id.index()].name,
@@ -243,7 +243,7 @@ const WHOLE_PARTS: [EntityKind; 8] = [
     EntityKind::Bridge,
     EntityKind::Queue,
     EntityKind::Trunk,
-    EntityKind::HuntGroup,
+    EntityKind::LoadBalancer,
     EntityKind::Client,
     EntityKind::Facsimile,
 ];
@@ -257,7 +257,7 @@ fn resolve_part(text: &str, reader: &ScenarioReader) -> Result<Part, String> {
             EntityKind::Bridge => Part::Bridge(index.into()),
             EntityKind::Trunk => Part::Trunk(index.into()),
             EntityKind::Facsimile => Part::Facsimile(index.into()),
-            EntityKind::HuntGroup => Part::Balancer(index as u32),
+            EntityKind::LoadBalancer => Part::Balancer(index as u32),
             EntityKind::Client => Part::Client(index.into()),
             EntityKind::Queue => Part::Server(reader.queue_id()),
             _ => Part::Server(index.into()),

@@ -98,9 +98,9 @@ impl Scenario {
     /// Returns the indices of the hunt groups that do more than take the first free line.
     pub(in crate::scenario) fn find_balancing_groups(&self) -> Vec<usize> {
         let checks_service = self.reactions.health_check == CheckDepth::Service;
-        let indices = 0..self.hunt_groups.len();
+        let indices = 0..self.load_balancers.len();
         indices
-            .filter(|&index| checks_service || !self.hunt_groups[index].balancer.is_plain())
+            .filter(|&index| checks_service || !self.load_balancers[index].balancer.is_plain())
             .collect()
     }
 
@@ -117,7 +117,7 @@ impl Scenario {
 
     /// Returns one of the [`Self::load_balancers`].
     pub(crate) fn load_balancer_at(&self, index: usize) -> (&String, &LoadBalancer) {
-        let group = &self.hunt_groups[self.balancing_groups[index]];
+        let group = &self.load_balancers[self.balancing_groups[index]];
         (&group.name, &group.balancer)
     }
 
@@ -165,7 +165,7 @@ fn check_weights(
 /// Returns a warning for each load balancer with weights that its routing does not use.
 pub(in crate::scenario) fn weight_warnings(reader: &ScenarioReader) -> Vec<ScenarioError> {
     let mut warnings = Vec::new();
-    for (name, table) in named_tables(reader.root, EntityKind::HuntGroup) {
+    for (name, table) in named_tables(reader.root, EntityKind::LoadBalancer) {
         let routing = table.get("routing").map(|node| &node.value);
         let is_weighted =
             matches!(routing, Some(Value::Text(text)) if text.starts_with("weighted"));

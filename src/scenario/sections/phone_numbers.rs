@@ -18,7 +18,7 @@ use crate::scenario::syntax::tree::{Node, Table, Value};
 section! {
     /// A PSTN number that several servers answer. By default a call goes to the first available
     /// server: one that is up and not drained, with a working fax modem and an idle line.
-    pub(crate) struct HuntGroupSpec => Self, check_hunt_group {
+    pub(crate) struct LoadBalancerSpec => Self, check_load_balancer {
         /// The servers of the load balancer or hunt group, in the order in which they are tried.
         servers: Vec<Name<ServerId>> = list(name::<ServerId>()).at_least(1), required;
         /// The LANs on which it stands. Empty if it always reaches every server.
@@ -92,9 +92,9 @@ impl ValueParser for PhoneNumberParser {
             FaxNumber::Balancer(index) => index as usize,
         };
         // The `Scenario` does not exist yet, so read the load balancer from its TOML table.
-        let group = named_tables(reader.root, EntityKind::HuntGroup).nth(index);
+        let group = named_tables(reader.root, EntityKind::LoadBalancer).nth(index);
         let (_, group) = group.expect("load balancers are read before their names are used");
-        let servers = HuntGroupSpec::read(group, reader)?.servers;
+        let servers = LoadBalancerSpec::read(group, reader)?.servers;
         Ok(PhoneNumber { servers: servers.iter().map(Name::id).collect(), owner })
     }
 }
@@ -117,7 +117,7 @@ impl ValueParser for FaxNumberParser {
         let Value::Text(text) = &node.value else {
             return Err(reader.type_error(node, &self.expected()));
         };
-        match reader.names.resolve(text, &[EntityKind::Server, EntityKind::HuntGroup]) {
+        match reader.names.resolve(text, &[EntityKind::Server, EntityKind::LoadBalancer]) {
             Ok((EntityKind::Server, index)) => Ok(FaxNumber::Server(index.into())),
             Ok((_, index)) => Ok(FaxNumber::Balancer(index as u32)),
             Err(message) => Err(reader.error_at(&node.location, message)),
@@ -125,11 +125,11 @@ impl ValueParser for FaxNumberParser {
     }
 }
 
-fn check_hunt_group(
-    mut group: HuntGroupSpec,
+fn check_load_balancer(
+    mut group: LoadBalancerSpec,
     table: &Table,
     reader: &ScenarioReader,
-) -> Result<HuntGroupSpec, ScenarioError> {
+) -> Result<LoadBalancerSpec, ScenarioError> {
     reject_duplicates(&group.servers, "servers", table, reader)?;
     group.balancer.servers = group.servers.iter().map(Name::id).collect();
     Ok(group)

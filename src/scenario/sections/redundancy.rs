@@ -84,7 +84,7 @@ impl Scenario {
         let FailoverKeys { failover_time, reroute_time, .. } = &mut self.reactions;
         let trunks = self.trunks.iter_mut();
         let checks = self
-            .hunt_groups
+            .load_balancers
             .iter_mut()
             .map(|group| &mut group.spec.balancer.health_check_delay)
             .chain(trunks.filter_map(|trunk| trunk.spec.routing.health_check_delay.as_mut()))

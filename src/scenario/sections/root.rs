@@ -9,7 +9,7 @@ use super::era::{EQUIPMENT_KEY, Era};
 use super::expect::{Expectation, FullTestOverrides};
 use super::failure_domains::FailureDomain;
 use super::faults::{Fault, FaultKeys};
-use super::phone_numbers::HuntGroupSpec;
+use super::phone_numbers::LoadBalancerSpec;
 use super::policy_names::PolicyNameParser;
 use super::queues::QueueSpec;
 use super::redundancy::{ASSUME_REDUNDANT_KEY, AssumedParts, FailoverKeys};
@@ -105,8 +105,8 @@ section! {
         /// The queue of the policy `shared-queue`, by name; other policies have none. Default: one
         /// called `queue`.
         pub(crate) queues: Vec<Named<QueueSpec>> = named_tables::<QueueSpec>(), default "{}";
-        /// Hunt groups, by name: PSTN numbers that several servers answer.
-        pub(crate) hunt_groups: Vec<Named<HuntGroupSpec>> = named_tables::<HuntGroupSpec>(), default "{}";
+        /// Load balancers, by name: PSTN numbers that several servers answer.
+        pub(crate) load_balancers: Vec<Named<LoadBalancerSpec>> = named_tables::<LoadBalancerSpec>(), default "{}";
         /// Trunks, by name: PSTN channels that several servers share.
         pub(crate) trunks: Vec<Named<TrunkSpec>> = named_tables::<TrunkSpec>(), default "{}";
         /// Clients, by name. If there are none and traffic omits `from` or `to`, each server gets
@@ -154,7 +154,7 @@ section! {
     } with {
         /// The servers that are standbys.
         pub(crate) standbys: Vec<ServerId>,
-        /// The indices of the hunt groups that do more than take the first free line.
+        /// The indices of the load balancers that do more than take the first free line.
         pub(crate) balancing_groups: Vec<usize>,
         /// The windows with traffic if capacity planning has made this an excerpt, or else none.
         pub(crate) excerpt: Vec<Window>,

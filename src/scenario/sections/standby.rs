@@ -139,7 +139,7 @@ fn problem(scenario: &Scenario, server: ServerId, role: &Standby) -> Option<Stri
 /// Describes an entity that sends work to `server` by name.
 fn user_of(scenario: &Scenario, server: ServerId) -> Option<String> {
     let is_server = |name: &Name<ServerId>| name.id() == server;
-    if let Some(group) = scenario.hunt_groups.iter().find(|it| it.servers.iter().any(is_server)) {
+    if let Some(group) = scenario.load_balancers.iter().find(|it| it.servers.iter().any(is_server)) {
         return Some(format!("the load balancer `{}` lists it", group.name));
     }
     let mut clients = scenario.clients.iter();

@@ -26,7 +26,7 @@ const LIST_KEYS: [(EntityKind, &[&str]); 7] = [
     (EntityKind::Bridge, &["joins"]),
     (EntityKind::Server, &["peers", "standby-for"]),
     (EntityKind::FailureDomain, &["parts"]),
-    (EntityKind::HuntGroup, &["servers", "lan"]),
+    (EntityKind::LoadBalancer, &["servers", "lan"]),
     (EntityKind::Trunk, &["servers", "lan", "numbers"]),
     (EntityKind::Traffic, &["from", "to", "terminals", "facsimiles", "other-numbers"]),
     (EntityKind::Disturbance, &["from", "to"]),

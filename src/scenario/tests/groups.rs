@@ -109,8 +109,8 @@ fn group_reference_expands_according_to_its_key() {
     assert_eq!(servers_by_client, expected, "references to a smaller group wrap around");
     // The phone number of `pc5` is that of its branch server, `s2`.
     assert_eq!(scenario.clients[4].number.servers, [ServerId(2)]);
-    let hunt_group: Vec<_> = scenario.hunt_groups[0].servers.iter().map(Name::id).collect();
-    assert_eq!(hunt_group, [1, 2, 3, 0].map(ServerId));
+    let load_balancer: Vec<_> = scenario.load_balancers[0].servers.iter().map(Name::id).collect();
+    assert_eq!(load_balancer, [1, 2, 3, 0].map(ServerId));
     assert_eq!(scenario.bridges[0].joins.len(), 4);
     let Arrivals::Poisson { mix, .. } = &scenario.traffic[0].arrivals else {
         panic!("expected Poisson arrivals")

@@ -132,7 +132,7 @@ fn full_scenario_is_parsed() {
     let queue_node = scenario.queue_id();
     assert_eq!(scenario.server_name(queue_node), "store");
     assert_eq!(scenario.sites().len(), 2, "the policy has no queue");
-    assert_eq!(scenario.hunt_groups[0].name, "ward");
+    assert_eq!(scenario.load_balancers[0].name, "ward");
     assert_eq!(client.read_after, Distribution::Lognormal { mean: 300.0, cv: 0.5 });
     assert_eq!(scenario.facsimiles[0].coding, Coding::Mmr);
     assert!(!scenario.facsimiles[0].in_directory);

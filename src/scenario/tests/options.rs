@@ -39,7 +39,7 @@ fn set_overrides_top_level_keys_and_named_entities() {
     assert_eq!(settings.builtin.seed.answer_time, Span::from_secs(7));
     assert_eq!(scenario_with("start=Mon 07:00").start.to_string(), "Mon 07:00");
     // `morning` and `once` are traffic sources, `slow` is a fault, `holiday` is a drain and `ward`
-    // is a hunt group. In paths, positions count from 1.
+    // is a load balancer. In paths, positions count from 1.
     assert_eq!(scenario_with("morning.redials=7").traffic[0].redials, 7);
     assert_eq!(scenario_with("traffic.morning.redials=7").traffic[0].redials, 7);
     assert_eq!(scenario_with("traffic.2.redials=7").traffic[1].redials, 7);
@@ -48,7 +48,7 @@ fn set_overrides_top_level_keys_and_named_entities() {
     assert!(scenario_with("slow.active=true").faults[8].active);
     assert!(scenario_with("holiday.active=true").drains[1].active);
     assert_eq!(scenario_with("drain1.for=5 min").drains[0].r#for, Span::from_secs(300));
-    assert_eq!(scenario_with("ward.servers=[\"server15\"]").hunt_groups[0].servers.len(), 1);
+    assert_eq!(scenario_with("ward.servers=[\"server15\"]").load_balancers[0].servers.len(), 1);
     assert_eq!(scenario_with("pc52.server=server15").clients[0].servers, [ServerId(1)]);
     let bridges = scenario_with("bridge13.joins=['lan12', \"lan11\"]").bridges;
     assert_eq!(bridges[0].joins[0].id(), LanId(0));

@@ -3,7 +3,7 @@
 //! full capacity.
 
 use super::calls::{Call, CallKind, CallStage, RemoteEnd};
-use super::load_balancing::HuntRoute;
+use super::load_balancing::BalancerRoute;
 use crate::ids::{JobId, Part, ServerId};
 use crate::protocol::{CallEnd, HandoverPurpose};
 use crate::record::causes::{Cause, FailureReason};
@@ -40,12 +40,12 @@ impl Core<'_, '_> {
     }
 
     /// Records the failed part, if any, that made a call overflow to `answering` from an earlier
-    /// server in the hunt group.
+    /// server in the load balancer.
     pub(super) fn record_overflow_cause(
         &mut self,
         id: JobId,
         answering: ServerId,
-        route: &HuntRoute,
+        route: &BalancerRoute,
     ) {
         if self.outages.down().is_empty() {
             return;
@@ -158,7 +158,7 @@ impl Core<'_, '_> {
     }
 
     /// Records an incoming call that no server answered.
-    pub(super) fn record_unanswered_call(&mut self, id: JobId, route: &HuntRoute) {
+    pub(super) fn record_unanswered_call(&mut self, id: JobId, route: &BalancerRoute) {
         let first_server = route.reported_server();
         let outcome = self.unanswered_dial_outcome(id, route);
         self.emit_dial(id, first_server, outcome);
@@ -188,12 +188,12 @@ impl Core<'_, '_> {
 
     /// Returns the reason that no server answered the call for job `id`, and the failed part behind
     /// it, if any.
-    fn obstacle_to_answer(&self, id: JobId, route: &HuntRoute) -> (Obstacle, Option<Part>) {
+    fn obstacle_to_answer(&self, id: JobId, route: &BalancerRoute) -> (Obstacle, Option<Part>) {
         if let Some(part) = route.lost_at {
             return (Obstacle::Outage(part), Some(part));
         }
-        let (hunt_group, access) = (route.last_resorts(), self.detection.access());
-        let failed = hunt_group.iter().find_map(|&server| self.failure_to_answer(server, route));
+        let (load_balancer, access) = (route.last_resorts(), self.detection.access());
+        let failed = load_balancer.iter().find_map(|&server| self.failure_to_answer(server, route));
         // A member that is out of rotation leaves its calls to the others, even after its repair.
         let failed = failed.or_else(|| {
             let is_missing = |&server: &ServerId| {
@@ -205,11 +205,11 @@ impl Core<'_, '_> {
                 access.cuts_balancer(server, route.number).or(access.failed_service_check(server));
             Some(crash.or(check).unwrap_or(Part::Server(server)))
         });
-        // The servers outside the hunt group that the call could go to: all of them under a central
+        // The servers outside the load balancer that the call could go to: all of them under a central
         // dispatcher, and otherwise the failover peers if the whole group is down.
         let (alternatives, tries_alternatives) = if let Some(dispatcher) = self.servers.dispatcher()
         {
-            (dispatcher.overflow_servers(&self.servers, hunt_group), true)
+            (dispatcher.overflow_servers(&self.servers, load_balancer), true)
         } else {
             (self.peers_for_call(id, route), self.context.scenario.failover)
         };
@@ -218,7 +218,7 @@ impl Core<'_, '_> {
         };
         let tried = if tries_alternatives { &alternatives[..] } else { &[] };
         // The servers that the call tried and that were able to answer calls.
-        let working = hunt_group.iter().chain(tried).filter(is_working);
+        let working = load_balancer.iter().chain(tried).filter(is_working);
         let Some(&server) = working.clone().next() else {
             let obstacle = match failed {
                 Some(part) if !alternatives.iter().any(|it| is_working(&it)) => {
@@ -252,7 +252,7 @@ impl Core<'_, '_> {
     }
 
     /// Returns the failed part, if any, that prevents `server` from answering any call on `route`.
-    fn failure_to_answer(&self, server: ServerId, route: &HuntRoute) -> Option<Part> {
+    fn failure_to_answer(&self, server: ServerId, route: &BalancerRoute) -> Option<Part> {
         self.outages
             .part_if_down(Part::Server(server))
             .or_else(|| self.failure_to_call(server))

@@ -3,7 +3,7 @@
 //! server that answers.
 
 use super::calls::RemoteEnd;
-use super::load_balancing::HuntRoute;
+use super::load_balancing::BalancerRoute;
 use crate::ids::{JobId, ServerId};
 use crate::simulation::Core;
 use crate::simulation::observer::{DialOutcome, TraceEvent};
@@ -30,7 +30,7 @@ impl Core<'_, '_> {
     /// Returns the outcome of an incoming call that no server answered. Among the servers that the
     /// call tried, this is the outcome that came closest to an answer, which is the greatest in the
     /// order of `DialOutcome`.
-    pub(super) fn unanswered_dial_outcome(&self, id: JobId, route: &HuntRoute) -> DialOutcome {
+    pub(super) fn unanswered_dial_outcome(&self, id: JobId, route: &BalancerRoute) -> DialOutcome {
         if route.lost_at.is_some() {
             return DialOutcome::Nobody;
         }

@@ -1,6 +1,6 @@
 //! Selects the server that answers a call from a facsimile (a remote fax machine).
 
-use super::load_balancing::HuntRoute;
+use super::load_balancing::BalancerRoute;
 use super::trunks::{ChannelUse, TrunkRoute};
 use crate::ids::{JobId, Part, ServerId};
 use crate::simulation::Core;
@@ -11,7 +11,7 @@ struct LineSearch {
     call_id: u32,
     /// The last server that had a line but no trunk channel.
     server_without_channel: Option<ServerId>,
-    /// See [`HuntRoute::lost_at`].
+    /// See [`BalancerRoute::lost_at`].
     lost_at: Option<Part>,
 }
 
@@ -25,7 +25,7 @@ impl Core<'_, '_> {
         &mut self,
         id: JobId,
         call_id: u32,
-        route: &mut HuntRoute,
+        route: &mut BalancerRoute,
     ) -> Option<(ServerId, u32)> {
         let mut search =
             LineSearch { job: id, call_id, server_without_channel: None, lost_at: route.lost_at };
@@ -43,7 +43,7 @@ impl Core<'_, '_> {
 
     fn hunt_for_line(
         &mut self,
-        route: &HuntRoute,
+        route: &BalancerRoute,
         search: &mut LineSearch,
     ) -> Option<(ServerId, u32)> {
         let mut found = route
@@ -70,8 +70,8 @@ impl Core<'_, '_> {
     }
 
     /// Returns the peers to which the call of job `id` can fail over. There are none unless the
-    /// whole hunt group is known to be out of service.
-    pub(super) fn peers_for_call(&self, id: JobId, route: &HuntRoute) -> Vec<ServerId> {
+    /// whole load balancer is known to be out of service.
+    pub(super) fn peers_for_call(&self, id: JobId, route: &BalancerRoute) -> Vec<ServerId> {
         let (in_rotation, access) = (route.in_rotation(), self.detection.access());
         if route.dead_end().is_some()
             || in_rotation.iter().any(|&server| {
@@ -101,7 +101,7 @@ impl Core<'_, '_> {
     fn try_seize_incoming_line(
         &mut self,
         server: ServerId,
-        route: &HuntRoute,
+        route: &BalancerRoute,
         search: &mut LineSearch,
     ) -> Option<(ServerId, u32)> {
         let access = self.detection.access();

@@ -18,7 +18,7 @@ use crate::simulation::health_check::HealthCheck;
 use crate::units::Time;
 
 /// The servers that one inbound call is offered to.
-pub(crate) struct HuntRoute<'s> {
+pub(crate) struct BalancerRoute<'s> {
     pub(super) number: FaxNumber,
     /// The failed load balancer or silent trunk at which the call ends.
     pub(super) lost_at: Option<Part>,
@@ -41,7 +41,7 @@ struct Detour {
     bypassed: Option<ServerId>,
 }
 
-impl HuntRoute<'_> {
+impl BalancerRoute<'_> {
     /// Returns whether the call can be offered to `server`.
     #[inline]
     pub(super) fn leads_to(&self, server: ServerId, access: &Access<'_>) -> bool {
@@ -156,7 +156,7 @@ impl BalancerState {
 
 impl<'s> Core<'s, '_> {
     /// Routes the latest dial of the incoming job `id`. Each redial is routed afresh.
-    pub(super) fn route_incoming_call(&mut self, id: JobId) -> HuntRoute<'s> {
+    pub(super) fn route_incoming_call(&mut self, id: JobId) -> BalancerRoute<'s> {
         let job = self.faxes.get(id);
         let group =
             &self.context.scenario.dialled_number(job.flow, job.client, job.dials).servers[..];
@@ -168,7 +168,7 @@ impl<'s> Core<'s, '_> {
             FaxNumber::Balancer(_) => self.outages.part_if_down(number.owner()),
             FaxNumber::Server(_) => None,
         };
-        HuntRoute {
+        BalancerRoute {
             number,
             lost_at,
             group,

@@ -8,7 +8,7 @@
 //! behaviour adds `turnaround` of its lines, `batches`, `number_holds`, changes to its
 //! `dial_order`, and rules for `retries`, including those to `wrong_numbers`.
 //! `line_assignment` gives idle lines and channels to waiting faxes, within their `trunk_pools`.
-//! `load_balancing` orders the servers of a hunt group for each call to one of the `numbers`.
+//! `load_balancing` orders the servers of a load balancer for each call to one of the `numbers`.
 //! `path_changes` follows the failures of trunks and load balancers, and of the ways to them.
 //! `logged_calls` repeats the failed and shared calls of a replayed log.
 

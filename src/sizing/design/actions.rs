@@ -99,7 +99,7 @@ pub(super) fn free_actions(scenario: &Scenario) -> Vec<Action> {
     }
     for (name, _) in scenario.load_balancers() {
         actions.push(Action::Overflow(name.clone()));
-        actions.push(Action::Delay(Delay::HealthCheck { hunt_group: name.clone() }, shortest));
+        actions.push(Action::Delay(Delay::HealthCheck { load_balancer: name.clone() }, shortest));
     }
     actions.extend(
         lower_priorities(scenario)
@@ -255,7 +255,7 @@ impl Action {
                     .any(|(group, balancer)| group == name && !balancer.overflow) =>
             {
                 (
-                    ChangeKind::Overflow { hunt_group: name.clone() },
+                    ChangeKind::Overflow { load_balancer: name.clone() },
                     vec![format!("hunt-groups.{name}.overflow=true")],
                 )
             }
@@ -295,9 +295,9 @@ fn shorten(scenario: &Scenario, delay: &Delay, to: Span) -> Option<Edit> {
             format!("servers.{standby}.switchover-time"),
             scenario.standby(server_id(scenario, standby)?)?.switchover_time,
         ),
-        Delay::HealthCheck { hunt_group } => {
-            let (_, balancer) = scenario.load_balancers().find(|(name, _)| *name == hunt_group)?;
-            (format!("hunt-groups.{hunt_group}.health-check-delay"), balancer.health_check_delay)
+        Delay::HealthCheck { load_balancer } => {
+            let (_, balancer) = scenario.load_balancers().find(|(name, _)| *name == load_balancer)?;
+            (format!("hunt-groups.{load_balancer}.health-check-delay"), balancer.health_check_delay)
         }
         Delay::TrunkCheck { trunk } => {
             let index = scenario.trunks.iter().position(|other| other.name == *trunk)?;
@@ -349,20 +349,20 @@ fn enlarge_disks(site: &LoadedScenario, from: Bytes) -> Option<Edit> {
 fn activate_standby(site: &LoadedScenario, server: &str) -> Option<Edit> {
     let role = site.scenario.standby(server_id(&site.scenario, server)?)?;
     let mut set = vec![format!("servers.{server}.standby-for=[]")];
-    let hunt_groups = join_hunt_groups(site, server, &role.primaries, &mut set);
-    Some(Edit { kind: ChangeKind::ActiveStandby { server: server.to_owned(), hunt_groups }, set })
+    let load_balancers = join_load_balancers(site, server, &role.primaries, &mut set);
+    Some(Edit { kind: ChangeKind::ActiveStandby { server: server.to_owned(), load_balancers }, set })
 }
 
-/// Adds the options with which `server` joins the hunt groups of `others`, and returns their names.
-pub(super) fn join_hunt_groups(
+/// Adds the options with which `server` joins the load balancers of `others`, and returns their names.
+pub(super) fn join_load_balancers(
     site: &LoadedScenario,
     server: &str,
     others: &[ServerId],
     set: &mut Vec<String>,
 ) -> Vec<String> {
     let mut names = Vec::new();
-    for group in &site.scenario.hunt_groups {
-        let options = extend_hunt_group(site, &group.name, &[server.to_owned()]);
+    for group in &site.scenario.load_balancers {
+        let options = extend_load_balancer(site, &group.name, &[server.to_owned()]);
         if group.servers.iter().any(|member| others.contains(&member.id()))
             && options.iter().all(|option| site.permits(option))
         {
@@ -374,7 +374,7 @@ pub(super) fn join_hunt_groups(
 }
 
 /// New members get the lowest of any weights.
-fn extend_hunt_group(site: &LoadedScenario, group: &str, servers: &[String]) -> Vec<String> {
+fn extend_load_balancer(site: &LoadedScenario, group: &str, servers: &[String]) -> Vec<String> {
     let mut set = vec![site.append_option(&format!("hunt-groups.{group}.servers"), servers)];
     let balancer = site.scenario.load_balancers().find(|(name, _)| *name == group);
     if let Some(mut weights) = balancer.and_then(|(_, balancer)| balancer.weights.clone()) {
@@ -385,9 +385,9 @@ fn extend_hunt_group(site: &LoadedScenario, group: &str, servers: &[String]) -> 
     set
 }
 
-/// Lets every server answer every number. Existing hunt groups stay in use, with their delays.
+/// Lets every server answer every number. Existing load balancers stay in use, with their delays.
 fn share_number(site: &LoadedScenario) -> Option<Edit> {
-    let (scenario, mut set, mut hunt_groups) = (&site.scenario, Vec::new(), Vec::new());
+    let (scenario, mut set, mut load_balancers) = (&site.scenario, Vec::new(), Vec::new());
     let servers: Vec<_> = active_servers(scenario)
         .iter()
         .map(|&server| scenario.server_name(server).to_owned())
@@ -397,7 +397,7 @@ fn share_number(site: &LoadedScenario) -> Option<Edit> {
         return None;
     }
     let mut direct: Vec<_> = scenario.clients.iter().collect();
-    for group in &scenario.hunt_groups {
+    for group in &scenario.load_balancers {
         let members: Vec<_> = group.servers.iter().map(Name::id).collect();
         direct.retain(|client| client.number.servers != members);
         let mut missing = servers.clone();
@@ -406,16 +406,16 @@ fn share_number(site: &LoadedScenario) -> Option<Edit> {
         let options = if missing.is_empty() {
             Vec::new()
         } else {
-            extend_hunt_group(site, &group.name, &missing)
+            extend_load_balancer(site, &group.name, &missing)
         };
         if options.iter().all(|option| site.permits(option)) {
             set.extend(options);
-            hunt_groups.push(group.name.clone());
+            load_balancers.push(group.name.clone());
         }
     }
     let mut clients: Vec<_> = direct.iter().map(|client| client.name.clone()).collect();
     clients.retain(|client| site.permits(&format!("terminals.{client}.number")));
-    let is_new = hunt_groups.is_empty() && !clients.is_empty();
+    let is_new = load_balancers.is_empty() && !clients.is_empty();
     if is_new && scenario.has_listed_numbers() {
         // No trunk would deliver it.
         return None;
@@ -423,13 +423,13 @@ fn share_number(site: &LoadedScenario) -> Option<Edit> {
     if is_new {
         let name = site.unused_name("shared-number");
         set.push(format!("hunt-groups.{name}={{servers={}}}", name_list(&servers)));
-        hunt_groups.push(name);
+        load_balancers.push(name);
     }
     for table in site.tables_for("terminals", &clients) {
-        set.push(format!("terminals.{table}.number='{}'", hunt_groups[0]));
+        set.push(format!("terminals.{table}.number='{}'", load_balancers[0]));
     }
     (!set.is_empty()).then_some(Edit {
-        kind: ChangeKind::SharedNumber { hunt_groups, is_new, servers, clients },
+        kind: ChangeKind::SharedNumber { load_balancers, is_new, servers, clients },
         set,
     })
 }

@@ -2,7 +2,7 @@
 //! the unchanged site. A place is a set of locations: failure domains that are more than a carrier or an SBC.
 
 use super::actions::{
-    Action, Edit, FAST_SWITCHOVER, active_servers, join_hunt_groups, larger_disks, name_list,
+    Action, Edit, FAST_SWITCHOVER, active_servers, join_load_balancers, larger_disks, name_list,
     server_id,
 };
 use super::candidate::{next_size, size_path, sized_parts};
@@ -130,7 +130,7 @@ fn lans_by_use(scenario: &Scenario) -> Vec<LanId> {
 /// Returns the ways of pairing the `failed` load balancers.
 fn balancer_pairs(scenario: &Scenario, failed: &[Part]) -> Vec<Action> {
     let mut pairs = Vec::new();
-    for balancer in (0..scenario.hunt_groups.len() as u32)
+    for balancer in (0..scenario.load_balancers.len() as u32)
         .map(Part::Balancer)
         .filter(|part| failed.contains(part))
     {
@@ -156,7 +156,7 @@ pub(super) fn pair_balancer(
     name: &str,
     lan: Option<&String>,
 ) -> Option<Edit> {
-    let index = site.scenario.hunt_groups.iter().position(|group| group.name == name)?;
+    let index = site.scenario.load_balancers.iter().position(|group| group.name == name)?;
     let domains = domains_of(&site.scenario, Part::Balancer(index as u32));
     let mut set = Vec::from_iter(
         lan.map(|lan| site.append_option(&format!("hunt-groups.{name}.lan"), &[lan])),
@@ -204,7 +204,7 @@ fn unwired(scenario: &Scenario, item: Item, model: Part, domains: Vec<String>) -
         independent_of,
         lans: Vec::new(),
         connections: Vec::new(),
-        hunt_groups: Vec::new(),
+        load_balancers: Vec::new(),
         numbers: Vec::new(),
         standby_for: None,
         has_clients: false,
@@ -422,7 +422,7 @@ fn add_server(site: &LoadedScenario, part: &mut NewPart) -> Option<Vec<String>> 
         set.push(format!("servers.{name}.standby-for={}", name_list(primaries)));
         set.push(format!("servers.{name}.switchover-time={time}"));
     } else {
-        part.hunt_groups = join_hunt_groups(site, name, &[model], &mut set);
+        part.load_balancers = join_load_balancers(site, name, &[model], &mut set);
     }
     for trunk in scenario
         .trunks

@@ -152,7 +152,7 @@ fn label(action: &Action, scenario: &Scenario) -> Option<String> {
             format!("a faster switchover to {standby}")
         }
         Action::Delay(
-            Delay::HealthCheck { hunt_group: name } | Delay::TrunkCheck { trunk: name },
+            Delay::HealthCheck { load_balancer: name } | Delay::TrunkCheck { trunk: name },
             _,
         ) => {
             format!("a faster health check in {name}")

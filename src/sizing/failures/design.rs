@@ -338,7 +338,7 @@ impl<'a> FailoverDesign<'a> {
     /// Returns the load balancers that are not tried alone, although the file does not call them redundant.
     pub(super) fn untried_balancers(&self) -> Vec<String> {
         let (scenario, declared) = (self.baseline(), self.assumed_redundant());
-        let names = scenario.hunt_groups.iter().map(|group| group.name.clone());
+        let names = scenario.load_balancers.iter().map(|group| group.name.clone());
         names
             .filter(|name| {
                 !scenario.is_single_balancer(name)

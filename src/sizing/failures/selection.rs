@@ -83,7 +83,7 @@ pub(crate) fn of_every_part(scenario: &Scenario) -> Vec<Failure> {
     let servers = (0..scenario.servers.len()).flat_map(|index| {
         [Part::Server(index.into()), Part::Storage(index.into()), Part::Unit(index.into())]
     });
-    let groups = (0..scenario.hunt_groups.len() as u32).map(Part::Balancer);
+    let groups = (0..scenario.load_balancers.len() as u32).map(Part::Balancer);
     let parts = servers
         .chain([Part::Server(scenario.queue_id()), Part::Storage(scenario.queue_id())])
         .chain((0..scenario.trunks.len()).map(|index| Part::Trunk(index.into())))

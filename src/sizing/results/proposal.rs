@@ -153,7 +153,7 @@ pub(crate) enum ChangeKind {
         to: Span,
     },
     Overflow {
-        hunt_group: String,
+        load_balancer: String,
     },
     T38Redundancy {
         trunk: String,
@@ -182,11 +182,11 @@ pub(crate) enum ChangeKind {
     AcceptOneCopy,
     ActiveStandby {
         server: String,
-        hunt_groups: Vec<String>,
+        load_balancers: Vec<String>,
     },
-    /// All `servers` join the `hunt_groups`, and the first of these gets the calls for `clients`.
+    /// All `servers` join the `load_balancers`, and the first of these gets the calls for `clients`.
     SharedNumber {
-        hunt_groups: Vec<String>,
+        load_balancers: Vec<String>,
         is_new: bool,
         servers: Vec<String>,
         clients: Vec<String>,
@@ -253,7 +253,7 @@ impl ChangeKind {
 pub(crate) enum Delay {
     Switchover { standby: String },
     Rerouting,
-    HealthCheck { hunt_group: String },
+    HealthCheck { load_balancer: String },
     TrunkCheck { trunk: String },
     ClientFailover,
 }
@@ -272,7 +272,7 @@ pub(crate) struct NewPart {
     pub(crate) lans: Vec<String>,
     /// The trunks of a server, or the servers of a trunk.
     pub(crate) connections: Vec<String>,
-    pub(crate) hunt_groups: Vec<String>,
+    pub(crate) load_balancers: Vec<String>,
     /// The numbers that must move to a trunk in some failure.
     pub(crate) numbers: Vec<String>,
     /// For a standby: its primaries, and its switchover time.

@@ -10,7 +10,7 @@ use crate::engine::RandomStreams;
 use crate::ordering::StableSort as _;
 use crate::scenario::{Routing, Scenario};
 
-const HUNT_GROUP: &str = "fuzz-hunt-group";
+const LOAD_BALANCER: &str = "fuzz-hunt-group";
 pub(super) const STANDBY: &str = "fuzz-standby";
 pub(super) const OFFICE: &str = "fuzz-office";
 const SBC: &str = "fuzz-sbc";
@@ -97,9 +97,9 @@ impl Generator<'_> {
             .map(|(key, value): (&str, Value)| (key.to_owned(), value)),
         ));
         // A single action sets all keys, so that a plan stays valid when it is shrunk.
-        let mut actions = vec![PlanAction::set(&["hunt-groups", HUNT_GROUP], keys)];
+        let mut actions = vec![PlanAction::set(&["hunt-groups", LOAD_BALANCER], keys)];
         for client in self.rng.choose_subset(&names(&self.scenario.clients)) {
-            actions.push(PlanAction::set(&["terminals", &client, "number"], HUNT_GROUP));
+            actions.push(PlanAction::set(&["terminals", &client, "number"], LOAD_BALANCER));
         }
         actions.push(self.fault(crashed));
         actions

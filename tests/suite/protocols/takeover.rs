@@ -87,7 +87,7 @@ fn resent_fax_is_a_duplicate_if_the_first_was_kept() {
         record.doubled
     };
     assert_eq!(duplicates(&[]), 1);
-    // The caller dials the hunt group while server 14 stays down, so server 15 answers the second
+    // The caller dials the load balancer while server 14 stays down, so server 15 answers the second
     // call. There is one duplicate whether or not the first fax has been read by then.
     let peer_answers = ["pc52.number=\"ward\"", "stop14.repair-after=1 h"];
     assert_eq!(duplicates(&peer_answers), 1);

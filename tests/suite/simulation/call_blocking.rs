@@ -71,9 +71,9 @@ fn blocking_probability_is_undefined_without_calls() {
     );
 }
 
-/// Additions to [`TWO_CALLERS`]: a hunt group of all its servers, behind a trunk with a single
+/// Additions to [`TWO_CALLERS`]: a load balancer of all its servers, behind a trunk with a single
 /// channel. The tests set `fax.count=2`, which turns the server `fax` into `fax1` and `fax2`.
-const HUNT_GROUP_AND_TRUNK: &str = r#"
+const LOAD_BALANCER_AND_TRUNK: &str = r#"
 [lans.lan]
 [hunt-groups.main]
 servers = ["fax"]
@@ -86,10 +86,10 @@ channels = 1
 "#;
 
 #[test]
-fn hunt_group_call_counts_for_each_server_and_the_trunk() {
+fn load_balancer_call_counts_for_each_server_and_the_trunk() {
     let names =
         ["fax1.calls.busy", "fax2.calls.busy", "sip.calls.busy", "calls.busy", "calls.made"];
-    let site = format!("{TWO_CALLERS}{HUNT_GROUP_AND_TRUNK}");
+    let site = format!("{TWO_CALLERS}{LOAD_BALANCER_AND_TRUNK}");
     let two_servers = "fax.count=2";
     let trunk_full = run(&site, &[two_servers, "fax.lines=5"]);
     assert_eq!(metric_values(&trunk_full, names), [0.75, 0.75, 0.75, 0.75, 4.0].map(Some));
@@ -102,10 +102,10 @@ fn hunt_group_call_counts_for_each_server_and_the_trunk() {
 #[test]
 fn unanswered_calls_do_not_count_as_busy() {
     let names = ["calls.made", "calls.busy", "refused"];
-    // The hunt group has only `fax1`, which is down when the calls arrive. There is no trunk.
+    // The load balancer has only `fax1`, which is down when the calls arrive. There is no trunk.
     let site = format!(
         "{TWO_CALLERS}{}[[faults]]\npart = \"fax1\"\nat = \"1 h\"\n",
-        HUNT_GROUP_AND_TRUNK
+        LOAD_BALANCER_AND_TRUNK
             .replace("[trunks.sip]\nchannels = 1\n", "")
             .replace("servers = [\"fax\"]", "servers = [\"fax1\"]")
     );

@@ -1,5 +1,5 @@
 //! Tests of the faults and drains (graceful shutdowns) that a scenario imposes on the network, and
-//! of how callers and clients choose a server: by hunt groups, alternative numbers and server
+//! of how callers and clients choose a server: by load balancers, alternative numbers and server
 //! lists.
 
 use faxsim::protocol::{Message, Node};
@@ -225,9 +225,8 @@ fn inactive_entries_have_no_effect() {
 }
 
 #[test]
-fn first_available_server_of_a_hunt_group_answers() {
-    // `seed` is the patent's protocol. The option `pc52.number=ward` makes callers dial the hunt
-    // group.
+fn first_available_server_of_a_load_balancer_answers() {
+    // `seed` is the patent's protocol. The option `pc52.number=ward` makes callers dial the load balancer.
     for policy in ["rules=conventional", "rules=seed"] {
         let set = [policy, "received.active=true", "pc52.number=ward"];
         let (record, log) = run(&[], &set);

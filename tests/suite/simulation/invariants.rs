@@ -81,7 +81,7 @@ struct NetworkSpec {
     faults: Vec<FaultSpec>,
     /// The server number, start and duration of each drain, with times in seconds.
     drains: Vec<(u32, u32, u32)>,
-    has_hunt_group: bool,
+    has_load_balancer: bool,
     /// A subset of [`SERVICES`].
     services: Vec<&'static str>,
     seed: u32,
@@ -146,7 +146,7 @@ fn network() -> impl Strategy<Value = NetworkSpec> {
                     incoming_per_hour,
                     faults,
                     drains,
-                    has_hunt_group,
+                    has_load_balancer,
                     services,
                     seed,
                 ),
@@ -165,7 +165,7 @@ fn network() -> impl Strategy<Value = NetworkSpec> {
                 incoming_per_hour,
                 faults,
                 drains,
-                has_hunt_group,
+                has_load_balancer,
                 services,
                 seed,
             },
@@ -240,7 +240,7 @@ servers = ["s3", "s1", "s2"]
             if self.facsimile_ecm { "MMR" } else { "MR" },
             self.outgoing_per_hour,
             self.incoming_per_hour,
-            if self.has_hunt_group { "other-numbers = [\"s2\", \"all\"]" } else { "" },
+            if self.has_load_balancer { "other-numbers = [\"s2\", \"all\"]" } else { "" },
         );
         for service in &self.services {
             writeln!(text, "[[traffic]]\n{service}\ndocuments = \"letter\"").unwrap();
@@ -266,7 +266,7 @@ servers = ["s3", "s1", "s2"]
                 number % 3 + 1,
             )
             .unwrap();
-            if self.has_hunt_group {
+            if self.has_load_balancer {
                 writeln!(text, "number = \"all\"").unwrap();
             }
         }

@@ -1,4 +1,4 @@
-//! Compares the routing of hunt groups with calls recorded through a real Kamailio by the script
+//! Compares the routing of load balancers with calls recorded through a real Kamailio by the script
 //! `tests/kamailio/measure`. Three servers `a`, `b` and `c` get the same calls in both.
 //! Silent trunks are compared likewise with the recording of `tests/kamailio/measure-trunks`.
 

@@ -79,13 +79,13 @@ impl Dispatcher {
         preferred.iter().copied().chain(self.servers().filter(|server| !preferred.contains(server)))
     }
 
-    /// Returns the servers outside `hunt_group` to which its calls overflow.
+    /// Returns the servers outside `load_balancer` to which its calls overflow.
     pub(crate) fn overflow_servers(
         &self,
         servers: &Servers<'_>,
-        hunt_group: &[ServerId],
+        load_balancer: &[ServerId],
     ) -> Vec<ServerId> {
-        let others = self.servers().filter(|server| !hunt_group.contains(server));
+        let others = self.servers().filter(|server| !load_balancer.contains(server));
         others.filter(|&server| !servers.is_idle_standby(server)).collect()
     }
 

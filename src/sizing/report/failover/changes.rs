@@ -22,13 +22,13 @@ pub(crate) fn describe(change: &Change) -> String {
             let event = match delay {
                 Delay::Switchover { standby } => format!("{standby} takes over"),
                 Delay::Rerouting => "the network takes another path".to_owned(),
-                Delay::HealthCheck { hunt_group } => format!("the load balancer {hunt_group} notices a failed server"),
+                Delay::HealthCheck { load_balancer } => format!("the load balancer {load_balancer} notices a failed server"),
                 Delay::TrunkCheck { trunk } => format!("a silent failure of the trunk {trunk} is noticed"),
                 Delay::ClientFailover => "clients leave a failed server".to_owned(),
             };
             format!("Cut the time until {event} from {from} to {to}.")
         }
-        ChangeKind::Overflow { hunt_group } => format!("Turn overflow on in {hunt_group}, so that a rejected call tries the next server."),
+        ChangeKind::Overflow { load_balancer } => format!("Turn overflow on in {load_balancer}, so that a rejected call tries the next server."),
         ChangeKind::T38Redundancy { trunk } => {
             let redundancy = change.keys.last().and_then(|key| key.after.as_ref()?.as_integer());
             let count = redundancy.map(|count| format!(" of {count}")).unwrap_or_default();
@@ -47,16 +47,16 @@ pub(crate) fn describe(change: &Change) -> String {
         ),
         ChangeKind::SecondCopy => "Keep two copies of each fax instead of one, whenever a peer can store the second.".to_owned(),
         ChangeKind::AcceptOneCopy => "Accept faxes with one copy while no peer can store a second, instead of turning them away.".to_owned(),
-        ChangeKind::ActiveStandby { server, hunt_groups } => {
-            format!("Run {server} as an active server instead of a standby{}.", clause(", and add it to", hunt_groups))
+        ChangeKind::ActiveStandby { server, load_balancers } => {
+            format!("Run {server} as an active server instead of a standby{}.", clause(", and add it to", load_balancers))
         }
-        ChangeKind::SharedNumber { hunt_groups, is_new: true, servers, clients } => format!(
+        ChangeKind::SharedNumber { load_balancers, is_new: true, servers, clients } => format!(
             "Let {} share one number (through {}, a load balancer at the carrier, which is taken to be free and never to fail), and send the calls for {} there instead of to one server.",
-            names(servers), hunt_groups[0], names(clients)
+            names(servers), load_balancers[0], names(clients)
         ),
-        ChangeKind::SharedNumber { hunt_groups, servers, clients, .. } => {
-            let moved = clause(&format!(", and let {} take the calls for", hunt_groups[0]), clients);
-            format!("Let each of {} answer the calls to {}{moved}.", names(servers), names(hunt_groups))
+        ChangeKind::SharedNumber { load_balancers, servers, clients, .. } => {
+            let moved = clause(&format!(", and let {} take the calls for", load_balancers[0]), clients);
+            format!("Let each of {} answer the calls to {}{moved}.", names(servers), names(load_balancers))
         }
         ChangeKind::AllPeers { servers } => format!("Give {} all other servers as peers, instead of the present list.", names(servers)),
         ChangeKind::SharedTrunk { trunk, servers } => format!("Connect {} to the trunk {trunk} as well.", names(servers)),
@@ -136,7 +136,7 @@ fn describe_new_part(part: &NewPart, joins_peer_lists: bool) -> String {
         Item::Server => [
             format!("with {size} line{plural}, on {}", lans[0]),
             clause(", using", connections),
-            clause(", answering", &part.hunt_groups),
+            clause(", answering", &part.load_balancers),
             part.standby_for
                 .as_ref()
                 .map(|(primaries, time)| {

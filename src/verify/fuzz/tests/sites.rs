@@ -148,7 +148,7 @@ const SERVER: Options = &[
 
 const QUEUE: Options = &[("storage", "'10 MiB'"), ("imaging-rate", "'1 Mbit/s'")];
 
-const HUNT_GROUP: Options =
+const LOAD_BALANCER: Options =
     &[("overflow", "false"), ("health-check-delay", "'1 min'"), ("return-delay", "'2 min'")];
 
 const TRUNK: Options = &[
@@ -328,7 +328,7 @@ impl SiteGenerator {
 
     fn add_offices(&mut self, scenario: &Scenario) {
         let (lans, balancers, trunks) =
-            (names(&scenario.lans), names(&scenario.hunt_groups), names(&scenario.trunks));
+            (names(&scenario.lans), names(&scenario.load_balancers), names(&scenario.trunks));
         let numbers = [names(&scenario.servers), balancers.clone()].concat();
         for kind in ["servers", "trunks", "hunt-groups"] {
             let Some(Value::Table(mut parts)) = self.file.get(kind).cloned() else { continue };
@@ -499,12 +499,12 @@ impl SiteGenerator {
         trunks
     }
 
-    /// Returns the numbers that callers can dial: those of `primaries`, and maybe a hunt group.
+    /// Returns the numbers that callers can dial: those of `primaries`, and maybe a load balancer.
     fn add_numbers(&mut self, primaries: &[String]) -> Vec<String> {
         if self.rng.bernoulli(0.5) {
             return primaries.to_vec();
         }
-        let mut keys = self.optional_keys(HUNT_GROUP);
+        let mut keys = self.optional_keys(LOAD_BALANCER);
         let members = self.rng.choose_subset(primaries);
         let routing = self.rng.choose(&scenario::Routing::NAMES).0;
         if routing.starts_with("weighted") {
