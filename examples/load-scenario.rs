@@ -34,7 +34,7 @@ fn print_summary(scenario: &Scenario) {
     println!("{}", scenario.title);
     println!("policy {}, length {}", scenario.rules, scenario.length);
     for server in &scenario.servers {
-        println!("server {}: lines {}, disk {}", server.name, server.lines, server.storage);
+        println!("server {}: lines {}, disk {}", server.name, server.lines, server.disk);
     }
     for traffic in &scenario.traffic {
         println!("traffic {}", traffic.name);

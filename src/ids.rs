@@ -74,7 +74,7 @@ pub enum Part {
     /// The disk of a server (reference numeral 64 in the patent) or of the shared queue (see
     /// [`Self::Server`]).
     #[serde(rename = "Storage")]
-    Storage(ServerId),
+    Disk(ServerId),
     /// A server's image processor (reference numeral 62 in the patent).
     #[serde(rename = "Imaging")]
     Imaging(ServerId),
@@ -119,7 +119,7 @@ impl Part {
             Self::Unit(id)
             | Self::Line(id)
             | Self::Hook(id)
-            | Self::Storage(id)
+            | Self::Disk(id)
             | Self::Imaging(id)
             | Self::Server(id) => Some(id),
             _ => None,
@@ -131,7 +131,7 @@ impl Part {
         match self {
             Self::Unit(_) => "unit",
             Self::Line(_) | Self::Hook(_) => "line",
-            Self::Storage(_) => "storage",
+            Self::Disk(_) => "storage",
             Self::Imaging(_) => "imaging",
             Self::Server(_) => "server",
             Self::Lan(_) => "LAN",

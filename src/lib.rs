@@ -210,7 +210,7 @@ pub mod simulation;
 mod sizing;
 mod station;
 mod statistics;
-mod storage;
+mod disk;
 mod study_store;
 pub mod systems;
 #[cfg(feature = "cli")]

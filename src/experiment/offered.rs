@@ -13,7 +13,7 @@ use crate::units::{Bytes, Span, Time};
 /// A line count that is large enough for no server ever to run out of lines.
 pub(crate) const UNLIMITED_LINES: u32 = 10_000;
 /// A disk size that is large enough for no server ever to run out of space.
-pub(super) const UNLIMITED_STORAGE: Bytes = Bytes::new(1 << 50);
+pub(super) const UNLIMITED_DISK: Bytes = Bytes::new(1 << 50);
 /// Maximum time by which a run is extended past the measured period, so that calls in progress can
 /// finish.
 const MAX_RUN_EXTENSION: Span = Span::from_secs(3 * 3_600);
@@ -103,7 +103,7 @@ fn with_unlimited_capacity(scenario: &Scenario) -> Scenario {
     unconstrained.remove_day_variation();
     for server in &mut unconstrained.servers {
         let spec = &mut server.spec;
-        (spec.lines, spec.own_lines, spec.storage) = (UNLIMITED_LINES, 0, UNLIMITED_STORAGE);
+        (spec.lines, spec.own_lines, spec.disk) = (UNLIMITED_LINES, 0, UNLIMITED_DISK);
     }
     // Under the "conventional" policy, each server works alone instead of sharing a queue.
     if theory::has_shared_queue(scenario) {

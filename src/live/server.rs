@@ -88,13 +88,13 @@ impl PageIndex {
             Input::CallEnded { job, .. } => {
                 self.pending.remove(&job);
             }
-            Input::StorageFailed => *self = Self::default(),
+            Input::DiskFailed => *self = Self::default(),
             _ => {}
         }
     }
 
     /// Updates the index for an output. Recovery also calls this for every output in the replayed
-    /// journal, so a change to local storage takes effect even if the server crashed before
+    /// journal, so a change to local disk takes effect even if the server crashed before
     /// executing it.
     fn apply_output(&mut self, output: &Output) {
         match *output {
@@ -281,7 +281,7 @@ impl<'s> LiveServer<'s> {
                 self.discard_pending_page(job)?;
                 self.relays.remove(&job);
             }
-            Input::StorageFailed => {
+            Input::DiskFailed => {
                 self.store.retain_only(&PageSet::new())?;
             }
             _ => {}

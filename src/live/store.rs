@@ -69,7 +69,7 @@ impl PageStore {
     }
 }
 
-/// Encodes a page as a TIFF file, the format for storage and for LAN transfers.
+/// Encodes a page as a TIFF file, the format for disk space and for LAN transfers.
 pub(super) fn encode_page(page: &PageImage) -> Vec<u8> {
     write_tiff(std::slice::from_ref(page))
 }

@@ -13,6 +13,6 @@ pub(crate) mod imaging;
 pub(crate) mod lan;
 pub(crate) mod page;
 pub(crate) mod pstn;
-pub(crate) mod storage;
+pub(crate) mod disk;
 pub(crate) mod transport;
 pub(crate) mod trunk_errors;

@@ -212,7 +212,7 @@ pub(crate) const POLICY_VARIABLES: [PolicyVariable; 16] = variables![
     place, "1", "the peer's position in the requesting server's `peers` list, starting at 1", |it, _| it.position();
     turn, "1", "like `place`, but counted from after the peer that last took over a fax (round robin)", |it, _| it.round_robin_position();
     size, "B", "size of the fax, or of the part received so far", |it, _| saturate_to_i64(it.request.size.get());
-    storage_trouble, "1", "1 if the requesting server is short of disk space, or is being drained and holds a fax, otherwise 0", |it, _| it.shortage_flag(Part::Storage);
+    storage_trouble, "1", "1 if the requesting server is short of disk space, or is being drained and holds a fax, otherwise 0", |it, _| it.shortage_flag(Part::Disk);
     line_trouble, "1", "1 if the requesting server has no idle line, otherwise 0", |it, _| it.shortage_flag(Part::Line);
     unit_trouble, "1", "1 if the requesting server's fax modem has failed, or the server is being drained and has a fax to \
          send, otherwise 0",
@@ -270,7 +270,7 @@ mod tests {
              call_cost 2, same_lan 1, place 3, turn 3, size 8, storage_trouble 0, line_trouble 1, \
              unit_trouble 0, imaging_trouble 0"
         );
-        let text = format_values(Part::Storage, Some(ServerId(1)));
+        let text = format_values(Part::Disk, Some(ServerId(1)));
         assert!(text.contains("free 70, load 300"), "{text}");
         assert!(text.contains("turn 1, size 8, storage_trouble 1, line_trouble 0"), "{text}");
         assert!(format_values(Part::Unit, Some(ServerId(2))).contains("turn 3, size 8"));

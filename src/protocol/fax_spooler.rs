@@ -123,7 +123,7 @@ impl FaxSpooler {
         match missing_part {
             Part::Line | Part::Unit => context.enter_phase(job, FaxPhase::WaitingForLine),
             Part::Imaging => context.fax(job)?.phase = FaxPhase::WaitingForImaging,
-            Part::Storage => {}
+            Part::Disk => {}
         }
         self.waits_for_line(job).then_some(job)
     }

@@ -122,7 +122,7 @@ impl RequestTopic {
     /// usable line and modem.
     pub(super) fn required_parts(self) -> Parts {
         match self {
-            Self::Trouble(Part::Storage) => Parts::of(&[Part::Storage]),
+            Self::Trouble(Part::Disk) => Parts::of(&[Part::Disk]),
             Self::Trouble(Part::Line | Part::Unit) | Self::LineUse => {
                 Parts::of(&[Part::Line, Part::Unit])
             }
@@ -384,7 +384,7 @@ pub enum Input {
     /// The disk has failed and lost all documents. Reported only if the server had documents on it
     /// or a page is pending.
     #[serde(rename = "StorageFailed")]
-    StorageFailed,
+    DiskFailed,
     /// The LAN interface (ref. 61) has detected that congestion started (`true`) or ended
     /// (`false`).
     #[serde(rename = "Congestion")]
@@ -425,7 +425,7 @@ impl Input {
             Self::Elapsed(timer) => timer.job(),
             Self::Diagnosed { subject, .. } => subject.job(),
             Self::Usable(_)
-            | Self::StorageFailed
+            | Self::DiskFailed
             | Self::Congestion(_)
             | Self::Restarted
             | Self::PeerCalled { .. }
@@ -465,7 +465,7 @@ pub enum Output {
         parts: Parts,
         /// The peer's request, which must be a [`DiagnosisReason::Peer`].
         subject: DiagnosisReason,
-        /// The disk space to reserve, if `parts` includes [`Part::Storage`].
+        /// The disk space to reserve, if `parts` includes [`Part::Disk`].
         room: Bytes,
     },
     /// Release whatever is still reserved for a peer's job.

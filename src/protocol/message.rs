@@ -228,7 +228,7 @@ pub enum CallResult {
     NoLine,
     /// The document was lost in a disk failure.
     #[serde(rename = "StorageFailed")]
-    StorageFailed,
+    DiskFailed,
     /// Delivery is in doubt, and the fax is not resent.
     #[serde(rename = "Unknown")]
     Unknown,
@@ -599,13 +599,13 @@ impl Message {
             Self::Image { .. } => 'a',
             Self::CodedData { .. } => 'k',
             Self::Notice { trouble, .. } => match trouble {
-                Part::Storage => 'b',
+                Part::Disk => 'b',
                 Part::Line => 'i',
                 Part::Unit | Part::Imaging => 'n',
             },
             Self::Answer { trouble, usable, .. } => match (trouble, usable) {
-                (Part::Storage, true) => 'c',
-                (Part::Storage, false) => 'b',
+                (Part::Disk, true) => 'c',
+                (Part::Disk, false) => 'b',
                 (Part::Line, true) => 'j',
                 (Part::Line, false) => 'i',
                 (Part::Unit | Part::Imaging, true) => 'p',
@@ -743,14 +743,14 @@ impl fmt::Display for Message {
             Self::Image { .. } => "image data",
             Self::CodedData { .. } => "coded data",
             Self::Notice { trouble, .. } => match trouble {
-                Part::Storage => "memory none",
+                Part::Disk => "memory none",
                 Part::Line => "line unavailable",
                 Part::Unit => "FAX communication control failed",
                 Part::Imaging => "image processing failed",
             },
             Self::Answer { trouble, usable, .. } => match (trouble, usable) {
-                (Part::Storage, true) => "memory available",
-                (Part::Storage, false) => "memory none",
+                (Part::Disk, true) => "memory available",
+                (Part::Disk, false) => "memory none",
                 (Part::Line, true) => "line available",
                 (Part::Line, false) => "line unavailable",
                 (Part::Unit, true) => "FAX communication control usable",
@@ -772,7 +772,7 @@ impl fmt::Display for Message {
             Self::Result { result: CallResult::TimedOut, .. } => "result: time over",
             Self::Result { result: CallResult::Broken, .. } => "result: call broken",
             Self::Result { result: CallResult::NoLine, .. } => "result: no line",
-            Self::Result { result: CallResult::StorageFailed, .. } => "result: storage failed",
+            Self::Result { result: CallResult::DiskFailed, .. } => "result: storage failed",
             Self::Result { result: CallResult::Unknown, .. } => "result: not known",
             Self::Acknowledged { .. } => "acknowledged",
             Self::StatusRequest { .. } => "status request",

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 pub enum Part {
     /// The disk (ref. 64).
     #[serde(rename = "Storage")]
-    Storage = 0,
+    Disk = 0,
     /// The PSTN lines.
     #[serde(rename = "Line")]
     Line = 1,
@@ -22,7 +22,7 @@ pub enum Part {
 }
 
 impl Part {
-    pub(crate) const ALL: [Self; 4] = [Self::Storage, Self::Line, Self::Unit, Self::Imaging];
+    pub(crate) const ALL: [Self; 4] = [Self::Disk, Self::Line, Self::Unit, Self::Imaging];
 }
 
 /// A set of [`Part`]s.

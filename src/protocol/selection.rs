@@ -132,7 +132,7 @@ impl FreeCapacity {
     /// disk, and idle lines for any other part.
     pub(crate) fn available(&self, part: Part) -> u64 {
         match part {
-            Part::Storage => self.memory.get(),
+            Part::Disk => self.memory.get(),
             Part::Line | Part::Unit | Part::Imaging => u64::from(self.lines),
         }
     }
@@ -141,7 +141,7 @@ impl FreeCapacity {
     /// the lines. Returns 1000 if the total capacity is zero.
     pub(super) fn utilisation_permille(&self, part: Part) -> u64 {
         let total = match part {
-            Part::Storage => self.memory_in_all.get(),
+            Part::Disk => self.memory_in_all.get(),
             Part::Line | Part::Unit | Part::Imaging => u64::from(self.lines_in_all),
         };
         let in_use = total.saturating_sub(self.available(part));
@@ -328,7 +328,7 @@ fn partial_shuffle<T>(count: usize, items: &mut SmallVec<[T; 4]>, out: &mut impl
 /// schedules the next report after `interval`. Does nothing if there are no peers.
 pub(super) fn start_state_report(interval: Span, setup: &ServerSetup, out: &mut impl Outbox) {
     if !setup.peers.is_empty() {
-        let parts = Parts::of(&[Part::Storage, Part::Line, Part::Unit, Part::Imaging]);
+        let parts = Parts::of(&[Part::Disk, Part::Line, Part::Unit, Part::Imaging]);
         out.put(Output::Diagnose { parts, subject: DiagnosisReason::State });
         out.put(Output::Arm { timer: Timer::State, span: interval });
     }
@@ -438,13 +438,13 @@ mod tests {
         assert_eq!(ranked_helpers(SelectionStrategy::MostFree, line, None, &[0, 0]), [1, 3, 2]);
         assert_eq!(ranked_helpers(SelectionStrategy::MostFree, line, None, &[2, 0]), [3, 1, 2]);
         assert_eq!(
-            ranked_helpers(SelectionStrategy::MostFree, Part::Storage, None, &[2, 1]),
+            ranked_helpers(SelectionStrategy::MostFree, Part::Disk, None, &[2, 1]),
             [1, 3, 2]
         );
         // Server 1 has three quarters of its lines in use, the others half.
         assert_eq!(ranked_helpers(SelectionStrategy::LeastLoaded, line, None, &[0, 0]), [2, 3, 1]);
         assert_eq!(
-            ranked_helpers(SelectionStrategy::LeastLoaded, Part::Storage, None, &[0, 0]),
+            ranked_helpers(SelectionStrategy::LeastLoaded, Part::Disk, None, &[0, 0]),
             [1, 3, 2]
         );
     }
@@ -486,7 +486,7 @@ mod tests {
             .record_state(ServerId(2), state_report(Parts::of(&[Part::Line]), capacity(0, 0, 1)));
         selector.record_state(
             ServerId(1),
-            state_report(Parts::of(&[Part::Storage]), capacity(0, 4, 9)),
+            state_report(Parts::of(&[Part::Disk]), capacity(0, 4, 9)),
         );
         selector.record_state(ServerId(4), state_report(Parts::NONE, capacity(0, 9, 9)));
         // Server 2 has no idle line, so it is not asked. Server 1 lacks only disk space, which is

@@ -15,7 +15,7 @@ pub(crate) struct OfferLimits {
     pub(crate) servers: u32,
     pub(crate) most_lines: u32,
     /// The smallest and the largest disk.
-    pub(crate) storage: [Bytes; 2],
+    pub(crate) disk: [Bytes; 2],
     /// The server with the highest `call-cost`.
     pub(crate) dearest: ServerId,
 }
@@ -71,7 +71,7 @@ fn capacities(limits: OfferLimits) -> Vec<FreeCapacity> {
     let lines = [(most, most), (most - 1, most), (most / 2, most), (1, most), (0, most), (1, 1)];
     let mut capacities = Vec::new();
     for (lines, lines_in_all) in lines {
-        for memory_in_all in limits.storage {
+        for memory_in_all in limits.disk {
             for memory in [memory_in_all.get(), memory_in_all.get() / 2, 1].map(Bytes::new) {
                 let free = FreeCapacity {
                     memory,
@@ -91,7 +91,7 @@ fn capacities(limits: OfferLimits) -> Vec<FreeCapacity> {
 /// Returns offers of the capacity `free` by different peers, for different requests.
 fn candidates(setup: &ServerSetup, free: FreeCapacity, limits: OfferLimits) -> Vec<Candidate<'_>> {
     let mut candidates = Vec::new();
-    for shortage in [Part::Line, Part::Storage, Part::Unit, Part::Imaging] {
+    for shortage in [Part::Line, Part::Disk, Part::Unit, Part::Imaging] {
         // A peer makes no offer for a fax that it cannot store.
         for size in [free.memory, Bytes::new(1)] {
             for id in [ServerId(0), ServerId(limits.servers - 1), limits.dearest] {

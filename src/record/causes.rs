@@ -61,8 +61,8 @@ causes! {
     /// A part that the fax needs is down. This includes the retries that the outage causes, and the
     /// backlog that it leaves.
     Down "down" "an outage",
-    /// The fax is waiting for storage space.
-    Storage "storage" "disk space",
+    /// The fax is waiting for disk space.
+    Disk "storage" "disk space",
     /// No line is idle.
     Line "line" "a line",
     /// A line is idle, but no trunk channel is.
@@ -117,8 +117,8 @@ failure_reasons! {
     NoLine "queue_full" "no line was idle, and the queue was full (`waiting-room`)",
     /// The fax is larger than a disk on its route.
     TooLarge "too_large" "too large for the disk (`disk`)",
-    /// The fax was lost in a storage failure.
-    StorageFailed "disk_failed" "a disk failed",
+    /// The fax was lost in a disk failure.
+    DiskFailed "disk_failed" "a disk failed",
     /// No server can tell whether the fax was delivered.
     Unknown "outcome_unknown" "no server could tell whether it had been sent",
     /// The caller found no idle line or channel, and did not redial.
@@ -181,7 +181,7 @@ impl FailureReason {
 const CAUSE_COUNT: usize = Cause::ALL.len();
 
 /// The causes that are waits in a queue, where a backlog can build up.
-const QUEUE_CAUSES: [Cause; 4] = [Cause::Line, Cause::Channel, Cause::Number, Cause::Storage];
+const QUEUE_CAUSES: [Cause; 4] = [Cause::Line, Cause::Channel, Cause::Number, Cause::Disk];
 
 /// Shorter delays are not counted as waiting.
 pub(crate) const MIN_NOTICEABLE_DELAY: Span = Span::from_secs(10);

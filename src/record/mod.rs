@@ -345,7 +345,7 @@ pub struct TakeoverCount {
     pub asker: String,
     /// The server that took over.
     pub helper: String,
-    /// The part that the requester lacked (`storage`, `line`, `unit` or `imaging`), or
+    /// The part that the requester lacked (`disk`, `line`, `unit` or `imaging`), or
     /// `lower cost`.
     pub cause: &'static str,
     /// The medium over which the documents were transferred: `lan` or `pstn`.
@@ -384,8 +384,8 @@ pub struct ServerRecord {
     pub carried_share: Option<f64>,
     /// The peak number of busy lines.
     pub lines_busy_max: u32,
-    /// The storage capacity.
-    pub storage: Bytes,
+    /// The disk capacity.
+    pub disk: Bytes,
     /// The variance over time of the number of busy lines.
     pub lines_busy_variance: f64,
     /// The fraction of the time in which no line was busy.
@@ -399,13 +399,13 @@ pub struct ServerRecord {
     pub running: f64,
     /// The fraction of the time in which the server was low on disk space, with no more than the
     /// scenario's `low-water` amount free.
-    pub storage_short: f64,
+    pub disk_short: f64,
     /// The time from the end of the warm-up until free space first fell to `low-water`, in seconds.
-    pub storage_first_short: Option<f64>,
+    pub disk_first_short: Option<f64>,
     /// The time-averaged number of bytes stored.
-    pub storage_mean: f64,
+    pub disk_mean: f64,
     /// The peak number of bytes stored.
-    pub storage_max: Bytes,
+    pub disk_max: Bytes,
     /// The fraction of the time in which image processing was busy.
     pub imaging_busy: f64,
     /// The server's outbound calls, and the calls to the numbers that it answers.

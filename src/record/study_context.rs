@@ -40,7 +40,7 @@ pub(crate) const TIME_SEGMENTS: [Segment<Cause>; 6] = [
         parts: &[Cause::Number, Cause::Pause, Cause::Caller],
     },
     Segment { name: "outages", label: "outages", parts: &[Cause::Down] },
-    Segment { name: "disk", label: "waiting for disk space", parts: &[Cause::Storage] },
+    Segment { name: "disk", label: "waiting for disk space", parts: &[Cause::Disk] },
 ];
 
 /// A value for each segment, by alternative.

@@ -35,7 +35,7 @@ pub(crate) fn servers_with_values(
     out.write_record(["server", "lines", "storage"].iter().chain(&names))?;
     for server in &record.servers {
         let fixed_cells =
-            [server.name.clone(), server.lines.to_string(), server.storage.get().to_string()];
+            [server.name.clone(), server.lines.to_string(), server.disk.get().to_string()];
         let metrics = names.iter().map(|name| cell(values[&format!("{}.{name}", server.name)]));
         out.write_record(fixed_cells.into_iter().chain(metrics))?;
     }

@@ -180,7 +180,7 @@ pub(crate) fn component_name(Component { part, owner, is_queue }: &Component) ->
         }
         Part::Unit(_) => format!("the fax modem of {owner}"),
         Part::Line(_) | Part::Hook(_) => format!("lines of {owner}"),
-        Part::Storage(_) => format!("the disk of {owner}"),
+        Part::Disk(_) => format!("the disk of {owner}"),
         Part::Imaging(_) => format!("rendering on {owner}"),
         Part::Facsimile(_) => format!("remote fax machine {owner}"),
     }

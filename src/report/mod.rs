@@ -64,12 +64,12 @@ fn sample_server() -> crate::record::ServerRecord {
         lines_all_busy: 0.0,
         waiting_mean: Some(0.125),
         running: 1.0,
-        storage_short: 0.0,
-        storage_first_short: None,
+        disk_short: 0.0,
+        disk_first_short: None,
         lines_busy_max: 2,
-        storage: Bytes::new(1 << 20),
-        storage_mean: 1_024.0,
-        storage_max: Bytes::new(2_048),
+        disk: Bytes::new(1 << 20),
+        disk_mean: 1_024.0,
+        disk_max: Bytes::new(2_048),
         imaging_busy: 0.25,
         ..ServerRecord::default()
     }

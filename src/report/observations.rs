@@ -103,10 +103,10 @@ fn direct_failure(harm: &Harm, findings: &RunFindings) -> Option<String> {
         HarmReason::Delay(_) => return None,
         HarmReason::Failure(failure) => match failure {
             FailureReason::ServerDown => format!(": stuck on {name}, which stayed down"),
-            FailureReason::StorageFailed if matches!(component.part, Part::Storage(_)) => {
+            FailureReason::DiskFailed if matches!(component.part, Part::Disk(_)) => {
                 format!(": {name} failed")
             }
-            FailureReason::CallerNotStored if matches!(component.part, Part::Storage(_)) => {
+            FailureReason::CallerNotStored if matches!(component.part, Part::Disk(_)) => {
                 format!(": the server could not store the pages while {state}")
             }
             FailureReason::CallerBroken => format!(": the call was dropped when {name} failed"),

@@ -76,7 +76,7 @@ fn render_tables(record: &Record, metrics: &MetricTables) -> String {
         metrics.on_time_table() + &metrics.calls_table(record),
         metrics.times_table(),
         metrics.lines_table(record) + &metrics.trunks_table(record),
-        metrics.storage_table(record),
+        metrics.disk_table(record),
         metrics.load_balance_line() + &metrics.outages_table(record) + &metrics.service_lines(),
         metrics.takeovers_table(record) + &metrics.fault_tolerance_line(record),
         metrics.lans_table(record),
@@ -345,7 +345,7 @@ impl MetricTables {
     }
 
     /// Renders the disk usage of each server, and how often it asked for help or helped a peer.
-    fn storage_table(&self, record: &Record) -> String {
+    fn disk_table(&self, record: &Record) -> String {
         let columns: [(&str, &str, FormatFn); 7] = [
             ("used\nmean", "storage.mean", format::bytes),
             ("used\nmax", "storage.max", format::bytes),
@@ -357,7 +357,7 @@ impl MetricTables {
         ];
         let utilisation = |server: &ServerRecord| self.value(&server.name, "storage.share");
         let (servers, note) = self.select_rows(&record.servers, utilisation, "the fullest");
-        let disk_size = |it: &ServerRecord| format::bytes(it.storage.get() as f64);
+        let disk_size = |it: &ServerRecord| format::bytes(it.disk.get() as f64);
         let elements = servers.into_iter().map(|it| (&it.name, disk_size(it)));
         self.elements_table(["Servers", "disk"], &columns, elements) + &note
     }

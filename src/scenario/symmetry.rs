@@ -179,7 +179,7 @@ impl NetworkGraph {
                 Part::Unit(_) => 1,
                 Part::Line(_) => 2,
                 Part::Hook(_) => 4,
-                Part::Storage(_) => 8,
+                Part::Disk(_) => 8,
                 Part::Imaging(_) => 16,
                 _ => 32,
             };

@@ -153,7 +153,7 @@ impl<'s> Access<'s> {
             return Some(Part::Line(server));
         }
         self.if_down(Part::Unit(server))
-            .or(self.if_down(Part::Storage(server)))
+            .or(self.if_down(Part::Disk(server)))
             .or_else(|| self.cuts_trunks(server))
     }
 

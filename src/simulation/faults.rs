@@ -367,7 +367,7 @@ impl Core<'_, '_> {
     /// Executes the actions of a step, up to a crash point if there is one.
     ///
     /// A step interrupted by a crash is already in the server's journal, the durable log that it
-    /// replays on restart. The replay would complete the step's remaining storage operations, so
+    /// replays on restart. The replay would complete the step's remaining disk operations, so
     /// they are executed here despite the crash. All other remaining actions are lost.
     pub(super) fn execute_step(
         &mut self,
@@ -553,13 +553,13 @@ impl Core<'_, '_> {
             }
             // `Unit` is the server's fax modem.
             Part::Unit(server) => self.dispatch_event(server, station::Event::UnitFailed),
-            Part::Storage(server) => {
+            Part::Disk(server) => {
                 self.abort_document_transfers(server);
-                self.dispatch_event(server, station::Event::StorageFailed);
+                self.dispatch_event(server, station::Event::DiskFailed);
                 // A shared queue assigns faxes unasked, so a worker must notice even if nothing is lost.
                 if self.context.assumptions.has_queue && server != self.context.scenario.queue_id()
                 {
-                    self.context.enqueue_input(server, Input::StorageFailed);
+                    self.context.enqueue_input(server, Input::DiskFailed);
                 }
                 self.context.follow_ups.push_back(FollowUp::RedirectSubmissions);
             }
@@ -593,8 +593,8 @@ impl Core<'_, '_> {
             Part::Unit(server) => {
                 self.dispatch_event(server, station::Event::UnitRepaired);
             }
-            Part::Storage(server) => {
-                self.dispatch_event(server, station::Event::StorageRepaired);
+            Part::Disk(server) => {
+                self.dispatch_event(server, station::Event::DiskRepaired);
             }
             Part::Imaging(server) => {
                 // The repair has no document to start on. The node was notified of the failure
@@ -623,9 +623,9 @@ impl Core<'_, '_> {
 
     /// Notifies the node that its disk has failed. The references to the jobs lost with the disk
     /// are dropped only after the node has handled this, because it may still report on those jobs.
-    pub(super) fn notify_storage_failure(&mut self, server: ServerId) {
+    pub(super) fn notify_disk_failure(&mut self, server: ServerId) {
         let lost_jobs = std::mem::take(&mut self.servers[server].lost_documents);
-        self.step_node(server, Input::StorageFailed);
+        self.step_node(server, Input::DiskFailed);
         for job in lost_jobs {
             self.faxes.fail_submission(&mut self.context, server, job.id());
             self.on_copy_removed(server, job.id());

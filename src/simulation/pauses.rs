@@ -71,7 +71,7 @@ impl Core<'_, '_> {
             .map(|job| self.faxes.reference(job));
         let Some(pause) = &mut self.servers[server].pause else { return false };
         match input {
-            Input::StorageFailed => return false,
+            Input::DiskFailed => return false,
             // This is the result of a heartbeat call. Drop it: the pause broke the call, so the
             // result says nothing about the peer.
             Input::PeerCalled { .. } => {}

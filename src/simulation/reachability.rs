@@ -509,7 +509,7 @@ impl NetworkState<'_, '_> {
     }
 
     fn can_store(&self, server: ServerId) -> bool {
-        self.is_up(server) && self.works(Part::Storage(server))
+        self.is_up(server) && self.works(Part::Disk(server))
     }
 
     fn can_render(&self, server: ServerId) -> bool {
@@ -811,7 +811,7 @@ impl NetworkState<'_, '_> {
         if assumptions.has_queue {
             // Received faxes wait at the server while the queue is down, unless it has no space.
             return f64::from(
-                self.can_store(server) && self.works(Part::Storage(scenario.queue_id())),
+                self.can_store(server) && self.works(Part::Disk(scenario.queue_id())),
             );
         }
         let has_ecm = || {

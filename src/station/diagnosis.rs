@@ -18,7 +18,7 @@ use crate::units::Bytes;
 pub(crate) struct ResourceStatus {
     /// Whether free disk space would be at or below the low-water mark after storing the pending
     /// page or making the requested reservation.
-    pub(crate) storage_is_short: bool,
+    pub(crate) disk_is_short: bool,
     /// Whether the pending page (received in a call, but not stored yet) or the requested
     /// reservation fits on the disk.
     pub fits: bool,
@@ -53,7 +53,7 @@ impl ResourceStatus {
             _ => self.idle_lines,
         };
         let checks = [
-            (Part::Storage, self.storage_is_short),
+            (Part::Disk, self.disk_is_short),
             (Part::Line, available_lines == 0),
             (Part::Unit, !self.unit_works),
             (Part::Imaging, !self.imaging_works),
@@ -90,21 +90,21 @@ impl<W: Environment> EventContext<'_, W> {
             // The server is about to ask the shared queue for work. If space is short, the node
             // needs to be notified when some is freed.
             if subject == DiagnosisReason::Work {
-                self.state.was_short_of_space = findings.unusable.has(Part::Storage);
+                self.state.was_short_of_space = findings.unusable.has(Part::Disk);
                 self.state.was_rendering_slowly = readings.imaging == ImagingState::Backlogged;
             }
             return self.notify_node(Input::Diagnosed { subject, findings });
         };
-        let released = self.state.volatile.renew(&mut self.state.storage, (requester, job), topic);
+        let released = self.state.volatile.renew(&mut self.state.disk, (requester, job), topic);
         let findings = self.inspect(diagnosis, readings);
         self.emit(StationEffect::UsageChanged(job));
-        let space = if parts.has(Part::Storage) { space } else { Bytes::ZERO };
+        let space = if parts.has(Part::Disk) { space } else { Bytes::ZERO };
         let needs_line = parts.has(Part::Line);
         if !findings.unusable.is_empty() {
             self.announce_released(released);
         } else if space > Bytes::ZERO || needs_line {
             self.state.volatile.reserve(
-                &mut self.state.storage,
+                &mut self.state.disk,
                 (requester, job),
                 topic,
                 (space, needs_line),
@@ -127,12 +127,12 @@ impl<W: Environment> EventContext<'_, W> {
         };
         let fits_shared_store =
             page_size.is_none_or(|page_size| self.check_shared_store_space(page_size));
-        let ServerState { storage, volatile, unit_works, .. } = &*self.state;
+        let ServerState { disk, volatile, unit_works, .. } = &*self.state;
         let needed_space =
             reserve.map(|space| space.saturating_sub(W::SIZE_ROUNDING)).or(page_size);
         let space_level =
-            storage.space_level_after(needed_space.unwrap_or_default() + readings.withheld_space);
-        let document_size = |job| storage.size(self.env.document(job).image, job);
+            disk.space_level_after(needed_space.unwrap_or_default() + readings.withheld_space);
+        let document_size = |job| disk.size(self.env.document(job).image, job);
         // Otherwise the node would dial, be refused and diagnose again without end.
         let lacks_channels = match subject {
             DiagnosisReason::Job(job)
@@ -158,16 +158,16 @@ impl<W: Environment> EventContext<'_, W> {
             ImagingState::Backlogged => idle_lines == 0,
         };
         let status = ResourceStatus {
-            storage_is_short: space_level != SpaceLevel::Plenty,
+            disk_is_short: space_level != SpaceLevel::Plenty,
             fits: fits_shared_store
-                && (!parts.has(Part::Storage) || space_level != SpaceLevel::None),
+                && (!parts.has(Part::Disk) || space_level != SpaceLevel::None),
             unit_works: *unit_works,
             imaging_works,
             idle_lines,
             own_lines: readings.client_only_lines,
             lines_in_all: readings.lines_in_service,
-            memory: storage.free().saturating_sub(readings.withheld_space),
-            memory_in_all: storage.capacity(),
+            memory: disk.free().saturating_sub(readings.withheld_space),
+            memory_in_all: disk.capacity(),
             size: subject.own_job().map_or(Bytes::ZERO, document_size)
                 + page_size.unwrap_or_default(),
         };
@@ -175,7 +175,7 @@ impl<W: Environment> EventContext<'_, W> {
     }
 
     pub(super) fn release_reservation(&mut self, requester: ServerId, job: JobId) {
-        let reservation = self.state.volatile.free(&mut self.state.storage, (requester, job));
+        let reservation = self.state.volatile.free(&mut self.state.disk, (requester, job));
         if reservation != Reservation::default() {
             self.emit(StationEffect::UsageChanged(job));
             self.emit(StationEffect::Released { requester, job });
@@ -199,7 +199,7 @@ mod tests {
     #[test]
     fn client_only_lines_are_unavailable_to_a_peer_with_a_shortage() {
         let status = ResourceStatus {
-            storage_is_short: true,
+            disk_is_short: true,
             fits: true,
             unit_works: true,
             imaging_works: false,

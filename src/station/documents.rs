@@ -9,8 +9,8 @@ use crate::units::Bytes;
 impl<W: Environment> EventContext<'_, W> {
     /// Adds `bytes` to a document in transfer, which counts as stored only once it is complete.
     pub(super) fn on_chunk_received(&mut self, document: IncomingKey, bytes: Bytes) {
-        let ServerState { volatile, storage, .. } = self.state;
-        volatile.receive_chunk(storage, document, bytes);
+        let ServerState { volatile, disk, .. } = self.state;
+        volatile.receive_chunk(disk, document, bytes);
         self.emit(StationEffect::UsageChanged(document.0));
     }
 
@@ -18,7 +18,7 @@ impl<W: Environment> EventContext<'_, W> {
     #[expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
     #[inline(always)]
     pub(super) fn store_chunk(&mut self, job: JobId, bytes: Bytes) {
-        self.state.storage.add(job, bytes);
+        self.state.disk.add(job, bytes);
         self.emit(StationEffect::UsageChanged(job));
     }
 
@@ -29,23 +29,23 @@ impl<W: Environment> EventContext<'_, W> {
     pub(super) fn on_transfer_complete(&mut self, document: IncomingKey, is_encoded: bool) {
         let (job, _) = document;
         let DocumentInfo { image, is_shared, .. } = self.env.document(job);
-        let ServerState { volatile, storage, .. } = self.state;
-        if storage.is_receiving(document) {
-            let free_before = storage.free();
-            volatile.complete_transfer(storage, document);
+        let ServerState { volatile, disk, .. } = self.state;
+        if disk.is_receiving(document) {
+            let free_before = disk.free();
+            volatile.complete_transfer(disk, document);
             self.env.push_effect(StationEffect::UsageChanged(job));
-            if storage.free() > free_before {
+            if disk.free() > free_before {
                 self.env.push_effect(StationEffect::SpaceFreed);
             }
         }
-        if is_shared && storage.share_image(image, job, is_encoded, W::HEADER_SIZE) {
+        if is_shared && disk.share_image(image, job, is_encoded, W::HEADER_SIZE) {
             self.emit(StationEffect::UsageChanged(job));
             self.emit(StationEffect::SpaceFreed);
         }
     }
 
     pub(super) fn on_transfer_aborted(&mut self, document: IncomingKey) {
-        let received = self.state.storage.abort_incoming(document);
+        let received = self.state.disk.abort_incoming(document);
         self.emit(StationEffect::UsageChanged(document.0));
         if received > Bytes::ZERO {
             self.emit(StationEffect::PartialDeleted(document));
@@ -55,7 +55,7 @@ impl<W: Environment> EventContext<'_, W> {
 
     #[inline]
     pub(super) fn discard(&mut self, job: JobId) {
-        if self.state.storage.has(job) {
+        if self.state.disk.has(job) {
             self.truncate(job, Bytes::ZERO);
             self.emit(StationEffect::SpaceFreed);
             self.emit(StationEffect::Deleted(job));
@@ -64,12 +64,12 @@ impl<W: Environment> EventContext<'_, W> {
 
     /// Cuts the job's stored document to the size `bytes`. A size of zero deletes it.
     pub(super) fn truncate(&mut self, job: JobId, bytes: Bytes) {
-        let storage = &mut self.state.storage;
+        let disk = &mut self.state.disk;
         if bytes > Bytes::ZERO {
-            storage.replace(job, bytes);
+            disk.replace(job, bytes);
         } else {
-            storage.unshare_image(self.env.document(job).image, job, W::HEADER_SIZE);
-            storage.remove(job);
+            disk.unshare_image(self.env.document(job).image, job, W::HEADER_SIZE);
+            disk.remove(job);
         }
         self.emit(StationEffect::UsageChanged(job));
     }
@@ -77,7 +77,7 @@ impl<W: Environment> EventContext<'_, W> {
     /// Releases the space that was reserved for data of `job` from server `from`. Applies only to
     /// the shared store, the central disk of the `shared-queue` policy.
     pub(super) fn release_shared_store_space(&mut self, job: JobId, from: ServerId) {
-        if self.state.storage.release_reservation(job, from) > Bytes::ZERO {
+        if self.state.disk.release_reservation(job, from) > Bytes::ZERO {
             self.emit(StationEffect::SpaceFreed);
         }
     }
@@ -88,7 +88,7 @@ impl<W: Environment> EventContext<'_, W> {
     #[inline]
     pub(super) fn on_space_available(&mut self) {
         if std::mem::take(&mut self.state.was_short_of_space) || self.state.has_pending_page() {
-            self.notify_node(Input::Usable(Part::Storage));
+            self.notify_node(Input::Usable(Part::Disk));
         }
     }
 }

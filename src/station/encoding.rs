@@ -62,7 +62,7 @@ impl<W: Environment> EventContext<'_, W> {
         if !self.env.imaging_works() {
             self.notify_node(Input::CodingFailed(job));
         } else if shares_encoding
-            && is_encoded.unwrap_or_else(|| self.state.storage.is_encoded(image))
+            && is_encoded.unwrap_or_else(|| self.state.disk.is_encoded(image))
         {
             self.notify_node(Input::Coded(job));
         } else if !shares_encoding
@@ -74,11 +74,11 @@ impl<W: Environment> EventContext<'_, W> {
 
     /// Replaces the stored bitmap with the encoded image of size `bytes`, if that fits.
     pub(super) fn on_image_replaced(&mut self, job: JobId, bytes: Bytes) {
-        let (image, storage) = (self.env.document(job).image, &mut self.state.storage);
-        let image_holder = storage.image_holder(image, job);
-        storage.mark_encoded(image);
-        if storage.has(image_holder) && storage.fits_in_place(image_holder, bytes) {
-            storage.replace(image_holder, bytes);
+        let (image, disk) = (self.env.document(job).image, &mut self.state.disk);
+        let image_holder = disk.image_holder(image, job);
+        disk.mark_encoded(image);
+        if disk.has(image_holder) && disk.fits_in_place(image_holder, bytes) {
+            disk.replace(image_holder, bytes);
             self.emit(StationEffect::UsageChanged(image_holder));
             self.emit(StationEffect::SpaceFreed);
         }

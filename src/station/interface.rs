@@ -30,9 +30,9 @@ pub(crate) enum Event<'a, K = ()> {
     Diagnosed(DiagnosisRequest, ResourceReadings),
 
     /// A chunk of a document has arrived. The document counts as stored only once it is complete.
-    /// The storage must have space for the chunk.
+    /// The disk must have space for the chunk.
     ChunkReceived(IncomingKey, Bytes),
-    /// A chunk of a document has arrived and counts as stored immediately. The storage must have
+    /// A chunk of a document has arrived and counts as stored immediately. The disk must have
     /// space for the chunk.
     ChunkStored(JobId, Bytes),
     TransferComplete {
@@ -42,13 +42,13 @@ pub(crate) enum Event<'a, K = ()> {
     /// An incoming transfer has ended before the document was complete.
     TransferAborted(IncomingKey),
     /// A stored document is cut to the given size. The rest will be sent again, or has moved to
-    /// another storage.
+    /// another disk.
     Truncated(JobId, Bytes),
     /// This station is the shared store, and reserves space for data that the given server has
     /// received.
     ReserveSharedStoreSpace(JobId, ServerId, Bytes),
     ReleaseSharedStoreSpace(JobId, ServerId),
-    /// Freed storage space is available to the node.
+    /// Freed disk space is available to the node.
     SpaceAvailable,
 
     /// A remote fax machine has sent a page and is waiting for its confirmation.
@@ -69,7 +69,7 @@ pub(crate) enum Event<'a, K = ()> {
     InboundCallEnded(JobId),
 
     /// Like [`Output::Code`], but for an ideal pool, where the encoded image may be in another
-    /// server's storage.
+    /// server's disk.
     EncodeForPool {
         job: JobId,
         is_encoded: bool,
@@ -104,9 +104,9 @@ pub(crate) enum Event<'a, K = ()> {
         congested: bool,
         draining: bool,
     },
-    /// The storage has failed. Incoming transfers must be aborted before this event.
-    StorageFailed,
-    StorageRepaired,
+    /// The disk has failed. Incoming transfers must be aborted before this event.
+    DiskFailed,
+    DiskRepaired,
     /// The fax modem has failed.
     UnitFailed,
     /// The fax modem works again. The node is notified of each line that is idle and not reserved.
@@ -165,7 +165,7 @@ pub(crate) enum StationEffect<K = ()> {
     Deleted(JobId),
     /// The received part of an incomplete document has been deleted.
     PartialDeleted(IncomingKey),
-    /// The document was lost when the storage failed.
+    /// The document was lost when the disk failed.
     Lost(JobId),
     /// Disk space has been freed, so documents that are waiting for space may be received.
     /// [`Event::SpaceAvailable`] follows.

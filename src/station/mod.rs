@@ -9,7 +9,7 @@
 //! | Module | Responsibility |
 //! |---|---|
 //! | `addressing` | Checking the servers, jobs, clients and numbers that a custom protocol names |
-//! | `documents` | Adding documents from clients and peers to the [storage](Storage), and deleting them |
+//! | `documents` | Adding documents from clients and peers to the [disk](Disk), and deleting them |
 //! | `page` | Storing or relaying each [page](PageState) of an inbound call, and confirming it |
 //! | `diagnosis` | Checking the [status](diagnosis::ResourceStatus) of parts, and [reserving](Reservations) them for peers |
 //! | `encoding` | [Encoding](PendingEncodings) an image once for all jobs that share it |
@@ -40,7 +40,7 @@ mod volatile;
 
 use std::ops::Deref;
 
-pub(crate) use crate::storage::{IncomingKey, SpaceLevel, Storage};
+pub(crate) use crate::disk::{IncomingKey, SpaceLevel, Disk};
 pub(crate) use addressing::{JobAddresses, find_wrong_address};
 pub(crate) use destinations::DestinationQueues;
 pub(crate) use encoding::PendingEncodings;
@@ -75,7 +75,7 @@ pub(crate) struct Station<K = (), H = ()> {
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct ServerState<K, H> {
-    pub(crate) storage: Storage,
+    pub(crate) disk: Disk,
     /// Reservations and timers. Each timer is stored with its key and the handle of its job, if
     /// any.
     pub(crate) volatile: VolatileState<(K, Option<H>)>,
@@ -91,7 +91,7 @@ pub(crate) struct ServerState<K, H> {
     pub(crate) unit_works: bool,
     /// Whether the disk has failed and lost data, and the node has not been notified yet.
     has_unreported_loss: bool,
-    /// Whether the storage was short of space when the server last asked the shared queue for work.
+    /// Whether the disk was short of space when the server last asked the shared queue for work.
     was_short_of_space: bool,
     /// Whether slow rendering limited the work for which the server last asked the shared queue.
     was_rendering_slowly: bool,
@@ -128,9 +128,9 @@ impl<K, H> Deref for Station<K, H> {
 impl<K, H> Station<K, H> {
     /// Creates a server that is up. `mutant` is a deliberate bug to inject, for testing the
     /// invariant checks.
-    pub(crate) fn new(node: Option<DynNode>, storage: Storage, mutant: Option<Mutant>) -> Self {
+    pub(crate) fn new(node: Option<DynNode>, disk: Disk, mutant: Option<Mutant>) -> Self {
         let state = ServerState {
-            storage,
+            disk,
             volatile: VolatileState::with_mutant(mutant),
             destinations: DestinationQueues::default(),
             encodings: PendingEncodings::default(),
@@ -176,7 +176,7 @@ impl<K, H> Station<K, H> {
             Event::TransferAborted(document) => context.on_transfer_aborted(document),
             Event::Truncated(job, bytes) => context.truncate(job, bytes),
             Event::ReserveSharedStoreSpace(job, from, bytes) => {
-                context.state.storage.reserve(job, from, bytes);
+                context.state.disk.reserve(job, from, bytes);
             }
             Event::ReleaseSharedStoreSpace(job, from) => {
                 context.release_shared_store_space(job, from);
@@ -209,8 +209,8 @@ impl<K, H> Station<K, H> {
             Event::AcceptInterrupted(job) => context.state.interrupted_accepts.push(job),
             Event::Stopped => context.on_stopped(),
             Event::Restarted { congested, draining } => context.on_restarted(congested, draining),
-            Event::StorageFailed => context.on_storage_failed(),
-            Event::StorageRepaired => context.on_storage_repaired(),
+            Event::DiskFailed => context.on_disk_failed(),
+            Event::DiskRepaired => context.on_disk_repaired(),
             Event::UnitFailed => context.on_unit_failed(),
             Event::UnitRepaired => context.on_unit_repaired(),
             Event::ImagingFailed(jobs) => context.on_encoding_ended(jobs, Input::CodingFailed),
@@ -240,8 +240,8 @@ impl<K, H> Station<K, H> {
 
     /// Replaces every server ID in the state according to `map_id`.
     pub(crate) fn remap_servers(&mut self, map_id: &impl Fn(ServerId) -> ServerId) {
-        let ServerState { storage, volatile, destinations, .. } = &mut self.state;
-        *storage = storage.renamed(map_id);
+        let ServerState { disk, volatile, destinations, .. } = &mut self.state;
+        *disk = disk.renamed(map_id);
         volatile.promises = volatile.promises.renamed(map_id);
         destinations.waiters_mut().for_each(|(server, _)| *server = map_id(*server));
         self.map_timers(|timer| timer.with_servers_mapped(map_id));

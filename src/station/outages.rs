@@ -25,7 +25,7 @@ impl<W: Environment> EventContext<'_, W> {
         for (key, _) in lost_state.timers.into_values() {
             self.emit(StationEffect::CancelTimer(key));
         }
-        lost_state.promises.release_space(&mut self.state.storage);
+        lost_state.promises.release_space(&mut self.state.disk);
         for (_, job, _) in lost_state.promises.all() {
             self.emit(StationEffect::UsageChanged(job));
         }
@@ -51,9 +51,9 @@ impl<W: Environment> EventContext<'_, W> {
     /// Handles a disk failure. A server notices the failure at once through I/O errors (POSIX
     /// `EIO`) on its documents, or on a page that it is about to write. If it has neither, it
     /// notices at its next diagnosis (check of its parts).
-    pub(super) fn on_storage_failed(&mut self) {
+    pub(super) fn on_disk_failed(&mut self) {
         self.state.has_unreported_loss |= self.state.has_pending_page();
-        for job in self.state.storage.fail() {
+        for job in self.state.disk.fail() {
             self.state.has_unreported_loss = true;
             self.emit(StationEffect::Lost(job));
             self.emit(StationEffect::UsageChanged(job));
@@ -68,12 +68,12 @@ impl<W: Environment> EventContext<'_, W> {
     /// for the restart.
     fn report_lost_documents(&mut self) {
         if self.state.is_up && std::mem::take(&mut self.state.has_unreported_loss) {
-            self.emit(StationEffect::QueueInputFirst(Input::StorageFailed));
+            self.emit(StationEffect::QueueInputFirst(Input::DiskFailed));
         }
     }
 
-    pub(super) fn on_storage_repaired(&mut self) {
-        self.state.storage.repair();
+    pub(super) fn on_disk_repaired(&mut self) {
+        self.state.disk.repair();
         self.emit(StationEffect::SpaceFreed);
     }
 

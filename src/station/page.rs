@@ -13,7 +13,7 @@ pub(crate) enum PageState {
     /// Received in the call, but neither stored nor relayed.
     #[default]
     Waits,
-    /// In the storage of the server that was called.
+    /// In the disk of the server that was called.
     Stored,
     /// On its way to a helper.
     Relaying {
@@ -21,12 +21,12 @@ pub(crate) enum PageState {
         /// helper to store it.
         confirm: bool,
     },
-    /// In the helper's storage.
+    /// In the helper's disk.
     Relayed,
 }
 
 impl PageState {
-    /// Returns whether the page is not in this server's own storage. This includes a page that is
+    /// Returns whether the page is not in this server's own disk. This includes a page that is
     /// being relayed or that a helper has stored.
     pub(crate) const fn is_unstored(self) -> bool {
         !matches!(self, Self::Stored)
@@ -98,7 +98,7 @@ impl<W: Environment> EventContext<'_, W> {
     #[inline]
     pub(super) fn unstored_page_size(&self, job: JobId) -> Option<Bytes> {
         let pending = self.state.pages.get(job)?;
-        let is_stored = pending.state == PageState::Stored && self.state.storage.has(job);
+        let is_stored = pending.state == PageState::Stored && self.state.disk.has(job);
         (!is_stored && !self.env.has_page(job)).then_some(pending.bytes)
     }
 
@@ -118,7 +118,7 @@ impl<W: Environment> EventContext<'_, W> {
     pub(super) fn store_page(&mut self, job: JobId, confirm: bool) {
         let Some(&pending) = self.state.pages.get(job) else { return };
         if let Some(bytes) = self.unstored_page_size(job) {
-            if !(self.check_shared_store_space(bytes) && self.state.storage.fits(bytes)) {
+            if !(self.check_shared_store_space(bytes) && self.state.disk.fits(bytes)) {
                 return self.notify_node(Input::Page { job, last: pending.last });
             }
             self.store_chunk(job, bytes);
@@ -156,7 +156,7 @@ impl<W: Environment> EventContext<'_, W> {
     /// the facsimile is kept waiting.
     pub(super) fn on_relay_delayed(&mut self, job: JobId) {
         let Some(&PendingPage { state, bytes, .. }) = self.state.pages.get(job) else { return };
-        if state == (PageState::Relaying { confirm: true }) && self.state.storage.fits(bytes) {
+        if state == (PageState::Relaying { confirm: true }) && self.state.disk.fits(bytes) {
             self.store_chunk(job, bytes);
             self.confirm_page(job);
         } else {

@@ -1,11 +1,11 @@
-//! Resources that a server has reserved for its peers' jobs: storage space, a line for sending the
+//! Resources that a server has reserved for its peers' jobs: disk space, a line for sending the
 //! document, and a line for the call that hands the document over. Each reservation is for one job
 //! of one requester (the peer that asked for it). It lasts until it is used or released, or the
 //! server crashes. A disk failure ends the reservation of space.
 
 use std::collections::BTreeMap;
 
-use super::Storage;
+use super::Disk;
 use crate::ids::{JobId, ServerId};
 use crate::ordering::CollectByInsertion as _;
 use crate::protocol::RequestTopic;
@@ -15,7 +15,7 @@ use crate::units::Bytes;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub(crate) struct Reservation {
-    /// Reserved storage space.
+    /// Reserved disk space.
     pub room: Bytes,
     /// Whether an outbound line is reserved for sending the document.
     pub(crate) to_dial: bool,
@@ -93,7 +93,7 @@ impl Reservations {
         result
     }
 
-    /// Drops all reserved space after a storage failure. Returns the job of each reservation that
+    /// Drops all reserved space after a disk failure. Returns the job of each reservation that
     /// became empty.
     pub(crate) fn drop_space(&mut self) -> Vec<JobId> {
         let mut emptied = Vec::new();
@@ -107,10 +107,10 @@ impl Reservations {
         emptied
     }
 
-    /// Releases the space of all these reservations in `storage`.
-    pub(crate) fn release_space(&self, storage: &mut Storage) {
+    /// Releases the space of all these reservations in `disk`.
+    pub(crate) fn release_space(&self, disk: &mut Disk) {
         for &(job, requester) in self.by_job.keys() {
-            storage.release_reservation(job, requester);
+            disk.release_reservation(job, requester);
         }
     }
 
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn storage_failure_removes_only_reservations_without_a_line() {
+    fn disk_failure_removes_only_reservations_without_a_line() {
         let mut reservations = Reservations::default();
         let space = Bytes::new(40);
         reservations.change(REQUESTER, JOB, |reservation| reservation.add(SHORTAGE, space, true));

@@ -116,7 +116,7 @@ impl Fixture {
         };
         let rules = Rules::from(protocol::Rules::Conventional);
         let node = rules.nodes(&ClusterLayout::new(&[setup], &[LOCAL])).pop();
-        let station = Station::new(node, Storage::new(Bytes::new(100), Bytes::ZERO), None);
+        let station = Station::new(node, Disk::new(Bytes::new(100), Bytes::ZERO), None);
         Self { station, env: TestEnvironment::default() }
     }
 
@@ -144,7 +144,7 @@ impl Fixture {
     /// reserved.
     fn reserve(&mut self, job: JobId) -> bool {
         let (parts, topic) =
-            (Parts::of(&[Part::Line, Part::Storage]), RequestTopic::Trouble(Part::Line));
+            (Parts::of(&[Part::Line, Part::Disk]), RequestTopic::Trouble(Part::Line));
         let subject = DiagnosisReason::Peer { asker: PEER, about: topic, job, round: 1 };
         let diagnosis = DiagnosisRequest { parts, subject, reserve: Some(PAGE_SIZE) };
         let effects = self.handle(Event::Diagnosed(diagnosis, READINGS));
@@ -250,7 +250,7 @@ fn page_without_space_keeps_the_caller_waiting() {
         fixture.execute(Output::Discard(OTHER_JOB)),
         [StationEffect::SpaceFreed, StationEffect::Deleted(OTHER_JOB)]
     );
-    assert_eq!(fixture.handle(Event::SpaceAvailable), [queued_input(Input::Usable(Part::Storage))]);
+    assert_eq!(fixture.handle(Event::SpaceAvailable), [queued_input(Input::Usable(Part::Disk))]);
     let confirm = StationEffect::Confirm { job: JOB, is_safe: true };
     assert_eq!(fixture.execute(store_page), [StationEffect::PageStored(JOB, PAGE_SIZE), confirm]);
     assert_eq!(fixture.execute(store_page), []);
@@ -318,7 +318,7 @@ fn shared_image_is_stored_and_encoded_once() {
     fixture.env.is_broadcast = true;
     fixture.submit(JOB);
     fixture.submit(OTHER_JOB);
-    assert_eq!(fixture.station.storage.used(), PAGE_SIZE + TestEnvironment::HEADER_SIZE);
+    assert_eq!(fixture.station.disk.used(), PAGE_SIZE + TestEnvironment::HEADER_SIZE);
     assert_eq!(fixture.execute(Output::Code(JOB)), [StationEffect::Encode(JOB)]);
     assert_eq!(fixture.execute(Output::Code(OTHER_JOB)), []);
     fixture.handle(Event::ImageReplaced(JOB, Bytes::new(5)));
@@ -327,7 +327,7 @@ fn shared_image_is_stored_and_encoded_once() {
         [JOB, OTHER_JOB].map(Input::Coded).map(queued_input)
     );
     fixture.execute(Output::Discard(JOB));
-    assert_eq!(fixture.station.storage.stored_size(OTHER_JOB), Bytes::new(5));
+    assert_eq!(fixture.station.disk.stored_size(OTHER_JOB), Bytes::new(5));
     assert_eq!(fixture.execute(Output::Code(OTHER_JOB)), [queued_input(Input::Coded(OTHER_JOB))]);
 }
 
@@ -358,11 +358,11 @@ fn restarted_node_receives_missed_inputs_first() {
     fixture.submit(JOB);
     fixture.handle(Event::AcceptInterrupted(JOB));
     fixture.handle(Event::Stopped);
-    assert_eq!(fixture.handle(Event::StorageFailed), [StationEffect::Lost(JOB)]);
+    assert_eq!(fixture.handle(Event::DiskFailed), [StationEffect::Lost(JOB)]);
     let effects = fixture.handle(Event::Restarted { congested: true, draining: false });
     assert_eq!(
         effects[..2],
-        [Input::Unheard(JOB), Input::StorageFailed].map(StationEffect::QueueInputFirst)
+        [Input::Unheard(JOB), Input::DiskFailed].map(StationEffect::QueueInputFirst)
     );
     assert_eq!(
         effects[2..],
@@ -373,12 +373,12 @@ fn restarted_node_receives_missed_inputs_first() {
 #[test]
 fn failure_of_an_empty_disk_is_reported_only_with_a_pending_page() {
     let mut fixture = Fixture::new();
-    assert_eq!(fixture.handle(Event::StorageFailed), []);
-    fixture.handle(Event::StorageRepaired);
+    assert_eq!(fixture.handle(Event::DiskFailed), []);
+    fixture.handle(Event::DiskRepaired);
     fixture.handle(Event::PageReceived { job: JOB, bytes: PAGE_SIZE, last: true });
     assert_eq!(
-        fixture.handle(Event::StorageFailed),
-        [StationEffect::QueueInputFirst(Input::StorageFailed)]
+        fixture.handle(Event::DiskFailed),
+        [StationEffect::QueueInputFirst(Input::DiskFailed)]
     );
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{IncomingKey, Reservation, Reservations, Storage};
+use super::{IncomingKey, Reservation, Reservations, Disk};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Mutant, RequestTopic, Timer};
 use crate::units::Bytes;
@@ -56,13 +56,13 @@ impl<K> VolatileState<K> {
     /// the reservation) can then reserve the same resources again.
     pub(crate) fn renew(
         &mut self,
-        storage: &mut Storage,
+        disk: &mut Disk,
         (requester, job): (ServerId, JobId),
         topic: RequestTopic,
     ) -> Reservation {
         let previous = self.promises.change(requester, job, |reservation| reservation.renew(topic));
         if previous.room > Bytes::ZERO {
-            storage.release_reservation(job, requester);
+            disk.release_reservation(job, requester);
         }
         previous
     }
@@ -71,13 +71,13 @@ impl<K> VolatileState<K> {
     /// whether the line is inbound or outbound; see [`Reservation::add`].
     pub(crate) fn reserve(
         &mut self,
-        storage: &mut Storage,
+        disk: &mut Disk,
         (requester, job): (ServerId, JobId),
         topic: RequestTopic,
         (space, line): (Bytes, bool),
     ) {
         if space > Bytes::ZERO {
-            storage.reserve(job, requester, space);
+            disk.reserve(job, requester, space);
         }
         self.promises.change(requester, job, |reservation| reservation.add(topic, space, line));
     }
@@ -85,10 +85,10 @@ impl<K> VolatileState<K> {
     /// Releases the whole reservation for a job of `requester`, and returns it.
     pub(crate) fn free(
         &mut self,
-        storage: &mut Storage,
+        disk: &mut Disk,
         (requester, job): (ServerId, JobId),
     ) -> Reservation {
-        storage.release_reservation(job, requester);
+        disk.release_reservation(job, requester);
         self.promises.change(requester, job, std::mem::take)
     }
 
@@ -96,24 +96,24 @@ impl<K> VolatileState<K> {
     /// reserved space first.
     pub(crate) fn receive_chunk(
         &mut self,
-        storage: &mut Storage,
+        disk: &mut Disk,
         document: IncomingKey,
         bytes: Bytes,
     ) {
-        storage.append_incoming(document, bytes);
-        self.sync_reserved_space(storage, document);
+        disk.append_incoming(document, bytes);
+        self.sync_reserved_space(disk, document);
     }
 
     /// Records that `document` has arrived completely and needs no more space.
-    pub(crate) fn complete_transfer(&mut self, storage: &mut Storage, document: IncomingKey) {
-        storage.complete_incoming(document);
-        self.sync_reserved_space(storage, document);
+    pub(crate) fn complete_transfer(&mut self, disk: &mut Disk, document: IncomingKey) {
+        disk.complete_incoming(document);
+        self.sync_reserved_space(disk, document);
     }
 
-    /// Reduces the space in the sender's reservation to what `storage` still has reserved for it.
-    fn sync_reserved_space(&mut self, storage: &Storage, (job, from): IncomingKey) {
+    /// Reduces the space in the sender's reservation to what `disk` still has reserved for it.
+    fn sync_reserved_space(&mut self, disk: &Disk, (job, from): IncomingKey) {
         if let Some(from) = from {
-            let remaining = storage.reserved_for(job, from);
+            let remaining = disk.reserved_for(job, from);
             self.promises.change(from, job, |reservation| {
                 reservation.room = reservation.room.min(remaining);
             });

@@ -91,7 +91,7 @@ fn any_message() -> impl Strategy<Value = Message> {
 
 /// Generates a part: a component of a server that can fail. `Unit` is the fax modem.
 fn any_part() -> impl Strategy<Value = Part> {
-    prop::sample::select(vec![Part::Storage, Part::Line, Part::Unit, Part::Imaging])
+    prop::sample::select(vec![Part::Disk, Part::Line, Part::Unit, Part::Imaging])
 }
 
 fn any_call_end() -> impl Strategy<Value = CallEnd> {
@@ -142,7 +142,7 @@ fn any_input() -> impl Strategy<Value = Input> {
             }
         ),
         2 => any_part().prop_map(Input::Usable),
-        1 => Just(Input::StorageFailed),
+        1 => Just(Input::DiskFailed),
         2 => any_timer().prop_map(Input::Elapsed),
         1 => Just(Input::Restarted),
         1 => any::<bool>().prop_map(Input::Drain),

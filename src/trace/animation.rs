@@ -140,7 +140,7 @@ impl<'s> AnimationRecorder<'s> {
         let servers = sites.into_iter().map(|site| MapServer {
             lan: site.lan.id().index(),
             lines: site.lines,
-            storage: site.storage.get(),
+            disk: site.disk.get(),
             low_water: site.low_water.get(),
             name: site.name.into(),
         });
@@ -265,7 +265,7 @@ impl<'s> AnimationRecorder<'s> {
         let state = match part {
             ids::Part::Server(_) => DOWN,
             ids::Part::Unit(_) => "▨ modem failed",
-            ids::Part::Storage(_) => "▨ disk failed",
+            ids::Part::Disk(_) => "▨ disk failed",
             ids::Part::Imaging(_) => "▨ rendering failed",
             ids::Part::Line(_) => "▨ line down",
             ids::Part::Hook(_) => "▨ line stuck busy",
@@ -346,11 +346,11 @@ impl<'s> AnimationRecorder<'s> {
             return;
         }
         self.last_samples[server] = sample;
-        let MapServer { lines, storage, low_water, .. } = self.recording.network.servers[server];
+        let MapServer { lines, disk, low_water, .. } = self.recording.network.servers[server];
         let stored = load.stored.get();
         let label: Cow<'static, str> = match shown_state {
             Some(state) => state.into(),
-            None if storage.saturating_sub(stored) <= low_water => "▲ disk space low".into(),
+            None if disk.saturating_sub(stored) <= low_water => "▲ disk space low".into(),
             None if load.waiting > 0 => format!("▲ {} queued", load.waiting).into(),
             None if lines > 0 && load.lines_busy == lines => "▲ all lines busy".into(),
             None => "".into(),
@@ -447,7 +447,7 @@ fn caption_kind(sentence: &Sentence<'_>) -> CaptionKind {
 /// Returns a short label for `message`, or its full description if it has none.
 fn short_label(message: &Message) -> Cow<'static, str> {
     let label = match message {
-        Message::Notice { trouble: Part::Storage, .. } => "disk space?",
+        Message::Notice { trouble: Part::Disk, .. } => "disk space?",
         Message::Notice { trouble: Part::Line, .. } => "free line?",
         Message::Notice { trouble: Part::Unit, .. } => "fax modem?",
         Message::Notice { trouble: Part::Imaging, .. } => "rendering?",

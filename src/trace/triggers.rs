@@ -97,8 +97,8 @@ impl TriggerFinder {
     /// Describes a part that a diagnosis has found unusable.
     fn describe_unusable(&self, part: Part, free: &FreeCapacity) -> String {
         match part {
-            Part::Storage if free.memory.get() == 0 => "no disk space".to_owned(),
-            Part::Storage => format!("disk low, {} free", format::bytes(free.memory.get() as f64)),
+            Part::Disk if free.memory.get() == 0 => "no disk space".to_owned(),
+            Part::Disk => format!("disk low, {} free", format::bytes(free.memory.get() as f64)),
             Part::Line if free.lines_in_all == 0 => "no working line".to_owned(),
             Part::Line if self.has_trunks => "no free line or channel".to_owned(),
             Part::Line => "no free line".to_owned(),
@@ -112,7 +112,7 @@ impl TriggerFinder {
             (Some(found), _) if found.unusable.has(part) => {
                 diagnosed(&self.describe_unusable(part, &found.free))
             }
-            (_, Part::Storage) => "Needs disk space".to_owned(),
+            (_, Part::Disk) => "Needs disk space".to_owned(),
             (_, Part::Line) => "Needs a line".to_owned(),
             (_, Part::Unit) => "Needs a modem".to_owned(),
             (_, Part::Imaging) => "Needs rendering".to_owned(),
@@ -124,9 +124,9 @@ impl TriggerFinder {
         let mut text =
             if self.draining.contains(&server) { "Being drained" } else { "Declines" }.to_owned();
         if let Some(found) = diagnosis {
-            let mut parts = [Part::Unit, Part::Line, Part::Imaging, Part::Storage].into_iter();
+            let mut parts = [Part::Unit, Part::Line, Part::Imaging, Part::Disk].into_iter();
             match parts.find(|&part| found.unusable.has(part)) {
-                Some(Part::Storage) => text = diagnosed("no disk space to spare"),
+                Some(Part::Disk) => text = diagnosed("no disk space to spare"),
                 Some(part) => text = diagnosed(&self.describe_unusable(part, &found.free)),
                 None => {}
             }
@@ -142,7 +142,7 @@ fn diagnosed(finding: &str) -> String {
 /// Describes the `free` capacity of a server that can make up for the lack of `part`.
 fn offer_note(part: Part, free: &FreeCapacity) -> Note {
     let finding = match (part, free.lines) {
-        (Part::Storage, _) => format!("{} free", format::bytes(free.memory.get() as f64)),
+        (Part::Disk, _) => format!("{} free", format::bytes(free.memory.get() as f64)),
         (_, 0) => "can queue the fax".to_owned(),
         (_, lines) => pluralise(lines.into(), "line free", "lines free"),
     };

@@ -74,7 +74,7 @@ impl MutantSetup {
             | Mutant::JournalNotRead
             | Mutant::TimerLostAtRestart
             | Mutant::PageConfirmedUnstored
-            | Mutant::StorageLossIgnored => Self::new(1, 1, 0),
+            | Mutant::DiskLossIgnored => Self::new(1, 1, 0),
             Mutant::SentAgain => Self::new(1, 1, 0).with_at_most_once(),
             Mutant::AcknowledgementIgnored | Mutant::WishIgnored => Self::new(2, 0, 0),
             Mutant::AnswerTimeIgnored

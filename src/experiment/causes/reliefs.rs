@@ -1,6 +1,6 @@
 //! Removes a possible cause from a scenario.
 
-use crate::experiment::offered::{UNLIMITED_LINES, UNLIMITED_STORAGE};
+use crate::experiment::offered::{UNLIMITED_LINES, UNLIMITED_DISK};
 use crate::ids::{Part, ServerId, TrunkId};
 use crate::record::reruns::{Relief, ReliefKind};
 use crate::scenario::Scenario;
@@ -19,8 +19,8 @@ impl Relief {
         let parts: Vec<_> = match kind {
             ReliefKind::Lines => servers.map(Part::Line).collect(),
             ReliefKind::Disk => {
-                let queue = queue.and_then(|queue| queue.storage).map(|_| scenario.queue_id());
-                servers.chain(queue).map(Part::Storage).collect()
+                let queue = queue.and_then(|queue| queue.disk).map(|_| scenario.queue_id());
+                servers.chain(queue).map(Part::Disk).collect()
             }
             ReliefKind::Rendering => {
                 let queue = queue.and_then(|queue| queue.imaging_rate).map(|_| scenario.queue_id());
@@ -94,10 +94,10 @@ fn relieve_part(kind: ReliefKind, part: Part, scenario: &mut Scenario) {
         (ReliefKind::CallRate, Part::Trunk(id)) => scenario.remove_call_rate_limit(id),
         (_, Part::Trunk(id)) => enlarge(&mut scenario.trunks[id.index()].spec.channels),
         (_, Part::Line(id)) => enlarge(&mut scenario.servers[id.index()].spec.lines),
-        (_, Part::Storage(id)) if id == queue => {
-            scenario.queues[0].spec.storage = Some(UNLIMITED_STORAGE);
+        (_, Part::Disk(id)) if id == queue => {
+            scenario.queues[0].spec.disk = Some(UNLIMITED_DISK);
         }
-        (_, Part::Storage(id)) => scenario.servers[id.index()].spec.storage = UNLIMITED_STORAGE,
+        (_, Part::Disk(id)) => scenario.servers[id.index()].spec.disk = UNLIMITED_DISK,
         (_, Part::Imaging(id)) if id == queue => {
             scenario.queues[0].spec.imaging_rate.iter_mut().for_each(speed_up);
         }

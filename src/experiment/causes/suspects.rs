@@ -157,9 +157,9 @@ fn was_short(kind: ReliefKind, Results { record }: &Results) -> bool {
                 || record.trunks.iter().any(|trunk| trunk.blocked > 0 || trunk.all_busy > 0.0)
         }
         ReliefKind::Disk => {
-            has_waited(findings, Cause::Storage)
+            has_waited(findings, Cause::Disk)
                 || findings.has_failure(FailureReason::TooLarge)
-                || servers.any(|server| server.storage_max.get() > server.storage.get() / 2)
+                || servers.any(|server| server.disk_max.get() > server.disk.get() / 2)
         }
         ReliefKind::Rendering => {
             has_waited(findings, Cause::Coding)

@@ -192,7 +192,7 @@ impl NodeInput {
                 Self::ProbeEnded { peer: peer.0, outcome: end.into() }
             }
             Input::Usable(part) => Self::Available { part: part.into() },
-            Input::StorageFailed => Self::DiskFailed,
+            Input::DiskFailed => Self::DiskFailed,
             Input::Congestion(active) => Self::Congestion { active },
             Input::Restarted => Self::Start,
             Input::Drain(active) => Self::Drain { active },

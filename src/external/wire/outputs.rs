@@ -200,7 +200,7 @@ impl From<FaxResult> for CallResult {
             FaxResult::Dropped => Self::Broken,
             FaxResult::Expired => Self::TimedOut,
             FaxResult::QueueFull => Self::NoLine,
-            FaxResult::DiskFailed => Self::StorageFailed,
+            FaxResult::DiskFailed => Self::DiskFailed,
             FaxResult::Unknown => Self::Unknown,
         }
     }
@@ -349,7 +349,7 @@ impl NodeOutput {
                 let about = RequestTopic::Trouble(if parts.has(line) {
                     line
                 } else {
-                    protocol::Part::Storage
+                    protocol::Part::Disk
                 });
                 let subject =
                     DiagnosisReason::Peer { asker: ServerId(peer), about, job: job.id(), round: 0 };

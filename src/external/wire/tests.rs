@@ -143,7 +143,7 @@ fn reservation_is_answered_with_its_peer_and_job() {
     let reserve =
         json!({ "type": "reserve", "job": 7, "peer": 2, "parts": ["disk", "line"], "bytes": 10 });
     let Output::Reserve { parts, subject, room } = convert(reserve) else { panic!() };
-    assert_eq!((parts, room), (Parts::of(&[Part::Storage, Part::Line]), Bytes::new(10)));
+    assert_eq!((parts, room), (Parts::of(&[Part::Disk, Part::Line]), Bytes::new(10)));
     assert!(matches!(subject, DiagnosisReason::Peer { asker: ServerId(2), job: JobId(7), .. }));
     let findings =
         DiagnosisResult { unusable: parts, fits: true, free: FreeCapacity::default(), size: room };

@@ -171,7 +171,7 @@ impl Part {
 impl From<Part> for protocol::Part {
     fn from(part: Part) -> Self {
         match part {
-            Part::Disk => Self::Storage,
+            Part::Disk => Self::Disk,
             Part::Line => Self::Line,
             Part::Modem => Self::Unit,
             Part::Renderer => Self::Imaging,
@@ -182,7 +182,7 @@ impl From<Part> for protocol::Part {
 impl From<protocol::Part> for Part {
     fn from(part: protocol::Part) -> Self {
         match part {
-            protocol::Part::Storage => Self::Disk,
+            protocol::Part::Disk => Self::Disk,
             protocol::Part::Line => Self::Line,
             protocol::Part::Unit => Self::Modem,
             protocol::Part::Imaging => Self::Renderer,

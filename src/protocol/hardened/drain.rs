@@ -71,7 +71,7 @@ impl<O: Outbox> StepContext<'_, O> {
                 _ => {}
             },
             Task::Receive(_) if is_idle && has_discard_bug => self.discard_job(id),
-            Task::Receive(_) if is_idle => self.request_help(id, Part::Storage),
+            Task::Receive(_) if is_idle => self.request_help(id, Part::Disk),
             Task::Receive(_) => {}
         }
     }

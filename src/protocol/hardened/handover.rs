@@ -285,7 +285,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let answers_claim = job.inquiry.as_ref().is_some_and(|inquiry| {
             inquiry.stage == super::job::InquiryStage::Claiming && inquiry.round == link.round
         });
-        if result == CallResult::StorageFailed && job.helper_link() == Some(link) {
+        if result == CallResult::DiskFailed && job.helper_link() == Some(link) {
             // The helper has lost a fax that was in doubt.
             self.mark_in_doubt(id);
             return self.on_handover_failed(id);

@@ -146,7 +146,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles the disk diagnosis for a pending page or for a complete document.
     pub(super) fn on_inbound_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
-        let is_space_low = diagnosis.unusable.has(Part::Storage);
+        let is_space_low = diagnosis.unusable.has(Part::Disk);
         let is_replicating = self.is_replicating();
         let Some(job) = self.job(id) else { return };
         // Late offers from the last inquiry may still arrive. They are worth waiting for as long as
@@ -188,11 +188,11 @@ impl<O: Outbox> StepContext<'_, O> {
             has_pending_page || is_idle
         };
         if should_ask_peers && can_move {
-            self.request_help(id, Part::Storage);
+            self.request_help(id, Part::Disk);
         } else if has_pending_page && !diagnosis.fits {
             let may_relay = is_replicating && is_first_page && should_ask_peers && self.can_relay();
             if !self.free_up_space() && may_relay {
-                self.request_help(id, Part::Storage);
+                self.request_help(id, Part::Disk);
             }
         }
     }
@@ -204,7 +204,7 @@ impl<O: Outbox> StepContext<'_, O> {
             |job: &&Job| job.is_idle() && job.accepted && !job.suspended && job.inquiry.is_none();
         let oldest = self.server.jobs.iter().find(can_move).map(|job| job.id);
         if let Some(id) = oldest {
-            self.request_help(id, Part::Storage);
+            self.request_help(id, Part::Disk);
             self.review_job(id);
         }
         oldest.is_some()

@@ -58,7 +58,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// either, and waiting for a peer off the LAN would keep the lines of the others reserved.
     fn possible_helpers(&mut self, id: JobId, shortage: Part) -> Peers {
         let is_evacuation = self.server.draining && shortage == Part::Unit;
-        if self.outbound(id).is_none() || shortage == Part::Storage || is_evacuation {
+        if self.outbound(id).is_none() || shortage == Part::Disk || is_evacuation {
             return self.live_peers().collect();
         }
         self.server.peers.iter().filter(|peer| peer.is_on_lan()).map(|peer| peer.id).collect()
@@ -68,7 +68,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Over the PSTN, that would itself take lines, so the offers are left to lapse.
     pub(super) fn decline_offers(&mut self, id: JobId, kept: usize) {
         let Some(inquiry) = self.inquiry(id) else { return };
-        if inquiry.shortage == Part::Storage || inquiry.offers.len() <= kept {
+        if inquiry.shortage == Part::Disk || inquiry.offers.len() <= kept {
             return;
         }
         let round = inquiry.round;

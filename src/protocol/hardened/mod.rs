@@ -229,7 +229,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(job) = self.job(id) else { return };
         let parts = match &job.task {
             Task::Send(outbound) => Parts::needed_to_send(outbound.encoded),
-            Task::Receive(_) => Parts::of(&[super::Part::Storage]),
+            Task::Receive(_) => Parts::of(&[super::Part::Disk]),
         };
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Job(id) });
     }

@@ -87,8 +87,8 @@ impl Protocol for Server {
             },
             Input::PeerCalled { peer, end } => context.on_probe_ended(peer, end),
             Input::Usable(part) => context.on_part_usable(part),
-            Input::StorageFailed if context.has_mutant(Mutant::StorageLossIgnored) => {}
-            Input::StorageFailed => context.on_storage_failed(),
+            Input::DiskFailed if context.has_mutant(Mutant::DiskLossIgnored) => {}
+            Input::DiskFailed => context.on_disk_failed(),
             Input::Congestion(congested) => context.server.congested = congested,
             Input::Elapsed(timer) => context.on_timer(timer),
             Input::Unheard(job) => return context.on_accept_interrupted(job),

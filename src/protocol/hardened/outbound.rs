@@ -402,7 +402,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles a part that has become usable again.
     pub(super) fn on_part_usable(&mut self, part: Part) {
         match part {
-            Part::Storage => self.on_space_freed(),
+            Part::Disk => self.on_space_freed(),
             // A repair of the fax modem (`Part::Unit`) needs no action of its own, because the
             // driver then reports each idle line.
             Part::Line => {
@@ -552,7 +552,7 @@ impl<O: Outbox> StepContext<'_, O> {
             // here too, in case this server has to report it to the client.
             Some(link) if may_have_arrived => {
                 if let Some(outbound) = self.outbound(id) {
-                    outbound.phase = SendPhase::Ended(CallResult::StorageFailed);
+                    outbound.phase = SendPhase::Ended(CallResult::DiskFailed);
                 }
                 self.release_reservation(link.peer, id);
                 self.report_result(id);
@@ -564,7 +564,7 @@ impl<O: Outbox> StepContext<'_, O> {
             // A former owner would continue without knowing of the doubt.
             _ if may_have_arrived => self.end_outbound(id, CallResult::Unknown),
             _ if self.cancel_takeover(id) => self.discard_job(id),
-            _ => self.end_outbound(id, CallResult::StorageFailed),
+            _ => self.end_outbound(id, CallResult::DiskFailed),
         }
     }
 }

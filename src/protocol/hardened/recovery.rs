@@ -249,7 +249,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles the loss of all documents on the local disk. Jobs with a copy elsewhere continue
     /// there, and peers that rely on this server are notified.
-    pub(super) fn on_storage_failed(&mut self) {
+    pub(super) fn on_disk_failed(&mut self) {
         self.on_copies_lost();
         for id in self.job_ids() {
             self.on_document_lost(id);

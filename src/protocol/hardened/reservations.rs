@@ -204,9 +204,9 @@ impl<O: Outbox> StepContext<'_, O> {
         self.reclaim_from_helper(requester, shortage, job);
         let topic = RequestTopic::Trouble(shortage);
         let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round };
-        let lacks_mirror = shortage == Part::Storage && !self.can_copy_without(requester);
+        let lacks_mirror = shortage == Part::Disk && !self.can_copy_without(requester);
         if self.can_offer(shortage, job) && !lacks_mirror {
-            let parts = topic.required_parts().with(Part::Storage);
+            let parts = topic.required_parts().with(Part::Disk);
             self.out.put(Output::Reserve { parts, subject, room: document_size });
         } else if self.can_offer_queue_slot(shortage, job) {
             self.out.put(Output::Reserve {
@@ -248,7 +248,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns whether this server may make an offer, provided that its parts are usable. It makes
     /// none while its own jobs are queued for a line, unless the requester only needs disk space.
     fn can_offer(&mut self, shortage: Part, job: JobId) -> bool {
-        let has_queued_jobs = shortage != Part::Storage && !self.server.waiting_for_line.is_empty();
+        let has_queued_jobs = shortage != Part::Disk && !self.server.waiting_for_line.is_empty();
         !has_queued_jobs && self.can_help_with(shortage, job)
     }
 
@@ -258,7 +258,7 @@ impl<O: Outbox> StepContext<'_, O> {
         !self.server.draining
             && self.job(job).is_none()
             && self.server.is_bystander(job)
-            && !(shortage == Part::Storage && self.server.stores_copy(job))
+            && !(shortage == Part::Disk && self.server.stores_copy(job))
     }
 
     /// Handles a peer's request for a line, over which it wants to transfer a document by a PSTN
@@ -307,8 +307,8 @@ impl<O: Outbox> StepContext<'_, O> {
                 self.send(requester, Message::LineUseAnswer { usable, job, round });
             }
             RequestTopic::Trouble(shortage) => {
-                if diagnosis.unusable == Parts::of(&[Part::Storage])
-                    && shortage != Part::Storage
+                if diagnosis.unusable == Parts::of(&[Part::Disk])
+                    && shortage != Part::Disk
                     && self.server.stores_copy(job)
                 {
                     // Copies may fill the disk, and sending this one is what frees space.

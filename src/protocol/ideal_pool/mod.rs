@@ -186,7 +186,7 @@ impl Dispatcher {
             Input::Told(job) => step.on_notification_acknowledged(job),
             Input::TransferEnded { peer, job, whole, .. } => step.on_move_ended(job, peer, whole),
             Input::Usable(part) => step.on_part_usable(server_id, part),
-            Input::StorageFailed => step.on_storage_failed(server_id),
+            Input::DiskFailed => step.on_disk_failed(server_id),
             Input::Elapsed(Timer::Redial(job)) => step.on_redial_timer(server_id, job),
             Input::Elapsed(Timer::Expiry(job)) => step.on_expired(job),
             Input::Restarted => step.on_restarted(server_id),
@@ -216,7 +216,7 @@ impl Dispatcher {
         let mut step = DispatcherStep { pool: self, out };
         match part {
             None => step.before_crash(server_id),
-            Some(Part::Storage) => step.before_storage_failure(server_id),
+            Some(Part::Disk) => step.before_disk_failure(server_id),
             Some(Part::Imaging) => {
                 step.pool.servers[server_id.index()].processor = ProcessorHealth::Suspect;
                 // This processor may have been the last healthy one, or may just have been repaired.

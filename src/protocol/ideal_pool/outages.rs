@@ -23,7 +23,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     /// Prepares for the imminent failure of a server's disk, by moving its documents away. Image
     /// deliveries from that server will be interrupted, and their clients will request the images
     /// again.
-    pub(super) fn before_storage_failure(&mut self, server_id: ServerId) {
+    pub(super) fn before_disk_failure(&mut self, server_id: ServerId) {
         self.evacuate(server_id);
         let is_being_delivered = |job: &PoolJob| match &job.task {
             JobTask::Receive(inbound) => {
@@ -179,7 +179,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                 self.pool.servers[server_id.index()].processor = ProcessorHealth::Healthy;
                 self.assign_processors();
             }
-            Part::Storage => {
+            Part::Disk => {
                 self.retry_pending_pages();
                 let id_if_drained = |(index, server): (usize, &super::PoolServer)| {
                     (server.is_up && server.is_draining).then(|| ServerId::from(index))
@@ -201,7 +201,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     }
 
     /// Handles a disk failure. The documents that could not be moved in time are lost.
-    pub(super) fn on_storage_failed(&mut self, server_id: ServerId) {
+    pub(super) fn on_disk_failed(&mut self, server_id: ServerId) {
         for id in self.job_ids_where(|job| job.stored_at == server_id) {
             match &self.pool.jobs[&id].task {
                 JobTask::Send(outbound) => {
@@ -220,7 +220,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
                         }
                         OutboundPhase::Encoding | OutboundPhase::Ready => {}
                     }
-                    self.finish(id, CallResult::StorageFailed);
+                    self.finish(id, CallResult::DiskFailed);
                 }
                 JobTask::Receive(inbound) => {
                     if let InboundPhase::Receiving(assigned_server) = inbound.phase {

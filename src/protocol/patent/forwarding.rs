@@ -44,7 +44,7 @@ impl<O: Outbox> PatentStep<'_, O> {
             }
             _ => None,
         };
-        let target = helper.filter(|_| shortage != Part::Storage);
+        let target = helper.filter(|_| shortage != Part::Disk);
         target.is_some_and(|helper| self.forward_to(id, helper, Some(shortage)))
     }
 
@@ -120,7 +120,7 @@ impl<O: Outbox> PatentStep<'_, O> {
         let (shortage, is_expired, stored) = (fax.sharing.forwarded_for, fax.overdue, fax.stored);
         fax.location = FaxLocation::Local;
         if !stored {
-            return self.spooler().finish(id, CallResult::StorageFailed);
+            return self.spooler().finish(id, CallResult::DiskFailed);
         }
         if is_expired {
             return self.spooler().finish(id, CallResult::TimedOut);

@@ -38,7 +38,7 @@ impl<O: Outbox> PatentStep<'_, O> {
                 fax.phase = FaxPhase::WaitingForImaging;
             }
             // The peers are already being asked for disk space.
-            Part::Storage if fax.is_receiving() && fax.sharing.inquiry.is_some() => {}
+            Part::Disk if fax.is_receiving() && fax.sharing.inquiry.is_some() => {}
             _ => self.on_shortage(id, shortage),
         }
     }

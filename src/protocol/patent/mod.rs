@@ -74,7 +74,7 @@ impl PatentServer {
     fn review_forwarded_copies(&mut self, input: &Input) {
         if let Some(job) = input.job() {
             self.forwarded_copies.review(job, &self.spooler.faxes);
-        } else if matches!(input, Input::Restarted | Input::StorageFailed) {
+        } else if matches!(input, Input::Restarted | Input::DiskFailed) {
             self.forwarded_copies.review_all(&self.spooler.faxes);
         }
     }

@@ -267,7 +267,7 @@ impl QueueNode {
             Input::Coded(job) => step.on_decoded(job),
             Input::Shown(job) => step.on_delivered(job),
             Input::Told(job) => step.on_notification_acknowledged(job),
-            Input::StorageFailed => step.on_storage_failed(),
+            Input::DiskFailed => step.on_disk_failed(),
             Input::Elapsed(Timer::Redial(job) | Timer::Retry(job)) => step.enqueue(job),
             Input::Elapsed(Timer::Expiry(job)) => step.on_expired(job),
             Input::Elapsed(Timer::Silence(server)) => step.on_silence_timeout(server),
@@ -584,7 +584,7 @@ impl<O: Outbox> QueueStep<'_, O> {
         let retry_after = self.settings.retry_after;
         let Some(outbound) = self.outbound_job_mut(id) else { return };
         if !outbound.is_stored {
-            return self.finish(id, CallResult::StorageFailed);
+            return self.finish(id, CallResult::DiskFailed);
         }
         outbound.failed_servers.push(failed_server);
         self.set_phase(id, SendPhase::Waiting);
@@ -646,7 +646,7 @@ impl<O: Outbox> QueueStep<'_, O> {
                 self.out.put(Output::Arm { timer: Timer::Redial(id), span });
                 self.arm_expiry_timer(id);
             }
-            Some(_) => self.finish(id, CallResult::StorageFailed),
+            Some(_) => self.finish(id, CallResult::DiskFailed),
         }
     }
 
@@ -772,13 +772,13 @@ impl<O: Outbox> QueueStep<'_, O> {
 
     /// Handles the loss of all stored documents. Faxes that a server has completely downloaded may
     /// still be sent.
-    fn on_storage_failed(&mut self) {
+    fn on_disk_failed(&mut self) {
         for id in self.queue.jobs.keys().copied().collect::<Vec<_>>() {
             match self.queue.jobs.get_mut(&id) {
                 Some(QueuedJob::Send(outbound)) => match outbound.phase {
                     SendPhase::Assigned { transferred: true, .. } => outbound.is_stored = false,
                     SendPhase::Finished(_) => {}
-                    _ => self.finish(id, CallResult::StorageFailed),
+                    _ => self.finish(id, CallResult::DiskFailed),
                 },
                 _ => self.discard(id),
             }

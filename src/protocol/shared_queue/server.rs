@@ -257,7 +257,7 @@ impl WorkerNode {
                 step.on_transfer_ended(job, side, whole);
             }
             Input::Usable(part) => step.on_part_usable(part),
-            Input::StorageFailed => step.on_storage_failed(),
+            Input::DiskFailed => step.on_disk_failed(),
             Input::Elapsed(Timer::Retry(job)) => step.on_retry_timer(job),
             Input::Elapsed(Timer::Expiry(job)) => step.on_expired(job),
             Input::Elapsed(Timer::Heartbeat) => step.send_heartbeat(queue),
@@ -301,7 +301,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     /// Starts a diagnosis for a capacity report, unless one is in progress.
     fn check_capacity(&mut self) {
         if !std::mem::replace(&mut self.server.is_diagnosing, true) {
-            let parts = Parts::of(&[Part::Storage, Part::Line, Part::Unit, Part::Imaging]);
+            let parts = Parts::of(&[Part::Disk, Part::Line, Part::Unit, Part::Imaging]);
             self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Work });
         }
     }
@@ -329,9 +329,9 @@ impl<O: Outbox> WorkerStep<'_, O> {
         let id_if_page_pending = |(&id, job): (&JobId, &WorkerJob)| {
             matches!(job, WorkerJob::Receiving { page_pending: true, .. }).then_some(id)
         };
-        if part == Part::Storage {
+        if part == Part::Disk {
             for id in self.server.jobs.iter().filter_map(id_if_page_pending).collect::<Vec<_>>() {
-                self.diagnose_storage(id);
+                self.diagnose_disk(id);
             }
         }
         self.check_capacity();
@@ -386,12 +386,12 @@ impl<O: Outbox> WorkerStep<'_, O> {
             self.server.jobs.get_mut(id)
         {
             (*has_last_page, *page_pending) = (is_last, true);
-            self.diagnose_storage(id);
+            self.diagnose_disk(id);
         }
     }
 
-    fn diagnose_storage(&mut self, id: JobId) {
-        let parts = Parts::of(&[Part::Storage]);
+    fn diagnose_disk(&mut self, id: JobId) {
+        let parts = Parts::of(&[Part::Disk]);
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Job(id) });
     }
 
@@ -675,7 +675,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     /// Handles the loss of all local documents. Clients resubmit the faxes that were not accepted
     /// yet, and the queue still has the outgoing jobs. Received faxes that were not uploaded yet
     /// are lost.
-    fn on_storage_failed(&mut self) {
+    fn on_disk_failed(&mut self) {
         for (id, job) in self.server.jobs.by_id.clone() {
             match job {
                 WorkerJob::Receiving { .. } => {

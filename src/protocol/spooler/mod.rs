@@ -324,7 +324,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
                 self.fax(job)?.destination?;
                 self.out.put(Output::InDoubt(job));
             }
-            Input::StorageFailed => self.for_each_fax(Self::on_document_lost),
+            Input::DiskFailed => self.for_each_fax(Self::on_document_lost),
             Input::Restarted => {
                 self.spooler.waiting_for_line.clear();
                 self.for_each_fax(Self::recover);
@@ -468,7 +468,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         let Some(fax) = self.fax(id) else { return };
         let parts = match fax.destination {
             Some(_) => Parts::needed_to_send(fax.encoded),
-            None => Parts::of(&[Part::Storage]),
+            None => Parts::of(&[Part::Disk]),
         };
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Job(id) });
     }
@@ -528,7 +528,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
                 }
             }
             // Entering the same phase again repeats the disk check for the pending page.
-            Part::Storage => self.transition_matching(|fax| match fax.phase {
+            Part::Disk => self.transition_matching(|fax| match fax.phase {
                 phase @ FaxPhase::Receiving { page_pending: true, .. }
                     if fax.location == FaxLocation::Local =>
                 {

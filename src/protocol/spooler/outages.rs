@@ -65,7 +65,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
             _ => {}
         }
         if is_outgoing {
-            self.finish(id, CallResult::StorageFailed);
+            self.finish(id, CallResult::DiskFailed);
         } else {
             self.discard_incoming(id);
         }

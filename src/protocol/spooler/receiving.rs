@@ -51,7 +51,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
         diagnosis: DiagnosisResult,
     ) -> Option<(JobId, Part)> {
         let resends_notifications = self.config.notify == NotifyPolicy::UntilAcknowledged;
-        let has_space = !diagnosis.unusable.has(Part::Storage);
+        let has_space = !diagnosis.unusable.has(Part::Disk);
         let fax = self.fax(id)?;
         if fax.phase == FaxPhase::Diagnosing {
             return self.on_outgoing_diagnosed(id, diagnosis);
@@ -71,7 +71,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
             // client.
             self.notify_received(id);
         }
-        (!has_space).then_some((id, Part::Storage))
+        (!has_space).then_some((id, Part::Disk))
     }
 
     /// Handles the end of a call in either direction. If an outgoing call failed because a line or

@@ -18,7 +18,7 @@ fn peer_id() -> impl Strategy<Value = ServerId> {
 }
 
 fn part() -> impl Strategy<Value = Part> {
-    prop::sample::select(vec![Part::Storage, Part::Line, Part::Unit, Part::Imaging])
+    prop::sample::select(vec![Part::Disk, Part::Line, Part::Unit, Part::Imaging])
 }
 
 fn node() -> impl Strategy<Value = Node> {
@@ -157,7 +157,7 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         1 => job().prop_map(Input::CodingFailed),
         1 => job().prop_map(Input::Shown),
         2 => part().prop_map(Input::Usable),
-        1 => Just(Input::StorageFailed),
+        1 => Just(Input::DiskFailed),
         2 => any::<bool>().prop_map(Input::Congestion),
         1 => job().prop_map(|job| Input::Elapsed(Timer::Answers(job))),
         1 => job().prop_map(|job| Input::Elapsed(Timer::LineUse(job))),

@@ -42,8 +42,8 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
             }
         }
         Output::Diagnose { parts, subject } | Output::Reserve { parts, subject, .. } => {
-            let (line, storage) = (Parts::of(&[Part::Line]), Parts::of(&[Part::Storage]));
-            inputs.extend([Parts::NONE, line, storage, parts].map(|unusable| {
+            let (line, disk) = (Parts::of(&[Part::Line]), Parts::of(&[Part::Disk]));
+            inputs.extend([Parts::NONE, line, disk, parts].map(|unusable| {
                 // The document fits unless all the parts in question are unusable.
                 let fits = unusable != parts;
                 let diagnosis =

@@ -83,7 +83,7 @@ fn inputs_keep_their_text() {
             r#"{"PeerCalled":{"peer":2,"end":"Busy"}}"#,
         ),
         (Input::Usable(Part::Line), r#"{"Usable":"Line"}"#),
-        (Input::StorageFailed, r#""StorageFailed""#),
+        (Input::DiskFailed, r#""StorageFailed""#),
         (Input::Congestion(true), r#"{"Congestion":true}"#),
         (Input::Elapsed(Timer::State), r#"{"Elapsed":"State"}"#),
         (Input::Restarted, r#""Restarted""#),
@@ -227,13 +227,13 @@ fn diagnoses_keep_their_text() {
 #[test]
 fn parts_keep_their_text() {
     assert_variants_stored_as(&[
-        (Part::Storage, r#""Storage""#),
+        (Part::Disk, r#""Storage""#),
         (Part::Line, r#""Line""#),
         (Part::Unit, r#""Unit""#),
         (Part::Imaging, r#""Imaging""#),
     ]);
     for (part, bits) in
-        [(Part::Storage, "1"), (Part::Line, "2"), (Part::Unit, "4"), (Part::Imaging, "8")]
+        [(Part::Disk, "1"), (Part::Line, "2"), (Part::Unit, "4"), (Part::Imaging, "8")]
     {
         assert_eq!(serde_json::to_string(&Parts::of(&[part])).unwrap(), bits);
     }
@@ -257,7 +257,7 @@ fn call_outcomes_keep_their_text() {
         (CallResult::Broken, r#""Broken""#),
         (CallResult::TimedOut, r#""TimedOut""#),
         (CallResult::NoLine, r#""NoLine""#),
-        (CallResult::StorageFailed, r#""StorageFailed""#),
+        (CallResult::DiskFailed, r#""StorageFailed""#),
         (CallResult::Unknown, r#""Unknown""#),
     ]);
 }

@@ -151,19 +151,19 @@ impl Animator<'_> {
         svg
     }
 
-    /// Returns the width of `server`'s bar for busy lines, or for disk usage if `is_storage` is
+    /// Returns the width of `server`'s bar for busy lines, or for disk usage if `is_disk` is
     /// set. Also returns the child element that animates the bar, if any. `full_width` is the width
     /// at full utilisation.
     pub(super) fn usage_bar(
         &self,
         server: usize,
-        is_storage: bool,
+        is_disk: bool,
         full_width: i32,
     ) -> (i32, String) {
         let config = &self.recording.network.servers[server];
-        let capacity = if is_storage { config.storage } else { config.lines.into() };
+        let capacity = if is_disk { config.disk } else { config.lines.into() };
         let steps = self.recording.server_states[server].iter().map(|state| {
-            let used = if is_storage { state.stored_bytes } else { state.busy_lines.into() };
+            let used = if is_disk { state.stored_bytes } else { state.busy_lines.into() };
             let width = full_width as u64 * used / capacity.max(1);
             (self.pacing.playback_time(state.at), width)
         });

@@ -57,7 +57,7 @@ pub(crate) struct MapServer<'a> {
     pub(crate) lan: usize,
     pub(crate) lines: u32,
     /// The disk capacity in bytes.
-    pub(crate) storage: u64,
+    pub(crate) disk: u64,
     /// The server is low on disk space when this many bytes or fewer are free.
     pub(crate) low_water: u64,
 }
@@ -140,7 +140,7 @@ fn test_topology(server_count: usize, lan_count: usize) -> Topology<'static> {
         name: format!("server{index}").into(),
         lan: index % lan_count,
         lines: 2,
-        storage: 1_000,
+        disk: 1_000,
         low_water: 100,
     };
     Topology {

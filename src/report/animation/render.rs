@@ -133,17 +133,17 @@ fn write_server_card(
     svg.push_str(&overlay.server_status(index, status_at));
     let (left, bar_height) = if map.is_compact { (x + 8, 7) } else { (x + 60, 11) };
     let full_width = x + width - 8 - left;
-    let usage_threshold = server.storage.saturating_sub(server.low_water);
+    let usage_threshold = server.disk.saturating_sub(server.low_water);
     let threshold_offset =
-        f64::from(full_width) * usage_threshold as f64 / server.storage.max(1) as f64;
-    for (is_storage, name, y_offset) in [(false, "lines", 43), (true, "disk", 62)] {
-        let top = y + if map.is_compact { 20 + 10 * i32::from(is_storage) } else { y_offset };
+        f64::from(full_width) * usage_threshold as f64 / server.disk.max(1) as f64;
+    for (is_disk, name, y_offset) in [(false, "lines", 43), (true, "disk", 62)] {
+        let top = y + if map.is_compact { 20 + 10 * i32::from(is_disk) } else { y_offset };
         if !map.is_compact {
             let _ =
                 write!(svg, "<text class=\"s\" x=\"{}\" y=\"{}\">{name}</text>", x + 8, top + 10);
         }
-        let class = if is_storage { "stored f rest" } else { "busy f work" };
-        let (bar_width, animation) = overlay.usage_bar(index, is_storage, full_width);
+        let class = if is_disk { "stored f rest" } else { "busy f work" };
+        let (bar_width, animation) = overlay.usage_bar(index, is_disk, full_width);
         let _ = write!(
             svg,
             "<rect class=\"lane\" x=\"{left}\" y=\"{top}\" width=\"{full_width}\" height=\"{bar_height}\"/>\
@@ -152,7 +152,7 @@ fn write_server_card(
         );
         // On the disk bar, a tick marks the low-space threshold. On the bar for lines, ticks
         // separate the individual lines if there are at most 12.
-        let ticks: Vec<i32> = match (is_storage, server.lines) {
+        let ticks: Vec<i32> = match (is_disk, server.lines) {
             (true, _) => vec![threshold_offset as i32],
             (false, lines @ 2..=12) => {
                 (1..lines as i32).map(|line| full_width * line / lines as i32).collect()
@@ -160,7 +160,7 @@ fn write_server_card(
             _ => Vec::new(),
         };
         for tick in ticks {
-            let class = if is_storage { "l ink" } else { "l rest" };
+            let class = if is_disk { "l ink" } else { "l rest" };
             let at = left + tick;
             let _ = write!(svg, "<path class=\"{class}\" d=\"M{at} {top}V{}\"/>", top + bar_height);
         }

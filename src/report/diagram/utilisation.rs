@@ -17,7 +17,7 @@ fn marks(record: &Record, kind: Kind, names: &[&str]) -> Vec<Mark> {
     let is_member = |name: &String| sorted.binary_search(&name.as_str()).is_ok();
     let servers = || record.servers.iter().filter(|it| is_member(&it.name));
     let lines = servers().map(|it| it.lines_busy_mean / f64::from(it.lines.max(1)));
-    let disks = servers().map(|it| it.storage_mean / it.storage.get().max(1) as f64);
+    let disks = servers().map(|it| it.disk_mean / it.disk.get().max(1) as f64);
     let lans = record.lans.iter().filter(|it| is_member(&it.name)).map(|it| it.utilisation);
     let bridges = record.bridges.iter().filter(|it| is_member(&it.name)).map(|it| it.utilisation);
     let trunks = record.trunks.iter().filter(|it| is_member(&it.name));

@@ -133,7 +133,7 @@ impl Wiring {
         wiring.add_domains(scenario, offsets);
         for &part in &scenario.assumed_redundant {
             let relation = match part {
-                Part::Storage(_) => Relation::RedundantDisk,
+                Part::Disk(_) => Relation::RedundantDisk,
                 Part::Unit(_) => Relation::RedundantModem,
                 _ => Relation::Redundant,
             };
@@ -298,7 +298,7 @@ impl Wiring {
             }
             for &part in &domain.parts {
                 let relation = match part {
-                    Part::Storage(_) => Relation::DiskInDomain,
+                    Part::Disk(_) => Relation::DiskInDomain,
                     Part::Unit(_) => Relation::ModemInDomain,
                     Part::Imaging(_) => Relation::RenderingInDomain,
                     _ => Relation::InDomain,

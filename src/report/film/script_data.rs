@@ -193,7 +193,7 @@ fn impairment_data(period: &ImpairedPeriod) -> ImpairmentData<'_> {
         (ImpairmentKind::Down, Part::Unit(_)) => "modem down",
         (ImpairmentKind::Down, Part::Line(_)) => "line down",
         (ImpairmentKind::Down, Part::Hook(_)) => "line stuck",
-        (ImpairmentKind::Down, Part::Storage(_)) => "disk down",
+        (ImpairmentKind::Down, Part::Disk(_)) => "disk down",
         (ImpairmentKind::Down, Part::Imaging(_)) => "rendering down",
         (ImpairmentKind::Down, _) => "down",
         (ImpairmentKind::Paused, _) => "paused",

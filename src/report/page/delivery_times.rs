@@ -30,7 +30,7 @@ const CAUSE_GROUPS: [(&str, &str, &[Cause]); 5] = [
             Cause::Transfer,
             Cause::Coding,
             Cause::Later,
-            Cause::Storage,
+            Cause::Disk,
             Cause::Peers,
             Cause::SecondCopy,
         ],

@@ -78,10 +78,10 @@ pub(crate) fn figures(run: RunData<'_>) -> Vec<Figure> {
         figures.push(Figure { name, title, reading: caption, svg, values: TIME_SERIES_FILE });
     };
     let fullest_servers = top_servers_by(run, |server| {
-        sum(&series.servers[server].stored) / record.servers[server].storage.get() as f64
+        sum(&series.servers[server].stored) / record.servers[server].disk.get() as f64
     });
     let disk_panels: Vec<_> =
-        fullest_servers.iter().map(|&server| storage_panel(run, server)).collect();
+        fullest_servers.iter().map(|&server| disk_panel(run, server)).collect();
     add_figure(
         "storage",
         "Disk usage",
@@ -138,24 +138,24 @@ fn outage_intervals(series: &TimeSeries, component: &str, kinds: &[&str]) -> Vec
 }
 
 /// Returns the panel of one server's disk usage.
-fn storage_panel(run: RunData<'_>, server: usize) -> over_time::Panel<'_> {
+fn disk_panel(run: RunData<'_>, server: usize) -> over_time::Panel<'_> {
     let server_series = &run.course.servers[server];
     over_time::Panel {
         title: server_series.name.clone(),
         values: &server_series.stored,
-        most: Some(run.record.servers[server].storage.get() as f64),
-        top: storage_axis_max(run),
+        most: Some(run.record.servers[server].disk.get() as f64),
+        top: disk_axis_max(run),
         words: format::bytes,
         broken: outage_intervals(run.course, &server_series.name, &["server", "storage", "drain"]),
     }
 }
 
-/// Returns the y-axis limit shared by the storage panels. It is normally the peak usage. If any
+/// Returns the y-axis limit shared by the disk panels. It is normally the peak usage. If any
 /// disk's capacity lies between the peak and five times the peak, the limit is raised to the
 /// largest such capacity, so that the panels can show it.
-fn storage_axis_max(run: RunData<'_>) -> f64 {
+fn disk_axis_max(run: RunData<'_>) -> f64 {
     let peak = run.course.servers.iter().map(|it| max_value(&it.stored)).fold(0.0, f64::max);
-    let capacities = run.record.servers.iter().map(|server| server.storage.get() as f64);
+    let capacities = run.record.servers.iter().map(|server| server.disk.get() as f64);
     capacities.filter(|size| *size < peak * 5.0).fold(peak, f64::max)
 }
 
@@ -421,7 +421,7 @@ fn expectations_table(expectations: &[ExpectationResult]) -> Markup {
 fn utilisation_table(record: &Record) -> Markup {
     let all_busy_fraction = |it: &ServerRecord| it.lines_all_busy;
     let peak_disk_use =
-        |it: &ServerRecord| it.storage_max.get() as f64 / (it.storage.get() as f64).max(1.0);
+        |it: &ServerRecord| it.disk_max.get() as f64 / (it.disk.get() as f64).max(1.0);
     let mut servers: Vec<_> = record.servers.iter().filter(|it| it.lines > 0).collect();
     let server_count = servers.len();
     if server_count > MAX_UTILISATION_ROWS {

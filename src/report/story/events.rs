@@ -177,7 +177,7 @@ fn to_component(
         ids::Part::Line(id) => NetworkComponent::Line(server_name(id), line_number),
         ids::Part::Hook(id) => NetworkComponent::Hook(server_name(id), line_number),
         ids::Part::Unit(id) => NetworkComponent::Unit(server_name(id)),
-        ids::Part::Storage(id) => NetworkComponent::Storage(server_name(id)),
+        ids::Part::Disk(id) => NetworkComponent::Disk(server_name(id)),
         ids::Part::Imaging(id) => NetworkComponent::Imaging(server_name(id)),
         ids::Part::Lan(id) => NetworkComponent::Link(&scenario.lans[id.index()].name),
         ids::Part::Bridge(id) => NetworkComponent::Link(&scenario.bridges[id.index()].name),
@@ -191,7 +191,7 @@ fn to_component(
 
 /// Returns those of a server's `parts` (its resources) that can be reserved: disk space and lines.
 fn reservable_parts(parts: Parts) -> Vec<Part> {
-    [Part::Storage, Part::Line].into_iter().filter(|&part| parts.has(part)).collect()
+    [Part::Disk, Part::Line].into_iter().filter(|&part| parts.has(part)).collect()
 }
 
 const fn to_reachability(medium: Option<Medium>) -> Reachability {

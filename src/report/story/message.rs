@@ -267,7 +267,7 @@ pub(super) fn about_job(job: u32) -> String {
 /// Returns the phrase for a server that lacks `part`.
 const fn describe_shortage(part: Part) -> &'static str {
     match part {
-        Part::Storage => "needs disk space",
+        Part::Disk => "needs disk space",
         Part::Line => "finds no idle line",
         Part::Unit => "needs a fax modem",
         Part::Imaging => "needs rendering",
@@ -277,7 +277,7 @@ const fn describe_shortage(part: Part) -> &'static str {
 /// Returns the phrase for `part` when it is offered to another server.
 pub(super) const fn describe_offered_part(part: Part) -> &'static str {
     match part {
-        Part::Storage => "disk space",
+        Part::Disk => "disk space",
         Part::Line => "a line",
         Part::Unit => "its fax modem",
         Part::Imaging => "its rendering",
@@ -287,7 +287,7 @@ pub(super) const fn describe_offered_part(part: Part) -> &'static str {
 /// Describes the spare capacity that an offering server reports, if any.
 fn describe_spare_capacity(part: Part, free_space: Bytes, lines: u32) -> String {
     match (part, lines) {
-        (Part::Storage, _) => format!("has {} free and ", format::bytes(free_space.get() as f64)),
+        (Part::Disk, _) => format!("has {} free and ", format::bytes(free_space.get() as f64)),
         (_, 0) => String::new(),
         (_, 1) => "has an idle line and ".to_owned(),
         (_, lines) => format!("has {lines} idle lines and "),
@@ -335,7 +335,7 @@ fn describe_call_result(result: CallResult, job: u32) -> String {
         CallResult::TimedOut => "it has expired",
         CallResult::Broken => "the call dropped",
         CallResult::NoLine => "no line was idle, and the queue was full",
-        CallResult::StorageFailed => "it was lost in a disk failure",
+        CallResult::DiskFailed => "it was lost in a disk failure",
     };
     format!("job {job} has not been sent: {reason}")
 }
@@ -368,7 +368,7 @@ mod tests {
     #[test]
     fn offers_state_the_spare_capacity() {
         let sentences = [
-            MessageKind::Offer(Part::Storage, Bytes::new(3 << 20), 9),
+            MessageKind::Offer(Part::Disk, Bytes::new(3 << 20), 9),
             MessageKind::Offer(Part::Line, Bytes::ZERO, 0),
             MessageKind::Offer(Part::Line, Bytes::ZERO, 1),
             MessageKind::Offer(Part::Unit, Bytes::ZERO, 2),

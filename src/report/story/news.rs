@@ -274,8 +274,8 @@ pub(crate) enum NetworkComponent<'a> {
     Hook(&'a str, u32),
     /// The FAX unit (fax modem) of a server.
     Unit(&'a str),
-    /// The storage of a server.
-    Storage(&'a str),
+    /// The disk of a server.
+    Disk(&'a str),
     /// The image processing of a server.
     Imaging(&'a str),
     /// A LAN or a bridge.
@@ -295,7 +295,7 @@ impl fmt::Display for NetworkComponent<'_> {
                 write!(f, "Line {line} of {server}")
             }
             Self::Unit(server) => write!(f, "The fax modem of {server}"),
-            Self::Storage(server) => write!(f, "The disk of {server}"),
+            Self::Disk(server) => write!(f, "The disk of {server}"),
             Self::Imaging(server) => write!(f, "Rendering on {server}"),
         }
     }
@@ -409,7 +409,7 @@ impl fmt::Display for NetworkEvent<'_> {
                 NetworkComponent::Server(_) => write!(f, "{component} goes down."),
                 NetworkComponent::Line(..) => write!(f, "{component} is unavailable."),
                 NetworkComponent::Hook(..) => write!(f, "{component} stays busy after its call."),
-                NetworkComponent::Storage(_) => {
+                NetworkComponent::Disk(_) => {
                     write!(f, "{component} fails, and its contents are lost.")
                 }
                 NetworkComponent::Trunk(_) => write!(f, "{component} is out of service."),

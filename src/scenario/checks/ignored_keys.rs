@@ -208,7 +208,7 @@ fn has_own_proxy(site: &Scenario) -> bool {
 fn describes_queue(site: &Scenario) -> bool {
     let Some(queue) = site.queues.first() else { return false };
     queue.lan.as_ref().is_some_and(|lan| lan.id() != site.servers[0].lan.id())
-        || queue.storage.is_some()
+        || queue.disk.is_some()
         || queue.imaging_rate.is_some()
         || site.active_faults().any(|fault| fault.part.server() == Some(site.queue_id()))
 }

@@ -137,11 +137,11 @@ pub(in crate::scenario) fn truncation_warnings(
 /// Returns `None` if there are no servers.
 fn offer_limits(scenario: &Scenario) -> Option<OfferLimits> {
     let servers = &scenario.servers;
-    let storage = servers.iter().map(|server| server.storage);
+    let disk = servers.iter().map(|server| server.disk);
     Some(OfferLimits {
         servers: servers.len() as u32,
         most_lines: servers.iter().map(|server| server.lines).max()?,
-        storage: [storage.clone().min()?, storage.max()?],
+        disk: [disk.clone().min()?, disk.max()?],
         dearest: (0..servers.len()).max_by_key(|&index| servers[index].call_cost)?.into(),
     })
 }

@@ -31,7 +31,7 @@ impl Scenario {
         let mut domains = Vec::new();
         for domain in &self.failure_domains {
             let disks =
-                domain.parts.iter().filter(|it| matches!(it, Part::Server(_) | Part::Storage(_)));
+                domain.parts.iter().filter(|it| matches!(it, Part::Server(_) | Part::Disk(_)));
             let mut servers: Vec<_> = disks.filter_map(|it| it.server()).collect();
             servers.stable_sort();
             servers.dedup();

@@ -100,7 +100,7 @@ impl Part {
             Self::Unit(id)
             | Self::Line(id)
             | Self::Hook(id)
-            | Self::Storage(id)
+            | Self::Disk(id)
             | Self::Imaging(id)
             | Self::Server(id) => scenario.server_name(id),
         }
@@ -170,7 +170,7 @@ const SERVER_PARTS: [(&str, PartConstructor); 5] = [
     ("unit", Part::Unit),
     ("line", Part::Line),
     ("hook", Part::Hook),
-    ("storage", Part::Storage),
+    ("storage", Part::Disk),
     ("imaging", Part::Imaging),
 ];
 
@@ -267,7 +267,7 @@ fn resolve_part(text: &str, reader: &ScenarioReader) -> Result<Part, String> {
     let older_word = WordKind::Part.older(part);
     if kind == EntityKind::Queue {
         return match older_word {
-            "storage" => Ok(Part::Storage(reader.queue_id())),
+            "storage" => Ok(Part::Disk(reader.queue_id())),
             _ => Err(format!("a queue has no component `{part}`; its only component is `disk`")),
         };
     }

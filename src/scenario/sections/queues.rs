@@ -21,7 +21,7 @@ section! {
         /// Its LAN. Default: that of the first server.
         lan: Option<Name<LanId>> = name(), optional;
         /// Size of its spool disk. Default: the sum over all servers.
-        storage: Option<Bytes> = quantity("1 B", "1000000 GiB"), optional;
+        disk: Option<Bytes> = quantity("1 B", "1000000 GiB"), optional;
         /// Decoding speed for clients, in bitmap bits per second. Default: the sum over all
         /// servers.
         imaging_rate: Option<BitRate> = quantity("1 kbit/s", "1000 Gbit/s"), optional;
@@ -103,9 +103,9 @@ impl Scenario {
         let spec = ServerSpec {
             lan: queue.lan.as_ref().unwrap_or(&first_server.lan).clone(),
             lines: 0,
-            storage: queue
-                .storage
-                .unwrap_or_else(|| self.servers.iter().map(|server| server.storage).sum()),
+            disk: queue
+                .disk
+                .unwrap_or_else(|| self.servers.iter().map(|server| server.disk).sum()),
             low_water: Bytes::ZERO,
             imaging_rate: queue.imaging_rate.unwrap_or_else(|| BitRate::new(total_imaging_rate())),
             diagnosis_time: Span::ZERO,

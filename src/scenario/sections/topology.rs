@@ -108,7 +108,7 @@ section! {
         /// The one queue of `shared-queue` or `ideal-pool` holds the sum over all servers.
         pub(crate) waiting_room: Option<u32> = integer(0, 1_000_000), optional;
         /// Size of its spool disk.
-        pub storage: Bytes = quantity("1 B", "1000000 GiB"), default r#""20 GiB""#;
+        pub disk: Bytes = quantity("1 B", "1000000 GiB"), default r#""20 GiB""#;
         /// The spool counts as full when free space is at or below this.
         pub(crate) low_water: Bytes = quantity("0 B", "1000000 GiB"), default r#""256 KiB""#;
         /// Rendering speed, in bitmap bits per second. The default is HylaFAX's, which prepares up to five
@@ -335,11 +335,11 @@ fn check_server(
     if let Some(peers) = &server.peers {
         reject_duplicates(peers, "peers", table, reader)?;
     }
-    if server.low_water <= server.storage {
+    if server.low_water <= server.disk {
         return Ok(server);
     }
     let message =
-        format!("`low-water` ({}) must not exceed `disk` ({})", server.low_water, server.storage);
+        format!("`low-water` ({}) must not exceed `disk` ({})", server.low_water, server.disk);
     Err(reader.error_at_keys(table, &["low-water", "storage"], &message))
 }
 

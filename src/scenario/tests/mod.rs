@@ -117,7 +117,7 @@ fn full_scenario_is_parsed() {
     assert_eq!((server.name.as_str(), server.lan.id(), server.lines), ("server14", LanId(1), 4));
     assert_eq!(server.low_water, Bytes::new(512 << 10));
     assert_eq!(server.modem, Modem::V17At12000);
-    assert_eq!(scenario.servers[1].storage, Bytes::new(20 << 30));
+    assert_eq!(scenario.servers[1].disk, Bytes::new(20 << 30));
     let client = &scenario.clients[0];
     assert_eq!((client.lan.id(), &client.servers[..]), (LanId(1), &[ServerId(0)][..]));
     assert_eq!(
@@ -128,7 +128,7 @@ fn full_scenario_is_parsed() {
     assert_eq!(scenario.clients[1].servers, [ServerId(1), ServerId(0)]);
     assert_eq!(scenario.clients[1].number.servers, [ServerId(0), ServerId(1)]);
     let queue = &scenario.queues[0];
-    assert_eq!((queue.name.as_str(), queue.storage), ("store", Some(Bytes::new(40 << 20))));
+    assert_eq!((queue.name.as_str(), queue.disk), ("store", Some(Bytes::new(40 << 20))));
     let queue_node = scenario.queue_id();
     assert_eq!(scenario.server_name(queue_node), "store");
     assert_eq!(scenario.sites().len(), 2, "the policy has no queue");
@@ -138,7 +138,7 @@ fn full_scenario_is_parsed() {
     assert!(!scenario.facsimiles[0].in_directory);
 }
 
-/// The default queue is on the first server's LAN and has the combined storage of all servers. It
+/// The default queue is on the first server's LAN and has the combined disk of all servers. It
 /// is called `queue`, so there is no default if another entity has that name.
 #[test]
 fn shared_queue_policy_gets_a_default_queue() {
@@ -150,7 +150,7 @@ fn shared_queue_policy_gets_a_default_queue() {
     assert_eq!(servers, scenario.servers);
     assert_eq!((queue.name.as_str(), queue.lines), ("queue", 0));
     assert_eq!(queue.lan, servers[0].lan);
-    assert_eq!(queue.storage, servers.iter().map(|server| server.storage).sum());
+    assert_eq!(queue.disk, servers.iter().map(|server| server.disk).sum());
     // `sales` is a client in the template.
     let with_default_name_taken = text.replace("sales", "queue");
     let message =
@@ -269,7 +269,7 @@ fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
             // `Unit` is the fax modem, and `Hook` is a line stuck off-hook.
             Part::Unit(server),
             Part::Line(server),
-            Part::Storage(server),
+            Part::Disk(server),
             Part::Imaging(server),
             Part::Server(ServerId(1)),
             Part::Lan(LanId(0)),
@@ -277,7 +277,7 @@ fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
             Part::Hook(server),
             Part::Imaging(server),
             Part::Server(ServerId(2)),
-            Part::Storage(ServerId(2)),
+            Part::Disk(ServerId(2)),
         ]
     );
     let repair_time = Some(Span::from_secs(3_600));

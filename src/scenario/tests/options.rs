@@ -28,9 +28,9 @@ fn scenario_with(option: &str) -> Scenario {
 fn set_overrides_top_level_keys_and_named_entities() {
     assert_eq!(scenario_with("server14.lines=6").servers[0].lines, 6);
     assert_eq!(scenario_with("servers.server14.lines = 6").servers[0].lines, 6);
-    assert_eq!(scenario_with("server15.storage=30 MiB").servers[1].storage, Bytes::new(30 << 20));
+    assert_eq!(scenario_with("server15.storage=30 MiB").servers[1].disk, Bytes::new(30 << 20));
     assert_eq!(
-        scenario_with("server15.storage=\"30 MiB\"").servers[1].storage,
+        scenario_with("server15.storage=\"30 MiB\"").servers[1].disk,
         Bytes::new(30 << 20)
     );
     assert_eq!(scenario_with("server15.lan=lan11").servers[1].lan.id(), LanId(1));

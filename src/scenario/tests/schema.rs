@@ -140,7 +140,7 @@ fn schema_accepts_every_scenario_in_the_repository() {
 #[test]
 fn schema_agrees_with_the_loader_on_edge_cases() {
     let schema = schema();
-    // Puts a `storage` snippet into the server's table, and any other at the top level.
+    // Puts a `disk` snippet into the server's table, and any other at the top level.
     let scenario_with = |snippet: &str| {
         let [top_level_keys, server_keys] =
             if snippet.starts_with("storage") { ["", snippet] } else { [snippet, ""] };

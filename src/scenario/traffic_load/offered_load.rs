@@ -182,7 +182,7 @@ impl Scenario {
                     fault.part,
                     Part::Server(_)
                         | Part::Unit(_)
-                        | Part::Storage(_)
+                        | Part::Disk(_)
                         | Part::Trunk(_)
                         | Part::Balancer(_)
                 )

@@ -83,8 +83,8 @@ impl Core<'_, '_> {
             // `Unit` is the fax modem, without which no line can be used.
             Part::Line | Part::Unit => self.record_line_wait(server, id),
             // A call goes on while its server asks for space. It waits only if a page is held.
-            Part::Storage if self.faxes.get(id).call.is_some() => {}
-            Part::Storage => self.set_time_cause_at(server, id, Cause::Storage),
+            Part::Disk if self.faxes.get(id).call.is_some() => {}
+            Part::Disk => self.set_time_cause_at(server, id, Cause::Disk),
             Part::Imaging => self.set_time_cause_at(server, id, Cause::Coding),
         }
     }
@@ -109,7 +109,7 @@ impl Core<'_, '_> {
         let job = self.faxes.get(id);
         let account = &job.time_account;
         let lacks_resource = match account.cause() {
-            Cause::Line | Cause::Channel | Cause::Storage => true,
+            Cause::Line | Cause::Channel | Cause::Disk => true,
             // Encoding is ordinary work, and counts as a lack only if a failed part blocks it.
             Cause::Coding => account.blocked_by().is_some(),
             _ => false,
@@ -156,7 +156,7 @@ pub(crate) const fn failure_reason_for(result: CallResult) -> FailureReason {
         CallResult::NoAnswer => FailureReason::NoAnswer,
         CallResult::TimedOut => FailureReason::Expired,
         CallResult::NoLine => FailureReason::NoLine,
-        CallResult::StorageFailed => FailureReason::StorageFailed,
+        CallResult::DiskFailed => FailureReason::DiskFailed,
         CallResult::Unknown => FailureReason::Unknown,
         CallResult::Broken | CallResult::Sent => FailureReason::Broken,
     }

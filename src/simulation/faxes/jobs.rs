@@ -134,7 +134,7 @@ pub(crate) struct Job {
     handovers: SmallVec<[Handover; 1]>,
     /// The ID of the current call between a facsimile and a server for this job.
     pub(crate) call: Option<u32>,
-    /// When the job's server started looking for a helper, and which of its parts (storage, a line,
+    /// When the job's server started looking for a helper, and which of its parts (disk, a line,
     /// the fax unit or image processing) it lacked, if any.
     pub(crate) help_request: Option<(Time, Option<Part>)>,
     pub(crate) read_state: ReadState,
@@ -261,7 +261,7 @@ impl Job {
         let is_imaging = |part: &FailingPart| matches!(part, FailingPart::Imaging(_));
         match spent.main_delay()? {
             Cause::Down => outage_part,
-            Cause::Coding | Cause::Storage => self.attribution.affected_by.filter(is_imaging),
+            Cause::Coding | Cause::Disk => self.attribution.affected_by.filter(is_imaging),
             _ => None,
         }
     }

@@ -75,7 +75,7 @@ impl Core<'_, '_> {
         };
         let ample = bytes.get().saturating_mul(AMPLE_FAXES);
         let best = spare_lines.iter_mut().filter(|(peer, _)| can_store_fax(peer)).min_by_key(
-            |(peer, lines)| Reverse((self.servers.storage(*peer).free().get().min(ample), *lines)),
+            |(peer, lines)| Reverse((self.servers.disk(*peer).free().get().min(ample), *lines)),
         );
         let Some(&mut (peer, ref mut lines)) = best else { return };
         *lines -= 1;
@@ -86,7 +86,7 @@ impl Core<'_, '_> {
         self.withdraw_submission(token);
         self.servers[server].last_referral = Some(peer);
         self.annotate(job, Annotation::Referred(job));
-        let request = (self.context.now, Some(Part::Storage));
+        let request = (self.context.now, Some(Part::Disk));
         takeovers::report_handover(self, job, [server, peer], request, Medium::Lan);
         // While this flag is set, the submission skips the peer's admission queue.
         self.faxes.get_mut(job).is_referred = true;

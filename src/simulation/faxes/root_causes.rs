@@ -117,7 +117,7 @@ impl Core<'_, '_> {
             Cause::Coding => {
                 stuck_on_server().or_else(|| self.outages.part_if_down(Part::Imaging(server)))
             }
-            Cause::Storage => {
+            Cause::Disk => {
                 self.failure_to_transfer(job).or_else(|| self.failure_to_clear_disk(server))
             }
             Cause::Transfer => self.failure_to_transfer(job),
@@ -177,7 +177,7 @@ impl Core<'_, '_> {
             .or_else(down_server)
             .or_else(|| self.outages.part_if_down(Part::Client(client)).filter(|_| is_uploading))
             .or_else(|| {
-                self.outages.part_if_down(Part::Storage(server)).filter(|_| job.holders.is_empty())
+                self.outages.part_if_down(Part::Disk(server)).filter(|_| job.holders.is_empty())
             })
             .or_else(|| self.failure_to_hand_over(job))
             .or_else(|| self.failure_to_reach(server, queue?))
@@ -203,7 +203,7 @@ impl Core<'_, '_> {
     pub(crate) fn failure_to_reach(&self, from: ServerId, to: ServerId) -> Option<Part> {
         self.outages
             .part_if_down(Part::Server(to))
-            .or_else(|| self.outages.part_if_down(Part::Storage(to)))
+            .or_else(|| self.outages.part_if_down(Part::Disk(to)))
             .or_else(|| self.failed_link(from, to))
     }
 
@@ -272,8 +272,8 @@ impl Core<'_, '_> {
         let dropping_trunk = job.calls.dropping_trunk();
         let (reason, responsible_part) = match (outcome, job.failure_reason) {
             (Outcome::Lost, _) => match (job.holders.first(), failed_part) {
-                (_, Some(Part::Storage(_))) if self.is_on_no_disk(id) => {
-                    (Some(FailureReason::StorageFailed), failed_part)
+                (_, Some(Part::Disk(_))) if self.is_on_no_disk(id) => {
+                    (Some(FailureReason::DiskFailed), failed_part)
                 }
                 (Some(&holder), _) => (Some(FailureReason::ServerDown), Some(Part::Server(holder))),
                 (None, _) => (None, self.outages.suspected_part(job)),
@@ -299,7 +299,7 @@ impl Core<'_, '_> {
                 reason,
                 job.time_account.blocked_by().or_else(|| self.part_causing_line_shortage(server)),
             ),
-            (_, reason @ Some(FailureReason::StorageFailed | FailureReason::Unknown)) => {
+            (_, reason @ Some(FailureReason::DiskFailed | FailureReason::Unknown)) => {
                 (reason, failed_part.or_else(|| self.outages.suspected_part(job)))
             }
             (_, reason @ Some(FailureReason::Expired)) => (reason, delaying_part),

@@ -155,7 +155,7 @@ impl Core<'_, '_> {
             schedule_referrals(&mut self.servers, &mut self.context, server);
         }
         let payload = self.lans.sessions.get(token).payload;
-        self.set_transfer_cause(payload.job(), &payload.message(), Cause::Storage);
+        self.set_transfer_cause(payload.job(), &payload.message(), Cause::Disk);
         if is_submission && self.servers.dispatcher().is_some() {
             return self.queue_in_pool(server, token, priority);
         }

@@ -254,7 +254,7 @@ impl HarmCounts {
 /// line, a trunk channel or image processing. It is the bottleneck only if that resource was
 /// saturated, in total, for at least as long as the mean wait for space.
 fn bottleneck_behind_full_disks(times: &TimeBreakdown, record: &Record) -> Option<Cause> {
-    let [(Cause::Storage, mean_space_wait), others @ ..] = &times.causes[..] else { return None };
+    let [(Cause::Disk, mean_space_wait), others @ ..] = &times.causes[..] else { return None };
     let (candidate, _) = others.iter().find(|(cause, _)| *cause != Cause::Call)?;
     let servers = record.servers.iter().filter(|server| server.lines > 0);
     let saturated_fraction = match candidate {

@@ -48,11 +48,11 @@ impl<O: Observer> Simulation<'_, O> {
     /// Returns whether `server` accepts jobs and could promptly store `bytes` more without its
     /// free space falling below the low-water mark.
     pub(crate) fn has_spare_space(&self, server: ServerId, bytes: Bytes) -> bool {
-        let storage = self.state.servers.storage(server);
+        let disk = self.state.servers.disk(server);
         self.state.servers[server].accepts_jobs()
             && self.has_fast_disk(server)
-            && storage.is_up()
-            && storage.space_level_after(bytes) == SpaceLevel::Plenty
+            && disk.is_up()
+            && disk.space_level_after(bytes) == SpaceLevel::Plenty
     }
 
     /// Returns whether `server` writes documents fast enough not to delay the messages queued
@@ -174,7 +174,7 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn server_lacking_resource(&self, job: JobId) -> Option<ServerId> {
         let job = self.state.faxes.get(job);
         let is_waiting = match job.time_account.cause() {
-            Cause::Line | Cause::Storage | Cause::SecondCopy => true,
+            Cause::Line | Cause::Disk | Cause::SecondCopy => true,
             // If a full trunk rejected the fax's call, the fax does not count as waiting. Its
             // server cannot distinguish that rejection from one by the remote machine.
             Cause::Channel => job.attribution.saturated.is_none(),

@@ -156,7 +156,7 @@ impl<O: Observer> Simulation<'_, O> {
             let site = &self.state.servers[id];
             ServerFacts {
                 view: self.state.servers.node(id).view_of(id),
-                stored: site.station.storage.used(),
+                stored: site.station.disk.used(),
                 sets_aside: !site.station.volatile.promises.is_empty(),
             }
         })
@@ -183,7 +183,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns whether `server` stores all or part of the job's document.
     pub(crate) fn stores_any_of(&self, server: ServerId, job: JobId) -> bool {
-        self.state.servers.storage(server).stored_size(job) > Bytes::ZERO
+        self.state.servers.disk(server).stored_size(job) > Bytes::ZERO
     }
 
     /// Returns the current load of a server or of the shared queue.
@@ -192,7 +192,7 @@ impl<O: Observer> Simulation<'_, O> {
         ServerLoad {
             lines_busy: site.lines.busy(),
             waiting: site.waiting_for_line.level(),
-            stored: site.station.storage.used(),
+            stored: site.station.disk.used(),
         }
     }
 
@@ -235,7 +235,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// are the server to which the job would be submitted, its peers and the shared queue.
     /// Candidates that have stopped permanently do not count. If the job's own server has stopped
     /// permanently, returns 0.
-    pub(crate) fn storages_for(&self, id: JobId) -> usize {
+    pub(crate) fn disks_for(&self, id: JobId) -> usize {
         let server = ServerChoice::of_sender(self.core(), id).submission_server(id);
         if self.is_gone_for_good(server) {
             return 0;
@@ -249,7 +249,7 @@ impl<O: Observer> Simulation<'_, O> {
         };
         let bytes = self.state.faxes.get(id).raw_size(&self.state.context.scenario.documents);
         let can_hold =
-            |site: &Site| !site.is_permanently_down && site.station.storage.capacity() >= bytes;
+            |site: &Site| !site.is_permanently_down && site.station.disk.capacity() >= bytes;
         let sites = self.state.servers.iter().enumerate();
         let sites = sites.filter(|(index, _)| !self.state.servers.is_idle_standby((*index).into()));
         sites.filter(|(index, site)| is_candidate((*index).into()) && can_hold(site)).count()

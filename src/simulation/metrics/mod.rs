@@ -491,8 +491,8 @@ struct ServerResourceMetrics {
     low_space_fraction: f64,
     /// The seconds from the start of the measurement until the disk was first low on space.
     first_low_space_secs: Option<f64>,
-    storage_mean: f64,
-    storage_max: Bytes,
+    disk_mean: f64,
+    disk_max: Bytes,
     imaging_busy: f64,
 }
 
@@ -517,8 +517,8 @@ impl ResourceMetrics {
             low_space_fraction: mean(site.occupancy.low_space.integral(now)),
             first_low_space_secs: (site.occupancy.first_low_at)
                 .map(|at| at.since(start).as_secs_f64()),
-            storage_mean: mean(site.occupancy.used.integral(now)),
-            storage_max: Bytes::new(site.occupancy.used.peak()),
+            disk_mean: mean(site.occupancy.used.integral(now)),
+            disk_max: Bytes::new(site.occupancy.used.peak()),
             imaging_busy: mean(site.imaging.busy_integral(now)),
         });
         let lans = simulation.context.scenario.lans.iter().enumerate().map(|(index, lan)| {
@@ -606,7 +606,7 @@ fn empty_traffic_record(name: &str) -> record::TrafficRecord {
 
 const fn takeover_cause_label(part: Option<Part>) -> &'static str {
     match part {
-        Some(Part::Storage) => "storage",
+        Some(Part::Disk) => "storage",
         Some(Part::Line) => "line",
         Some(Part::Unit) => "unit",
         Some(Part::Imaging) => "imaging",
@@ -712,12 +712,12 @@ impl MetricsCollector {
                 lines_all_busy: resources.lines_all_busy,
                 waiting_mean: resources.waiting_mean,
                 running: resources.availability,
-                storage_short: resources.low_space_fraction,
-                storage_first_short: resources.first_low_space_secs,
+                disk_short: resources.low_space_fraction,
+                disk_first_short: resources.first_low_space_secs,
                 lines_busy_max: resources.lines_busy_max,
-                storage: spec.storage,
-                storage_mean: resources.storage_mean,
-                storage_max: resources.storage_max,
+                disk: spec.disk,
+                disk_mean: resources.disk_mean,
+                disk_max: resources.disk_max,
                 imaging_busy: resources.imaging_busy,
                 calls,
                 incoming_calls,

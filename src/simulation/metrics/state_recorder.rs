@@ -51,7 +51,7 @@ impl StateRecorder {
         for site in scenario.sites() {
             servers.push(ServerHistory {
                 lan: site.lan.id().index(),
-                capacity: site.storage,
+                capacity: site.disk,
                 low_water: site.low_water,
                 waiting: Track::default(),
                 at_clients: Track::default(),
@@ -149,7 +149,7 @@ impl StateRecorder {
     fn sample_server(&mut self, run: &Core<'_, '_>, server: ServerId, now: u64) {
         let site = &run.servers[server];
         let history = &mut self.history.servers[server.index()];
-        let used = site.station.storage.used();
+        let used = site.station.disk.used();
         let level = DiskLevel {
             percent_used: (100.0 * used.get() as f64 / history.capacity.get().max(1) as f64).round()
                 as u8,

@@ -123,11 +123,11 @@ impl<'r, 's> WaitFacts<'r, 's> {
     }
 
     pub(crate) fn has_working_disk(&self, server: ServerId) -> bool {
-        self.0.servers.storage(server).is_up()
+        self.0.servers.disk(server).is_up()
     }
 
     pub(crate) fn has_space(&self, server: ServerId, bytes: Bytes) -> bool {
-        self.0.servers.storage(server).fits(bytes)
+        self.0.servers.disk(server).fits(bytes)
     }
 
     /// Returns the size of the largest document that can be submitted to `server`.

@@ -197,7 +197,7 @@ impl NetworkState<'_, '_> {
             PeersTried::Cheapest { .. } => self.cheapest_peer(server).is_some_and(stores),
             PeersTried::ByOffer(negotiation) => {
                 let reply_of = |peer| if stores(peer) { Reply::Offer } else { Reply::Refusal };
-                let mut round = self.round(server, &negotiation, Shortage::Storage, &reply_of);
+                let mut round = self.round(server, &negotiation, Shortage::Disk, &reply_of);
                 round.tolerated_timeouts = times_within(negotiation.answer_time, patience) as usize;
                 return round
                     .outcome()
@@ -244,9 +244,9 @@ impl NetworkState<'_, '_> {
     /// Returns the capacity that `peer` advertises while it is idle.
     fn capacity(&self, peer: ServerId, polling: Polling) -> FreeCapacity {
         let (disk, lines) =
-            (self.model.scenario.servers[peer.index()].storage, self.dialling_lines(peer));
+            (self.model.scenario.servers[peer.index()].disk, self.dialling_lines(peer));
         FreeCapacity {
-            memory: if self.works(Part::Storage(peer)) { disk } else { Bytes::ZERO },
+            memory: if self.works(Part::Disk(peer)) { disk } else { Bytes::ZERO },
             memory_in_all: disk,
             // Unlike an offer, a report includes the lines that are kept for clients.
             lines: if polling == Polling::ByReport { lines } else { self.lendable_lines(peer) },

@@ -45,8 +45,8 @@ impl Core<'_, '_> {
                     _ => {}
                 }
             }
-            StationEffect::QueueInputFirst(Input::StorageFailed) => {
-                self.notify_storage_failure(server);
+            StationEffect::QueueInputFirst(Input::DiskFailed) => {
+                self.notify_disk_failure(server);
             }
             StationEffect::QueueInputFirst(input) => self.step_node(server, input),
             StationEffect::Record(output) => self.record_node_report(server, output),
@@ -130,7 +130,7 @@ impl Core<'_, '_> {
         self.annotate(id, Annotation::Call(id, CallFact::CopyLost));
         let was_last_copy = self.is_on_no_disk(id);
         let job = self.faxes.get_mut(id);
-        let disk = Some(FailingPart::Storage(server));
+        let disk = Some(FailingPart::Disk(server));
         if was_last_copy {
             (job.attribution.failed, job.attribution.affected_by) = (disk, disk);
         } else if job.due <= self.context.now {
@@ -187,9 +187,9 @@ impl Core<'_, '_> {
     /// the station has data or reservations for it.
     fn sync_with_station(&mut self, server: ServerId, id: JobId) {
         let Site { station, occupancy, lines, job_refs, .. } = &mut self.servers[server];
-        occupancy.update(self.context.now, &station.storage);
+        occupancy.update(self.context.now, &station.disk);
         lines.set_reserved(station.volatile.promises.lines());
-        if station.storage.has_or_is_receiving(id) || station.volatile.promises.contains_job(id) {
+        if station.disk.has_or_is_receiving(id) || station.volatile.promises.contains_job(id) {
             job_refs.entry(id).or_insert_with(|| self.faxes.reference(id));
         } else {
             job_refs.remove(&id);

@@ -101,7 +101,7 @@ impl Core<'_, '_> {
     pub(crate) fn dispatch_event(&mut self, server: ServerId, event: Event<'_, EventKey>) {
         self.servers.bring_node_to(server);
         let shared_store_space =
-            self.context.shared_store_of(server).map(|store| self.servers.storage(store).free());
+            self.context.shared_store_of(server).map(|store| self.servers.disk(store).free());
         let Self { context, servers, step_state, faxes, telephony, .. } = self;
         let Site { station, lines, imaging, behaviour, dial_preparations, .. } =
             &mut servers[server];

@@ -64,7 +64,7 @@ impl Core<'_, '_> {
         let has_document = job.holders.contains(&from)
             || job.direction == Direction::Incoming && job.call.is_some_and(is_at_sender);
         let bytes = self.full_stored_size(from, id);
-        has_document && bytes <= self.servers.storage(to).capacity()
+        has_document && bytes <= self.servers.disk(to).capacity()
     }
 
     fn record_handover_start(&mut self, id: JobId, handover: Handover) {
@@ -240,11 +240,11 @@ impl Core<'_, '_> {
     ) -> bool {
         let (fits, event) = if self.context.reports_how_transfers_end() {
             (
-                self.servers.storage(server).fits_incoming((id, from), bytes),
+                self.servers.disk(server).fits_incoming((id, from), bytes),
                 Event::ChunkReceived((id, from), bytes),
             )
         } else {
-            (self.servers.storage(server).fits(bytes), Event::ChunkStored(id, bytes))
+            (self.servers.disk(server).fits(bytes), Event::ChunkStored(id, bytes))
         };
         if fits {
             self.dispatch_event(server, event);

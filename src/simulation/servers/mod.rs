@@ -35,7 +35,7 @@ use super::{Context, FollowUp};
 use crate::ids::{LanId, Part, ServerId};
 use crate::protocol::{Node, ServerSetup};
 use crate::scenario::{Fault, PeerTopology, Scenario};
-use crate::station::{DiagnosisRequest, Storage};
+use crate::station::{DiagnosisRequest, Disk};
 use crate::systems::{DynNode, Rules};
 use crate::units::Time;
 use custom_requests::{BlindSpots, CustomRequests};
@@ -78,7 +78,7 @@ impl<'s> Servers<'s> {
             }
             if rules.assumptions().copies > 1 {
                 let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
-                let capacities = peers.map(|peer| specs[peer.index()].storage);
+                let capacities = peers.map(|peer| specs[peer.index()].disk);
                 site.max_peer_capacity = capacities.max().unwrap_or_default();
             }
         }
@@ -128,7 +128,7 @@ impl<'s> Servers<'s> {
     /// Panics unless all stored bytes and reserved lines are accounted for.
     pub(crate) fn audit(&self) {
         for site in &self.sites {
-            site.station.storage.audit();
+            site.station.disk.audit();
             site.audit_reservations();
         }
     }
@@ -147,7 +147,7 @@ impl<'s> Servers<'s> {
     /// exists only under protocols that use one.
     pub(crate) fn has_part(&self, part: Part) -> bool {
         match part {
-            Part::Server(server) | Part::Storage(server) => server.index() < self.len(),
+            Part::Server(server) | Part::Disk(server) => server.index() < self.len(),
             _ => true,
         }
     }
@@ -192,8 +192,8 @@ impl<'s> Servers<'s> {
     }
 
     #[inline]
-    pub(crate) fn storage(&self, server: ServerId) -> &Storage {
-        &self[server].station.storage
+    pub(crate) fn disk(&self, server: ServerId) -> &Disk {
+        &self[server].station.disk
     }
 
     /// Signals that space was freed at `server`, or that its admission queue may be able to

@@ -100,7 +100,7 @@ impl Core<'_, '_> {
             self.set_time_cause_at(
                 server,
                 job,
-                if needs_copy { Cause::SecondCopy } else { Cause::Storage },
+                if needs_copy { Cause::SecondCopy } else { Cause::Disk },
             );
             self.emit_for_job(job, TraceEvent::Held { server, job });
         }

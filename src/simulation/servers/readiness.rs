@@ -14,8 +14,8 @@ impl Servers<'_> {
     /// Returns whether the disk of `server` is up, and its free space would stay above the
     /// low-water mark after storing `bytes` more.
     pub(crate) fn has_space(&self, server: ServerId, bytes: Bytes) -> bool {
-        self.storage(server).is_up()
-            && self.storage(server).space_level_after(bytes) == SpaceLevel::Plenty
+        self.disk(server).is_up()
+            && self.disk(server).space_level_after(bytes) == SpaceLevel::Plenty
     }
 
     /// Returns whether `peer` accepts jobs and `server` receives its heartbeats.
@@ -28,7 +28,7 @@ impl Servers<'_> {
     /// is one, or else on some peer's disk if the protocol keeps a second copy.
     #[inline]
     pub(crate) fn max_document_size(&self, context: &Context<'_>, server: ServerId) -> Bytes {
-        let capacity = |server: ServerId| self.storage(server).capacity();
+        let capacity = |server: ServerId| self.disk(server).capacity();
         let own_capacity = capacity(server);
         if context.assumptions.has_queue {
             own_capacity.min(capacity(context.scenario.queue_id()))
@@ -62,7 +62,7 @@ impl Servers<'_> {
     /// Returns the most free space on any server that accepts jobs.
     pub(super) fn max_free_space(&self) -> Bytes {
         let sites = self.iter().filter(|site| site.accepts_jobs());
-        sites.map(|site| site.station.storage.free()).max().unwrap_or_default()
+        sites.map(|site| site.station.disk.free()).max().unwrap_or_default()
     }
 
     /// Returns the outcome of a call to `server`, given that it does not answer.

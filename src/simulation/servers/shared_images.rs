@@ -13,10 +13,10 @@ use crate::units::Bytes;
 
 impl Core<'_, '_> {
     /// Returns the full size of job `id` on the disk of `server`, or zero if it is not stored
-    /// there. Unlike `Storage::stored_size`, this includes a shared image even if it is stored
+    /// there. Unlike `Disk::stored_size`, this includes a shared image even if it is stored
     /// under another leg.
     pub(crate) fn full_stored_size(&self, server: ServerId, id: JobId) -> Bytes {
-        self.servers.storage(server).size(self.faxes.image_id(id), id)
+        self.servers.disk(server).size(self.faxes.image_id(id), id)
     }
 
     /// Whether sending the header of job `id` is enough, because `to` already has the image in a
@@ -37,7 +37,7 @@ impl Core<'_, '_> {
         };
         let mut other_legs = self.faxes.get(id).image_group.ids().filter(|&leg| leg != id);
         self.faxes.has_shared_image(id)
-            && if self.servers.storage(to).has_image(self.faxes.image_id(id)) {
+            && if self.servers.disk(to).has_image(self.faxes.image_id(id)) {
                 self.has_usable_image(to, id, must_be_encoded)
             } else {
                 other_legs.any(is_sending_image)
@@ -52,7 +52,7 @@ impl Core<'_, '_> {
         id: JobId,
         must_be_encoded: bool,
     ) -> bool {
-        self.servers.storage(server).can_reuse_image(self.faxes.image_id(id), id, must_be_encoded)
+        self.servers.disk(server).can_reuse_image(self.faxes.image_id(id), id, must_be_encoded)
     }
 
     /// Returns the disk space that a document of size `bytes` needs on `server`. If the server
@@ -68,7 +68,7 @@ impl Core<'_, '_> {
 
     /// Whether `server` stores the shared image of job `id` in encoded form.
     pub(crate) fn is_encoded_at(&self, server: ServerId, id: JobId) -> bool {
-        self.servers.storage(server).is_encoded(self.faxes.image_id(id))
+        self.servers.disk(server).is_encoded(self.faxes.image_id(id))
     }
 
     /// Returns the best encoding for the job's recipient if its capabilities are known from the
@@ -100,8 +100,8 @@ impl Core<'_, '_> {
     /// produced.
     pub(crate) fn replace_bitmap_with_encoded(&mut self, encoder: ServerId, id: JobId) {
         let holder = self.disk_for(encoder, id);
-        let (storage, legs) = (self.servers.storage(holder), self.faxes.get(id).image_group);
-        if !storage.has(storage.image_holder(legs.first, id)) {
+        let (disk, legs) = (self.servers.disk(holder), self.faxes.get(id).image_group);
+        if !disk.has(disk.image_holder(legs.first, id)) {
             return;
         }
         let encoding = self.common_encoding(encoder, id);

@@ -23,7 +23,7 @@ impl Core<'_, '_> {
         bytes: Bytes,
     ) -> bool {
         // `None` means that the document comes from a client rather than a peer.
-        let is_stored = self.servers.storage(server).fits_incoming((job, None), bytes)
+        let is_stored = self.servers.disk(server).fits_incoming((job, None), bytes)
             && self.servers.check_store_space(&self.context, server, bytes)
             && self.try_store(server, job, None, bytes);
         if is_stored {
@@ -44,7 +44,7 @@ impl Core<'_, '_> {
     /// store has either received it or will never receive it from that server.
     pub(crate) fn release_store_space(&mut self, server: ServerId, job: JobId) {
         if let Some(store) = self.context.shared_store_of(server)
-            && self.servers.storage(server).stored_size(job) == Bytes::ZERO
+            && self.servers.disk(server).stored_size(job) == Bytes::ZERO
         {
             self.dispatch_event(store, Event::ReleaseSharedStoreSpace(job, server));
         }
@@ -58,9 +58,9 @@ impl Core<'_, '_> {
         job: JobId,
         server: ServerId,
     ) {
-        let bytes = self.servers.storage(server).stored_size(job);
+        let bytes = self.servers.disk(server).stored_size(job);
         if self.context.shared_store_of(server) == Some(store)
-            && self.servers.storage(store).fits(bytes)
+            && self.servers.disk(store).fits(bytes)
         {
             self.reserve_store_space(server, job, bytes);
         }
@@ -73,7 +73,7 @@ impl Servers<'_> {
     #[inline]
     fn check_store_space(&mut self, context: &Context<'_>, server: ServerId, bytes: Bytes) -> bool {
         let fits =
-            context.shared_store_of(server).is_none_or(|store| self.storage(store).fits(bytes));
+            context.shared_store_of(server).is_none_or(|store| self.disk(store).fits(bytes));
         if !fits {
             self.wait_for_store_space(context.scenario, server);
         }

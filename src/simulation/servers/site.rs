@@ -13,7 +13,7 @@ use crate::network::gauge::TimeWeighted;
 use crate::network::imaging::ImageProcessor;
 use crate::network::lan::{BridgeConfig, LanConfig};
 use crate::network::pstn::TrunkGroup;
-use crate::network::storage::Occupancy;
+use crate::network::disk::Occupancy;
 use crate::protocol::{Assumptions, Mutant, PeersTried, RetryPolicy, ServerSetup};
 use crate::scenario::{
     BridgeSpec, FacsimileSpec, LanSpec, Name, PeerTopology, Scenario, ServerBehaviour, ServerSpec,
@@ -26,7 +26,7 @@ use crate::simulation::pauses::Pause;
 use crate::simulation::telephony::channel_waits::DialPreparations;
 use crate::simulation::telephony::dial_order::LineWaiters;
 use crate::simulation::telephony::line_assignment::LineReviews;
-use crate::station::{Station, Storage};
+use crate::station::{Station, Disk};
 use crate::systems::{DynNode, Rules};
 use crate::units::{BitRate, Bytes, Span, Time};
 
@@ -126,7 +126,7 @@ impl Site {
     pub(crate) fn new(spec: &ServerSpec, node: Option<DynNode>, mutant: Option<Mutant>) -> Self {
         Self {
             lan: spec.lan.id(),
-            station: Station::new(node, Storage::new(spec.storage, spec.low_water), mutant),
+            station: Station::new(node, Disk::new(spec.disk, spec.low_water), mutant),
             occupancy: Occupancy::default(),
             max_peer_capacity: Bytes::ZERO,
             imaging: ImageProcessor::new(spec.imaging_rate),
@@ -203,7 +203,7 @@ impl Site {
 
     /// Whether a client could upload a fax, given space for it.
     pub(crate) fn takes_uploads(&self) -> bool {
-        self.accepts_jobs() && self.station.storage.is_up()
+        self.accepts_jobs() && self.station.disk.is_up()
     }
 
     /// Whether the server can make and answer calls, regardless of idle lines.
@@ -224,7 +224,7 @@ impl Site {
         for (requester, job, reservation) in reservations.all() {
             assert_eq!(
                 reservation.room,
-                self.station.storage.reserved_for(job, requester),
+                self.station.disk.reserved_for(job, requester),
                 "reserved space matches"
             );
         }

@@ -19,15 +19,15 @@ pub(crate) fn report_handover(
     let has_failed = |part| run.outages.was_impaired_since(part, requested_at);
     let mut trunks = run.context.scenario.trunks_of(from).map(FailingPart::Trunk).peekable();
     let reason = match shortage {
-        Some(Part::Storage) if has_failed(FailingPart::Storage(from)) => TakeoverReason::DiskDown,
+        Some(Part::Disk) if has_failed(FailingPart::Disk(from)) => TakeoverReason::DiskDown,
         Some(Part::Unit | Part::Line) if has_failed(FailingPart::Unit(from)) => {
             TakeoverReason::ModemDown
         }
         // A server that passes its work on for a drain asks as if it lacked one of these.
-        Some(Part::Storage | Part::Unit) if run.servers[from].active_drains > 0 => {
+        Some(Part::Disk | Part::Unit) if run.servers[from].active_drains > 0 => {
             TakeoverReason::Drained
         }
-        Some(Part::Storage) => TakeoverReason::DiskFull,
+        Some(Part::Disk) => TakeoverReason::DiskFull,
         Some(Part::Imaging) => TakeoverReason::Rendering,
         Some(_)
             if trunks.peek().is_some() && trunks.all(has_failed)
@@ -55,7 +55,7 @@ pub(crate) fn report_adoption(run: &mut Core<'_, '_>, job: JobId, to: ServerId) 
         TakeoverReason::Drained
     } else if !run.servers[from].is_responsive() {
         TakeoverReason::ServerDown
-    } else if run.outages.was_impaired_since(FailingPart::Storage(from), fax.arrived) {
+    } else if run.outages.was_impaired_since(FailingPart::Disk(from), fax.arrived) {
         TakeoverReason::DiskDown
     } else {
         TakeoverReason::Unreachable

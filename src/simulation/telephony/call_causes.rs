@@ -76,7 +76,7 @@ impl Core<'_, '_> {
         let awaits_second_copy =
             is_copying_to_peer || job.time_account.cause() == Cause::SecondCopy;
         let failed =
-            self.outages.part_if_down(Part::Storage(server)).or(job.time_account.blocked_by());
+            self.outages.part_if_down(Part::Disk(server)).or(job.time_account.blocked_by());
         let failed = failed.or_else(|| {
             awaits_second_copy
                 .then(|| self.failure_to_reach_some_peer(server).or(job.attribution.affected_by))?
@@ -91,7 +91,7 @@ impl Core<'_, '_> {
         });
         // A server turns a call away while it holds the copy that an earlier attempt has left.
         let has_earlier_copy =
-            call.answered_at.is_none() && self.servers[server].station.storage.has(call.job());
+            call.answered_at.is_none() && self.servers[server].station.disk.has(call.job());
         let since = if has_earlier_copy { job.arrived } else { call.dialled_at };
         // A fax whose caller has tried another server first needs the vote of every peer, too.
         let failed = failed.or_else(|| {
@@ -108,7 +108,7 @@ impl Core<'_, '_> {
             None => Obstacle::Disk(server),
         };
         let call = &mut self.telephony[call_id];
-        (call.failed_part, call.storage_obstacle) = (failed, Some(obstacle));
+        (call.failed_part, call.disk_obstacle) = (failed, Some(obstacle));
     }
 
     /// Returns a LAN of the two `servers`, or the bridge that joins those, if it has been impaired at
@@ -137,7 +137,7 @@ impl Core<'_, '_> {
         if call.kind != CallKind::Incoming {
             return;
         }
-        job.failure_reason = Some(match (call.storage_obstacle, call.stage) {
+        job.failure_reason = Some(match (call.disk_obstacle, call.stage) {
             (Some(_), _) => FailureReason::CallerNotStored,
             (None, CallStage::Unanswered) => FailureReason::CallerUnanswered,
             (None, _) => FailureReason::CallerBroken,
@@ -146,7 +146,7 @@ impl Core<'_, '_> {
         let no_answer_obstacle =
             || call.failed_part.map_or(Obstacle::Other(Cause::Call), Obstacle::Outage);
         if let Some(obstacle) =
-            call.storage_obstacle.or_else(|| call.answered_at.is_none().then(no_answer_obstacle))
+            call.disk_obstacle.or_else(|| call.answered_at.is_none().then(no_answer_obstacle))
         {
             self.annotate_unanswered_call(
                 call.job(),

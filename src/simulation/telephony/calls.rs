@@ -79,7 +79,7 @@ pub(crate) struct Call {
     /// The failed component (such as a trunk or a disk) that blocked or dropped the call.
     pub(crate) failed_part: Option<Part>,
     /// The reason that the server could not store the fax, if it dropped the call for that reason.
-    pub(super) storage_obstacle: Option<Obstacle>,
+    pub(super) disk_obstacle: Option<Obstacle>,
 }
 
 impl Call {
@@ -316,7 +316,7 @@ impl Core<'_, '_> {
             encoding,
             hold_reported: false,
             failed_part: None,
-            storage_obstacle: None,
+            disk_obstacle: None,
             server,
             line,
             channels,

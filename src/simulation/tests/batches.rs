@@ -34,7 +34,7 @@ fn batches_add_up_to_the_run() {
     // All batches have the same length, so a time average is the mean of the batch averages.
     let means: [&dyn Fn(&Record) -> f64; 3] =
         [&|record| record.servers[0].lines_busy_mean, &|record| record.in_system_mean, &|record| {
-            record.servers[1].storage_mean
+            record.servers[1].disk_mean
         }];
     for mean in means {
         assert_near(sum(mean) / f64::from(BATCHES), mean(&full_run));

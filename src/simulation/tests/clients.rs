@@ -52,10 +52,10 @@ fn unaccepted_document_is_resubmitted_after_a_disk_failure() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.fail(ids::Part::Storage(S14));
+    script.fail(ids::Part::Disk(S14));
     script.run_until(30);
     assert_eq!(script.stored_bytes(S14, OUTGOING_JOB), 0);
-    script.repair(ids::Part::Storage(S14));
+    script.repair(ids::Part::Disk(S14));
     script.run_until(60);
     assert_eq!(script.holders(OUTGOING_JOB), [S14]);
 }

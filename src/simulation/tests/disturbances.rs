@@ -110,7 +110,7 @@ fn message_loss_aborts_a_document_transfer() {
     assert!(inputs.contains(&(S15, transfer_ended(S14, INCOMING_JOB, 1, false))), "{inputs:?}");
     assert_eq!(script.holders(INCOMING_JOB), [S14]);
     // Nothing remains on the disk of server 15.
-    assert_eq!(script.sim.state.servers[S15].station.storage.used().get(), 0);
+    assert_eq!(script.sim.state.servers[S15].station.disk.used().get(), 0);
 }
 
 #[test]

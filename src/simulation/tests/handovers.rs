@@ -51,7 +51,7 @@ fn aborting_one_transfer_leaves_the_other_running() {
             (S16, transfer_ended(S14, INCOMING_JOB, 2, false)),
         ]
     );
-    assert_eq!(script.sim.state.servers[S16].station.storage.used().get(), 0);
+    assert_eq!(script.sim.state.servers[S16].station.disk.used().get(), 0);
     script.run_until(900);
     assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
 }
@@ -65,17 +65,17 @@ fn stored_copy_survives_an_aborted_newer_transfer() {
     let bytes = script.stored_bytes(S15, INCOMING_JOB);
     script.send_document(S14, S15, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(
-        script.sim.state.servers[S15].station.storage.used().get(),
+        script.sim.state.servers[S15].station.disk.used().get(),
         2 * bytes,
         "both copies use space"
     );
     script.execute(S14, Output::Abort { job: INCOMING_JOB, to: S15 });
-    assert_eq!(script.sim.state.servers[S15].station.storage.used().get(), bytes);
+    assert_eq!(script.sim.state.servers[S15].station.disk.used().get(), bytes);
     assert_eq!(script.holders(INCOMING_JOB), [S14, S15]);
     script.send_document(S14, S15, INCOMING_JOB, (3, HandoverPurpose::Help), Medium::Lan);
     script.run_until(1_800);
     assert_eq!(
-        script.sim.state.servers[S15].station.storage.used().get(),
+        script.sim.state.servers[S15].station.disk.used().get(),
         bytes,
         "the new copy replaces the old one"
     );
@@ -110,7 +110,7 @@ fn document_lost_in_a_disk_failure_is_not_sent() {
     let mut script = script_with_document(&scenario);
     // Keep the job in memory after its only copy is lost.
     let _reference = script.sim.state.faxes.reference(INCOMING_JOB);
-    script.fail(ids::Part::Storage(S14));
+    script.fail(ids::Part::Disk(S14));
     script.inputs.clear();
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, INCOMING_JOB, 1, false))]);
@@ -128,7 +128,7 @@ fn oversized_document_is_refused_and_others_wait_for_space() {
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);
     assert_eq!(script.take_inputs(), [(S14, transfer_ended(S15, INCOMING_JOB, 1, false))]);
     // Reserve 16 KiB on server 16, so that the document fits its disk but not its free space.
-    script.reserve(S16, S15, OUTGOING_JOB, RequestTopic::Trouble(Part::Storage), 1 << 14);
+    script.reserve(S16, S15, OUTGOING_JOB, RequestTopic::Trouble(Part::Disk), 1 << 14);
     script.inputs.clear();
     script.send_document(S14, S16, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     script.run_until(400);
@@ -144,9 +144,9 @@ fn job_is_lost_with_its_last_copy() {
     let mut script = script_with_document(&scenario);
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Mirror), Medium::Lan);
     script.run_until(400);
-    script.fail(ids::Part::Storage(S14));
+    script.fail(ids::Part::Disk(S14));
     assert!(!script.sim.state.faxes.get(INCOMING_JOB).has_no_copy(), "the second copy is complete");
-    script.fail(ids::Part::Storage(S15));
+    script.fail(ids::Part::Disk(S15));
     let is_settled_as_lost = script.sim.state.observer.0.iter().any(|event| {
         matches!(event, TraceEvent::Settled(settlement) if settlement.job == INCOMING_JOB
             && settlement.outcome == Some(crate::simulation::Outcome::Lost))
@@ -167,7 +167,7 @@ fn handover_call_drops_when_the_helper_fails() {
     let inputs = script.take_inputs();
     assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))), "{inputs:?}");
     assert!(inputs.contains(&(S15, transfer_ended(S14, INCOMING_JOB, 1, false))), "{inputs:?}");
-    assert!(script.sim.state.servers[S15].station.storage.used().get() == 0);
+    assert!(script.sim.state.servers[S15].station.disk.used().get() == 0);
 }
 
 #[test]
@@ -180,12 +180,12 @@ fn peer_document_is_admitted_before_a_client_submission() {
     let capacity_kib = script.stored_bytes(S14, OUTGOING_JOB) / 1024 + 1;
     let second_client_toml = "[terminals.pc53]\nlan = \"lan12\"\nserver = \"server16\"\n\
                     [[traffic]]\nfrom = \"pc53\"\nto = \"fax57\"\ndocuments = \"letter\"\nat = \"400 s\"";
-    let storage_override = format!("server16.storage={capacity_kib} KiB");
+    let disk_override = format!("server16.storage={capacity_kib} KiB");
     let scenario =
-        network_with(&[&storage_override, "server16.low-water=1 KiB"], second_client_toml);
+        network_with(&[&disk_override, "server16.low-water=1 KiB"], second_client_toml);
     let mut script = script_with_document(&scenario);
     // Reserve 16 KiB, which keeps the submission out.
-    script.reserve(S16, S15, OUTGOING_JOB, RequestTopic::Trouble(Part::Storage), 1 << 14);
+    script.reserve(S16, S15, OUTGOING_JOB, RequestTopic::Trouble(Part::Disk), 1 << 14);
     script.run_until(410);
     assert_eq!(script.stored_bytes(S16, JobId(3)), 0, "the submission does not fit");
     // Reserve most of the remaining space, which keeps the handover out too.
@@ -193,7 +193,7 @@ fn peer_document_is_admitted_before_a_client_submission() {
         S16,
         S14,
         OUTGOING_JOB,
-        RequestTopic::Trouble(Part::Storage),
+        RequestTopic::Trouble(Part::Disk),
         (capacity_kib - 40) << 10,
     );
     script.send_document(S14, S16, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Lan);

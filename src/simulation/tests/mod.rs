@@ -197,7 +197,7 @@ impl<'s> ScriptedRun<'s> {
     }
 
     fn stored_bytes(&self, server: ServerId, job: JobId) -> u64 {
-        self.sim.state.servers[server].station.storage.stored_size(job).get()
+        self.sim.state.servers[server].station.disk.stored_size(job).get()
     }
 
     /// Returns the servers that hold the complete document of `job`.
@@ -263,7 +263,7 @@ impl<'s> ScriptedRun<'s> {
     ) {
         let parts = match topic {
             RequestTopic::LineUse => Parts::of(&[Part::Line, Part::Unit]),
-            RequestTopic::Trouble(_) => Parts::of(&[Part::Storage, Part::Line]),
+            RequestTopic::Trouble(_) => Parts::of(&[Part::Disk, Part::Line]),
         };
         let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round: 1 };
         self.execute(server, Output::Reserve { parts, subject, room: Bytes::new(space) });

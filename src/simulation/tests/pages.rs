@@ -146,7 +146,7 @@ fn document_size_in_a_diagnosis_counts_the_pending_page_once() {
     script.await_page();
     // A diagnosis is the server's check of its resources, and also reports the document's size. Run
     // one before the last page is stored, and one after.
-    let parts = Parts::of(&[Part::Storage]);
+    let parts = Parts::of(&[Part::Disk]);
     let mut sizes = Vec::new();
     for _ in 0..2 {
         script.inputs.clear();

@@ -32,7 +32,7 @@ fn reserved_resources_are_unavailable_to_other_jobs() {
     assert_eq!((first.free.lines, first.free.memory.get()), (1, 1 << 20));
     script.reserve(S15, S14, INCOMING_JOB, LINE_SHORTAGE, 700_000);
     let second = take_diagnosis_result(&mut script);
-    assert_eq!(second.unusable, Parts::of(&[Part::Storage, Part::Line]));
+    assert_eq!(second.unusable, Parts::of(&[Part::Disk, Part::Line]));
     assert_eq!((second.free.lines, second.free.memory.get()), (0, (1 << 20) - 700_000));
     let diagnose = Output::Diagnose {
         parts: Parts::of(&[Part::Line]),
@@ -53,7 +53,7 @@ fn reservation_is_all_or_nothing() {
     let scenario = network(&["server15.storage=1 MiB"]);
     let mut script = ScriptedRun::new(&scenario);
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 2_000_000);
-    assert_eq!(take_diagnosis_result(&mut script).unusable, Parts::of(&[Part::Storage]));
+    assert_eq!(take_diagnosis_result(&mut script).unusable, Parts::of(&[Part::Disk]));
     assert_eq!(script.sim.state.servers[S15].lines.spare(), 2);
 }
 
@@ -66,7 +66,7 @@ fn new_reservation_replaces_the_previous_one() {
         script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
         assert!(take_diagnosis_result(&mut script).unusable.is_empty());
     }
-    assert_eq!(script.sim.state.servers[S15].station.storage.free().get(), (1 << 20) - 700_000);
+    assert_eq!(script.sim.state.servers[S15].station.disk.free().get(), (1 << 20) - 700_000);
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn release_frees_resources_and_notifies_the_protocol() {
     script.execute(S15, Output::Free { asker: S14, job: OUTGOING_JOB });
     assert_eq!(script.inputs, [(S15, Input::Usable(Part::Line))]);
     assert_eq!(script.sim.state.servers[S15].lines.spare(), 1);
-    assert_eq!(script.sim.state.servers[S15].station.storage.free(), scenario.servers[1].storage);
+    assert_eq!(script.sim.state.servers[S15].station.disk.free(), scenario.servers[1].disk);
     script.inputs.clear();
     script.execute(S15, Output::Free { asker: S14, job: OUTGOING_JOB });
     assert_eq!(script.inputs, [], "a second release has no effect");
@@ -93,7 +93,7 @@ fn crash_ends_every_reservation() {
     assert_eq!(script.sim.state.servers[S15].lines.spare(), 0);
     script.fail(ids::Part::Server(S15));
     assert_eq!(script.sim.state.servers[S15].lines.spare(), 2);
-    assert_eq!(script.sim.state.servers[S15].station.storage.free(), scenario.servers[1].storage);
+    assert_eq!(script.sim.state.servers[S15].station.disk.free(), scenario.servers[1].disk);
 }
 
 #[test]
@@ -101,10 +101,10 @@ fn disk_failure_ends_only_space_reservations() {
     let scenario = network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
-    script.fail(ids::Part::Storage(S15));
-    script.repair(ids::Part::Storage(S15));
+    script.fail(ids::Part::Disk(S15));
+    script.repair(ids::Part::Disk(S15));
     assert_eq!(script.sim.state.servers[S15].lines.spare(), 1);
-    assert_eq!(script.sim.state.servers[S15].station.storage.free(), scenario.servers[1].storage);
+    assert_eq!(script.sim.state.servers[S15].station.disk.free(), scenario.servers[1].disk);
 }
 
 #[test]
@@ -159,5 +159,5 @@ fn document_uses_its_reserved_space() {
     script.send_document(S14, S15, INCOMING_JOB, (2, HandoverPurpose::Help), Medium::Lan);
     script.run_until(320);
     assert_eq!(script.holders(INCOMING_JOB), [S14, S15, S16]);
-    assert_eq!(script.sim.state.servers[S15].station.storage.free().get(), 2_000);
+    assert_eq!(script.sim.state.servers[S15].station.disk.free().get(), 2_000);
 }

@@ -228,6 +228,6 @@ fn first_disk_shortage_is_recorded() {
     // The low-water mark is only 576 KiB below the disk's capacity.
     let overrides = ["s0.storage=1 GiB", "s0.low-water=1048000 KiB"];
     let record = run_office(&traffic, &overrides);
-    assert_near(record.servers[0].storage_first_short.expect("the disk ran low"), 600.0);
-    assert!(run_office(&traffic, &["s0.storage=1 GiB"]).servers[0].storage_first_short.is_none());
+    assert_near(record.servers[0].disk_first_short.expect("the disk ran low"), 600.0);
+    assert!(run_office(&traffic, &["s0.storage=1 GiB"]).servers[0].disk_first_short.is_none());
 }

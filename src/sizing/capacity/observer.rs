@@ -314,7 +314,7 @@ impl CapacityObserver {
         let spent = |causes: &[Cause]| {
             causes.iter().fold(Span::ZERO, |sum, &it| sum + breakdown.spent.on(it))
         };
-        let at_server = spent(&[Cause::Coding, Cause::Storage, Cause::SecondCopy]);
+        let at_server = spent(&[Cause::Coding, Cause::Disk, Cause::SecondCopy]);
         self.counts.add(Counter::OutboundOffered, 1.0);
         // `Pause` is the wait before a retry, and `Number` the wait for other calls to the same
         // number.
@@ -350,7 +350,7 @@ fn find_earlier_obstacle(
         _ => find_obstacle(job, breakdown, deadline)?,
     };
     match obstacle {
-        Obstacle::Outage(part @ (Part::Server(_) | Part::Storage(_))) => {
+        Obstacle::Outage(part @ (Part::Server(_) | Part::Disk(_))) => {
             Some(Obstacle::HeldBy(part))
         }
         // Such a fax counts only for what the outage does to it.
@@ -386,7 +386,7 @@ fn find_obstacle(
     // `end` is the reason why the fax failed, if it did.
     let cause = match (breakdown.end, breakdown.failed_part) {
         (Some(FailureReason::CallerBroken), Some(part)) => return Some(Obstacle::DroppedBy(part)),
-        (Some(FailureReason::TooLarge), _) => Cause::Storage,
+        (Some(FailureReason::TooLarge), _) => Cause::Disk,
         (Some(FailureReason::NoLine), _) => Cause::Line,
         (Some(FailureReason::TrunkFull), _) => Cause::Channel,
         (Some(FailureReason::Outage | FailureReason::Shortened), Some(part)) => {
@@ -421,15 +421,15 @@ fn find_obstacle(
         (Cause::Down, Some(outage)) => Obstacle::Outage(outage.part),
         // If the fax also waited for a line or channel, that shortage is what filled the disk, so
         // the disk is not the obstacle.
-        (Cause::Storage, _) if spent.on(Cause::Line) >= MIN_NOTICEABLE_DELAY => {
+        (Cause::Disk, _) if spent.on(Cause::Line) >= MIN_NOTICEABLE_DELAY => {
             Obstacle::Lines(None)
         }
-        (Cause::Storage, _) if spent.on(Cause::Channel) >= MIN_NOTICEABLE_DELAY => {
+        (Cause::Disk, _) if spent.on(Cause::Channel) >= MIN_NOTICEABLE_DELAY => {
             Obstacle::Channels(None)
         }
         (Cause::Line, _) => Obstacle::Lines(None),
         (Cause::Channel, _) => Obstacle::Channels(None),
-        (Cause::Storage, _) => Obstacle::Disk(job.home),
+        (Cause::Disk, _) => Obstacle::Disk(job.home),
         (Cause::SecondCopy, _) => Obstacle::SecondCopy,
         (cause, _) => Obstacle::Other(cause),
     })

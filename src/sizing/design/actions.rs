@@ -149,7 +149,7 @@ pub(super) fn without(actions: &[Action], dropped: &Action) -> Vec<Action> {
 
 /// Returns the action that enlarges the smallest disks, if they may fill up.
 pub(super) fn larger_disks(scenario: &Scenario) -> Option<Action> {
-    let smallest = scenario.servers.iter().map(|server| server.storage).min()?;
+    let smallest = scenario.servers.iter().map(|server| server.disk).min()?;
     (smallest <= SMALL_DISK).then_some(Action::LargerDisks(smallest))
 }
 
@@ -337,7 +337,7 @@ fn retry_on_next_trunk(site: &LoadedScenario) -> Option<Edit> {
 }
 
 fn enlarge_disks(site: &LoadedScenario, from: Bytes) -> Option<Edit> {
-    let small = site.scenario.servers.iter().filter(|server| server.storage == from);
+    let small = site.scenario.servers.iter().filter(|server| server.disk == from);
     let mut servers: Vec<_> = small.map(|server| server.name.clone()).collect();
     servers.retain(|server| site.permits(&format!("servers.{server}.storage")));
     let tables = site.tables_for("servers", &servers);

@@ -43,7 +43,7 @@ fn remedy(site: &LoadedScenario, bottleneck: &Bottleneck) -> Option<Remedy> {
             purchases(site, &failure).iter().find_map(|order| list.remedy(site, order, &[]))
         }
         Bottleneck::SingleCopy
-        | Bottleneck::HeldUp(Component { part: Part::Server(_) | Part::Storage(_), .. }) => {
+        | Bottleneck::HeldUp(Component { part: Part::Server(_) | Part::Disk(_), .. }) => {
             let policy = (!scenario.is_hardened()).then_some(HARDENED);
             list.remedy(site, &[Action::SecondCopy], policy.as_slice())
         }

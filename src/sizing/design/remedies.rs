@@ -52,7 +52,7 @@ impl RemedyList {
         if scenario.servers.len() > 1 {
             remedies.extend(self.remedy(site, &policy, &failover));
         }
-        if failure.parts.iter().any(|part| matches!(part, Part::Server(_) | Part::Storage(_))) {
+        if failure.parts.iter().any(|part| matches!(part, Part::Server(_) | Part::Disk(_))) {
             remedies.extend(self.remedy(
                 site,
                 &[Action::SecondCopy],
@@ -199,7 +199,7 @@ pub(super) fn purchases(site: &LoadedScenario, failure: &Failure) -> Vec<Vec<Act
         Part::Server(server) | Part::Unit(server) => {
             item == Item::Server && *server != scenario.queue_id()
         }
-        Part::Storage(_) => {
+        Part::Disk(_) => {
             item == Item::Server && (scenario.has_service_check() || scenario.servers.len() == 1)
         }
         Part::Trunk(_) => item == Item::Trunk,
@@ -231,7 +231,7 @@ fn is_lost(scenario: &Scenario, failure: &Failure, part: Part) -> bool {
         Part::Server(server) => {
             is_down(part)
                 || is_down(Part::Unit(server))
-                || is_down(Part::Storage(server)) && scenario.has_service_check()
+                || is_down(Part::Disk(server)) && scenario.has_service_check()
         }
         Part::Trunk(trunk) if !is_down(part) => {
             let Some(users) = &scenario.trunks[trunk.index()].servers else { return false };

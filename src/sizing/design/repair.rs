@@ -352,7 +352,7 @@ impl Search<'_, '_> {
                 if failure.kind != DOMAIN_KIND
                     && !failure.is_of_redundant_part(&structure.loaded.scenario)
                     && parts.all(|part| {
-                        matches!(part, Part::Lan(_) | Part::Storage(_)) || *part == queue
+                        matches!(part, Part::Lan(_) | Part::Disk(_)) || *part == queue
                     })
                 {
                     self.incurable.insert(failure.names[0].clone(), case.miss(unmet[0].1.clone()));

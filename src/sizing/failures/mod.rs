@@ -397,7 +397,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         Ok(FailureFinding {
             parts: failure.names.clone(),
             kind: failure.kind,
-            loses_data: failure.parts.iter().any(|part| matches!(part, Part::Storage(_))),
+            loses_data: failure.parts.iter().any(|part| matches!(part, Part::Disk(_))),
             lacks_second_copy: impact.stops_service() && failure.lacks_second_copy(&scenario),
             identical: failure.identical.clone(),
             copied_from,

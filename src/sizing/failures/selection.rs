@@ -25,7 +25,7 @@ impl Failure {
         let kind = match parts[..] {
             [part] if scenario.component(part).path() == name => match part {
                 Part::Server(id) if id == scenario.queue_id() => "shared queue",
-                Part::Storage(_) => "disk",
+                Part::Disk(_) => "disk",
                 Part::Unit(_) => "fax unit",
                 _ => part.noun(),
             },
@@ -61,7 +61,7 @@ impl Failure {
     pub(super) fn lacks_second_copy(&self, scenario: &Scenario) -> bool {
         let has_disk = |&server: &ServerId| {
             !self.parts.contains(&Part::Server(server))
-                && !self.parts.contains(&Part::Storage(server))
+                && !self.parts.contains(&Part::Disk(server))
         };
         let servers = (0..scenario.servers.len()).map(ServerId::from);
         scenario.requires_second_copy() && servers.filter(has_disk).count() == 1
@@ -81,11 +81,11 @@ impl Failure {
 /// those of the shared queue and of the load balancers that have a place.
 pub(crate) fn of_every_part(scenario: &Scenario) -> Vec<Failure> {
     let servers = (0..scenario.servers.len()).flat_map(|index| {
-        [Part::Server(index.into()), Part::Storage(index.into()), Part::Unit(index.into())]
+        [Part::Server(index.into()), Part::Disk(index.into()), Part::Unit(index.into())]
     });
     let groups = (0..scenario.load_balancers.len() as u32).map(Part::Balancer);
     let parts = servers
-        .chain([Part::Server(scenario.queue_id()), Part::Storage(scenario.queue_id())])
+        .chain([Part::Server(scenario.queue_id()), Part::Disk(scenario.queue_id())])
         .chain((0..scenario.trunks.len()).map(|index| Part::Trunk(index.into())))
         .chain(groups.filter(|group| scenario.is_single_balancer(group.owner(scenario))))
         .chain((0..scenario.lans.len()).map(|index| Part::Lan(index.into())))

@@ -332,12 +332,12 @@ mod tests {
         let (policy, feature) =
             (POLICIES.choose(random).unwrap(), FEATURES.choose(random).unwrap());
         let [rate, lines, channels] = [5..90, 1..6, 3..12].map(|range| random.random_range(range));
-        let storage = ["1 GiB", "1 GiB", "1 MiB"].choose(random).unwrap();
+        let disk = ["1 GiB", "1 GiB", "1 MiB"].choose(random).unwrap();
         let batch = [1, 15].choose(random).unwrap();
         let deferral = ["", ", send-at = '04:00'", ", hours = '02:30-10:00'"][rate as usize % 3];
         format!(
             "rules = '{policy}'\nlength = '12 h'\nfailover = {}\nlans.lan.rate = '100 Mbit/s'\n{feature}\n\
-             servers.fax = {{ count = 2, lines = {lines}, storage = '{storage}' }}\ntrunks.sip.channels = {channels}\n\
+             servers.fax = {{ count = 2, lines = {lines}, storage = '{disk}' }}\ntrunks.sip.channels = {channels}\n\
              traffic = [{{ rate = '{rate} /h' }}, {{ from = 'remote', rate = '{rate} /h' }}, \
              {{ at = ['1 h', '9 h'], batch = {batch}, deadline = '2 h'{deferral} }}]\n",
             random.random_bool(0.5)

@@ -387,7 +387,7 @@ impl<'s> ReplayRecorder<'s> {
             for (requester, job, reservation) in site.station.volatile.promises.all() {
                 if !before.reservations.contains(&(server, requester, job)) {
                     let resources = [
-                        (reservation.room > Bytes::ZERO, Part::Storage),
+                        (reservation.room > Bytes::ZERO, Part::Disk),
                         (reservation.lines() > 0, Part::Line),
                     ];
                     let reserved_resources =
@@ -491,7 +491,7 @@ impl ReplayObserver for ReplayRecorder<'_> {
 /// server.
 fn to_scenario_part(server: ServerId, part: Part) -> ids::Part {
     match part {
-        Part::Storage => ids::Part::Storage(server),
+        Part::Disk => ids::Part::Disk(server),
         Part::Line => ids::Part::Line(server),
         Part::Unit => ids::Part::Unit(server),
         Part::Imaging => ids::Part::Imaging(server),

@@ -126,7 +126,7 @@ fn action_kind_index(action: &Action, world: &World) -> Option<u8> {
         Action::Fail(id, _) if world.is_queue(*id) => 46,
         Action::Stop(_) | Action::StopWithin(..) => 37,
         Action::Die(_) => 38,
-        Action::Fail(_, Part::Storage) => 39,
+        Action::Fail(_, Part::Disk) => 39,
         Action::Fail(..) => 40,
         Action::Congest(_, true) => 41,
         Action::Drain(_, true) => 42,
@@ -141,14 +141,14 @@ const fn message_kind_index(message: &Message) -> Option<u8> {
         Message::CodedData { .. } => 1,
         // A server asks its peers for help with the resource that it lacks.
         Message::Notice { trouble: shortage, .. } => match shortage {
-            Part::Storage => 2,
+            Part::Disk => 2,
             Part::Line => 3,
             Part::Unit => 4,
             Part::Imaging => 5,
         },
         Message::Answer { trouble: shortage, usable, .. } => match (shortage, usable) {
-            (Part::Storage, true) => 6,
-            (Part::Storage, false) => 7,
+            (Part::Disk, true) => 6,
+            (Part::Disk, false) => 7,
             (Part::Line, true) => 8,
             (Part::Line, false) => 9,
             (_, true) => 10,

@@ -474,7 +474,7 @@ impl System {
             RunState::Up => {
                 site.station.unit_works
                     && site.imaging_works
-                    && site.station.storage.is_up()
+                    && site.station.disk.is_up()
                     && !site.congested
                     && !site.draining
             }

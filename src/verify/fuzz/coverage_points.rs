@@ -44,7 +44,7 @@ coverage_points! {
     Held = "facsimile held (RNR)",
     CallBroken = "call broken",
     Unhelped = "nobody helps",
-    TakeoverForStorage = "takeover for want of storage",
+    TakeoverForDisk = "takeover for want of storage",
     TakeoverForLine = "takeover for want of a line",
     TakeoverForUnit = "takeover for want of a FAX unit",
     TakeoverForImaging = "takeover for want of image processing",
@@ -65,7 +65,7 @@ coverage_points! {
     InDoubt = "job in doubt",
     ResultUnknown = "result told as unknown",
     Drained = "server drained and stopped",
-    StorageFailed = "storage failed",
+    DiskFailed = "storage failed",
     ServerStopped = "server stopped",
     StoppedWithinStep = "server stopped within a step",
     MessageLost = "message lost",
@@ -174,7 +174,7 @@ impl CoverageTracker {
             TraceEvent::InDoubt { .. } => CoveragePoint::InDoubt,
             TraceEvent::GivenUp(_) => CoveragePoint::ResultUnknown,
             TraceEvent::Drained(_) => CoveragePoint::Drained,
-            TraceEvent::FaultBegins { part: Part::Storage(_), .. } => CoveragePoint::StorageFailed,
+            TraceEvent::FaultBegins { part: Part::Disk(_), .. } => CoveragePoint::DiskFailed,
             TraceEvent::FaultBegins { part: Part::Server(_), .. } => CoveragePoint::ServerStopped,
             TraceEvent::Disturbed { effect, .. } => match effect {
                 MessageFault::Lost => CoveragePoint::MessageLost,
@@ -225,7 +225,7 @@ impl CoverageTracker {
             Medium::Pstn => CoveragePoint::TakeoverByPstn,
         });
         let cause_point = takeover.cause.map(|part| match part {
-            crate::protocol::Part::Storage => CoveragePoint::TakeoverForStorage,
+            crate::protocol::Part::Disk => CoveragePoint::TakeoverForDisk,
             crate::protocol::Part::Line => CoveragePoint::TakeoverForLine,
             crate::protocol::Part::Unit => CoveragePoint::TakeoverForUnit,
             crate::protocol::Part::Imaging => CoveragePoint::TakeoverForImaging,

@@ -37,7 +37,7 @@ enum FaultKind {
     LineFailure,
     /// A line is stuck off-hook.
     StuckLine,
-    StorageFailure,
+    DiskFailure,
     /// Image processing fails.
     ImagingFailure,
     SlowImaging,
@@ -64,7 +64,7 @@ impl FaultKind {
         Self::ModemFailure,
         Self::LineFailure,
         Self::StuckLine,
-        Self::StorageFailure,
+        Self::DiskFailure,
         Self::ImagingFailure,
         Self::SlowImaging,
         Self::LanFailure,
@@ -239,7 +239,7 @@ impl PlanGenerator<'_> {
         let mut actions = Vec::new();
         let categories: [fn(&mut Self, &mut Vec<PlanAction>); 7] = [
             Self::vary_lines,
-            Self::vary_storage,
+            Self::vary_disk,
             Self::vary_speeds,
             Self::vary_clock_rate,
             Self::vary_retries,
@@ -286,7 +286,7 @@ impl PlanGenerator<'_> {
         }
     }
 
-    fn vary_storage(&mut self, actions: &mut Vec<PlanAction>) {
+    fn vary_disk(&mut self, actions: &mut Vec<PlanAction>) {
         for server in names(&self.scenario.servers) {
             for (key, low, high) in [("storage", 600.0, 16_000.0), ("low-water", 10.0, 500.0)] {
                 let kib = self.rng.log_uniform(low, high).round();
@@ -459,7 +459,7 @@ impl PlanGenerator<'_> {
         if enabled_kinds.contains(&FaultKind::PermanentCrash) {
             // Jobs are only guaranteed to survive while fewer disks are lost than a job has copies.
             // A permanent crash already loses one disk, so no other disk may fail.
-            enabled_kinds.retain(|&it| it != FaultKind::StorageFailure);
+            enabled_kinds.retain(|&it| it != FaultKind::DiskFailure);
         }
         let mut actions = Vec::new();
         for _ in 0..self.rng.below(14) {
@@ -505,7 +505,7 @@ impl PlanGenerator<'_> {
             FaultKind::ModemFailure => fault(part("unit")),
             FaultKind::LineFailure => fault(part("line")),
             FaultKind::StuckLine => fault(part("hook")),
-            FaultKind::StorageFailure => fault(part("storage")),
+            FaultKind::DiskFailure => fault(part("storage")),
             FaultKind::ImagingFailure => fault(part("imaging")),
             FaultKind::SlowImaging => {
                 let mut action = fault(part("imaging"));

@@ -123,7 +123,7 @@ impl LivenessMonitor {
         }
         // A fax counts as large if it fills at least three quarters of a disk.
         let fills_disk = |job: &JobFacts<'_>, server: ServerId| {
-            let capacity = run.scenario().servers.get(server.index()).map(|it| it.storage);
+            let capacity = run.scenario().servers.get(server.index()).map(|it| it.disk);
             capacity.is_some_and(|capacity| run.bitmap_size(job.id).get() * 4 >= capacity.get() * 3)
         };
         if run.jobs().any(|job| job.whole_at.iter().any(|&server| fills_disk(&job, server))) {

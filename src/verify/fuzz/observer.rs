@@ -25,7 +25,7 @@ pub(crate) struct InvariantObserver {
     /// The number of disks that store each accepted job.
     pub copies: u32,
     /// The number of disk failures so far.
-    pub(crate) storages_failed: u32,
+    pub(crate) disks_failed: u32,
     /// Whether delivery is at-least-once, so that a document in doubt may be sent again.
     pub(crate) may_doubt: bool,
     /// The jobs whose delivery status a server could not determine.
@@ -110,7 +110,7 @@ impl InvariantObserver {
             crashed: BTreeSet::new(),
             domains: scenario.disks_by_domain(),
             copies: assumptions.copies,
-            storages_failed: 0,
+            disks_failed: 0,
             may_doubt: !assumptions.at_most_once,
             in_doubt: BTreeSet::new(),
             never_told: false,
@@ -154,7 +154,7 @@ impl InvariantObserver {
         self.note_change(now);
         self.down_since.insert(part, now);
         let point = match part {
-            Part::Storage(_) => return self.storages_failed += 1,
+            Part::Disk(_) => return self.disks_failed += 1,
             Part::Server(server) => {
                 let crash_count = self.crash_counts.entry(server).or_default();
                 *crash_count += 1;
@@ -212,7 +212,7 @@ impl InvariantObserver {
             // A call that ends with an outage of its server or disk is not recorded there.
             TraceEvent::CallOver(FinishedCall { job, server, end: CallEnd::Complete, .. })
                 if !self.down_since.contains_key(&Part::Server(server))
-                    && !self.down_since.contains_key(&Part::Storage(server)) =>
+                    && !self.down_since.contains_key(&Part::Disk(server)) =>
             {
                 ledger.on_confirmation(job);
             }

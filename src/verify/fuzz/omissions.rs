@@ -113,7 +113,7 @@ fn classes_of_fault(keys: &Table, scenario: &Scenario) -> Vec<FaultClass> {
             Part::Server(_) => &[FaultClass::Crash],
             Part::Unit(_) => &[FaultClass::Modem],
             Part::Line(_) | Part::Hook(_) => &[FaultClass::Line],
-            Part::Storage(_) => &[FaultClass::Disk],
+            Part::Disk(_) => &[FaultClass::Disk],
             Part::Imaging(_) => &[FaultClass::Rendering],
             Part::Lan(_) | Part::Bridge(_) => &[FaultClass::Lan, FaultClass::Partition],
             Part::Trunk(_) => &[FaultClass::Trunk],

@@ -409,9 +409,9 @@ impl SituationGenerator<'_> {
             return;
         }
         self.actions.retain(|action| {
-            let is_storage =
+            let is_disk =
                 string_value(action, "part").is_some_and(|part| part.ends_with(".storage"));
-            let loses_copies = is_storage || !action.keys.contains_key("repair-after");
+            let loses_copies = is_disk || !action.keys.contains_key("repair-after");
             !(action.kind == PlanActionKind::Fault && loses_copies
                 || action.keys.contains_key("neighbours"))
         });

@@ -110,7 +110,7 @@ pub(super) fn find_leak(world: &World, uses: &mut ExemptionUses) -> Option<Strin
         }
         if let Some(job) = site
             .station
-            .storage
+            .disk
             .jobs()
             .find(|&job| !uses.excuse(job, leftover_exemption(world, job)))
         {

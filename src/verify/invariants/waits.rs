@@ -61,7 +61,7 @@ fn find_endless_reservation(world: &World, id: ServerId) -> Option<String> {
         let is_for_reservation =
             |key: TransferKey| (key.from, key.to, key.job) == (requester, id, job);
         site.station.volatile.timers.contains_key(&Timer::Lease { asker: requester, job })
-            || site.station.storage.has(job)
+            || site.station.disk.has(job)
             || world
                 .transfers()
                 .iter()

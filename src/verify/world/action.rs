@@ -233,7 +233,7 @@ fn label(id: ServerId) -> NodeLabel {
 
 const fn part_name(part: Part) -> &'static str {
     match part {
-        Part::Storage => "Storage",
+        Part::Disk => "Storage",
         Part::Line => "Line",
         Part::Unit => "Unit",
         Part::Imaging => "Imaging",
@@ -430,7 +430,7 @@ mod tests {
 
     #[test]
     fn parts_keep_their_text() {
-        assert_eq!(Action::Fail(SERVER, Part::Storage).to_string(), "fail s0 Storage");
+        assert_eq!(Action::Fail(SERVER, Part::Disk).to_string(), "fail s0 Storage");
         assert_eq!(Action::Fail(SERVER, Part::Unit).to_string(), "fail s0 Unit");
         assert_eq!(Action::Repair(SERVER, Part::Imaging).to_string(), "repair s0 Imaging");
         assert_eq!(part_names(Parts::NONE), "{}");

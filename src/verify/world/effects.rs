@@ -221,7 +221,7 @@ impl World {
 
     fn send_to_server(&mut self, from: ServerId, to: ServerId, message: Message, medium: Medium) {
         if let Some((job, round, purpose)) = handover_of(&message) {
-            if !self.site(from).station.storage.has(job) && self.job(job).call_at(from).is_none() {
+            if !self.site(from).station.disk.has(job) && self.job(job).call_at(from).is_none() {
                 self.invalid_request = Some("a server hands over a fax that it does not have");
             }
             self.record_transfer(job, to);

@@ -10,7 +10,7 @@ use crate::station::IncomingKey;
 use crate::units::Bytes;
 
 /// The server components that can fail. A line failure is modelled as a dropped call instead.
-const FALLIBLE_PARTS: [Part; 3] = [Part::Storage, Part::Unit, Part::Imaging];
+const FALLIBLE_PARTS: [Part; 3] = [Part::Disk, Part::Unit, Part::Imaging];
 
 impl World {
     /// Returns the enabled actions, in an order that depends only on the world. Some are not
@@ -216,8 +216,8 @@ impl World {
             }
             Action::Fail(id, part) => {
                 let remaining_budget =
-                    if part == Part::Storage { self.budget.storages } else { self.budget.failures };
-                let has_part = part == Part::Storage || !self.is_queue(id);
+                    if part == Part::Disk { self.budget.storages } else { self.budget.failures };
+                let has_part = part == Part::Disk || !self.is_queue(id);
                 remaining_budget > 0 && has_part && self.part_works(id, part) == Some(true)
             }
             Action::Repair(id, part) => self.part_works(id, part) == Some(false),
@@ -243,7 +243,7 @@ impl World {
     fn part_works(&self, id: ServerId, part: Part) -> Option<bool> {
         let site = Some(self.site(id)).filter(|site| site.state != RunState::Gone)?;
         match part {
-            Part::Storage => Some(site.station.storage.is_up()),
+            Part::Disk => Some(site.station.disk.is_up()),
             Part::Unit => Some(site.station.unit_works),
             Part::Imaging => Some(site.imaging_works),
             Part::Line => None,
@@ -260,7 +260,7 @@ impl World {
     fn can_complete_upload(&self, id: JobId) -> bool {
         let Some(ClientState::Sends(to)) = self.job(id).sender() else { return false };
         let additional_space = pages_to_bytes(self.job(id).pages)
-            .saturating_sub(self.site(to).station.storage.stored_size(id));
+            .saturating_sub(self.site(to).station.disk.stored_size(id));
         self.has_space(to, (id, None), self.space_needed(to, id, false))
             && self.store_has_space(additional_space)
     }
@@ -319,7 +319,7 @@ impl World {
             }
             _ => Bytes::ZERO,
         };
-        site.is_up() && site.station.storage.fits_incoming(document, bytes + reserved_for_others)
+        site.is_up() && site.station.disk.fits_incoming(document, bytes + reserved_for_others)
     }
 
     /// Returns the space that job `id` needs on `server`: none if the server already stores the
@@ -327,7 +327,7 @@ impl World {
     pub(super) fn space_needed(&self, server: ServerId, id: JobId, is_encoded: bool) -> Bytes {
         let job = self.job(id);
         let is_stored =
-            self.site(server).station.storage.can_reuse_image(job.image, id, is_encoded);
+            self.site(server).station.disk.can_reuse_image(job.image, id, is_encoded);
         if is_stored { Bytes::ZERO } else { pages_to_bytes(job.pages) }
     }
 
@@ -335,7 +335,7 @@ impl World {
     pub(super) fn remaining_bytes(&self, transfer: &Transfer, pages: u32) -> Bytes {
         let TransferKey { from, to, job, .. } = transfer.tie;
         let needed = self.space_needed(to, job, transfer.is_encoded()).min(pages_to_bytes(pages));
-        needed.saturating_sub(self.site(to).station.storage.received_size((job, Some(from))))
+        needed.saturating_sub(self.site(to).station.disk.received_size((job, Some(from))))
     }
 
     fn receiver_has_space(&self, transfer: &Transfer, pages: u32) -> bool {

@@ -71,7 +71,7 @@ impl World {
         // (states of the model) that are otherwise equal.
         let mut node = self.site(id).logic().clone();
         node.begin_anew();
-        let site = Site::new(node, None, self.site(id).station.storage.capacity());
+        let site = Site::new(node, None, self.site(id).station.disk.capacity());
         self.sites[id.index()] = Arc::new(Site { state: RunState::Gone, ..site });
         self.dispatch_event(id, Event::Stopped);
     }
@@ -91,9 +91,9 @@ impl World {
     /// the shared store (the shared queue's disk) does not count as having lost a copy.
     fn lose_documents(&mut self, id: ServerId) {
         self.discard_partial_documents(id);
-        let stored = self.site(id).station.storage.jobs().map(|job| (job, self.pages(id, job)));
+        let stored = self.site(id).station.disk.jobs().map(|job| (job, self.pages(id, job)));
         let stored: Vec<(JobId, u32)> = stored.collect();
-        self.dispatch_event(id, Event::StorageFailed);
+        self.dispatch_event(id, Event::DiskFailed);
         let queue = self.queue();
         for (job, pages) in stored {
             let is_in_shared_store =
@@ -109,7 +109,7 @@ impl World {
 
     pub(super) fn fail_part(&mut self, id: ServerId, part: Part) {
         match part {
-            Part::Storage => self.fail_disk(id),
+            Part::Disk => self.fail_disk(id),
             Part::Unit => self.fail_modem(id),
             Part::Imaging => {
                 self.budget.failures -= 1;
@@ -138,7 +138,7 @@ impl World {
 
     pub(super) fn repair_part(&mut self, id: ServerId, part: Part) {
         match part {
-            Part::Storage => self.dispatch_event(id, Event::StorageRepaired),
+            Part::Disk => self.dispatch_event(id, Event::DiskRepaired),
             Part::Unit => self.dispatch_event(id, Event::UnitRepaired),
             Part::Imaging => {
                 self.site_mut(id).imaging_works = true;

@@ -235,7 +235,7 @@ impl World {
             self.calls.forget_spent_evidence();
             self.update_lost_copies();
             let sites = &self.sites;
-            self.dials.retain(|job, server| sites[server.index()].station.storage.has(job));
+            self.dials.retain(|job, server| sites[server.index()].station.disk.has(job));
         }
         is_enabled
     }
@@ -273,7 +273,7 @@ impl World {
     /// Returns whether every disk can hold all documents at once.
     pub(crate) fn has_ample_space(&self) -> bool {
         let total_pages: u32 = self.jobs.iter().map(|job| job.pages).sum();
-        self.sites.iter().all(|site| site.station.storage.capacity() >= pages_to_bytes(total_pages))
+        self.sites.iter().all(|site| site.station.disk.capacity() >= pages_to_bytes(total_pages))
     }
 
     /// Returns the protocol that the servers run.
@@ -369,7 +369,7 @@ impl World {
 
     /// Returns the number of pages of job `id` stored on `server`.
     pub fn pages(&self, server: ServerId, id: JobId) -> u32 {
-        self.site(server).station.storage.size(self.job(id).image, id).get() as u32
+        self.site(server).station.disk.size(self.job(id).image, id).get() as u32
     }
 
     /// Returns whether a transfer of job `id` has sent every page, so that it can complete without
@@ -424,7 +424,7 @@ impl World {
         };
         // A server whose disk has failed cannot record a confirmation.
         if let Input::CallEnded { job, end: CallEnd::Complete } = input
-            && self.site(server).station.storage.is_up()
+            && self.site(server).station.disk.is_up()
         {
             self.calls.on_confirmation(job);
         }
@@ -544,7 +544,7 @@ impl World {
 
     /// Returns the free, unreserved space in the shared store.
     fn free_space_in_store(&self, store: ServerId) -> Bytes {
-        self.site(store).station.storage.free().saturating_sub(self.reserved_in_store())
+        self.site(store).station.disk.free().saturating_sub(self.reserved_in_store())
     }
 
     /// Returns the space that the shared store, if any, reserves for documents that are on their
@@ -554,7 +554,7 @@ impl World {
     fn reserved_in_store(&self) -> Bytes {
         let servers = (0..self.sites.len()).map(ServerId::from);
         let reserved_for = |server| {
-            let jobs = self.site(server).station.storage.jobs();
+            let jobs = self.site(server).station.disk.jobs();
             jobs.map(move |job| self.reserved_in_store_for(server, job)).sum::<Bytes>()
         };
         servers.map(reserved_for).sum()
@@ -568,8 +568,8 @@ impl World {
         let is_arriving =
             |t: &Transfer| t.begun && (t.tie.from, t.tie.to, t.tie.job) == (server, store, job);
         let store_has_job =
-            self.site(store).station.storage.has(job) || self.transfers.iter().any(is_arriving);
-        if store_has_job { Bytes::ZERO } else { self.site(server).station.storage.stored_size(job) }
+            self.site(store).station.disk.has(job) || self.transfers.iter().any(is_arriving);
+        if store_has_job { Bytes::ZERO } else { self.site(server).station.disk.stored_size(job) }
     }
 
     /// Returns whether the shared store has `bytes` of unreserved space. True if there is no

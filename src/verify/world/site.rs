@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{DiagnosisReason, Mutant, Parts, RetryPolicy, ServerSetup};
-use crate::station::{Station, Storage};
+use crate::station::{Station, Disk};
 use crate::systems::DynNode;
 use crate::units::{Bytes, Span};
 
@@ -86,7 +86,7 @@ impl Site {
     /// Creates a running server with a disk of the given `capacity`.
     pub(super) fn new(node: DynNode, mutant: Option<Mutant>, capacity: Bytes) -> Self {
         Self {
-            station: Station::new(Some(node), Storage::new(capacity, Bytes::ZERO), mutant),
+            station: Station::new(Some(node), Disk::new(capacity, Bytes::ZERO), mutant),
             state: RunState::Up,
             congested: false,
             draining: false,

@@ -107,13 +107,13 @@ impl World {
         let site = self.site(id);
         let view = site.logic().view();
         let parts_working =
-            [site.station.unit_works, site.imaging_works, site.station.storage.is_up()];
+            [site.station.unit_works, site.imaging_works, site.station.disk.is_up()];
         let counts = [
             view.jobs,
             view.helping,
             view.asking,
             view.promised,
-            site.station.storage.jobs().count(),
+            site.station.disk.jobs().count(),
             site.station.volatile.promises.len(),
             site.station.volatile.timers.len(),
             site.diagnoses.len(),

@@ -46,7 +46,7 @@ impl Observer for MessageCounter {
 }
 
 /// Returns a scenario with one document that server 0 cannot handle. `shortage` names the resource
-/// that the server lacks: `"line"` or `"storage"`.
+/// that the server lacks: `"line"` or `"disk"`.
 fn scenario_text(policy: &str, peers: usize, shortage: &str) -> String {
     let mut text = format!("rules = \"{policy}\"\nlength = \"30 min\"\n[lans.lan]\n");
     for server in 0..=peers {

@@ -69,7 +69,7 @@ impl Observer for BreakdownCheck {
     fn reckon(&mut self, _: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
         let fax = self.fax(job.job);
         let spent = &breakdown.spent;
-        assert_eq!(spent.on(Cause::Storage), fax.held, "{spent:?}");
+        assert_eq!(spent.on(Cause::Disk), fax.held, "{spent:?}");
         assert!(spent.on(Cause::Call) + fax.held >= fax.paging, "{spent:?}");
         assert!(spent.on(Cause::Peers) + spent.on(Cause::Line) <= fax.asking, "{spent:?}");
         self.checked += 1;

@@ -68,7 +68,7 @@ struct NetworkSpec {
     /// Which traffic uses the PSTN when the LAN is congested: `image` data only, or `everything`.
     when_congested: &'static str,
     lines: [u32; 3],
-    storage_kib: [u32; 3],
+    disk_kib: [u32; 3],
     /// The free space at which a disk counts as full.
     low_water_kib: u32,
     /// The background load on each of the two LANs, in percent.
@@ -138,7 +138,7 @@ fn network() -> impl Strategy<Value = NetworkSpec> {
     )
         .prop_map(
             |(
-                ((policy, copies, delivery), when_congested, lines, storage_kib, low_water_kib),
+                ((policy, copies, delivery), when_congested, lines, disk_kib, low_water_kib),
                 (
                     load,
                     [ecm, server_ecm @ ..],
@@ -156,7 +156,7 @@ fn network() -> impl Strategy<Value = NetworkSpec> {
                 delivery,
                 when_congested,
                 lines,
-                storage_kib,
+                disk_kib,
                 low_water_kib,
                 lan_load_percent: load,
                 facsimile_ecm: ecm,
@@ -174,7 +174,7 @@ fn network() -> impl Strategy<Value = NetworkSpec> {
 
 impl NetworkSpec {
     /// Returns whether no disk fails and every crashed server restarts.
-    fn loses_no_storage(&self) -> bool {
+    fn loses_no_disk(&self) -> bool {
         self.faults.iter().all(|fault| match fault.part {
             "s1" | "s2" | "s3" | "queue" => fault.repair_after_s.is_some(),
             part => !part.ends_with(".storage"),
@@ -261,7 +261,7 @@ servers = ["s3", "s1", "s2"]
                  server = [\"s{number}\", \"s{}\"]\nread-after = {{ exponential = \"4 min\" }}",
                 self.lines[server],
                 self.server_ecm[server],
-                self.storage_kib[server],
+                self.disk_kib[server],
                 self.low_water_kib,
                 number % 3 + 1,
             )
@@ -321,7 +321,7 @@ fn check_invariants(network: &NetworkSpec) -> Result<(), TestCaseError> {
     );
     let is_fault_tolerant =
         matches!(network.policy, "hardened" | "hardened/threshold" | "shared-queue" | "ideal-pool");
-    if is_fault_tolerant && network.loses_no_storage() {
+    if is_fault_tolerant && network.loses_no_disk() {
         let lost = ledger.settled[Outcome::Lost as usize];
         prop_assert_eq!(lost, 0, "no disk is lost, so no job may be lost\n{}", text);
     }

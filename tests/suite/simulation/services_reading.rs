@@ -74,16 +74,16 @@ const ENOUGH_SPACE: &str = "server14.storage=256 KiB";
 #[test]
 fn display_is_served_faster_than_printer_under_every_policy() {
     for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
-        for storage in ["server14.storage=64 KiB", ENOUGH_SPACE] {
+        for disk in ["server14.storage=64 KiB", ENOUGH_SPACE] {
             // Only the policies listed here can move an incoming document to another server's disk,
             // so the others need enough space.
-            if storage != ENOUGH_SPACE
+            if disk != ENOUGH_SPACE
                 && !["seed", "hardened", "ideal-pool"].contains(&built_in.name)
             {
                 continue;
             }
             let display_time = |resolution: &str| {
-                let set = [storage, &format!("pc52.resolution={resolution}")];
+                let set = [disk, &format!("pc52.resolution={resolution}")];
                 simulate(built_in.name, &set)
                     .display_time
                     .unwrap_or_else(|| panic!("{} {set:?}", built_in.name))
@@ -184,7 +184,7 @@ fn polling_ignores_replicas_helper_copies_and_incomplete_documents() {
     let cases = [("seed", None), ("hardened", None), ("hardened", Some((ENOUGH_SPACE, copies)))];
     for (policy, replication_options) in cases {
         let extra_options =
-            replication_options.into_iter().flat_map(|(storage, copies)| [storage, copies]);
+            replication_options.into_iter().flat_map(|(disk, copies)| [disk, copies]);
         let log = simulate(policy, &set.iter().copied().chain(extra_options).collect::<Vec<_>>());
         let accepted_at = log.accepted_at.expect("the document is accepted");
         assert!(

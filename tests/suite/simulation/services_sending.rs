@@ -104,7 +104,7 @@ fn shared_image_is_stored_and_encoded_once() {
     // no other server.
     let record = simulate(BROADCAST, "conventional", &["length=1000 s"]);
     let server = &record.servers[0];
-    assert_eq!(server.storage_max.get(), BITMAP_BYTES + 3 * METADATA_BYTES);
+    assert_eq!(server.disk_max.get(), BITMAP_BYTES + 3 * METADATA_BYTES);
     // The image is processed twice: it is encoded once for all fax machines, and decoded once for
     // PC 53. The imaging rate is 2 Mbit/s, and `imaging_busy` is a fraction of the run's 1,000 s.
     let expected_busy_time = Span::from_secs_f64(2.0 * (BITMAP_BYTES * 8) as f64 / 2e6);

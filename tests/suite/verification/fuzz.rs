@@ -391,10 +391,10 @@ fn appended_random_actions_come_after_existing_ones() {
 fn interdependent_settings_are_replayed_together() {
     let dir = tempfile::tempdir().expect("a temporary folder can be created");
     fs::write(dir.path().join("office.toml"), OFFICE).expect("the scenario can be written");
-    let set_storage = "set servers.server14.storage = \"900 KiB\"\n";
+    let set_disk = "set servers.server14.storage = \"900 KiB\"\n";
     let replay_with = |lines: &str| {
         let header = "scenario = \"office.toml\"\nset = []\nseed = 1\nlength = \"1 h\"\n---\n";
-        fs::write(dir.path().join("a.log"), format!("{header}{set_storage}{lines}"))
+        fs::write(dir.path().join("a.log"), format!("{header}{set_disk}{lines}"))
             .expect("the log can be written");
         let mut faxsim = programs::faxsim();
         let output = faxsim.args(["replay", "a.log"]).current_dir(dir.path()).output();

@@ -396,7 +396,7 @@ impl<O: Outbox> StepContext<'_, O> {
         } else if may_exist || needs_verification && is_reportable {
             self.stop_work(id);
         } else if is_reportable {
-            self.end_replicated(id, CallResult::StorageFailed);
+            self.end_replicated(id, CallResult::DiskFailed);
         } else {
             self.stop_work(id);
             self.withdraw(id);

@@ -329,9 +329,9 @@ impl<O: Outbox> StepContext<'_, O> {
             self.send_vote_with(owner, id, Custody::Unavailable);
         } else {
             // Round 0 tells this diagnosis from those for a peer's request for help.
-            let about = RequestTopic::Trouble(Part::Storage);
+            let about = RequestTopic::Trouble(Part::Disk);
             let subject = DiagnosisReason::Peer { asker: owner, about, job: id, round: 0 };
-            self.out.put(Output::Diagnose { parts: Parts::of(&[Part::Storage]), subject });
+            self.out.put(Output::Diagnose { parts: Parts::of(&[Part::Disk]), subject });
         }
     }
 

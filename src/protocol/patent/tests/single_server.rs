@@ -233,11 +233,11 @@ fn pending_page_is_retried_when_space_is_freed() {
     harness.step(Input::Ringing { job: JOB, client: ClientId(0) });
     harness.step(Input::Page { job: JOB, last: true });
     let disk_full =
-        DiagnosisResult { unusable: Parts::of(&[Part::Storage]), fits: false, ..ALL_USABLE };
+        DiagnosisResult { unusable: Parts::of(&[Part::Disk]), fits: false, ..ALL_USABLE };
     let subject = DiagnosisReason::Job(JOB);
     assert_eq!(harness.step(Input::Diagnosed { subject, findings: disk_full }), []);
-    let parts = Parts::of(&[Part::Storage]);
-    assert_eq!(harness.step(Input::Usable(Part::Storage)), [Output::Diagnose { parts, subject }]);
+    let parts = Parts::of(&[Part::Disk]);
+    assert_eq!(harness.step(Input::Usable(Part::Disk)), [Output::Diagnose { parts, subject }]);
     let outputs = harness.step(Input::Diagnosed { subject, findings: ALL_USABLE });
     assert_eq!(outputs, [Output::Store { job: JOB, confirm: true }]);
 }

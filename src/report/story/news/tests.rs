@@ -21,7 +21,7 @@ fn job_events_match_stored_stories() {
     let sentences = [
         JobEvent::NotAnswered("server14"),
         JobEvent::Unhelped("server14"),
-        JobEvent::SetAside("server15", vec![Part::Storage, Part::Line], "server14"),
+        JobEvent::SetAside("server15", vec![Part::Disk, Part::Line], "server14"),
         JobEvent::FreeAgain("server15", "server14"),
         JobEvent::TransferBroken("server14", "server15"),
         message_fault("server14", "server15", 'd', MessageFault::Lost),
@@ -110,7 +110,7 @@ fn network_events_match_stored_stories() {
         NetworkEvent::Works(NetworkComponent::Line("server14", 2)),
         NetworkEvent::Fails(NetworkComponent::Hook("server14", 2)),
         NetworkEvent::Works(NetworkComponent::Hook("server14", 2)),
-        NetworkEvent::Fails(NetworkComponent::Storage("server14")),
+        NetworkEvent::Fails(NetworkComponent::Disk("server14")),
         NetworkEvent::GoesSlow("server14"),
         NetworkEvent::SlowNoMore("server14"),
         NetworkEvent::Works(NetworkComponent::Imaging("server14")),

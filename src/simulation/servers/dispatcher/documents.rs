@@ -46,7 +46,7 @@ impl Core<'_, '_> {
 
     /// Returns the server that stores all or part of job `id`.
     fn holding_server(&self, id: JobId) -> Option<ServerId> {
-        let stores_job = |site: &Site| site.station.storage.stored_size(id) > Bytes::ZERO;
+        let stores_job = |site: &Site| site.station.disk.stored_size(id) > Bytes::ZERO;
         let search_all = || self.servers.iter().position(stores_job).map(ServerId::from);
         let job = self.faxes.get(id);
         let mut candidates = job.receiver.into_iter().chain(job.holders.iter().copied());
@@ -69,7 +69,7 @@ impl Core<'_, '_> {
     ) -> Option<ServerId> {
         let has_space = |server: ServerId| {
             let site = &self.servers[server];
-            site.accepts_jobs() && site.station.storage.fits(self.space_needed(server, id, bytes))
+            site.accepts_jobs() && site.station.disk.fits(self.space_needed(server, id, bytes))
         };
         // The cached bound does not apply to an image shared by several jobs. A server that already
         // has such an image needs space only for the job's header (its metadata).
@@ -133,8 +133,8 @@ impl Core<'_, '_> {
         let bytes = self.faxes.page_size(self.context.scenario, &self.telephony[call]);
         let mut holder = self.holding_server(id).or(self.faxes.get(id).receiver).unwrap_or(server);
         let site = &self.servers[holder];
-        if !(site.is_up() && site.station.storage.fits(bytes)) {
-            let total = site.station.storage.stored_size(id) + bytes;
+        if !(site.is_up() && site.station.disk.fits(bytes)) {
+            let total = site.station.disk.stored_size(id) + bytes;
             let Some(to) = self.find_space_elsewhere(id, total, holder) else {
                 return self.report_if_page_held(server, id);
             };

@@ -119,7 +119,7 @@ impl Core<'_, '_> {
     pub(crate) fn anticipate_fault(&mut self, part: FailingPart) {
         let (server, part) = match part {
             FailingPart::Server(server) => (server, None),
-            FailingPart::Storage(server) => (server, Some(Part::Storage)),
+            FailingPart::Disk(server) => (server, Some(Part::Disk)),
             FailingPart::Imaging(server) => (server, Some(Part::Imaging)),
             _ => return,
         };

@@ -30,7 +30,7 @@ impl Dispatcher {
         let preferred = &scenario.clients[job.submitted_for.index()].servers;
         let has_space = |&server: &ServerId| {
             let site = &servers[server];
-            site.accepts_jobs() && site.station.storage.fits(bytes)
+            site.accepts_jobs() && site.station.disk.fits(bytes)
         };
         let may_fit = bytes <= self.bounds.max_free.get();
         if may_fit
@@ -71,7 +71,7 @@ impl Dispatcher {
         let bytes = job.raw_size(&scenario.documents);
         let preferred = &scenario.clients[job.submitted_for.index()].servers;
         let is_large_enough = |&server: &ServerId| {
-            servers.storage(server).capacity() >= bytes && !servers.is_idle_standby(server)
+            servers.disk(server).capacity() >= bytes && !servers.is_idle_standby(server)
         };
         let mut candidates =
             self.servers_starting_with(preferred).filter(is_large_enough).peekable();
@@ -94,7 +94,7 @@ impl Dispatcher {
                 // These documents wait at their first choice, so no search is needed.
                 let site = &run.servers[key.server];
                 key.size <= max_free
-                    && !(site.station.storage.fits(key.size) && site.accepts_jobs())
+                    && !(site.station.disk.fits(key.size) && site.accepts_jobs())
             } else {
                 let oldest = run.faxes.get(self.queue.oldest(group).0);
                 self.submission_server(run, oldest) != key.server
@@ -233,7 +233,7 @@ impl Core<'_, '_> {
         self.redirect_pool_submissions();
         let needs_space = |site: &Site| site.station.has_pending_page() || site.active_drains > 0;
         if self.servers.iter().any(needs_space) {
-            self.context.enqueue_input(server, Input::Usable(Part::Storage));
+            self.context.enqueue_input(server, Input::Usable(Part::Disk));
         }
     }
 }

@@ -95,7 +95,7 @@ pub(super) fn find_copies_in_one_domain(
             *peer,
             *backlog
                 + *backlog
-                + Bytes::new(run.scenario().servers[peer.index()].storage.get() / 2),
+                + Bytes::new(run.scenario().servers[peer.index()].disk.get() / 2),
         ) && job
             .whole_at
             .iter()

@@ -21,7 +21,7 @@ fn exemption(run: &ObservedRun<'_>, job: &JobFacts<'_>) -> Option<Exemption> {
         None
     } else if job.accepted {
         durability::has_no_copy(run, job).then(|| loss_exemption(run, job.id)).flatten()
-    } else if run.storages_for(job.id) < run.observer().copies as usize {
+    } else if run.disks_for(job.id) < run.observer().copies as usize {
         Some(Exemption::NoSpace)
     } else {
         let previous = run.jobs().find(|other| other.next == Some(job.id))?;

@@ -120,7 +120,7 @@ const fn fault_kind_index(fault: &Fault, is_queue: bool) -> u32 {
         Part::Imaging(_) => 6,
         Part::Unit(_) => 7,
         Part::Hook(_) => 8,
-        Part::Storage(_) => 9,
+        Part::Disk(_) => 9,
         Part::Lan(_) => 10,
         Part::Bridge(_) => 11,
         Part::Trunk(_) if fault.hangs => 14,

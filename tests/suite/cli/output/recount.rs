@@ -60,12 +60,12 @@ fn random_site(rng: &mut ChaCha8Rng, is_healthy: bool) -> String {
         if is_healthy { 0.0 } else { 0.3 },
     );
     let lines = if is_healthy { 10 } else { rng.random_range(1..=3) };
-    let storage = if is_healthy { "500 MiB" } else { ["1 MiB", "500 MiB"].choose(rng).unwrap() };
+    let disk = if is_healthy { "500 MiB" } else { ["1 MiB", "500 MiB"].choose(rng).unwrap() };
     for (number, lan) in [(1, "one"), (2, "one"), (3, "two")] {
         let load_balancer = if rng.random_bool(0.5) { "number = \"main\"\n" } else { "" };
         write!(
             scenario,
-            "[servers.s{number}]\nlan = \"{lan}\"\nlines = {lines}\nstorage = \"{storage}\"\nlow-water = \"100 KiB\"\n\
+            "[servers.s{number}]\nlan = \"{lan}\"\nlines = {lines}\nstorage = \"{disk}\"\nlow-water = \"100 KiB\"\n\
              [terminals.pc{number}]\nlan = \"{lan}\"\nserver = \"s{number}\"\n{load_balancer}"
         )
         .unwrap();

@@ -50,7 +50,7 @@ sequences! {
         set: ["server15.low-water=20 MiB", "server16.low-water=20 MiB"],
         append: "[[faults]]\npart = \"server15.unit\"\nat = \"8 min\"
             [[faults]]\npart = \"server16.line\"\nat = \"8 min\"",
-        detects: [WaitingJobGetsNoLine, StorageAskedForOnce],
+        detects: [WaitingJobGetsNoLine, DiskAskedForOnce],
     }
     all_three_diagnoses_with_longer_documents {
         scenario: "embodiment-5", change: "long-document",
@@ -90,7 +90,7 @@ sequences! {
         set: ["server15.low-water=20 MiB", "server16.low-water=20 MiB", "server14.lines=1",
             "server14.storage=150 KiB", "telephone15.repair-after=5 min"],
         append: "[[faults]]\npart = \"server16.line\"\nat = \"0 s\"",
-        detects: [WaitingJobGetsNoLine, StorageAskedForOnce, HelpsWithoutLine],
+        detects: [WaitingJobGetsNoLine, DiskAskedForOnce, HelpsWithoutLine],
     }
     each_helps_the_other_with_a_longer_document {
         scenario: "claim-4", change: "long-document",
@@ -135,7 +135,7 @@ sequences! {
     server_14_keeps_the_document_when_all_peers_are_full {
         scenario: "claim-5", change: "nobody-free",
         set: ["server15.low-water=20 MiB"],
-        detects: [ControlStaysOnLan, StorageAskedForOnce],
+        detects: [ControlStaysOnLan, DiskAskedForOnce],
     }
     longer_document_and_its_messages_go_over_the_pstn {
         scenario: "claim-5", change: "long-document",

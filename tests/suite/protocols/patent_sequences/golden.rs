@@ -49,7 +49,7 @@ pub(crate) enum Regression {
     /// the helper.
     WaitingPageNotRelayed,
     /// The peers are asked for disk space only once per document, instead of again for later pages.
-    StorageAskedForOnce,
+    DiskAskedForOnce,
     /// A helper ignores a client's request for an image, which the requester has forwarded to it
     /// (**g**).
     ForwardedRequestIgnored,

@@ -11,7 +11,7 @@
 mod claims;
 mod golden;
 mod sending;
-mod storage;
+mod disk;
 
 use golden::{Regression, assert_sequence, sequences, trace_letters};
 
@@ -24,7 +24,7 @@ fn conventional_server_sends_and_reports() {
 
 /// Figure 2.
 #[test]
-fn embodiment_1_storage_runs_out_while_receiving() {
+fn embodiment_1_disk_runs_out_while_receiving() {
     let expected = "fax57 server14 a pstn | server14 server15 b lan | server14 server16 b lan
         | server15 server14 c lan | server16 server14 b lan | server14 server15 a lan
         | server15 server14 d lan | server14 pc52 e lan | pc52 server14 f lan
@@ -122,7 +122,7 @@ sequences! {
 /// A golden file that no test reads proves nothing.
 #[test]
 fn every_golden_file_belongs_to_a_test() {
-    let mut known: Vec<String> = [VARIANTS, storage::VARIANTS, sending::VARIANTS, claims::VARIANTS]
+    let mut known: Vec<String> = [VARIANTS, disk::VARIANTS, sending::VARIANTS, claims::VARIANTS]
         .iter()
         .flat_map(|variants| variants.iter().map(golden::Variant::file_name))
         .collect();

@@ -157,7 +157,7 @@ fn loss_is_blamed_on_the_disks_in_whatever_order_a_domain_fails() {
             );
             let (_, log) = simulate(&text, &[]);
             let reasons: Vec<_> = log.breakdowns.iter().map(|it| it.end).collect();
-            assert_eq!(reasons, [Some(FailureReason::StorageFailed)], "{first} {repair}");
+            assert_eq!(reasons, [Some(FailureReason::DiskFailed)], "{first} {repair}");
         }
     }
 }

@@ -31,7 +31,7 @@ pub(crate) type IncomingKey = (JobId, Option<ServerId>);
 
 /// The space accounting of one server's disk.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Storage {
+pub(crate) struct Disk {
     capacity: Bytes,
     low_water: Bytes,
     documents: DocumentSizes,
@@ -80,7 +80,7 @@ struct SharedImage {
     is_encoded: bool,
 }
 
-impl Storage {
+impl Disk {
     /// Creates an empty disk of size `capacity`. Space counts as low when `low_water` or less is
     /// free.
     pub(crate) fn new(capacity: Bytes, low_water: Bytes) -> Self {
@@ -313,7 +313,7 @@ impl Storage {
 
 /// Images shared by several documents, such as those of a broadcast. An image is identified by the
 /// first job that has it.
-impl Storage {
+impl Disk {
     /// Returns the job whose document stores `image`, or `job` itself if there is no such shared
     /// image here.
     pub(crate) fn image_holder(&self, image: JobId, job: JobId) -> JobId {

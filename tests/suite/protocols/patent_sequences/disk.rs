@@ -9,13 +9,13 @@
 use super::golden::sequences;
 
 sequences! {
-    server_15_short_of_storage_hands_over_to_14 {
+    server_15_short_of_disk_hands_over_to_14 {
         scenario: "embodiment-1", change: "server15-asks",
         set: ["pc52.server=server15", "server15.storage=64 KiB", "server15.low-water=32 KiB",
             "server14.storage=20 MiB"],
         detects: [PeersNotifiedInReverse, NoReceptionComplete, ForwardedRequestIgnored],
     }
-    server_16_short_of_storage_hands_over_across_the_bridge {
+    server_16_short_of_disk_hands_over_across_the_bridge {
         scenario: "embodiment-1", change: "server16-asks",
         set: ["pc52.server=server16", "pc52.lan=lan12", "server16.storage=64 KiB",
             "server15.low-water=20 MiB", "server14.storage=20 MiB"],
@@ -37,7 +37,7 @@ sequences! {
     caller_is_stalled_when_all_servers_are_full {
         scenario: "embodiment-1", change: "nobody-free",
         set: ["server15.low-water=20 MiB", "received.redials=1"],
-        detects: [EveryAnswerPositive, StorageAskedForOnce],
+        detects: [EveryAnswerPositive, DiskAskedForOnce],
     }
     /// The handover starts after two of the twelve pages. The helper confirms reception (**d**)
     /// only after the other ten.
@@ -77,7 +77,7 @@ sequences! {
         scenario: "embodiment-4", change: "nobody-free",
         set: ["server15.low-water=20 MiB", "received.redials=0", "server14.storage=64 KiB",
             "server14.low-water=32 KiB"],
-        detects: [EveryAnswerPositive, StorageAskedForOnce],
+        detects: [EveryAnswerPositive, DiskAskedForOnce],
     }
     remaining_pages_are_relayed_over_the_pstn {
         scenario: "embodiment-4", change: "long-document",

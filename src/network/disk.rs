@@ -1,7 +1,7 @@
-//! Records the occupancy of a server's [disk](storage::Storage) over time.
+//! Records the occupancy of a server's [disk](disk::Disk) over time.
 
 use super::gauge::TimeWeighted;
-use crate::storage;
+use crate::disk;
 use crate::units::Time;
 
 /// Disk occupancy over time, since the metrics were last reset.
@@ -17,13 +17,13 @@ pub(crate) struct Occupancy {
 }
 
 impl Occupancy {
-    /// Records the state of `storage` at `now`. Call this after anything that may have changed it.
-    pub(crate) fn update(&mut self, now: Time, storage: &storage::Storage) {
-        if self.used.level() == storage.used().get() {
+    /// Records the state of `disk` at `now`. Call this after anything that may have changed it.
+    pub(crate) fn update(&mut self, now: Time, disk: &disk::Disk) {
+        if self.used.level() == disk.used().get() {
             return;
         }
-        self.used.set(now, storage.used().get());
-        let is_low = storage.is_low_on_space();
+        self.used.set(now, disk.used().get());
+        let is_low = disk.is_low_on_space();
         if self.low_space.level() != u64::from(is_low) {
             self.low_space.set(now, is_low.into());
         }
@@ -48,7 +48,7 @@ mod tests {
     /// Records that a disk of 100 bytes, which is low on space from 50 on, has `used` bytes from the
     /// time `nanos` on.
     fn set_used(occupancy: &mut Occupancy, nanos: u64, used: u64) {
-        let mut disk = storage::Storage::new(Bytes::new(100), Bytes::new(50));
+        let mut disk = disk::Disk::new(Bytes::new(100), Bytes::new(50));
         disk.add(JobId(1), Bytes::new(used));
         occupancy.update(Time::from_nanos(nanos), &disk);
     }
