@@ -63,7 +63,7 @@ id! {
 pub enum Part {
     /// A server's fax board (the "FAX communication control", reference numeral 63 in the patent).
     #[serde(rename = "Unit")]
-    Unit(ServerId),
+    Modem(ServerId),
     /// Some of a server's telephone lines. A fault takes out the lowest-numbered lines that are in
     /// service.
     #[serde(rename = "Line")]
@@ -116,7 +116,7 @@ impl Part {
     /// Returns the server that this part belongs to, if any.
     pub const fn server(self) -> Option<ServerId> {
         match self {
-            Self::Unit(id)
+            Self::Modem(id)
             | Self::Line(id)
             | Self::Hook(id)
             | Self::Disk(id)
@@ -129,7 +129,7 @@ impl Part {
     /// Returns the word for this kind of part, for use in messages.
     pub const fn noun(self) -> &'static str {
         match self {
-            Self::Unit(_) => "unit",
+            Self::Modem(_) => "unit",
             Self::Line(_) | Self::Hook(_) => "line",
             Self::Disk(_) => "storage",
             Self::Imaging(_) => "imaging",

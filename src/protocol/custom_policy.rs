@@ -216,7 +216,7 @@ pub(crate) const POLICY_VARIABLES: [PolicyVariable; 16] = variables![
     line_trouble, "1", "1 if the requesting server has no idle line, otherwise 0", |it, _| it.shortage_flag(Part::Line);
     unit_trouble, "1", "1 if the requesting server's fax modem has failed, or the server is being drained and has a fax to \
          send, otherwise 0",
-        |it, _| it.shortage_flag(Part::Unit);
+        |it, _| it.shortage_flag(Part::Modem);
     imaging_trouble, "1", "1 if rendering is slow or has failed on the requesting server, otherwise 0", |it, _| it.shortage_flag(Part::Imaging);
 ];
 
@@ -273,7 +273,7 @@ mod tests {
         let text = format_values(Part::Disk, Some(ServerId(1)));
         assert!(text.contains("free 70, load 300"), "{text}");
         assert!(text.contains("turn 1, size 8, storage_trouble 1, line_trouble 0"), "{text}");
-        assert!(format_values(Part::Unit, Some(ServerId(2))).contains("turn 3, size 8"));
+        assert!(format_values(Part::Modem, Some(ServerId(2))).contains("turn 3, size 8"));
     }
 
     #[test]

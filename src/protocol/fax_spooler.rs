@@ -121,7 +121,7 @@ impl FaxSpooler {
         }
         let (job, missing_part) = context.handle_input(input)?;
         match missing_part {
-            Part::Line | Part::Unit => context.enter_phase(job, FaxPhase::WaitingForLine),
+            Part::Line | Part::Modem => context.enter_phase(job, FaxPhase::WaitingForLine),
             Part::Imaging => context.fax(job)?.phase = FaxPhase::WaitingForImaging,
             Part::Disk => {}
         }

@@ -123,10 +123,10 @@ impl RequestTopic {
     pub(super) fn required_parts(self) -> Parts {
         match self {
             Self::Trouble(Part::Disk) => Parts::of(&[Part::Disk]),
-            Self::Trouble(Part::Line | Part::Unit) | Self::LineUse => {
-                Parts::of(&[Part::Line, Part::Unit])
+            Self::Trouble(Part::Line | Part::Modem) | Self::LineUse => {
+                Parts::of(&[Part::Line, Part::Modem])
             }
-            Self::Trouble(Part::Imaging) => Parts::of(&[Part::Line, Part::Unit, Part::Imaging]),
+            Self::Trouble(Part::Imaging) => Parts::of(&[Part::Line, Part::Modem, Part::Imaging]),
         }
     }
 }
@@ -161,9 +161,9 @@ pub enum CallEnd {
     /// working modem was available.
     #[serde(rename = "NotDialled")]
     NotDialled,
-    /// The fax modem ([`Part::Unit`]) failed during the call.
+    /// The fax modem ([`Part::Modem`]) failed during the call.
     #[serde(rename = "UnitFailed")]
-    UnitFailed,
+    ModemFailed,
     /// Outgoing only: the number was busy.
     #[serde(rename = "Busy")]
     Busy,
@@ -189,7 +189,7 @@ impl CallEnd {
             Self::Busy => Some(CallResult::Busy),
             Self::NoAnswer => Some(CallResult::NoAnswer),
             Self::Broken | Self::Unconfirmed => Some(CallResult::Broken),
-            Self::NotDialled | Self::UnitFailed => None,
+            Self::NotDialled | Self::ModemFailed => None,
         }
     }
 }

@@ -601,15 +601,15 @@ impl Message {
             Self::Notice { trouble, .. } => match trouble {
                 Part::Disk => 'b',
                 Part::Line => 'i',
-                Part::Unit | Part::Imaging => 'n',
+                Part::Modem | Part::Imaging => 'n',
             },
             Self::Answer { trouble, usable, .. } => match (trouble, usable) {
                 (Part::Disk, true) => 'c',
                 (Part::Disk, false) => 'b',
                 (Part::Line, true) => 'j',
                 (Part::Line, false) => 'i',
-                (Part::Unit | Part::Imaging, true) => 'p',
-                (Part::Unit | Part::Imaging, false) => 'q',
+                (Part::Modem | Part::Imaging, true) => 'p',
+                (Part::Modem | Part::Imaging, false) => 'q',
             },
             Self::LineUse { .. } => 'n',
             Self::LineUseAnswer { usable: true, .. } => 'j',
@@ -745,7 +745,7 @@ impl fmt::Display for Message {
             Self::Notice { trouble, .. } => match trouble {
                 Part::Disk => "memory none",
                 Part::Line => "line unavailable",
-                Part::Unit => "FAX communication control failed",
+                Part::Modem => "FAX communication control failed",
                 Part::Imaging => "image processing failed",
             },
             Self::Answer { trouble, usable, .. } => match (trouble, usable) {
@@ -753,8 +753,8 @@ impl fmt::Display for Message {
                 (Part::Disk, false) => "memory none",
                 (Part::Line, true) => "line available",
                 (Part::Line, false) => "line unavailable",
-                (Part::Unit, true) => "FAX communication control usable",
-                (Part::Unit, false) => "FAX communication control unusable",
+                (Part::Modem, true) => "FAX communication control usable",
+                (Part::Modem, false) => "FAX communication control unusable",
                 (Part::Imaging, true) => "image processing usable",
                 (Part::Imaging, false) => "image processing unusable",
             },

@@ -15,14 +15,14 @@ pub enum Part {
     Line = 1,
     /// The fax modem ("FAX communication control", ref. 63).
     #[serde(rename = "Unit")]
-    Unit = 2,
+    Modem = 2,
     /// The image processor, which encodes and decodes pages (ref. 62).
     #[serde(rename = "Imaging")]
     Imaging = 3,
 }
 
 impl Part {
-    pub(crate) const ALL: [Self; 4] = [Self::Disk, Self::Line, Self::Unit, Self::Imaging];
+    pub(crate) const ALL: [Self; 4] = [Self::Disk, Self::Line, Self::Modem, Self::Imaging];
 }
 
 /// A set of [`Part`]s.
@@ -52,7 +52,7 @@ impl Parts {
 
     /// Returns the parts needed to send a document, depending on whether it is already encoded.
     pub(super) fn needed_to_send(is_encoded: bool) -> Self {
-        let parts = Self::of(&[Part::Line, Part::Unit]);
+        let parts = Self::of(&[Part::Line, Part::Modem]);
         if is_encoded { parts } else { parts.with(Part::Imaging) }
     }
 
@@ -61,10 +61,10 @@ impl Parts {
     /// no space.
     ///
     /// The image processor comes first, because the peer that helps must then encode the document
-    /// too. The modem (`Unit`) comes before the line, because a failed modem makes the line
+    /// too. The modem comes before the line, because a failed modem makes the line
     /// useless.
     pub(super) fn primary_shortage(self) -> Option<Part> {
-        [Part::Imaging, Part::Unit, Part::Line].into_iter().find(|&part| self.has(part))
+        [Part::Imaging, Part::Modem, Part::Line].into_iter().find(|&part| self.has(part))
     }
 
     /// Whether `part` is in the set.

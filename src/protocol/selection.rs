@@ -133,7 +133,7 @@ impl FreeCapacity {
     pub(crate) fn available(&self, part: Part) -> u64 {
         match part {
             Part::Disk => self.memory.get(),
-            Part::Line | Part::Unit | Part::Imaging => u64::from(self.lines),
+            Part::Line | Part::Modem | Part::Imaging => u64::from(self.lines),
         }
     }
 
@@ -142,7 +142,7 @@ impl FreeCapacity {
     pub(super) fn utilisation_permille(&self, part: Part) -> u64 {
         let total = match part {
             Part::Disk => self.memory_in_all.get(),
-            Part::Line | Part::Unit | Part::Imaging => u64::from(self.lines_in_all),
+            Part::Line | Part::Modem | Part::Imaging => u64::from(self.lines_in_all),
         };
         let in_use = total.saturating_sub(self.available(part));
         (u128::from(in_use) * 1_000).checked_div(u128::from(total)).unwrap_or(1_000) as u64
@@ -328,7 +328,7 @@ fn partial_shuffle<T>(count: usize, items: &mut SmallVec<[T; 4]>, out: &mut impl
 /// schedules the next report after `interval`. Does nothing if there are no peers.
 pub(super) fn start_state_report(interval: Span, setup: &ServerSetup, out: &mut impl Outbox) {
     if !setup.peers.is_empty() {
-        let parts = Parts::of(&[Part::Disk, Part::Line, Part::Unit, Part::Imaging]);
+        let parts = Parts::of(&[Part::Disk, Part::Line, Part::Modem, Part::Imaging]);
         out.put(Output::Diagnose { parts, subject: DiagnosisReason::State });
         out.put(Output::Arm { timer: Timer::State, span: interval });
     }
@@ -493,7 +493,7 @@ mod tests {
         // not needed.
         assert_eq!(asked_peers(gossip, &selector, &[0, 0]), (vec![4], vec![1, 3]));
         selector
-            .record_state(ServerId(4), state_report(Parts::of(&[Part::Unit]), capacity(0, 9, 9)));
+            .record_state(ServerId(4), state_report(Parts::of(&[Part::Modem]), capacity(0, 9, 9)));
         assert_eq!(asked_peers(gossip, &selector, &[0]), (vec![1], vec![3]));
     }
 }

@@ -91,7 +91,7 @@ fn capacities(limits: OfferLimits) -> Vec<FreeCapacity> {
 /// Returns offers of the capacity `free` by different peers, for different requests.
 fn candidates(setup: &ServerSetup, free: FreeCapacity, limits: OfferLimits) -> Vec<Candidate<'_>> {
     let mut candidates = Vec::new();
-    for shortage in [Part::Line, Part::Disk, Part::Unit, Part::Imaging] {
+    for shortage in [Part::Line, Part::Disk, Part::Modem, Part::Imaging] {
         // A peer makes no offer for a fax that it cannot store.
         for size in [free.memory, Bytes::new(1)] {
             for id in [ServerId(0), ServerId(limits.servers - 1), limits.dearest] {

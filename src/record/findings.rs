@@ -206,7 +206,7 @@ impl Component {
     pub(crate) fn path(&self) -> String {
         match self.part {
             Part::Hook(_) => format!("{}.hook", self.owner),
-            Part::Unit(_) | Part::Line(_) | Part::Disk(_) | Part::Imaging(_) => {
+            Part::Modem(_) | Part::Line(_) | Part::Disk(_) | Part::Imaging(_) => {
                 format!("{}.{}", self.owner, self.part.noun())
             }
             _ => self.owner.clone(),

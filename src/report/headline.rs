@@ -178,7 +178,7 @@ pub(crate) fn component_name(Component { part, owner, is_queue }: &Component) ->
         | Part::Client(_) => {
             format!("{} {owner}", part.noun())
         }
-        Part::Unit(_) => format!("the fax modem of {owner}"),
+        Part::Modem(_) => format!("the fax modem of {owner}"),
         Part::Line(_) | Part::Hook(_) => format!("lines of {owner}"),
         Part::Disk(_) => format!("the disk of {owner}"),
         Part::Imaging(_) => format!("rendering on {owner}"),

@@ -176,7 +176,7 @@ impl NetworkGraph {
         let mut labels: Vec<_> = self.labels.iter().map(|label| label << 8).collect();
         for part in failed {
             labels[self.nodes[part.owner(scenario)]] |= match part {
-                Part::Unit(_) => 1,
+                Part::Modem(_) => 1,
                 Part::Line(_) => 2,
                 Part::Hook(_) => 4,
                 Part::Disk(_) => 8,

@@ -152,7 +152,7 @@ impl<'s> Access<'s> {
         if failed_lines >= self.scenario.servers.get(server.index())?.lines.max(1) as usize {
             return Some(Part::Line(server));
         }
-        self.if_down(Part::Unit(server))
+        self.if_down(Part::Modem(server))
             .or(self.if_down(Part::Disk(server)))
             .or_else(|| self.cuts_trunks(server))
     }

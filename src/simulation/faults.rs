@@ -551,8 +551,7 @@ impl Core<'_, '_> {
             Part::Line(_) | Part::Hook(_) => {
                 unreachable!("lines fail one by one")
             }
-            // `Unit` is the server's fax modem.
-            Part::Unit(server) => self.dispatch_event(server, station::Event::UnitFailed),
+            Part::Modem(server) => self.dispatch_event(server, station::Event::ModemFailed),
             Part::Disk(server) => {
                 self.abort_document_transfers(server);
                 self.dispatch_event(server, station::Event::DiskFailed);
@@ -590,8 +589,8 @@ impl Core<'_, '_> {
             Part::Line(_) | Part::Hook(_) => {
                 unreachable!("lines are repaired one by one")
             }
-            Part::Unit(server) => {
-                self.dispatch_event(server, station::Event::UnitRepaired);
+            Part::Modem(server) => {
+                self.dispatch_event(server, station::Event::ModemRepaired);
             }
             Part::Disk(server) => {
                 self.dispatch_event(server, station::Event::DiskRepaired);

@@ -542,7 +542,7 @@ impl NetworkState<'_, '_> {
     }
 
     fn has_line(&self, server: ServerId) -> bool {
-        self.is_up(server) && self.works(Part::Unit(server)) && self.working_lines(server) > 0
+        self.is_up(server) && self.works(Part::Modem(server)) && self.working_lines(server) > 0
     }
 
     /// Whether `server` uses no trunks, or has one that can carry a call in `direction`.
@@ -561,7 +561,7 @@ impl NetworkState<'_, '_> {
     fn takes_calls(&self, server: ServerId) -> bool {
         let has_hung_line = self.hung_parts.contains(&Part::Line(server))
             && self.is_up(server)
-            && self.works(Part::Unit(server));
+            && self.works(Part::Modem(server));
         (has_hung_line || self.has_line(server)) && self.has_trunk(server, Direction::Incoming)
     }
 
@@ -631,7 +631,7 @@ impl NetworkState<'_, '_> {
             }
             let peers = self.model.peers_of(server);
             let referrals =
-                peers.filter(|&it| self.can_store_on(server, it) && self.works(Part::Unit(it)));
+                peers.filter(|&it| self.can_store_on(server, it) && self.works(Part::Modem(it)));
             if self.reaches(lan, server) { referrals.map(takes).fold(0.0, f64::max) } else { 0.0 }
         };
         let acting = servers.iter().map(|&server| self.reactions.acting_server(server));

@@ -50,7 +50,7 @@ impl Reactions {
         let age_of = |parts: &[Part]| {
             failures.iter().filter(|(part, _)| parts.contains(part)).map(|&(_, age)| age).max()
         };
-        let outage_of = |it| age_of(&[Part::Server(it), Part::Unit(it), Part::Disk(it)]);
+        let outage_of = |it| age_of(&[Part::Server(it), Part::Modem(it), Part::Disk(it)]);
         let (mut reactions, mut covered) = (Self::new(Vec::new(), detection), Vec::new());
         let servers = if scenario.has_standby() { 0..scenario.servers.len() } else { 0..0 };
         for server in servers.map(ServerId::from).filter(|&it| outage_of(it).is_none()) {

@@ -24,7 +24,7 @@ pub(crate) struct ResourceStatus {
     pub fits: bool,
     /// Whether the fax modem works ("FAX communication control", reference numeral 63 in the
     /// patent).
-    pub(crate) unit_works: bool,
+    pub(crate) modem_works: bool,
     /// Whether image processing works (reference numeral 62 in the patent).
     pub(crate) imaging_works: bool,
     /// Lines that are idle and not reserved.
@@ -55,7 +55,7 @@ impl ResourceStatus {
         let checks = [
             (Part::Disk, self.disk_is_short),
             (Part::Line, available_lines == 0),
-            (Part::Unit, !self.unit_works),
+            (Part::Modem, !self.modem_works),
             (Part::Imaging, !self.imaging_works),
         ];
         let unusable = checks.iter().filter(|(_, is_unusable)| *is_unusable);
@@ -127,7 +127,7 @@ impl<W: Environment> EventContext<'_, W> {
         };
         let fits_shared_store =
             page_size.is_none_or(|page_size| self.check_shared_store_space(page_size));
-        let ServerState { disk, volatile, unit_works, .. } = &*self.state;
+        let ServerState { disk, volatile, modem_works, .. } = &*self.state;
         let needed_space =
             reserve.map(|space| space.saturating_sub(W::SIZE_ROUNDING)).or(page_size);
         let space_level =
@@ -161,7 +161,7 @@ impl<W: Environment> EventContext<'_, W> {
             disk_is_short: space_level != SpaceLevel::Plenty,
             fits: fits_shared_store
                 && (!parts.has(Part::Disk) || space_level != SpaceLevel::None),
-            unit_works: *unit_works,
+            modem_works: *modem_works,
             imaging_works,
             idle_lines,
             own_lines: readings.client_only_lines,
@@ -201,7 +201,7 @@ mod tests {
         let status = ResourceStatus {
             disk_is_short: true,
             fits: true,
-            unit_works: true,
+            modem_works: true,
             imaging_works: false,
             idle_lines: 1,
             own_lines: 1,
@@ -214,7 +214,7 @@ mod tests {
         let peer = |topic| DiagnosisReason::Peer { asker: requester, about: topic, job, round };
         let parts = Parts::of(&[Part::Line, Part::Imaging]);
         let unusable = |subject| status.findings(parts, &subject).unusable;
-        assert_eq!(unusable(peer(RequestTopic::Trouble(Part::Unit))), parts);
+        assert_eq!(unusable(peer(RequestTopic::Trouble(Part::Modem))), parts);
         assert_eq!(unusable(peer(RequestTopic::LineUse)), Parts::of(&[Part::Imaging]));
         assert_eq!(unusable(DiagnosisReason::Job(job)), Parts::of(&[Part::Imaging]));
     }

@@ -108,9 +108,9 @@ pub(crate) enum Event<'a, K = ()> {
     DiskFailed,
     DiskRepaired,
     /// The fax modem has failed.
-    UnitFailed,
+    ModemFailed,
     /// The fax modem works again. The node is notified of each line that is idle and not reserved.
-    UnitRepaired,
+    ModemRepaired,
     /// Image processing has failed while working on the given jobs.
     ImagingFailed(&'a [JobId]),
 }

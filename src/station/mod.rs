@@ -88,7 +88,7 @@ pub(crate) struct ServerState<K, H> {
     pub(crate) is_up: bool,
     /// Whether the fax modem works ("FAX communication control", reference numeral 63 in the
     /// patent).
-    pub(crate) unit_works: bool,
+    pub(crate) modem_works: bool,
     /// Whether the disk has failed and lost data, and the node has not been notified yet.
     has_unreported_loss: bool,
     /// Whether the disk was short of space when the server last asked the shared queue for work.
@@ -105,7 +105,7 @@ pub(crate) struct ServerState<K, H> {
 impl<K, H> ServerState<K, H> {
     /// Returns whether the server can answer or make calls at all.
     pub(crate) const fn can_call(&self) -> bool {
-        self.is_up && self.unit_works
+        self.is_up && self.modem_works
     }
 
     /// Returns whether inputs have been saved for the node, to be delivered before
@@ -136,7 +136,7 @@ impl<K, H> Station<K, H> {
             encodings: PendingEncodings::default(),
             pages: SortedMap::default(),
             is_up: true,
-            unit_works: true,
+            modem_works: true,
             has_unreported_loss: false,
             was_short_of_space: false,
             was_rendering_slowly: false,
@@ -211,8 +211,8 @@ impl<K, H> Station<K, H> {
             Event::Restarted { congested, draining } => context.on_restarted(congested, draining),
             Event::DiskFailed => context.on_disk_failed(),
             Event::DiskRepaired => context.on_disk_repaired(),
-            Event::UnitFailed => context.on_unit_failed(),
-            Event::UnitRepaired => context.on_unit_repaired(),
+            Event::ModemFailed => context.on_modem_failed(),
+            Event::ModemRepaired => context.on_modem_repaired(),
             Event::ImagingFailed(jobs) => context.on_encoding_ended(jobs, Input::CodingFailed),
         }
     }

@@ -77,13 +77,13 @@ impl<W: Environment> EventContext<'_, W> {
         self.emit(StationEffect::SpaceFreed);
     }
 
-    pub(super) fn on_unit_failed(&mut self) {
-        self.state.unit_works = false;
-        self.emit(StationEffect::DropAllCalls(CallEnd::UnitFailed));
+    pub(super) fn on_modem_failed(&mut self) {
+        self.state.modem_works = false;
+        self.emit(StationEffect::DropAllCalls(CallEnd::ModemFailed));
     }
 
-    pub(super) fn on_unit_repaired(&mut self) {
-        self.state.unit_works = true;
+    pub(super) fn on_modem_repaired(&mut self) {
+        self.state.modem_works = true;
         self.announce_spare_lines(u32::MAX);
     }
 }

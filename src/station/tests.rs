@@ -1,8 +1,7 @@
 //! Tests of a single station (a server's protocol node plus its resources): events go in, and the
 //! emitted effects are checked.
 //!
-//! In the protocol's names, `Code` and `Coded` refer to encoding a document, and `Unit` is the fax
-//! modem.
+//! In the protocol's names, `Code` and `Coded` refer to encoding a document, and
 
 use super::*;
 use crate::ids::{FacsimileId, ClientId};
@@ -285,7 +284,7 @@ fn dropping_all_calls_empties_the_destination_queues() {
     let mut fixture = Fixture::new();
     fixture.execute(Output::Dial { job: JOB, to: FAX });
     fixture.execute(Output::Dial { job: OTHER_JOB, to: FAX });
-    let end = CallEnd::UnitFailed;
+    let end = CallEnd::ModemFailed;
     assert_eq!(
         fixture.handle(Event::AllCallsDropped(end)),
         [queued_input(Input::CallEnded { job: OTHER_JOB, end })]
@@ -386,14 +385,14 @@ fn failure_of_an_empty_disk_is_reported_only_with_a_pending_page() {
 fn modem_repair_announces_idle_lines() {
     let mut fixture = Fixture::new();
     assert_eq!(
-        fixture.handle(Event::UnitFailed),
-        [StationEffect::DropAllCalls(CallEnd::UnitFailed)]
+        fixture.handle(Event::ModemFailed),
+        [StationEffect::DropAllCalls(CallEnd::ModemFailed)]
     );
     let effects = fixture.execute(Output::Dial { job: JOB, to: FAX });
     assert_eq!(effects[0], StationEffect::NotDialled { job: JOB, is_overdue: false });
-    assert_eq!(fixture.handle(Event::UnitRepaired), [queued_input(Input::Usable(Part::Line))]);
+    assert_eq!(fixture.handle(Event::ModemRepaired), [queued_input(Input::Usable(Part::Line))]);
     fixture.env.busy_lines = 1;
-    assert_eq!(fixture.handle(Event::UnitRepaired), []);
+    assert_eq!(fixture.handle(Event::ModemRepaired), []);
 }
 
 #[test]

@@ -89,16 +89,16 @@ fn any_message() -> impl Strategy<Value = Message> {
     ]
 }
 
-/// Generates a part: a component of a server that can fail. `Unit` is the fax modem.
+/// Generates a part: a component of a server that can fail.
 fn any_part() -> impl Strategy<Value = Part> {
-    prop::sample::select(vec![Part::Disk, Part::Line, Part::Unit, Part::Imaging])
+    prop::sample::select(vec![Part::Disk, Part::Line, Part::Modem, Part::Imaging])
 }
 
 fn any_call_end() -> impl Strategy<Value = CallEnd> {
     prop::sample::select(vec![
         CallEnd::Complete,
         CallEnd::NotDialled,
-        CallEnd::UnitFailed,
+        CallEnd::ModemFailed,
         CallEnd::Busy,
         CallEnd::Broken,
         CallEnd::Unconfirmed,

@@ -264,7 +264,7 @@ impl<'s> AnimationRecorder<'s> {
     fn set_part_failed(&mut self, part: ids::Part, failed: bool) {
         let state = match part {
             ids::Part::Server(_) => DOWN,
-            ids::Part::Unit(_) => "▨ modem failed",
+            ids::Part::Modem(_) => "▨ modem failed",
             ids::Part::Disk(_) => "▨ disk failed",
             ids::Part::Imaging(_) => "▨ rendering failed",
             ids::Part::Line(_) => "▨ line down",
@@ -449,7 +449,7 @@ fn short_label(message: &Message) -> Cow<'static, str> {
     let label = match message {
         Message::Notice { trouble: Part::Disk, .. } => "disk space?",
         Message::Notice { trouble: Part::Line, .. } => "free line?",
-        Message::Notice { trouble: Part::Unit, .. } => "fax modem?",
+        Message::Notice { trouble: Part::Modem, .. } => "fax modem?",
         Message::Notice { trouble: Part::Imaging, .. } => "rendering?",
         Message::Answer { usable, .. } | Message::LineUseAnswer { usable, .. } => {
             if *usable {

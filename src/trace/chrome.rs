@@ -148,7 +148,7 @@ impl<W: Write> EventWriter<'_, W> {
         let outcome = match call.end {
             CallEnd::Complete => "complete",
             CallEnd::NotDialled => "not dialled",
-            CallEnd::UnitFailed => "unit failed",
+            CallEnd::ModemFailed => "unit failed",
             CallEnd::Busy => "busy",
             CallEnd::NoAnswer => "no answer",
             CallEnd::Broken => "broken",

@@ -102,7 +102,7 @@ impl TriggerFinder {
             Part::Line if free.lines_in_all == 0 => "no working line".to_owned(),
             Part::Line if self.has_trunks => "no free line or channel".to_owned(),
             Part::Line => "no free line".to_owned(),
-            Part::Unit => "modem down".to_owned(),
+            Part::Modem => "modem down".to_owned(),
             Part::Imaging => "rendering slow or down".to_owned(),
         }
     }
@@ -114,7 +114,7 @@ impl TriggerFinder {
             }
             (_, Part::Disk) => "Needs disk space".to_owned(),
             (_, Part::Line) => "Needs a line".to_owned(),
-            (_, Part::Unit) => "Needs a modem".to_owned(),
+            (_, Part::Modem) => "Needs a modem".to_owned(),
             (_, Part::Imaging) => "Needs rendering".to_owned(),
         };
         Note { tone: NoteTone::Shortage, text }
@@ -124,7 +124,7 @@ impl TriggerFinder {
         let mut text =
             if self.draining.contains(&server) { "Being drained" } else { "Declines" }.to_owned();
         if let Some(found) = diagnosis {
-            let mut parts = [Part::Unit, Part::Line, Part::Imaging, Part::Disk].into_iter();
+            let mut parts = [Part::Modem, Part::Line, Part::Imaging, Part::Disk].into_iter();
             match parts.find(|&part| found.unusable.has(part)) {
                 Some(Part::Disk) => text = diagnosed("no disk space to spare"),
                 Some(part) => text = diagnosed(&self.describe_unusable(part, &found.free)),

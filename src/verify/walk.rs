@@ -283,7 +283,7 @@ fn apply_and_check(
 fn repair_all(world: &mut World, log: &mut Vec<Action>) -> Result<(), Violation> {
     for id in servers(world) {
         apply_and_check(world, log, Action::Resume(id))?;
-        for part in [Part::Disk, Part::Unit, Part::Imaging] {
+        for part in [Part::Disk, Part::Modem, Part::Imaging] {
             apply_and_check(world, log, Action::Repair(id, part))?;
         }
         if world.sites()[id.index()].state != RunState::Gone {

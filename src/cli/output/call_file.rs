@@ -123,7 +123,7 @@ const fn failure_reason(call_end: CallEnd, is_outgoing: bool) -> &'static str {
         (CallEnd::Complete, _) => "",
         (CallEnd::Busy, _) => "Busy signal detected",
         (CallEnd::NoAnswer, _) => "No answer from remote",
-        (CallEnd::NotDialled | CallEnd::UnitFailed, _) => "Unknown problem",
+        (CallEnd::NotDialled | CallEnd::ModemFailed, _) => "Unknown problem",
         (CallEnd::Broken, true) => "Unspecified Transmit Phase C error",
         (CallEnd::Broken, false) => "T.30 T2 timeout, expected page not received",
         (CallEnd::Unconfirmed, _) => "No response to EOP repeated 3 tries",

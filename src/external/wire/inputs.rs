@@ -144,7 +144,7 @@ impl From<CallEnd> for CallOutcome {
         match end {
             CallEnd::Complete => Self::Complete,
             CallEnd::NotDialled => Self::NotDialled,
-            CallEnd::UnitFailed => Self::ModemFailed,
+            CallEnd::ModemFailed => Self::ModemFailed,
             CallEnd::Busy => Self::Busy,
             CallEnd::NoAnswer => Self::NoAnswer,
             CallEnd::Broken => Self::Dropped,

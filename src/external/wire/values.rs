@@ -173,7 +173,7 @@ impl From<Part> for protocol::Part {
         match part {
             Part::Disk => Self::Disk,
             Part::Line => Self::Line,
-            Part::Modem => Self::Unit,
+            Part::Modem => Self::Modem,
             Part::Renderer => Self::Imaging,
         }
     }
@@ -184,7 +184,7 @@ impl From<protocol::Part> for Part {
         match part {
             protocol::Part::Disk => Self::Disk,
             protocol::Part::Line => Self::Line,
-            protocol::Part::Unit => Self::Modem,
+            protocol::Part::Modem => Self::Modem,
             protocol::Part::Imaging => Self::Renderer,
         }
     }

@@ -62,11 +62,11 @@ impl<O: Outbox> StepContext<'_, O> {
             Task::Send(outbound) => match outbound.phase {
                 SendPhase::AwaitingDial => {
                     self.out.put(Output::Disarm(Timer::Redial(id)));
-                    self.request_help(id, Part::Unit);
+                    self.request_help(id, Part::Modem);
                 }
                 SendPhase::Diagnosing | SendPhase::WaitingFor(_) => {
                     self.leave_queue(id);
-                    self.request_help(id, Part::Unit);
+                    self.request_help(id, Part::Modem);
                 }
                 _ => {}
             },
@@ -82,7 +82,7 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn offer_back(&mut self, id: JobId, link: HandoverLink) {
         let Some(size) = self.job(id).map(|job| job.size) else { return };
         let round = self.next_round();
-        self.send(link.peer, Message::Notice { trouble: Part::Unit, job: id, round, room: size });
+        self.send(link.peer, Message::Notice { trouble: Part::Modem, job: id, round, room: size });
     }
 
     /// Asks the helper at `link`, the peer that is processing the job, to become its owner (message

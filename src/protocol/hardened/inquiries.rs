@@ -57,7 +57,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Returns the peers worth asking. A server that cannot send a fax cannot pass it on in a call
     /// either, and waiting for a peer off the LAN would keep the lines of the others reserved.
     fn possible_helpers(&mut self, id: JobId, shortage: Part) -> Peers {
-        let is_evacuation = self.server.draining && shortage == Part::Unit;
+        let is_evacuation = self.server.draining && shortage == Part::Modem;
         if self.outbound(id).is_none() || shortage == Part::Disk || is_evacuation {
             return self.live_peers().collect();
         }
@@ -302,7 +302,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if let Some(inquiry) = self.inquiry(id) {
             inquiry.stage = InquiryStage::DiagnosingLine;
         }
-        let parts = crate::protocol::Parts::of(&[Part::Line, Part::Unit]);
+        let parts = crate::protocol::Parts::of(&[Part::Line, Part::Modem]);
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::WayOf(id) });
     }
 

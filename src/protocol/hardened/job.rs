@@ -174,7 +174,7 @@ pub(super) enum SendPhase {
     AtHelper(HandoverLink),
     /// Waiting for this local part to become usable, or for the next inquiry.
     ///
-    /// [`Part::Unit`] (the fax modem) is a special case: the driver had delayed a dial, and has
+    /// [`Part::Modem`] (the fax modem) is a special case: the driver had delayed a dial, and has
     /// cancelled it without making a call. That dial is retried at once, unless this server is a
     /// draining helper that has asked its delegator to take the fax back.
     #[serde(rename = "Waiting")]

@@ -133,7 +133,7 @@ impl<O: Outbox> StepContext<'_, O> {
         if outbound.phase != SendPhase::Diagnosing {
             return;
         }
-        let cannot_call = diagnosis.free.lines_in_all == 0 || diagnosis.unusable.has(Part::Unit);
+        let cannot_call = diagnosis.free.lines_in_all == 0 || diagnosis.unusable.has(Part::Modem);
         if cannot_call && self.hand_back(id) {
             return;
         }
@@ -243,7 +243,7 @@ impl<O: Outbox> StepContext<'_, O> {
             }
             // A part has become unusable since the diagnosis.
             CallEnd::NotDialled => self.start_sending(id),
-            CallEnd::UnitFailed => self.request_help(id, Part::Unit),
+            CallEnd::ModemFailed => self.request_help(id, Part::Modem),
             CallEnd::Busy => self.redial_or_give_up(id, CallResult::Busy),
             CallEnd::NoAnswer => self.redial_or_give_up(id, CallResult::NoAnswer),
             CallEnd::Broken => self.redial_or_give_up(id, CallResult::Broken),
@@ -344,7 +344,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let was_counted = !self.is_replicating();
         if let Some(outbound) = self.outbound_in_phase(id, SendPhase::Calling) {
             outbound.calls = outbound.calls.saturating_sub(was_counted.into());
-            outbound.phase = SendPhase::WaitingFor(Part::Unit);
+            outbound.phase = SendPhase::WaitingFor(Part::Modem);
             let delegator = self.job(id).and_then(|job| job.delegator);
             if let Some(link) = delegator.filter(|_| self.server.draining) {
                 // Dialling again could mean waiting for the hours in which the fax may be sent,
@@ -403,7 +403,7 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn on_part_usable(&mut self, part: Part) {
         match part {
             Part::Disk => self.on_space_freed(),
-            // A repair of the fax modem (`Part::Unit`) needs no action of its own, because the
+            // A repair of the fax modem (`Part::Modem`) needs no action of its own, because the
             // driver then reports each idle line.
             Part::Line => {
                 self.send_pending_probes();
@@ -413,7 +413,7 @@ impl<O: Outbox> StepContext<'_, O> {
                     self.promote_first_queued_fax();
                 }
             }
-            Part::Unit => {}
+            Part::Modem => {}
             Part::Imaging => {
                 for id in self.job_ids() {
                     self.on_imaging_repaired(id);

@@ -423,7 +423,7 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     fn diagnose_modem(&mut self) {
-        let parts = Parts::of(&[Part::Unit]);
+        let parts = Parts::of(&[Part::Modem]);
         self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Work });
     }
 
@@ -432,7 +432,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// missing heartbeats, unless it hears no peer and so may itself be cut off. Under `at-most-once`,
     /// silent peers that could commit without it must be called, because they may only be cut off.
     pub(super) fn on_modem_diagnosed(&mut self, diagnosis: DiagnosisResult) {
-        if !diagnosis.unusable.has(Part::Unit) && diagnosis.free.lines_in_all > 0 {
+        if !diagnosis.unusable.has(Part::Modem) && diagnosis.free.lines_in_all > 0 {
             return;
         }
         let (check_after, silence_timeout) =

@@ -227,7 +227,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// shortage. This requires that the document is stored locally. The
     /// helper replies whether it has given the job back.
     ///
-    /// A helper that is draining, or whose fax modem has failed, reports a shortage of `Part::Unit`
+    /// A helper that is draining, or whose fax modem has failed, reports a shortage of `Part::Modem`
     /// and must get rid of the job. If this server owns the job and cannot take it back, the helper
     /// is asked to become the owner. If this server merely passed the job on for another owner, it
     /// always takes the job back from such a helper.
@@ -237,7 +237,7 @@ impl<O: Outbox> StepContext<'_, O> {
         let (Some(link), Task::Send(OutboundState { stored, .. })) = (link, &job.task) else {
             return;
         };
-        let must_move = shortage == Part::Unit;
+        let must_move = shortage == Part::Modem;
         if *stored || must_move && !job.is_owner {
             self.send_void(id, link, HandoverSide::Giver);
         } else if must_move && job.is_movable() {
@@ -327,7 +327,7 @@ impl<O: Outbox> StepContext<'_, O> {
                         DiagnosisReason::Peer { asker: requester, about: topic, job, round };
                     let has_copy = self.server.stores_copy(job);
                     let parts =
-                        if has_copy { Parts::of(&[Part::Unit]) } else { parts_for_queueing() };
+                        if has_copy { Parts::of(&[Part::Modem]) } else { parts_for_queueing() };
                     return self.out.put(Output::Reserve { parts, subject, room: Bytes::ZERO });
                 }
                 let is_slot_offer = can_offer_slot && diagnosis.free.lines == 0;

@@ -51,7 +51,7 @@ impl Job {
             }
             // A draining helper has asked its delegator to take the fax back. Delay the redial,
             // because the fax cannot be withdrawn during a call.
-            Task::Send(OutboundState { phase: SendPhase::WaitingFor(Part::Unit), .. })
+            Task::Send(OutboundState { phase: SendPhase::WaitingFor(Part::Modem), .. })
                 if should_evacuate && self.delegator.is_some() =>
             {
                 Some(settings.confirm_after)
@@ -139,7 +139,7 @@ fn outbound_retry_delay(
     match outbound.phase {
         // The driver had delayed the dial and has now cancelled it without making a call, so dial
         // again at once.
-        SendPhase::WaitingFor(Part::Unit) => Some(Span::ZERO),
+        SendPhase::WaitingFor(Part::Modem) => Some(Span::ZERO),
         // No timer is needed, because the driver reports each line that becomes idle.
         SendPhase::WaitingFor(Part::Line) if !asks_while_queued => None,
         SendPhase::WaitingFor(Part::Line) => {

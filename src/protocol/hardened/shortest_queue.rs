@@ -17,7 +17,7 @@ use crate::protocol::parts::{Part, Parts};
 /// Returns the parts (server components) that a peer needs in order to queue a fax for a line: the
 /// disk and the fax modem.
 pub(super) fn parts_for_queueing() -> Parts {
-    Parts::of(&[Part::Disk, Part::Unit])
+    Parts::of(&[Part::Disk, Part::Modem])
 }
 
 impl HelpOffer {

@@ -222,7 +222,7 @@ impl Dispatcher {
                 // This processor may have been the last healthy one, or may just have been repaired.
                 step.assign_processors();
             }
-            Some(Part::Line | Part::Unit) => {}
+            Some(Part::Line | Part::Modem) => {}
         }
     }
 

@@ -174,7 +174,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
     pub(super) fn on_part_usable(&mut self, server_id: ServerId, part: Part) {
         match part {
             Part::Line => self.on_line_idle(server_id),
-            Part::Unit => {}
+            Part::Modem => {}
             Part::Imaging => {
                 self.pool.servers[server_id.index()].processor = ProcessorHealth::Healthy;
                 self.assign_processors();

@@ -189,7 +189,7 @@ impl<O: Outbox> DispatcherStep<'_, O> {
         match end {
             CallEnd::Complete | CallEnd::Unconfirmed => self.finish(id, CallResult::Sent),
             _ if has_expired => self.finish(id, CallResult::TimedOut),
-            CallEnd::NotDialled | CallEnd::UnitFailed | CallEnd::Broken => {
+            CallEnd::NotDialled | CallEnd::ModemFailed | CallEnd::Broken => {
                 outbound.has_place |= end != CallEnd::NotDialled;
                 self.enqueue_for_line(id);
                 self.arm_timers(id);

@@ -15,7 +15,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     pub(super) fn diagnose(&mut self, reason: DiagnosisReason) {
         let parts = match reason {
             // A handover over the PSTN needs a line and the modem.
-            DiagnosisReason::WayOf(_) => Parts::of(&[Part::Line, Part::Unit]),
+            DiagnosisReason::WayOf(_) => Parts::of(&[Part::Line, Part::Modem]),
             DiagnosisReason::Peer { about: topic, .. } => topic.required_parts(),
             DiagnosisReason::Job(_) | DiagnosisReason::Work | DiagnosisReason::State => return,
         };

@@ -77,7 +77,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// line is not required, because the fax can queue for one.
     fn required_parts(&mut self, id: JobId) -> Option<Parts> {
         let is_encoded = self.fax(id).filter(|fax| fax.destination.is_some())?.encoded;
-        let parts = Parts::of(&[Part::Unit]);
+        let parts = Parts::of(&[Part::Modem]);
         Some(if is_encoded { parts } else { parts.with(Part::Imaging) })
     }
 

@@ -46,7 +46,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
                 _ if self.try_forward(id, shortage) => {}
                 // No peer takes the fax. The line or modem has only just been found unusable, so
                 // dialling would fail. Queue the fax at once.
-                Part::Line | Part::Unit
+                Part::Line | Part::Modem
                     if self.forwards_without_asking()
                         && self.fax(id).is_some_and(|fax| fax.encoded) =>
                 {

@@ -301,7 +301,7 @@ impl<O: Outbox> WorkerStep<'_, O> {
     /// Starts a diagnosis for a capacity report, unless one is in progress.
     fn check_capacity(&mut self) {
         if !std::mem::replace(&mut self.server.is_diagnosing, true) {
-            let parts = Parts::of(&[Part::Disk, Part::Line, Part::Unit, Part::Imaging]);
+            let parts = Parts::of(&[Part::Disk, Part::Line, Part::Modem, Part::Imaging]);
             self.out.put(Output::Diagnose { parts, subject: DiagnosisReason::Work });
         }
     }

@@ -519,9 +519,9 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// image processor.
     fn on_part_usable(&mut self, part: Part) {
         match part {
-            // The fax unit (the modem) needs no action: after its repair, the driver reports each
+            // The modem needs no action: after its repair, the driver reports each
             // idle line separately.
-            Part::Unit => {}
+            Part::Modem => {}
             Part::Line => {
                 if let Some(id) = self.spooler.waiting_for_line.first() {
                     self.send_locally(id);

@@ -60,7 +60,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
                 self.finish(id, CallResult::TimedOut);
                 return None;
             }
-            return Some((id, if end == CallEnd::UnitFailed { Part::Unit } else { Part::Line }));
+            return Some((id, if end == CallEnd::ModemFailed { Part::Modem } else { Part::Line }));
         };
         if result == CallResult::Sent {
             self.finish(id, result);

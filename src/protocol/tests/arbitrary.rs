@@ -18,7 +18,7 @@ fn peer_id() -> impl Strategy<Value = ServerId> {
 }
 
 fn part() -> impl Strategy<Value = Part> {
-    prop::sample::select(vec![Part::Disk, Part::Line, Part::Unit, Part::Imaging])
+    prop::sample::select(vec![Part::Disk, Part::Line, Part::Modem, Part::Imaging])
 }
 
 fn node() -> impl Strategy<Value = Node> {
@@ -137,7 +137,7 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
     let call_end = prop::sample::select(vec![
         CallEnd::Complete,
         CallEnd::NotDialled,
-        CallEnd::UnitFailed,
+        CallEnd::ModemFailed,
         CallEnd::Busy,
         CallEnd::NoAnswer,
         CallEnd::Broken,

@@ -55,8 +55,8 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
         Output::Code(job) => inputs.extend([Input::Coded(job), Input::CodingFailed(job)]),
         Output::Relay { job, .. } => inputs.push(Input::Relayed(job)),
         Output::Dial { job, .. } => {
-            use CallEnd::{Broken, Busy, Complete, NotDialled, Unconfirmed, UnitFailed};
-            let ends = [Complete, NotDialled, UnitFailed, Busy, Broken, Unconfirmed];
+            use CallEnd::{Broken, Busy, Complete, NotDialled, Unconfirmed, ModemFailed};
+            let ends = [Complete, NotDialled, ModemFailed, Busy, Broken, Unconfirmed];
             inputs.extend(ends.map(|end| Input::CallEnded { job, end }));
         }
         Output::Answer(job) | Output::Confirm(job) | Output::Store { job, .. } => {

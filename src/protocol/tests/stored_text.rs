@@ -229,11 +229,11 @@ fn parts_keep_their_text() {
     assert_variants_stored_as(&[
         (Part::Disk, r#""Storage""#),
         (Part::Line, r#""Line""#),
-        (Part::Unit, r#""Unit""#),
+        (Part::Modem, r#""Unit""#),
         (Part::Imaging, r#""Imaging""#),
     ]);
     for (part, bits) in
-        [(Part::Disk, "1"), (Part::Line, "2"), (Part::Unit, "4"), (Part::Imaging, "8")]
+        [(Part::Disk, "1"), (Part::Line, "2"), (Part::Modem, "4"), (Part::Imaging, "8")]
     {
         assert_eq!(serde_json::to_string(&Parts::of(&[part])).unwrap(), bits);
     }
@@ -244,7 +244,7 @@ fn call_outcomes_keep_their_text() {
     assert_variants_stored_as(&[
         (CallEnd::Complete, r#""Complete""#),
         (CallEnd::NotDialled, r#""NotDialled""#),
-        (CallEnd::UnitFailed, r#""UnitFailed""#),
+        (CallEnd::ModemFailed, r#""UnitFailed""#),
         (CallEnd::Busy, r#""Busy""#),
         (CallEnd::NoAnswer, r#""NoAnswer""#),
         (CallEnd::Broken, r#""Broken""#),

@@ -134,7 +134,7 @@ impl Wiring {
         for &part in &scenario.assumed_redundant {
             let relation = match part {
                 Part::Disk(_) => Relation::RedundantDisk,
-                Part::Unit(_) => Relation::RedundantModem,
+                Part::Modem(_) => Relation::RedundantModem,
                 _ => Relation::Redundant,
             };
             wiring
@@ -299,7 +299,7 @@ impl Wiring {
             for &part in &domain.parts {
                 let relation = match part {
                     Part::Disk(_) => Relation::DiskInDomain,
-                    Part::Unit(_) => Relation::ModemInDomain,
+                    Part::Modem(_) => Relation::ModemInDomain,
                     Part::Imaging(_) => Relation::RenderingInDomain,
                     _ => Relation::InDomain,
                 };

@@ -190,7 +190,7 @@ fn encode_table<const COLUMNS: usize>(rows: impl Iterator<Item = [u64; COLUMNS]>
 fn impairment_data(period: &ImpairedPeriod) -> ImpairmentData<'_> {
     let Impairment { part, kind } = period.impairment;
     let label = match (kind, part) {
-        (ImpairmentKind::Down, Part::Unit(_)) => "modem down",
+        (ImpairmentKind::Down, Part::Modem(_)) => "modem down",
         (ImpairmentKind::Down, Part::Line(_)) => "line down",
         (ImpairmentKind::Down, Part::Hook(_)) => "line stuck",
         (ImpairmentKind::Down, Part::Disk(_)) => "disk down",
@@ -220,7 +220,7 @@ fn impairment_data(period: &ImpairedPeriod) -> ImpairmentData<'_> {
                 | ImpairmentKind::Draining
                 | ImpairmentKind::Slow
         ),
-        stops_calls: matches!(part, Part::Server(_) | Part::Unit(_))
+        stops_calls: matches!(part, Part::Server(_) | Part::Modem(_))
             && kind != ImpairmentKind::Draining,
     }
 }

@@ -176,7 +176,7 @@ fn to_component(
         ids::Part::Server(id) => NetworkComponent::Server(server_name(id)),
         ids::Part::Line(id) => NetworkComponent::Line(server_name(id), line_number),
         ids::Part::Hook(id) => NetworkComponent::Hook(server_name(id), line_number),
-        ids::Part::Unit(id) => NetworkComponent::Unit(server_name(id)),
+        ids::Part::Modem(id) => NetworkComponent::Modem(server_name(id)),
         ids::Part::Disk(id) => NetworkComponent::Disk(server_name(id)),
         ids::Part::Imaging(id) => NetworkComponent::Imaging(server_name(id)),
         ids::Part::Lan(id) => NetworkComponent::Link(&scenario.lans[id.index()].name),
@@ -209,7 +209,7 @@ const fn to_call_failure(end: CallEnd) -> Option<CallFailure> {
         CallEnd::Busy => Some(CallFailure::Busy),
         CallEnd::NoAnswer => Some(CallFailure::NoAnswer),
         CallEnd::Broken | CallEnd::Unconfirmed => Some(CallFailure::Broken),
-        CallEnd::UnitFailed => Some(CallFailure::UnitFailed),
+        CallEnd::ModemFailed => Some(CallFailure::ModemFailed),
         CallEnd::NotDialled => Some(CallFailure::NotDialled),
     }
 }

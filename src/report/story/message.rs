@@ -269,7 +269,7 @@ const fn describe_shortage(part: Part) -> &'static str {
     match part {
         Part::Disk => "needs disk space",
         Part::Line => "finds no idle line",
-        Part::Unit => "needs a fax modem",
+        Part::Modem => "needs a fax modem",
         Part::Imaging => "needs rendering",
     }
 }
@@ -279,7 +279,7 @@ pub(super) const fn describe_offered_part(part: Part) -> &'static str {
     match part {
         Part::Disk => "disk space",
         Part::Line => "a line",
-        Part::Unit => "its fax modem",
+        Part::Modem => "its fax modem",
         Part::Imaging => "its rendering",
     }
 }
@@ -371,7 +371,7 @@ mod tests {
             MessageKind::Offer(Part::Disk, Bytes::new(3 << 20), 9),
             MessageKind::Offer(Part::Line, Bytes::ZERO, 0),
             MessageKind::Offer(Part::Line, Bytes::ZERO, 1),
-            MessageKind::Offer(Part::Unit, Bytes::ZERO, 2),
+            MessageKind::Offer(Part::Modem, Bytes::ZERO, 2),
         ]
         .map(sentence_for);
         let expected = [

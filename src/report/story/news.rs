@@ -34,8 +34,8 @@ pub(crate) enum CallFailure {
     NoAnswer,
     /// The call was dropped.
     Broken,
-    /// The FAX unit (fax modem) failed.
-    UnitFailed,
+    /// The modem failed.
+    ModemFailed,
     /// The server could not dial.
     NotDialled,
 }
@@ -256,7 +256,7 @@ fn describe_call_failure(server: &str, job: u32, failure: CallFailure) -> String
             format!("The call for job {job} at {server} is not answered.")
         }
         CallFailure::Broken => format!("The call for job {job} at {server} drops."),
-        CallFailure::UnitFailed => {
+        CallFailure::ModemFailed => {
             format!("The call for job {job} at {server} drops: its fax modem has failed.")
         }
         CallFailure::NotDialled => format!("{server} can't dial for job {job} now."),
@@ -272,8 +272,8 @@ pub(crate) enum NetworkComponent<'a> {
     Line(&'a str, u32),
     /// A server's line, numbered from 1, that stays off-hook after its call.
     Hook(&'a str, u32),
-    /// The FAX unit (fax modem) of a server.
-    Unit(&'a str),
+    /// The modem of a server.
+    Modem(&'a str),
     /// The disk of a server.
     Disk(&'a str),
     /// The image processing of a server.
@@ -294,7 +294,7 @@ impl fmt::Display for NetworkComponent<'_> {
             Self::Line(server, line) | Self::Hook(server, line) => {
                 write!(f, "Line {line} of {server}")
             }
-            Self::Unit(server) => write!(f, "The fax modem of {server}"),
+            Self::Modem(server) => write!(f, "The fax modem of {server}"),
             Self::Disk(server) => write!(f, "The disk of {server}"),
             Self::Imaging(server) => write!(f, "Rendering on {server}"),
         }

@@ -97,7 +97,7 @@ impl Part {
             Self::Bridge(id) => &scenario.bridges[id.index()].name,
             Self::Trunk(id) => &scenario.trunks[id.index()].name,
             Self::Facsimile(id) => &scenario.facsimiles[id.index()].name,
-            Self::Unit(id)
+            Self::Modem(id)
             | Self::Line(id)
             | Self::Hook(id)
             | Self::Disk(id)
@@ -167,7 +167,7 @@ impl FaultSchedule {
 /// The parts of a server that can fail, by their names in scenario files. `unit` is the fax modem,
 /// `hook` a line that stays off-hook after its call, and `imaging` the rendering of pages.
 const SERVER_PARTS: [(&str, PartConstructor); 5] = [
-    ("unit", Part::Unit),
+    ("unit", Part::Modem),
     ("line", Part::Line),
     ("hook", Part::Hook),
     ("storage", Part::Disk),

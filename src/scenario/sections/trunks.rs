@@ -109,7 +109,7 @@ impl crate::scenario::Scenario {
         let (mut names, mut keys) = (CompactSet::new(), CompactSet::new());
         for failed in failures {
             for server in (0..self.servers.len()).map(ServerId::from) {
-                let needed = [Part::Server(server), Part::Unit(server), Part::Disk(server)];
+                let needed = [Part::Server(server), Part::Modem(server), Part::Disk(server)];
                 if needed.iter().any(|part| failed.contains(part))
                     || self.trunks_of(server).any(|trunk| !failed.contains(&Part::Trunk(trunk)))
                 {

@@ -122,7 +122,7 @@ fn group_reference_expands_according_to_its_key() {
         "every member is a possible sender"
     );
     let faults: Vec<_> = scenario.faults.iter().map(|it| (it.name.as_str(), it.part)).collect();
-    let fax_modem = |number| Part::Unit(ServerId(number));
+    let fax_modem = |number| Part::Modem(ServerId(number));
     assert_eq!(
         faults,
         [("fault1-s1", fax_modem(1)), ("fault1-s2", fax_modem(2)), ("fault1-s3", fax_modem(3))]

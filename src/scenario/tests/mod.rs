@@ -266,8 +266,8 @@ fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
     assert_eq!(
         parts,
         [
-            // `Unit` is the fax modem, and `Hook` is a line stuck off-hook.
-            Part::Unit(server),
+            // `Hook` is a line stuck off-hook.
+            Part::Modem(server),
             Part::Line(server),
             Part::Disk(server),
             Part::Imaging(server),

@@ -181,7 +181,7 @@ impl Scenario {
                 && matches!(
                     fault.part,
                     Part::Server(_)
-                        | Part::Unit(_)
+                        | Part::Modem(_)
                         | Part::Disk(_)
                         | Part::Trunk(_)
                         | Part::Balancer(_)

@@ -144,7 +144,7 @@ impl Core<'_, '_> {
             Part::Server(drained) if drained == server && self.servers[server].is_responsive() => {
                 return 0.0;
             }
-            Part::Server(affected_server) | Part::Unit(affected_server) => {
+            Part::Server(affected_server) | Part::Modem(affected_server) => {
                 (affected_server, line_count(affected_server))
             }
             _ => return 0.0,
@@ -217,7 +217,7 @@ fn relative_capacity(scenario: &Scenario, part: Part, server: ServerId) -> f64 {
     };
     match part {
         Part::Server(affected_server)
-        | Part::Unit(affected_server)
+        | Part::Modem(affected_server)
         | Part::Line(affected_server) => {
             (line_count(affected_server) / line_count(server)).max(1.0)
         }

@@ -80,8 +80,8 @@ impl Core<'_, '_> {
     /// Records that a fax is waiting because `part` of `server` is unavailable.
     pub(crate) fn record_shortage_wait(&mut self, server: ServerId, id: JobId, part: Part) {
         match part {
-            // `Unit` is the fax modem, without which no line can be used.
-            Part::Line | Part::Unit => self.record_line_wait(server, id),
+            // Without the modem, no line can be used.
+            Part::Line | Part::Modem => self.record_line_wait(server, id),
             // A call goes on while its server asks for space. It waits only if a page is held.
             Part::Disk if self.faxes.get(id).call.is_some() => {}
             Part::Disk => self.set_time_cause_at(server, id, Cause::Disk),

@@ -135,7 +135,7 @@ pub(crate) struct Job {
     /// The ID of the current call between a facsimile and a server for this job.
     pub(crate) call: Option<u32>,
     /// When the job's server started looking for a helper, and which of its parts (disk, a line,
-    /// the fax unit or image processing) it lacked, if any.
+    /// the modem or image processing) it lacked, if any.
     pub(crate) help_request: Option<(Time, Option<Part>)>,
     pub(crate) read_state: ReadState,
     /// Whether the client or caller found its server down while another server was up.

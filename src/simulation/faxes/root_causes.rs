@@ -137,7 +137,7 @@ impl Core<'_, '_> {
             Some(Part::Server(server))
         } else if !site.can_call() {
             // The server's fax board.
-            Some(Part::Unit(server))
+            Some(Part::Modem(server))
         } else if site.lines.in_service() == 0 || site.lines.idle() + site.lines.busy() == 0 {
             self.outages.failed_lines(server)
         } else {

@@ -608,7 +608,7 @@ const fn takeover_cause_label(part: Option<Part>) -> &'static str {
     match part {
         Some(Part::Disk) => "storage",
         Some(Part::Line) => "line",
-        Some(Part::Unit) => "unit",
+        Some(Part::Modem) => "unit",
         Some(Part::Imaging) => "imaging",
         None => "lower cost",
     }

@@ -120,10 +120,10 @@ impl NetworkState<'_, '_> {
     fn send_by_offer(&self, server: ServerId, negotiation: &Negotiation) -> f64 {
         let shortage = if !self.can_render(server) {
             Shortage::Imaging
-        } else if self.works(Part::Unit(server)) {
+        } else if self.works(Part::Modem(server)) {
             Shortage::Line
         } else {
-            Shortage::Unit
+            Shortage::Modem
         };
         let reply_of = |peer| {
             let has_parts = self.can_call(peer, Direction::Outgoing)

@@ -63,7 +63,7 @@ impl NetworkState<'_, '_> {
 
     /// Whether `server` misses the heartbeats of `peer`, calls it, and gets no answer.
     fn finds_dead(&self, server: ServerId, peer: ServerId) -> bool {
-        let answers_call = self.works(Part::Unit(peer)) && self.working_lines(peer) > 0;
+        let answers_call = self.works(Part::Modem(peer)) && self.working_lines(peer) > 0;
         let shows_life =
             self.works(Part::Server(peer)) && (self.hears(server, peer) || answers_call);
         // A server without a trunk stops dialling only if a peer has one.

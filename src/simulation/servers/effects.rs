@@ -149,7 +149,7 @@ impl Core<'_, '_> {
                 // To a node that has only tried to dial, a failed modem looks like a lack of lines.
                 let can_call = self.servers[server].can_call();
                 let shortage = match shortage {
-                    Some(Part::Line) if !can_call => Some(Part::Unit),
+                    Some(Part::Line) if !can_call => Some(Part::Modem),
                     other => other,
                 };
                 let requests = self.servers.custom_requests.as_ref();

@@ -40,7 +40,7 @@ impl Phase {
 
 /// Returns whether `server` has a failure that calls for a standby, or that disables one.
 fn is_out_of_service(server: ServerId, down: &[Part]) -> bool {
-    [Part::Server(server), Part::Unit(server), Part::Disk(server)]
+    [Part::Server(server), Part::Modem(server), Part::Disk(server)]
         .iter()
         .any(|part| down.contains(part))
 }

@@ -20,11 +20,11 @@ pub(crate) fn report_handover(
     let mut trunks = run.context.scenario.trunks_of(from).map(FailingPart::Trunk).peekable();
     let reason = match shortage {
         Some(Part::Disk) if has_failed(FailingPart::Disk(from)) => TakeoverReason::DiskDown,
-        Some(Part::Unit | Part::Line) if has_failed(FailingPart::Unit(from)) => {
+        Some(Part::Modem | Part::Line) if has_failed(FailingPart::Modem(from)) => {
             TakeoverReason::ModemDown
         }
         // A server that passes its work on for a drain asks as if it lacked one of these.
-        Some(Part::Disk | Part::Unit) if run.servers[from].active_drains > 0 => {
+        Some(Part::Disk | Part::Modem) if run.servers[from].active_drains > 0 => {
             TakeoverReason::Drained
         }
         Some(Part::Disk) => TakeoverReason::DiskFull,
@@ -36,7 +36,7 @@ pub(crate) fn report_handover(
             TakeoverReason::TrunkDown
         }
         Some(_) if run.outages.failed_lines(from).is_some() => TakeoverReason::LinesDown,
-        Some(Part::Unit) => TakeoverReason::ModemDown,
+        Some(Part::Modem) => TakeoverReason::ModemDown,
         Some(Part::Line) => TakeoverReason::LinesBusy,
         None => TakeoverReason::HigherCost,
     };

@@ -45,7 +45,7 @@ impl Core<'_, '_> {
         fax.retry_interval =
             self.context.scenario.servers[server.index()].pauses.after(end, fax.dials);
         let is_unnoticed = has_crashed && behaviour.after_crash == CrashRecovery::Hylafax;
-        if behaviour.retry_changes_priority && end != CallEnd::UnitFailed && !is_unnoticed {
+        if behaviour.retry_changes_priority && end != CallEnd::ModemFailed && !is_unnoticed {
             fax.dial_priority = priority_after_failure(fax.dial_priority);
         }
         if matches!(call.remote, RemoteEnd::Person) && end == CallEnd::NoAnswer {

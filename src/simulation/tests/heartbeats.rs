@@ -169,8 +169,8 @@ fn running_peer_answers() {
 
 #[test]
 fn failed_peer_does_not_answer() {
-    // Either the whole server fails, or only its fax modem (`Unit`).
-    for part in [ids::Part::Server(S15), ids::Part::Unit(S15)] {
+    // Either the whole server fails, or only its fax modem.
+    for part in [ids::Part::Server(S15), ids::Part::Modem(S15)] {
         let scenario = idle_network(&[]);
         let mut script = ScriptedRun::new(&scenario);
         script.run_until(20);
@@ -194,7 +194,7 @@ fn server_with_a_failed_modem_learns_at_once_that_it_cannot_dial() {
     let scenario = idle_network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.fail(ids::Part::Unit(S14));
+    script.fail(ids::Part::Modem(S14));
     assert_eq!(heartbeat_call(&mut script), (CallEnd::NotDialled, 0));
 }
 

@@ -262,7 +262,7 @@ impl<'s> ScriptedRun<'s> {
         space: u64,
     ) {
         let parts = match topic {
-            RequestTopic::LineUse => Parts::of(&[Part::Line, Part::Unit]),
+            RequestTopic::LineUse => Parts::of(&[Part::Line, Part::Modem]),
             RequestTopic::Trouble(_) => Parts::of(&[Part::Disk, Part::Line]),
         };
         let subject = DiagnosisReason::Peer { asker: requester, about: topic, job, round: 1 };

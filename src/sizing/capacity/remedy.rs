@@ -266,7 +266,7 @@ fn outage_bottleneck(part: Part, direction: Option<Direction>, scenario: &Scenar
     let [at_once, in_the_end] = [Span::ZERO, Span::MAX].map(served_at);
     let lacks_overflow = scenario.load_balancers().any(|(_, balancer)| !balancer.overflow);
     let has_running_server =
-        matches!(&faults[..], [fault] if matches!(fault.part, Part::Unit(_) | Part::Disk(_)));
+        matches!(&faults[..], [fault] if matches!(fault.part, Part::Modem(_) | Part::Disk(_)));
     let lacks_check = has_running_server
         && !scenario.has_service_check()
         && model.cut_off(in_the_end) > 0.0

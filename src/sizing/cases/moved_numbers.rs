@@ -58,7 +58,7 @@ pub(crate) fn moved_numbers(scenario: &Scenario, down: &[Part]) -> Vec<MovedNumb
 /// Returns the running servers to which the calls for `members` can go.
 fn answering_servers(scenario: &Scenario, members: &[ServerId], down: &[Part]) -> Vec<ServerId> {
     let runs = |server: &ServerId| {
-        !down.contains(&Part::Server(*server)) && !down.contains(&Part::Unit(*server))
+        !down.contains(&Part::Server(*server)) && !down.contains(&Part::Modem(*server))
     };
     let mut servers = members.to_vec();
     for member in members.iter().filter(|member| !runs(member)) {

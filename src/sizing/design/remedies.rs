@@ -34,7 +34,7 @@ impl RemedyList {
     pub(crate) fn of(&self, site: &LoadedScenario, failure: &Failure) -> Vec<Remedy> {
         let (scenario, mut remedies) = (&site.scenario, Vec::new());
         let stops_server =
-            failure.parts.iter().any(|part| matches!(part, Part::Server(_) | Part::Unit(_)));
+            failure.parts.iter().any(|part| matches!(part, Part::Server(_) | Part::Modem(_)));
         let failover = Vec::from_iter(stops_server.then_some(Action::Failover));
         for setting in actions::free_actions(scenario) {
             let setting = match setting {
@@ -196,7 +196,7 @@ pub(super) fn purchases(site: &LoadedScenario, failure: &Failure) -> Vec<Vec<Act
     let mut down = failure.names.clone();
     down.extend(failure.parts.iter().map(|part| part.owner(scenario).to_owned()));
     let is_replaced = |part: &Part, item| match part {
-        Part::Server(server) | Part::Unit(server) => {
+        Part::Server(server) | Part::Modem(server) => {
             item == Item::Server && *server != scenario.queue_id()
         }
         Part::Disk(_) => {
@@ -230,7 +230,7 @@ fn is_lost(scenario: &Scenario, failure: &Failure, part: Part) -> bool {
     match part {
         Part::Server(server) => {
             is_down(part)
-                || is_down(Part::Unit(server))
+                || is_down(Part::Modem(server))
                 || is_down(Part::Disk(server)) && scenario.has_service_check()
         }
         Part::Trunk(trunk) if !is_down(part) => {

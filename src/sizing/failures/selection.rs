@@ -26,7 +26,7 @@ impl Failure {
             [part] if scenario.component(part).path() == name => match part {
                 Part::Server(id) if id == scenario.queue_id() => "shared queue",
                 Part::Disk(_) => "disk",
-                Part::Unit(_) => "fax unit",
+                Part::Modem(_) => "fax unit",
                 _ => part.noun(),
             },
             _ => DOMAIN_KIND,
@@ -71,17 +71,17 @@ impl Failure {
     fn covers(&self, other: &Self) -> bool {
         other.parts.iter().all(|&part| {
             let is_in_failed_server =
-                matches!(part, Part::Unit(id) if self.parts.contains(&Part::Server(id)));
+                matches!(part, Part::Modem(id) if self.parts.contains(&Part::Server(id)));
             is_in_failed_server || self.parts.contains(&part)
         })
     }
 }
 
-/// Returns the failure of each server, disk, fax unit, trunk, LAN, bridge and failure domain, and
+/// Returns the failure of each server, disk, modem, trunk, LAN, bridge and failure domain, and
 /// those of the shared queue and of the load balancers that have a place.
 pub(crate) fn of_every_part(scenario: &Scenario) -> Vec<Failure> {
     let servers = (0..scenario.servers.len()).flat_map(|index| {
-        [Part::Server(index.into()), Part::Disk(index.into()), Part::Unit(index.into())]
+        [Part::Server(index.into()), Part::Disk(index.into()), Part::Modem(index.into())]
     });
     let groups = (0..scenario.load_balancers.len() as u32).map(Part::Balancer);
     let parts = servers

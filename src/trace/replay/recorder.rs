@@ -493,7 +493,7 @@ fn to_scenario_part(server: ServerId, part: Part) -> ids::Part {
     match part {
         Part::Disk => ids::Part::Disk(server),
         Part::Line => ids::Part::Line(server),
-        Part::Unit => ids::Part::Unit(server),
+        Part::Modem => ids::Part::Modem(server),
         Part::Imaging => ids::Part::Imaging(server),
     }
 }

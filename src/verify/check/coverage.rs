@@ -143,7 +143,7 @@ const fn message_kind_index(message: &Message) -> Option<u8> {
         Message::Notice { trouble: shortage, .. } => match shortage {
             Part::Disk => 2,
             Part::Line => 3,
-            Part::Unit => 4,
+            Part::Modem => 4,
             Part::Imaging => 5,
         },
         Message::Answer { trouble: shortage, usable, .. } => match (shortage, usable) {

@@ -472,7 +472,7 @@ impl System {
         let world = &state.world;
         let is_healthy_or_permanently_failed = |site: &Arc<Site>| match site.state {
             RunState::Up => {
-                site.station.unit_works
+                site.station.modem_works
                     && site.imaging_works
                     && site.station.disk.is_up()
                     && !site.congested

@@ -46,7 +46,7 @@ coverage_points! {
     Unhelped = "nobody helps",
     TakeoverForDisk = "takeover for want of storage",
     TakeoverForLine = "takeover for want of a line",
-    TakeoverForUnit = "takeover for want of a FAX unit",
+    TakeoverForModem = "takeover for want of a FAX unit",
     TakeoverForImaging = "takeover for want of image processing",
     TakeoverByLan = "takeover over the LAN",
     TakeoverByPstn = "takeover over the PSTN",
@@ -227,7 +227,7 @@ impl CoverageTracker {
         let cause_point = takeover.cause.map(|part| match part {
             crate::protocol::Part::Disk => CoveragePoint::TakeoverForDisk,
             crate::protocol::Part::Line => CoveragePoint::TakeoverForLine,
-            crate::protocol::Part::Unit => CoveragePoint::TakeoverForUnit,
+            crate::protocol::Part::Modem => CoveragePoint::TakeoverForModem,
             crate::protocol::Part::Imaging => CoveragePoint::TakeoverForImaging,
         });
         if let Some(point) = cause_point {

@@ -111,7 +111,7 @@ fn classes_of_fault(keys: &Table, scenario: &Scenario) -> Vec<FaultClass> {
                 &[FaultClass::Crash, FaultClass::PermanentCrash]
             }
             Part::Server(_) => &[FaultClass::Crash],
-            Part::Unit(_) => &[FaultClass::Modem],
+            Part::Modem(_) => &[FaultClass::Modem],
             Part::Line(_) | Part::Hook(_) => &[FaultClass::Line],
             Part::Disk(_) => &[FaultClass::Disk],
             Part::Imaging(_) => &[FaultClass::Rendering],

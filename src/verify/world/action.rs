@@ -235,7 +235,7 @@ const fn part_name(part: Part) -> &'static str {
     match part {
         Part::Disk => "Storage",
         Part::Line => "Line",
-        Part::Unit => "Unit",
+        Part::Modem => "Unit",
         Part::Imaging => "Imaging",
     }
 }
@@ -259,7 +259,7 @@ const fn call_end_name(end: CallEnd) -> &'static str {
     match end {
         CallEnd::Complete => "Complete",
         CallEnd::NotDialled => "NotDialled",
-        CallEnd::UnitFailed => "UnitFailed",
+        CallEnd::ModemFailed => "UnitFailed",
         CallEnd::Busy => "Busy",
         CallEnd::NoAnswer => "NoAnswer",
         CallEnd::Broken => "Broken",
@@ -431,7 +431,7 @@ mod tests {
     #[test]
     fn parts_keep_their_text() {
         assert_eq!(Action::Fail(SERVER, Part::Disk).to_string(), "fail s0 Storage");
-        assert_eq!(Action::Fail(SERVER, Part::Unit).to_string(), "fail s0 Unit");
+        assert_eq!(Action::Fail(SERVER, Part::Modem).to_string(), "fail s0 Unit");
         assert_eq!(Action::Repair(SERVER, Part::Imaging).to_string(), "repair s0 Imaging");
         assert_eq!(part_names(Parts::NONE), "{}");
         assert_eq!(part_names(Parts::of(&Part::ALL)), "{Storage, Line, Unit, Imaging}");
@@ -454,7 +454,7 @@ mod tests {
         for (end, text) in [
             (CallEnd::Complete, "call-ends s0 job 1 Complete"),
             (CallEnd::NotDialled, "call-ends s0 job 1 NotDialled"),
-            (CallEnd::UnitFailed, "call-ends s0 job 1 UnitFailed"),
+            (CallEnd::ModemFailed, "call-ends s0 job 1 UnitFailed"),
             (CallEnd::Busy, "call-ends s0 job 1 Busy"),
             (CallEnd::NoAnswer, "call-ends s0 job 1 NoAnswer"),
             (CallEnd::Broken, "call-ends s0 job 1 Broken"),

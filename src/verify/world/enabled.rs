@@ -10,7 +10,7 @@ use crate::station::IncomingKey;
 use crate::units::Bytes;
 
 /// The server components that can fail. A line failure is modelled as a dropped call instead.
-const FALLIBLE_PARTS: [Part; 3] = [Part::Disk, Part::Unit, Part::Imaging];
+const FALLIBLE_PARTS: [Part; 3] = [Part::Disk, Part::Modem, Part::Imaging];
 
 impl World {
     /// Returns the enabled actions, in an order that depends only on the world. Some are not
@@ -196,7 +196,7 @@ impl World {
                 CallEnd::Busy | CallEnd::NoAnswer | CallEnd::Broken => {
                     self.budget.losses > 0 && self.site(id).calls.get(&job) == Some(&false)
                 }
-                CallEnd::NotDialled | CallEnd::UnitFailed | CallEnd::Unconfirmed => false,
+                CallEnd::NotDialled | CallEnd::ModemFailed | CallEnd::Unconfirmed => false,
             },
             Action::Probe(id, peer) => self.site(id).probes.contains(&peer),
             Action::Wait => self.time_to_next_deadline().is_some(),
@@ -244,7 +244,7 @@ impl World {
         let site = Some(self.site(id)).filter(|site| site.state != RunState::Gone)?;
         match part {
             Part::Disk => Some(site.station.disk.is_up()),
-            Part::Unit => Some(site.station.unit_works),
+            Part::Modem => Some(site.station.modem_works),
             Part::Imaging => Some(site.imaging_works),
             Part::Line => None,
         }

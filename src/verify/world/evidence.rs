@@ -96,7 +96,7 @@ impl World {
     fn is_impaired(&self, id: ServerId) -> bool {
         let site = self.site(id);
         let parts_work =
-            site.station.unit_works && site.imaging_works && site.station.disk.is_up();
+            site.station.modem_works && site.imaging_works && site.station.disk.is_up();
         !self.is_responsive(id)
             || !parts_work
             || site.congested

@@ -110,7 +110,7 @@ impl World {
     pub(super) fn fail_part(&mut self, id: ServerId, part: Part) {
         match part {
             Part::Disk => self.fail_disk(id),
-            Part::Unit => self.fail_modem(id),
+            Part::Modem => self.fail_modem(id),
             Part::Imaging => {
                 self.budget.failures -= 1;
                 let site = self.site_mut(id);
@@ -132,14 +132,14 @@ impl World {
 
     fn fail_modem(&mut self, id: ServerId) {
         self.budget.failures -= 1;
-        self.dispatch_event(id, Event::UnitFailed);
+        self.dispatch_event(id, Event::ModemFailed);
         self.abort_transfers(|key, in_call| in_call && (key.from == id || key.to == id));
     }
 
     pub(super) fn repair_part(&mut self, id: ServerId, part: Part) {
         match part {
             Part::Disk => self.dispatch_event(id, Event::DiskRepaired),
-            Part::Unit => self.dispatch_event(id, Event::UnitRepaired),
+            Part::Modem => self.dispatch_event(id, Event::ModemRepaired),
             Part::Imaging => {
                 self.site_mut(id).imaging_works = true;
                 self.enqueue_input(id, Input::Usable(Part::Imaging));

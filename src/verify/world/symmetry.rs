@@ -107,7 +107,7 @@ impl World {
         let site = self.site(id);
         let view = site.logic().view();
         let parts_working =
-            [site.station.unit_works, site.imaging_works, site.station.disk.is_up()];
+            [site.station.modem_works, site.imaging_works, site.station.disk.is_up()];
         let counts = [
             view.jobs,
             view.helping,

@@ -496,14 +496,14 @@ impl World {
     /// message, so a message that has not arrived by the end of the call never will.
     fn finish_probe(&mut self, id: ServerId, peer: ServerId) {
         self.site_mut(id).probes.remove(&peer);
-        let end = if !self.site(id).station.unit_works || self.unreserved_idle_lines(id) == 0 {
+        let end = if !self.site(id).station.modem_works || self.unreserved_idle_lines(id) == 0 {
             CallEnd::NotDialled
         } else if !self.site(peer).is_up() {
             self.in_flight.retain(|envelope| envelope.from != Node::Server(peer));
             CallEnd::Broken
         } else if self.is_paused(peer) {
             CallEnd::Broken
-        } else if !self.site(peer).station.unit_works || self.unreserved_idle_lines(peer) == 0 {
+        } else if !self.site(peer).station.modem_works || self.unreserved_idle_lines(peer) == 0 {
             CallEnd::Busy
         } else {
             CallEnd::Complete

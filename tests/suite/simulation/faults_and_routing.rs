@@ -105,9 +105,9 @@ fn run(sections: &[&str], set: &[&str]) -> (Record, EventLog) {
     (finished.expect("the run is not cancelled").results(scenario).record, log)
 }
 
-/// A permanent failure of server 14's fax unit (its modem), without which it can neither make nor
+/// A permanent failure of server 14's modem, without which it can neither make nor
 /// answer calls.
-const UNIT_FAULT: &str = "[[faults]]\nname = \"unit\"\npart = \"server14.unit\"\nat = \"0 s\"\n";
+const MODEM_FAULT: &str = "[[faults]]\nname = \"unit\"\npart = \"server14.unit\"\nat = \"0 s\"\n";
 /// Server 14 is down from the start, and never restarts unless a test appends a repair time.
 const CRASH: &str = "[[faults]]\nname = \"stop\"\npart = \"server14\"\nat = \"0 s\"\n";
 /// Server 14 takes no new jobs from minute 5 to minute 25, and shuts down once it has none left.
@@ -216,10 +216,10 @@ fn random_fault_time_lies_within_its_window() {
 
 #[test]
 fn inactive_entries_have_no_effect() {
-    let (record, _) = run(&[UNIT_FAULT, DRAIN], &[]);
+    let (record, _) = run(&[MODEM_FAULT, DRAIN], &[]);
     assert_eq!((record.incoming, record.outgoing), (JobCounts::default(), JobCounts::default()));
     let set = ["received.active=true", "unit.active=false", "drain.active=false"];
-    let (record, log) = run(&[UNIT_FAULT, DRAIN], &set);
+    let (record, log) = run(&[MODEM_FAULT, DRAIN], &set);
     assert_eq!((record.incoming, record.servers[0].not_answered), (ONE_DELIVERED, 0));
     assert!(log.drain_stop_times().is_empty());
 }
@@ -235,7 +235,7 @@ fn first_available_server_of_a_load_balancer_answers() {
             (log.document_times_to_server(0).len(), log.document_times_to_server(1).len()),
             (1, 0)
         );
-        for fault in [UNIT_FAULT, CRASH] {
+        for fault in [MODEM_FAULT, CRASH] {
             let (record, log) = run(&[fault], &set);
             assert_eq!((record.incoming, record.servers[0].not_answered), (ONE_DELIVERED, 0));
             assert_eq!(
@@ -257,13 +257,13 @@ fn first_available_server_of_a_load_balancer_answers() {
 #[test]
 fn retries_rotate_through_alternative_numbers() {
     let set = ["received.active=true", "received.other-numbers=['server15']"];
-    let (record, log) = run(&[UNIT_FAULT], &set);
+    let (record, log) = run(&[MODEM_FAULT], &set);
     assert_eq!((record.incoming, record.servers[0].not_answered), (ONE_DELIVERED, 1));
     let at = log.document_times_to_server(1)[0];
     assert!((minutes(13)..minutes(14)).contains(&at), "{at}");
-    // Now the fax units of both servers fail.
+    // Now the modems of both servers fail.
     let (record, _) =
-        run(&[UNIT_FAULT, &UNIT_FAULT.replace("14", "15").replace("\"unit\"", "\"two\"")], &set);
+        run(&[MODEM_FAULT, &MODEM_FAULT.replace("14", "15").replace("\"unit\"", "\"two\"")], &set);
     assert_eq!(record.incoming.refused, 1);
     let not_answered: Vec<_> = record.servers.iter().map(|server| server.not_answered).collect();
     assert_eq!(not_answered, [2, 1], "the terminal's number, the other one, the terminal's again");

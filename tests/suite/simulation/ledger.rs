@@ -97,8 +97,8 @@ fn bitmap_larger_than_the_disk_is_refused() {
 
 #[test]
 fn unanswered_incoming_fax_is_refused_after_the_last_retry() {
-    let unit_fault = "[[faults]]\nname = \"unit\"\npart = \"server14.unit\"\nat = \"0 s\"\n";
-    let record = run(&[INCOMING_FAX, unit_fault], &["traffic.received.redials=2"]);
+    let modem_fault = "[[faults]]\nname = \"unit\"\npart = \"server14.unit\"\nat = \"0 s\"\n";
+    let record = run(&[INCOMING_FAX, modem_fault], &["traffic.received.redials=2"]);
     assert_eq!(record.incoming, JobCounts { offered: 1, refused: 1, ..JobCounts::default() });
     assert_eq!(record.servers[0].not_answered, 3, "the first call and two redials");
 }
@@ -176,10 +176,10 @@ fn slow_result_counts_as_late() {
     assert_eq!(run(&[OUTGOING_FAX], &[]).late, 0);
 }
 
-/// Server 14's fax unit (its modem) has failed, so it asks server 15 for help. Server 15 is down
-/// and never answers. By the time the request times out, the fax unit works again.
+/// Server 14's modem has failed, so it asks server 15 for help. Server 15 is down
+/// and never answers. By the time the request times out, the modem works again.
 #[test]
-fn job_uses_fax_unit_repaired_while_peers_were_asked() {
+fn job_uses_modem_repaired_while_peers_were_asked() {
     let faults = r#"
 [[faults]]
 name = "stopped"

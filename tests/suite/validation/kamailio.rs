@@ -123,7 +123,7 @@ fn every_call_reaches_the_same_server_as_under_kamailio() {
     let exact: Vec<_> = exact.filter(|it| it.text("fault") != "server").collect();
     assert!(exact.len() >= 9);
     for experiment in exact {
-        // A call that a failed fax unit rejects counts as unanswered.
+        // A call that a failed modem rejects counts as unanswered.
         let simulated = experiment.simulate(1, [0.0; 2]).replace('?', "-");
         assert_eq!(simulated, experiment.text("calls"), "{}", experiment.keys);
     }

@@ -167,7 +167,7 @@ fn answer_for_another_round_is_ignored() {
 #[test]
 fn request_starts_diagnosis_but_answer_does_not() {
     let mut harness = Harness::new(PATENT);
-    let (shortage, job, round) = (Part::Unit, JobId(9), 1);
+    let (shortage, job, round) = (Part::Modem, JobId(9), 1);
     let outputs = harness
         .receive(peer(1), Message::Notice { trouble: shortage, job, round, room: Bytes::ZERO });
     let subject = DiagnosisReason::Peer {
@@ -176,7 +176,7 @@ fn request_starts_diagnosis_but_answer_does_not() {
         job,
         round,
     };
-    let parts = Parts::of(&[Part::Line, Part::Unit]);
+    let parts = Parts::of(&[Part::Line, Part::Modem]);
     assert_eq!(outputs, [Output::Diagnose { parts, subject }]);
     let after_diagnosis = harness.step(Input::Diagnosed { subject, findings: ALL_USABLE });
     assert_eq!(sent_letters(&after_diagnosis), "p");
@@ -215,7 +215,7 @@ fn refused_pstn_transfer_tries_next_helper_then_lan() {
     harness.receive_answer(2, true, 1);
     let outputs = harness.step(Input::Coded(JOB));
     let subject = DiagnosisReason::WayOf(JOB);
-    let parts = Parts::of(&[Part::Line, Part::Unit]);
+    let parts = Parts::of(&[Part::Line, Part::Modem]);
     assert_eq!(outputs, [Output::Diagnose { parts, subject }]);
     let after_diagnosis = harness.step(Input::Diagnosed { subject, findings: ALL_USABLE });
     assert_eq!(sent_letters(&after_diagnosis), "n");
@@ -250,7 +250,7 @@ fn outgoing_fax_starts_over_after_restart() {
     harness.receive_answer(2, true, 1);
     harness.step(Input::Coded(JOB));
     let outputs = harness.step(Input::Restarted);
-    let parts = Parts::of(&[Part::Line, Part::Unit]);
+    let parts = Parts::of(&[Part::Line, Part::Modem]);
     assert_eq!(outputs, [Output::Diagnose { parts, subject: DiagnosisReason::Job(JOB) }]);
 }
 

@@ -32,7 +32,7 @@ fn job_events_match_stored_stories() {
         JobEvent::Held("server14", false),
         JobEvent::HeldNoMore("server14"),
         JobEvent::CallFailed("server14", CallFailure::Busy),
-        JobEvent::CallFailed("server14", CallFailure::UnitFailed),
+        JobEvent::CallFailed("server14", CallFailure::ModemFailed),
         JobEvent::InDoubt("server14"),
         // The number is the time in seconds since the job was offered.
         JobEvent::Settled(JobEnd::Delivered, 92.0),

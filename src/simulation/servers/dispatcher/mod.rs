@@ -108,10 +108,10 @@ impl Servers<'_> {
 
 impl Core<'_, '_> {
     /// In an ideal pool, offers the dispatcher each idle line of a server that returns to service.
-    /// This reuses `Event::UnitRepaired`, the event for a repaired fax board.
+    /// This reuses `Event::ModemRepaired`, the event for a repaired fax board.
     pub(crate) fn offer_lines_to_dispatcher(&mut self, server: ServerId) {
         if self.servers.dispatcher.is_some() && self.servers[server].can_call() {
-            self.dispatch_event(server, Event::UnitRepaired);
+            self.dispatch_event(server, Event::ModemRepaired);
         }
     }
 

@@ -118,7 +118,7 @@ const fn fault_kind_index(fault: &Fault, is_queue: bool) -> u32 {
         Part::Line(_) => 4,
         Part::Imaging(_) if fault.slows_to.is_some() => 5,
         Part::Imaging(_) => 6,
-        Part::Unit(_) => 7,
+        Part::Modem(_) => 7,
         Part::Hook(_) => 8,
         Part::Disk(_) => 9,
         Part::Lan(_) => 10,

@@ -1,14 +1,14 @@
 //! Variants of the scenarios for the patent's embodiment 5 and claims 4 and 5:
 //!
 //! - In embodiment 5, server 14 has three shortages in turn: a full disk, a busy line and a failed
-//!   fax unit (modem).
+//!   modem.
 //! - In claim 4, two servers help each other: server 15 stores a fax for server 14, while server 14
 //!   sends one for server 15.
 //! - In claim 5, the LAN is congested from the start, so the servers talk over the PSTN.
 //!
 //! Setting a server's `low-water` mark to 20 MiB, the default disk size, makes its disk count as
 //! full. The faults named `telephone14` and `telephone15` make a line busy, and `unit14` fails a
-//! fax unit. Setting a fault's `part` moves it to another server.
+//! modem. Setting a fault's `part` moves it to another server.
 
 use super::golden::sequences;
 
@@ -27,13 +27,13 @@ sequences! {
             "telephone14.part=server16.line", "unit14.part=server16.unit"],
         detects: [LastOfferTaken, NotEncodedFirst],
     }
-    /// Server 15 has no disk space. Later its fax unit fails, so it also answers that its line is
+    /// Server 15 has no disk space. Later its modem fails, so it also answers that its line is
     /// unusable (message **i**).
     server_16_covers_all_shortages_when_15_cannot {
         scenario: "embodiment-5", change: "server15-unusable",
         set: ["server15.low-water=20 MiB"],
         append: "[[faults]]\npart = \"server15.unit\"\nat = \"8 min\"",
-        detects: [EveryAnswerPositive, HelpsWithoutUnit],
+        detects: [EveryAnswerPositive, HelpsWithoutModem],
     }
     fourth_server_covers_all_shortages {
         scenario: "embodiment-5", change: "fourth-server",
@@ -41,10 +41,10 @@ sequences! {
         append: "[servers.server17]\nlan = \"lan12\"
             [[faults]]\npart = \"server15.unit\"\nat = \"8 min\"
             [[faults]]\npart = \"server16.line\"\nat = \"8 min\"",
-        detects: [EveryAnswerPositive, HelpsWithoutUnit, HelpsWithoutLine],
+        detects: [EveryAnswerPositive, HelpsWithoutModem, HelpsWithoutLine],
     }
     /// The whole incoming document fits on server 14's own disk. The outgoing documents wait until
-    /// its own line or fax unit is repaired.
+    /// its own line or modem is repaired.
     server_14_copes_alone_when_no_peer_can_help {
         scenario: "embodiment-5", change: "nobody-free",
         set: ["server15.low-water=20 MiB", "server16.low-water=20 MiB"],

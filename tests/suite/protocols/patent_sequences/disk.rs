@@ -96,7 +96,7 @@ sequences! {
     the_lan_is_used_when_every_helper_refuses_the_line {
         scenario: "embodiment-4", change: "every-line-refused", set: [],
         append: "[[faults]]\npart = \"server15.unit\"\nat = \"0 s\"",
-        detects: [HelpsWithoutUnit, ImageStaysOnLan],
+        detects: [HelpsWithoutModem, ImageStaysOnLan],
     }
     /// The incoming call occupies server 14's only line, so it cannot call the helper.
     the_lan_is_used_when_the_only_line_is_busy {

@@ -12,7 +12,7 @@ use crate::support::{programs, repository};
 /// seen to fail the tests that list it.
 ///
 /// A server that cannot handle a fax, the requester, notifies its peers. Each peer runs a diagnosis
-/// (a check of its own disk, line or fax modem, which the patent calls the fax unit) and answers. A
+/// (a check of its own disk, line or fax modem, which the patent calls the modem) and answers. A
 /// positive answer is an offer, and the peer that takes over the fax is the helper.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Regression {
@@ -37,8 +37,8 @@ pub(crate) enum Regression {
     OwnLineNotDiagnosed,
     /// A server offers to help (**j** or **p**) without having a free line.
     HelpsWithoutLine,
-    /// A server offers to help (**j** or **p**) without having a working fax unit.
-    HelpsWithoutUnit,
+    /// A server offers to help (**j** or **p**) without having a working modem.
+    HelpsWithoutModem,
     /// A helper does not confirm that it has received the document (**d**).
     NoReceptionComplete,
     /// The client is not notified that its image has arrived (**e**).
@@ -64,9 +64,9 @@ pub(crate) enum Regression {
     EverythingLeavesLan,
     /// A freed line is not given to the job that is waiting for one.
     WaitingJobGetsNoLine,
-    /// When the fax unit fails during a call, the server reports failure to the client instead of
+    /// When the modem fails during a call, the server reports failure to the client instead of
     /// asking its peers for help.
-    UnitFailureReported,
+    ModemFailureReported,
     /// A helper asks its own peers about a job that was handed over to it.
     HelperAsksItsPeers,
 }

@@ -54,15 +54,15 @@ fn embodiment_2_the_line_is_busy() {
     assert_figure("embodiment-2", expected, &detects);
 }
 
-/// Figure 4. The fax unit is the server's modem, which the patent calls "FAX communication
+/// Figure 4. The modem is the server's modem, which the patent calls "FAX communication
 /// control".
 #[test]
-fn embodiment_3_the_fax_unit_has_failed() {
+fn embodiment_3_the_modem_has_failed() {
     let expected = "pc52 server14 a lan | server14 server15 n lan | server14 server16 n lan
         | server15 server14 p lan | server16 server14 q lan | server14 server15 k lan
         | server15 fax57 k pstn | server15 server14 m lan | server14 pc52 m lan";
     let detects =
-        [Regression::NotEncodedFirst, Regression::HelpsWithoutUnit, Regression::ResultNotReported];
+        [Regression::NotEncodedFirst, Regression::HelpsWithoutModem, Regression::ResultNotReported];
     assert_figure("embodiment-3", expected, &detects);
 }
 

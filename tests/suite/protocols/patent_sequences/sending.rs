@@ -1,10 +1,10 @@
 //! Variants of the patent's embodiments 2 and 3: when a server is to send a document, its line is
-//! busy or its fax unit (modem) has failed. This server, the requester, asks its peers, and one of
+//! busy or its modem has failed. This server, the requester, asks its peers, and one of
 //! them, the helper, sends the document instead.
 //!
 //! Most variants model a busy line as a line fault. In embodiment 2, the faults `telephone14` and
 //! `telephone16` take out the lines of servers 14 and 16. In embodiment 3, `unit14` and `unit16`
-//! fail their fax units. Setting a fault's `part` moves it to another server.
+//! fail their modems. Setting a fault's `part` moves it to another server.
 
 use super::golden::sequences;
 
@@ -54,37 +54,37 @@ sequences! {
             at = \"10 s\"",
         detects: [HelperAsksItsPeers, WaitingJobGetsNoLine],
     }
-    server_14_sends_for_15_whose_unit_has_failed {
+    server_14_sends_for_15_whose_modem_has_failed {
         scenario: "embodiment-3", change: "server15-asks",
         set: ["pc52.server=server15", "unit14.part=server15.unit"],
-        detects: [NotEncodedFirst, HelpsWithoutUnit],
+        detects: [NotEncodedFirst, HelpsWithoutModem],
     }
-    server_14_sends_for_16_whose_unit_has_failed {
+    server_14_sends_for_16_whose_modem_has_failed {
         scenario: "embodiment-3", change: "server16-asks",
         set: ["pc52.server=server16", "pc52.lan=lan12", "unit14.part=server15.unit"],
-        detects: [NotEncodedFirst, HelpsWithoutUnit],
+        detects: [NotEncodedFirst, HelpsWithoutModem],
     }
-    server_16_sends_when_the_unit_of_15_has_failed {
+    server_16_sends_when_the_modem_of_15_has_failed {
         scenario: "embodiment-3", change: "server15-failed",
         set: ["unit16.part=server15.unit"],
-        detects: [HelpsWithoutUnit, EveryAnswerPositive],
+        detects: [HelpsWithoutModem, EveryAnswerPositive],
     }
-    fourth_server_sends_when_all_other_units_have_failed {
+    fourth_server_sends_when_all_other_modems_have_failed {
         scenario: "embodiment-3", change: "fourth-server", set: [],
         append: "[servers.server17]\nlan = \"lan12\"
             [[faults]]\npart = \"server15.unit\"\nat = \"0 s\"",
-        detects: [HelpsWithoutUnit, FirstAnswerConcludes],
+        detects: [HelpsWithoutModem, FirstAnswerConcludes],
     }
-    server_14_waits_for_repair_when_all_units_have_failed {
+    server_14_waits_for_repair_when_all_modems_have_failed {
         scenario: "embodiment-3", change: "nobody-free",
         set: ["unit14.repair-after=4 min"],
         append: "[[faults]]\npart = \"server15.unit\"\nat = \"0 s\"",
-        detects: [WaitingJobGetsNoLine, HelpsWithoutUnit],
+        detects: [WaitingJobGetsNoLine, HelpsWithoutModem],
     }
     /// The document is already encoded, so it goes to the helper immediately.
-    server_15_resends_after_unit_of_14_fails_mid_call {
+    server_15_resends_after_modem_of_14_fails_mid_call {
         scenario: "embodiment-3", change: "in-a-call",
         set: ["unit14.at=1 min"],
-        detects: [UnitFailureReported, HelpsWithoutUnit],
+        detects: [ModemFailureReported, HelpsWithoutModem],
     }
 }

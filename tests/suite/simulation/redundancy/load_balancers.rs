@@ -100,7 +100,7 @@ fn drained_server_leaves_the_rotation_at_once() {
 }
 
 #[test]
-fn failed_unit_or_trunk_passes_the_health_check() {
+fn failed_modem_or_trunk_passes_the_health_check() {
     let trunk = "[trunks.sip]\nchannels = 2\nservers = ['a']\n".to_owned() + &fault("sip", 2, 7);
     for (outage, without_overflow) in
         [(fault("a.unit", 2, 7), "01?1?1?10101"), (trunk, "01-1-1-10101")]
