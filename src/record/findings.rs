@@ -74,7 +74,7 @@ impl FaxCounts {
             delivered: jobs.delivered,
             not_due: jobs.pending,
             lost: jobs.lost,
-            rejected: jobs.refused,
+            rejected: jobs.rejected,
             failed: jobs.abandoned,
             late: record.late,
             duplicates: record.doubled,

@@ -85,7 +85,7 @@ pub struct Record {
     pub delivery_time: TimesByDirection,
     /// The time from a job's offer until its client was notified.
     pub result_time: TimesByDirection,
-    /// Jobs that were either refused, or abandoned because no line was idle and the queue was full.
+    /// Jobs that were either rejected, or abandoned because no line was idle and the queue was full.
     pub blocked: u64,
     /// Jobs whose client or caller found its server down while another server was up.
     pub stranded: u64,
@@ -235,7 +235,7 @@ pub struct ServersUp {
     pub all: f64,
 }
 
-/// Job counts by outcome. Each offered job is delivered, refused, abandoned, lost or pending.
+/// Job counts by outcome. Each offered job is delivered, rejected, abandoned, lost or pending.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct JobCounts {
     /// Jobs offered.
@@ -243,7 +243,7 @@ pub struct JobCounts {
     /// Jobs whose document reached its destination.
     pub delivered: u64,
     /// Jobs that the servers never accepted, and whose sender knows.
-    pub refused: u64,
+    pub rejected: u64,
     /// Jobs that the servers accepted and gave up on, and whose sender was notified.
     pub abandoned: u64,
     /// Jobs that the servers accepted, and of which no copy is left.
@@ -260,7 +260,7 @@ impl std::ops::Add for JobCounts {
         Self {
             offered: self.offered + other.offered,
             delivered: self.delivered + other.delivered,
-            refused: self.refused + other.refused,
+            rejected: self.rejected + other.rejected,
             abandoned: self.abandoned + other.abandoned,
             lost: self.lost + other.lost,
             pending: self.pending + other.pending,
@@ -425,7 +425,7 @@ pub struct TrafficRecord {
     pub offered: u64,
     /// Jobs whose document reached its destination.
     pub delivered: u64,
-    /// Jobs that were either refused, or abandoned because no line was idle and the queue was full.
+    /// Jobs that were either rejected, or abandoned because no line was idle and the queue was full.
     pub blocked: u64,
     /// Handovers to helpers that were started.
     pub takeovers: u64,

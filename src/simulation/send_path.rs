@@ -87,7 +87,7 @@ impl Core<'_, '_> {
         let bytes = job.raw_size(&self.context.scenario.documents);
         if bytes > self.servers.max_document_size(&self.context, server) {
             self.faxes.set_failure_reason(id, FailureReason::TooLarge);
-            self.settle_as_refused(id);
+            self.settle_as_rejected(id);
             return self.faxes.release_client_copy(id);
         }
         let mut header = Header { handling: options, ..Header::of_client(client) };

@@ -175,7 +175,7 @@ impl SuspectFinder {
             Criterion::SlowestDelivery if settlement.outcome == Some(Outcome::Delivered) => {
                 self.consider(elapsed, settlement.job);
             }
-            // The sender of a refused fax learns the result immediately.
+            // The sender of a rejected fax learns the result immediately.
             Criterion::SlowestResult if settlement.outcome == Some(Outcome::Rejected) => {
                 self.timestamps.remove(&settlement.job);
             }

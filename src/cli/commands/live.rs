@@ -393,7 +393,7 @@ impl std::fmt::Display for LiveOutcome {
                 format_thousands(stats.mid_step_kills as u64)
             );
         }
-        let [delivered, refused, abandoned, lost] = stats.settled;
+        let [delivered, rejected, abandoned, lost] = stats.settled;
         let in_progress = stats.offered.saturating_sub(stats.settled.iter().sum());
         let _ = write!(
             text,
@@ -403,7 +403,7 @@ impl std::fmt::Display for LiveOutcome {
             pluralise(stats.pages as u64, "page", "pages"),
         );
         let others = [
-            (refused, "rejected"),
+            (rejected, "rejected"),
             (abandoned, "failed"),
             (lost, "lost"),
             (in_progress, "in progress"),

@@ -33,7 +33,7 @@ const PARTIAL: &str = ", without faxes that fail within the run";
 pub(super) const METRICS: &[MetricSpec] = &[
     row("offered", "offered faxes", Count, NEITHER, "faxes offered after the warm-up: submitted by a client, or first dialled by a remote fax machine", Run(|r| count(r.jobs().offered))),
     row("delivered", "delivered faxes", Count, HIGHER, "faxes delivered to the remote fax machine, or displayed on the client", Run(|r| count(r.jobs().delivered))),
-    row("refused", "rejected faxes", Count, LOWER, "rejected faxes: the servers never accepted them, and the sender knows it", Run(|r| count(r.jobs().refused))),
+    row("refused", "rejected faxes", Count, LOWER, "rejected faxes: the servers never accepted them, and the sender knows it", Run(|r| count(r.jobs().rejected))),
     row("abandoned", "failed faxes", Count, LOWER, "failed faxes: the servers accepted them and gave up, or they wait for a part that is never repaired", Run(|r| count(r.jobs().abandoned))),
     row("lost", "lost faxes", Count, LOWER, "accepted faxes of which no copy is left, or whose only copies are on servers that stay down", Run(|r| count(r.jobs().lost))),
     row("in_flight", "unfinished faxes", Count, LOWER, "the backlog when the run reached its length; these faxes are followed further, and also count by their outcome", Run(|r| count(r.jobs().in_flight))),
@@ -51,25 +51,25 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("calls.incoming.made.busiest_hour", "incoming call attempts in the busy hour", Count, NEITHER, "incoming call attempts in their own busy hour, which is found as for calls.busy.busiest_hour", Run(|r| count(r.incoming_calls.busiest_hour.made))),
     row("calls.engaged", "far-end busy calls", Fraction, LOWER, "far-end busy: fraction of calls.made that found the remote fax machine busy with another call", Run(|r| ratio(r.calls.all.engaged as f64, r.calls.all.made))).per(Run(|r| count(r.calls.all.made))),
     row("stranded", "faxes stranded without failover", Count, LOWER, "faxes that waited or failed for lack of failover: their client or caller found its server down or unreachable while another was up", Run(|r| count(r.stranded))),
-    row("accessibility", "service accessibility", Fraction, HIGHER, "fraction of offered faxes that were not rejected: service accessibility (ITU-T E.800)", Run(|r| ratio(r.jobs().offered as f64 - r.jobs().refused as f64, r.jobs().offered))).per(Run(|r| count(r.jobs().offered))),
+    row("accessibility", "service accessibility", Fraction, HIGHER, "fraction of offered faxes that were not rejected: service accessibility (ITU-T E.800)", Run(|r| ratio(r.jobs().offered as f64 - r.jobs().rejected as f64, r.jobs().offered))).per(Run(|r| count(r.jobs().offered))),
     row("doubled", "duplicates", Count, LOWER, "duplicates: deliveries and result reports beyond the first", Run(|r| count(r.doubled))),
     row("late", "late faxes", Count, LOWER, "faxes that arrived later than late-after, or the deadline of their source, counted from when they were due; a fax for a client has arrived once it is stored", Run(|r| count(r.late))),
     row("late_results", "faxes with a late result", Count, LOWER, "faxes whose result took longer than late-after, or was still missing after that time; the deadline of a source replaces that limit, and counts from when a fax is due", Run(|r| count(r.late_results))),
     row("outgoing.offered", "offered outgoing faxes", Count, NEITHER, "outgoing faxes offered: those from clients to remote fax machines", Run(|r| count(r.outgoing.offered))),
     row("outgoing.delivered", "delivered outgoing faxes", Count, HIGHER, "outgoing faxes that were delivered", Run(|r| count(r.outgoing.delivered))),
-    row("outgoing.refused", "rejected outgoing faxes", Count, LOWER, "outgoing faxes that were rejected", Run(|r| count(r.outgoing.refused))),
+    row("outgoing.refused", "rejected outgoing faxes", Count, LOWER, "outgoing faxes that were rejected", Run(|r| count(r.outgoing.rejected))),
     row("outgoing.abandoned", "failed outgoing faxes", Count, LOWER, "outgoing faxes that failed after they were accepted", Run(|r| count(r.outgoing.abandoned))),
     row("outgoing.lost", "lost outgoing faxes", Count, LOWER, "outgoing faxes that were lost", Run(|r| count(r.outgoing.lost))),
     row("outgoing.in_flight", "unfinished outgoing faxes", Count, LOWER, "outgoing faxes in flight when the run reached its length", Run(|r| count(r.outgoing.in_flight))),
     row("incoming.offered", "offered incoming faxes", Count, NEITHER, "incoming faxes offered: those from remote fax machines to clients", Run(|r| count(r.incoming.offered))),
     row("incoming.delivered", "delivered incoming faxes", Count, HIGHER, "incoming faxes that were delivered", Run(|r| count(r.incoming.delivered))),
-    row("incoming.refused", "rejected incoming faxes", Count, LOWER, "incoming faxes that were rejected", Run(|r| count(r.incoming.refused))),
+    row("incoming.refused", "rejected incoming faxes", Count, LOWER, "incoming faxes that were rejected", Run(|r| count(r.incoming.rejected))),
     row("incoming.abandoned", "failed incoming faxes", Count, LOWER, "incoming faxes that failed after they were accepted", Run(|r| count(r.incoming.abandoned))),
     row("incoming.lost", "lost incoming faxes", Count, LOWER, "incoming faxes that were lost", Run(|r| count(r.incoming.lost))),
     row("incoming.in_flight", "unfinished incoming faxes", Count, LOWER, "incoming faxes in flight when the run reached its length", Run(|r| count(r.incoming.in_flight))),
     row("internal.offered", "offered internal faxes", Count, NEITHER, "internal faxes offered: those from client to client", Run(|r| count(r.internal.offered))),
     row("internal.delivered", "delivered internal faxes", Count, HIGHER, "internal faxes that were delivered", Run(|r| count(r.internal.delivered))),
-    row("internal.refused", "rejected internal faxes", Count, LOWER, "internal faxes that were rejected", Run(|r| count(r.internal.refused))),
+    row("internal.refused", "rejected internal faxes", Count, LOWER, "internal faxes that were rejected", Run(|r| count(r.internal.rejected))),
     row("internal.abandoned", "failed internal faxes", Count, LOWER, "internal faxes that failed after they were accepted", Run(|r| count(r.internal.abandoned))),
     row("internal.lost", "lost internal faxes", Count, LOWER, "internal faxes that were lost", Run(|r| count(r.internal.lost))),
     row("internal.in_flight", "unfinished internal faxes", Count, LOWER, "internal faxes in flight when the run reached its length", Run(|r| count(r.internal.in_flight))),
@@ -293,7 +293,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("downtime.max", "longest service outage", Time(""), LOWER, "longest service outage: time until service resumes, for comparison with a recovery time objective (RTO); down_time.max is that of a server", Service(|s| s.if_used(s.longest_outage))).meaningful_without_jobs().extremum(),
     row("backlog.max", "peak backlog", Count, LOWER, "peak backlog (queue length): the most faxes that waited at once for a line, a server or another component, at clients, servers or callers", Service(|s| s.if_measured(s.peak_backlog as f64))).meaningful_without_jobs().extremum(),
     row("recovery_time", "time to clear the backlog", Time(""), LOWER, "longest time from a repair until the backlog is cleared, that is, back to its normal level; 0 without failures, and 10000000000 (never) if the run ends first", Service(|s| s.if_measured(s.recovery_time))).meaningful_without_jobs().extremum(),
-    row("TRAFFIC.refused", "rejected faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that were rejected", Faxes(|f| count(f.jobs.refused))),
+    row("TRAFFIC.refused", "rejected faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that were rejected", Faxes(|f| count(f.jobs.rejected))),
     row("TRAFFIC.abandoned", "failed faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that failed after they were accepted", Faxes(|f| count(f.jobs.abandoned))),
     row("TRAFFIC.lost", "lost faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that were lost", Faxes(|f| count(f.jobs.lost))),
     row("TRAFFIC.in_flight", "unfinished faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source in flight when the run reached its length", Faxes(|f| count(f.jobs.in_flight))),
@@ -380,7 +380,7 @@ const fn unless(is_unobserved: bool, value: Option<f64>) -> Option<f64> {
 }
 
 fn undelivered(jobs: JobCounts) -> Option<f64> {
-    count(jobs.refused + jobs.abandoned + jobs.lost)
+    count(jobs.rejected + jobs.abandoned + jobs.lost)
 }
 
 fn ratio(numerator: f64, denominator: u64) -> Option<f64> {

@@ -126,7 +126,7 @@ pub(crate) enum CaptionKind {
     Fault,
     /// A peer takes a job over.
     Takeover,
-    /// A job is refused or abandoned.
+    /// A job is rejected or abandoned.
     Refusal,
     /// A job is lost or duplicated.
     Loss,

@@ -1,5 +1,5 @@
 //! Records the true outcome of each job (one fax), whatever the servers believe: delivered,
-//! refused, abandoned or lost. A job is settled once it has an outcome, and in flight until then.
+//! rejected, abandoned or lost. A job is settled once it has an outcome, and in flight until then.
 //! Deliveries and result reports after the first count as duplicates.
 
 use std::collections::BTreeSet;
@@ -254,7 +254,7 @@ impl Core<'_, '_> {
 
     /// Settles a job that the servers never accepted. If its document circulates among several
     /// recipients, the document moves on to the next recipient.
-    pub(crate) fn settle_as_refused(&mut self, id: JobId) {
+    pub(crate) fn settle_as_rejected(&mut self, id: JobId) {
         self.settle(id, Outcome::Rejected);
         let sender = self.faxes.get(id).sender;
         self.advance_circulation(id, sender, false);

@@ -101,7 +101,7 @@ impl Core<'_, '_> {
     }
 
     /// Handles a job's expiry on the client side. The sender withdraws the job if no server has
-    /// received it in full, and the job is then settled as refused. A circulating document moves on
+    /// received it in full, and the job is then settled as rejected. A circulating document moves on
     /// to the next recipient. The recipient of an internal fax will not request the image if it has
     /// not done so yet.
     pub(crate) fn on_client_expiry(&mut self, id: JobId) {
@@ -122,7 +122,7 @@ impl Core<'_, '_> {
             let upload_tokens = upload_transfers.map(|(token, _)| token).collect();
             self.drop_transfers(upload_tokens);
             self.faxes.set_failure_reason(id, FailureReason::Expired);
-            self.settle_as_refused(id);
+            self.settle_as_rejected(id);
             self.faxes.release_client_copy(id);
         }
         self.advance_circulation(id, sender, false);

@@ -100,13 +100,13 @@ impl Core<'_, '_> {
 
     /// Refuses the other faxes in the call of `job`, whose caller has given up.
     pub(super) fn refuse_following_faxes(&mut self, job: JobId) {
-        let refused = self.faxes.get(job);
-        let (attribution, reason) = (refused.attribution, refused.failure_reason);
+        let rejected = self.faxes.get(job);
+        let (attribution, reason) = (rejected.attribution, rejected.failure_reason);
         let mut last = job;
         while let Some(next) = self.offer_following_fax(last) {
             let fax = self.faxes.get_mut(next);
             (fax.attribution, fax.failure_reason) = (attribution, reason);
-            self.settle_as_refused(next);
+            self.settle_as_rejected(next);
             self.faxes.get_mut(next).origin_ref = None;
             last = next;
         }

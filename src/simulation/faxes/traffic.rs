@@ -221,7 +221,7 @@ impl Core<'_, '_> {
         self.record_arrival(id);
     }
 
-    /// Handles a failed call from a facsimile: schedules a redial, or settles the job as refused if
+    /// Handles a failed call from a facsimile: schedules a redial, or settles the job as rejected if
     /// the caller gives up.
     pub(crate) fn redial_or_refuse(&mut self, id: JobId) {
         // Whether the caller's next call would continue at the page where this one dropped.
@@ -247,7 +247,7 @@ impl Core<'_, '_> {
             }
             self.context.queue.push(at, SimEvent::Redial { job: id });
         } else {
-            self.settle_as_refused(id);
+            self.settle_as_rejected(id);
             self.refuse_following_faxes(id);
             let job = self.faxes.get(id);
             let partial_holder = job.receiver.filter(|server| !job.holders.contains(server));

@@ -38,17 +38,17 @@ fn run_office(policy: &str, seed: u64, set: &[&str]) -> Record {
 }
 
 #[test]
-fn ideal_pool_has_fewest_refused_and_late_faxes() {
-    assert_ideal_pool_has_fewest_refused_and_late(1..=1);
+fn ideal_pool_has_fewest_rejected_and_late_faxes() {
+    assert_ideal_pool_has_fewest_rejected_and_late(1..=1);
 }
 
 #[test]
 #[ignore = "needs hundreds of runs"]
-fn ideal_pool_has_fewest_refused_and_late_faxes_with_more_seeds() {
-    assert_ideal_pool_has_fewest_refused_and_late(2..=8);
+fn ideal_pool_has_fewest_rejected_and_late_faxes_with_more_seeds() {
+    assert_ideal_pool_has_fewest_rejected_and_late(2..=8);
 }
 
-fn assert_ideal_pool_has_fewest_refused_and_late(seeds: RangeInclusive<u64>) {
+fn assert_ideal_pool_has_fewest_rejected_and_late(seeds: RangeInclusive<u64>) {
     for set in VARIATIONS {
         for seed in seeds.clone() {
             let ideal = run_office("ideal-pool", seed, set);
@@ -61,7 +61,7 @@ fn assert_ideal_pool_has_fewest_refused_and_late(seeds: RangeInclusive<u64>) {
             {
                 let (jobs, late_count) = jobs_and_late_count(&run_office(built_in.name, seed, set));
                 let context = format!("{} {set:?}, seed {seed}: {jobs:?}", built_in.name);
-                assert!(ideal_jobs.refused <= jobs.refused, "{context}, {ideal_jobs:?}");
+                assert!(ideal_jobs.rejected <= jobs.rejected, "{context}, {ideal_jobs:?}");
                 assert!(
                     ideal_late_count <= late_count,
                     "{context}, {ideal_late_count} and {late_count} late"
@@ -224,7 +224,7 @@ fn ideal_pool_blocking_matches_erlang_b() {
     let record = run(LOSS_SYSTEM, 1, &[]);
     let calls = record.incoming;
     let carried_erlangs: f64 = record.servers.iter().map(|server| server.lines_busy_mean).sum();
-    let blocked_fraction = calls.refused as f64 / calls.offered as f64;
+    let blocked_fraction = calls.rejected as f64 / calls.offered as f64;
     // The offered load is the carried load divided by the fraction of calls that get through.
     let expected = erlang::loss(6, carried_erlangs / (1.0 - blocked_fraction));
     assert!(expected > 0.05, "blocking is high enough to compare: {expected}");

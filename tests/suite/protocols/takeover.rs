@@ -83,7 +83,7 @@ fn resent_fax_is_a_duplicate_if_the_first_was_kept() {
     let duplicates = |set: &[&str]| {
         let record = run(&[&[CRASH_BEFORE_CONFIRMATION], set].concat());
         let jobs = record.jobs();
-        assert_eq!((jobs.delivered, jobs.refused), (1, 0), "{set:?}");
+        assert_eq!((jobs.delivered, jobs.rejected), (1, 0), "{set:?}");
         record.doubled
     };
     assert_eq!(duplicates(&[]), 1);

@@ -346,7 +346,7 @@ expires-after = "1 h"
 "#;
     let blocking = |overrides: &[&str]| {
         let jobs = simulate(TWO_WAY_TRUNK, overrides).0.record.incoming;
-        jobs.refused as f64 / jobs.offered as f64
+        jobs.rejected as f64 / jobs.offered as f64
     };
     let assert_near = |value: f64, expected: f64| {
         assert!((value - expected).abs() < 0.01, "got {value}, expected {expected}");

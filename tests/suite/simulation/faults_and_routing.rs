@@ -122,7 +122,7 @@ fn minutes(minutes: u64) -> Span {
 const ONE_DELIVERED: JobCounts = JobCounts {
     offered: 1,
     delivered: 1,
-    refused: 0,
+    rejected: 0,
     abandoned: 0,
     lost: 0,
     pending: 0,
@@ -264,7 +264,7 @@ fn retries_rotate_through_alternative_numbers() {
     // Now the modems of both servers fail.
     let (record, _) =
         run(&[MODEM_FAULT, &MODEM_FAULT.replace("14", "15").replace("\"unit\"", "\"two\"")], &set);
-    assert_eq!(record.incoming.refused, 1);
+    assert_eq!(record.incoming.rejected, 1);
     let not_answered: Vec<_> = record.servers.iter().map(|server| server.not_answered).collect();
     assert_eq!(not_answered, [2, 1], "the terminal's number, the other one, the terminal's again");
 }

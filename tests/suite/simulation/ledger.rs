@@ -92,14 +92,14 @@ fn unread_incoming_fax_is_in_flight() {
 #[test]
 fn bitmap_larger_than_the_disk_is_refused() {
     let record = run(&[OUTGOING_FAX], &["server14.storage=512 KiB"]);
-    assert_eq!(record.outgoing, JobCounts { offered: 1, refused: 1, ..JobCounts::default() });
+    assert_eq!(record.outgoing, JobCounts { offered: 1, rejected: 1, ..JobCounts::default() });
 }
 
 #[test]
-fn unanswered_incoming_fax_is_refused_after_the_last_retry() {
+fn unanswered_incoming_fax_is_rejected_after_the_last_retry() {
     let modem_fault = "[[faults]]\nname = \"unit\"\npart = \"server14.unit\"\nat = \"0 s\"\n";
     let record = run(&[INCOMING_FAX, modem_fault], &["traffic.received.redials=2"]);
-    assert_eq!(record.incoming, JobCounts { offered: 1, refused: 1, ..JobCounts::default() });
+    assert_eq!(record.incoming, JobCounts { offered: 1, rejected: 1, ..JobCounts::default() });
     assert_eq!(record.servers[0].not_answered, 3, "the first call and two redials");
 }
 
@@ -232,7 +232,7 @@ fn full_disks_stall_the_caller_even_during_a_handover() {
         "server15.low-water=16 KiB",
     ];
     let record = run(&[INCOMING_FAX, long_document], &overrides);
-    assert_eq!(record.incoming, JobCounts { offered: 1, refused: 1, ..JobCounts::default() });
+    assert_eq!(record.incoming, JobCounts { offered: 1, rejected: 1, ..JobCounts::default() });
     assert_eq!(record.servers[0].received, 0);
 }
 

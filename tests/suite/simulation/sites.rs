@@ -74,7 +74,7 @@ fn clients_and_callers_fail_over_when_a_server_is_down() {
 #[test]
 fn without_failover_faxes_are_counted_as_stranded() {
     let record = run(SERVER_DOWN, &["rules=conventional"]);
-    assert_eq!((record.stranded, record.incoming.refused, record.outgoing.delivered), (3, 1, 4));
+    assert_eq!((record.stranded, record.incoming.rejected, record.outgoing.delivered), (3, 1, 4));
     assert!(
         record.delivery_time.outgoing.max > 3_600.0,
         "outgoing faxes wait until the server restarts"

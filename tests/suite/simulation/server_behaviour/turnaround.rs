@@ -143,24 +143,24 @@ fn backlog_leaves_lines_for_the_channels_that_are_reserved_for_callers() {
          [[traffic]]\nfrom = 'far'\ninterval = '97 s'\nat-most = 50\nredials = 0"
     );
     let (results, _) = simulate(&text, &[]);
-    assert_eq!(results.record.incoming.refused, 0);
+    assert_eq!(results.record.incoming.rejected, 0);
     assert_eq!(results.record.outgoing.delivered, 300);
 }
 
 #[test]
 fn line_that_has_just_sent_dials_but_does_not_answer() {
-    let refused_and_last_end = |at: u32, from: &str| {
+    let rejected_and_last_end = |at: u32, from: &str| {
         let text = format!(
             "{INSTANT_SERVER}turnaround-after-sending = '20 s'\n{MANY_NUMBERS}[[traffic]]\nat = '0 s'\n\
              [[traffic]]\nat = '{at} s'\n{from}"
         );
         let (results, log) = simulate(&text, &[]);
-        (results.record.incoming.refused, log.calls.last().unwrap().1.as_secs_f64().round() as u32)
+        (results.record.incoming.rejected, log.calls.last().unwrap().1.as_secs_f64().round() as u32)
     };
     let caller = "from = 'far'\nredials = 0";
-    assert_eq!(refused_and_last_end(79, caller), (1, 60));
-    assert_eq!(refused_and_last_end(81, caller), (0, 141));
-    assert_eq!(refused_and_last_end(61, ""), (0, 121));
+    assert_eq!(rejected_and_last_end(79, caller), (1, 60));
+    assert_eq!(rejected_and_last_end(81, caller), (0, 141));
+    assert_eq!(rejected_and_last_end(61, ""), (0, 121));
 }
 
 #[test]
