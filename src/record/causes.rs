@@ -242,7 +242,7 @@ impl AddAssign for TimeByCause {
 pub struct LatencyBreakdown {
     /// The time by cause from the fax's offer until its outcome, or until the end of the run.
     pub spent: TimeByCause,
-    /// The reason why the fax was rejected, abandoned or lost. `None` if it did not fail, and for
+    /// The reason why the fax was rejected, failed or lost. `None` if it did not fail, and for
     /// losses whose reason is not known.
     pub end: Option<FailureReason>,
     /// The time by cause until the fax reached the remote machine or a server's disk. `None` if it

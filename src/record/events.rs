@@ -711,7 +711,7 @@ pub struct Settlement {
     pub has_result: bool,
     /// The index of the job's traffic source.
     pub flow: u32,
-    /// Whether the job was either rejected, or abandoned because no line was idle and the queue was
+    /// Whether the job was either rejected, or failed because no line was idle and the queue was
     /// full.
     pub blocked: bool,
     /// The time at which the document was encoded and ready to send, if it got that far.

@@ -75,7 +75,7 @@ impl FaxCounts {
             not_due: jobs.pending,
             lost: jobs.lost,
             rejected: jobs.rejected,
-            failed: jobs.abandoned,
+            failed: jobs.failed,
             late: record.late,
             duplicates: record.doubled,
             ..Self::default()

@@ -85,7 +85,7 @@ pub struct Record {
     pub delivery_time: TimesByDirection,
     /// The time from a job's offer until its client was notified.
     pub result_time: TimesByDirection,
-    /// Jobs that were either rejected, or abandoned because no line was idle and the queue was full.
+    /// Jobs that were either rejected, or failed because no line was idle and the queue was full.
     pub blocked: u64,
     /// Jobs whose client or caller found its server down while another server was up.
     pub stranded: u64,
@@ -94,7 +94,7 @@ pub struct Record {
     /// Documents that had to wait for their first call attempt, including those that never got one.
     pub waited: u64,
     /// Documents that waited longer than the scenario's `acceptable-wait` for their first call
-    /// attempt, or were abandoned without one.
+    /// attempt, or were failed without one.
     pub waited_too_long: u64,
     /// The time-averaged number of unfinished jobs.
     pub in_system_mean: f64,
@@ -235,7 +235,7 @@ pub struct ServersUp {
     pub all: f64,
 }
 
-/// Job counts by outcome. Each offered job is delivered, rejected, abandoned, lost or pending.
+/// Job counts by outcome. Each offered job is delivered, rejected, failed, lost or pending.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct JobCounts {
     /// Jobs offered.
@@ -245,7 +245,7 @@ pub struct JobCounts {
     /// Jobs that the servers never accepted, and whose sender knows.
     pub rejected: u64,
     /// Jobs that the servers accepted and gave up on, and whose sender was notified.
-    pub abandoned: u64,
+    pub failed: u64,
     /// Jobs that the servers accepted, and of which no copy is left.
     pub lost: u64,
     /// Jobs without an outcome, because they are not due yet or their recipient does not read them.
@@ -261,7 +261,7 @@ impl std::ops::Add for JobCounts {
             offered: self.offered + other.offered,
             delivered: self.delivered + other.delivered,
             rejected: self.rejected + other.rejected,
-            abandoned: self.abandoned + other.abandoned,
+            failed: self.failed + other.failed,
             lost: self.lost + other.lost,
             pending: self.pending + other.pending,
             in_flight: self.in_flight + other.in_flight,
@@ -425,7 +425,7 @@ pub struct TrafficRecord {
     pub offered: u64,
     /// Jobs whose document reached its destination.
     pub delivered: u64,
-    /// Jobs that were either rejected, or abandoned because no line was idle and the queue was full.
+    /// Jobs that were either rejected, or failed because no line was idle and the queue was full.
     pub blocked: u64,
     /// Handovers to helpers that were started.
     pub takeovers: u64,

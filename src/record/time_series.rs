@@ -103,7 +103,7 @@ pub(crate) struct DeliveryTimeCdf {
 pub(crate) struct NotableJob {
     /// The job's ID.
     pub job: u32,
-    /// The outcome: `delivered`, `rejected`, `abandoned`, `lost` or `in flight`.
+    /// The outcome: `delivered`, `rejected`, `failed`, `lost` or `in flight`.
     pub outcome: &'static str,
     /// The time at which the job was offered, in seconds since the start of the run.
     pub arrived: f64,

@@ -393,7 +393,7 @@ impl std::fmt::Display for LiveOutcome {
                 format_thousands(stats.mid_step_kills as u64)
             );
         }
-        let [delivered, rejected, abandoned, lost] = stats.settled;
+        let [delivered, rejected, failed, lost] = stats.settled;
         let in_progress = stats.offered.saturating_sub(stats.settled.iter().sum());
         let _ = write!(
             text,
@@ -404,7 +404,7 @@ impl std::fmt::Display for LiveOutcome {
         );
         let others = [
             (rejected, "rejected"),
-            (abandoned, "failed"),
+            (failed, "failed"),
             (lost, "lost"),
             (in_progress, "in progress"),
         ];

@@ -205,12 +205,12 @@ impl SiteLog {
                 *abandoned.entry(failures).or_default() += 1;
             }
         }
-        let is_mostly_abandoned = |&(failure_count, faxes): &(&usize, &usize)| {
+        let has_mostly_failed = |&(failure_count, faxes): &(&usize, &usize)| {
             retried.get(failure_count).is_none_or(|it| it < faxes)
         };
         abandoned
             .iter()
-            .find(is_mostly_abandoned)
+            .find(has_mostly_failed)
             .map(|(failure_count, _)| (*failure_count).min(1_000))
     }
 

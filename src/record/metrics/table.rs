@@ -34,7 +34,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("offered", "offered faxes", Count, NEITHER, "faxes offered after the warm-up: submitted by a client, or first dialled by a remote fax machine", Run(|r| count(r.jobs().offered))),
     row("delivered", "delivered faxes", Count, HIGHER, "faxes delivered to the remote fax machine, or displayed on the client", Run(|r| count(r.jobs().delivered))),
     row("refused", "rejected faxes", Count, LOWER, "rejected faxes: the servers never accepted them, and the sender knows it", Run(|r| count(r.jobs().rejected))),
-    row("abandoned", "failed faxes", Count, LOWER, "failed faxes: the servers accepted them and gave up, or they wait for a part that is never repaired", Run(|r| count(r.jobs().abandoned))),
+    row("abandoned", "failed faxes", Count, LOWER, "failed faxes: the servers accepted them and gave up, or they wait for a part that is never repaired", Run(|r| count(r.jobs().failed))),
     row("lost", "lost faxes", Count, LOWER, "accepted faxes of which no copy is left, or whose only copies are on servers that stay down", Run(|r| count(r.jobs().lost))),
     row("in_flight", "unfinished faxes", Count, LOWER, "the backlog when the run reached its length; these faxes are followed further, and also count by their outcome", Run(|r| count(r.jobs().in_flight))),
     row("pending", "faxes without an outcome", Count, NEITHER, "faxes that were not due when the run reached its length, or that are stored and never read; with the delivered and undelivered faxes, they add up to offered", Run(|r| count(r.jobs().pending))),
@@ -58,19 +58,19 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("outgoing.offered", "offered outgoing faxes", Count, NEITHER, "outgoing faxes offered: those from clients to remote fax machines", Run(|r| count(r.outgoing.offered))),
     row("outgoing.delivered", "delivered outgoing faxes", Count, HIGHER, "outgoing faxes that were delivered", Run(|r| count(r.outgoing.delivered))),
     row("outgoing.refused", "rejected outgoing faxes", Count, LOWER, "outgoing faxes that were rejected", Run(|r| count(r.outgoing.rejected))),
-    row("outgoing.abandoned", "failed outgoing faxes", Count, LOWER, "outgoing faxes that failed after they were accepted", Run(|r| count(r.outgoing.abandoned))),
+    row("outgoing.abandoned", "failed outgoing faxes", Count, LOWER, "outgoing faxes that failed after they were accepted", Run(|r| count(r.outgoing.failed))),
     row("outgoing.lost", "lost outgoing faxes", Count, LOWER, "outgoing faxes that were lost", Run(|r| count(r.outgoing.lost))),
     row("outgoing.in_flight", "unfinished outgoing faxes", Count, LOWER, "outgoing faxes in flight when the run reached its length", Run(|r| count(r.outgoing.in_flight))),
     row("incoming.offered", "offered incoming faxes", Count, NEITHER, "incoming faxes offered: those from remote fax machines to clients", Run(|r| count(r.incoming.offered))),
     row("incoming.delivered", "delivered incoming faxes", Count, HIGHER, "incoming faxes that were delivered", Run(|r| count(r.incoming.delivered))),
     row("incoming.refused", "rejected incoming faxes", Count, LOWER, "incoming faxes that were rejected", Run(|r| count(r.incoming.rejected))),
-    row("incoming.abandoned", "failed incoming faxes", Count, LOWER, "incoming faxes that failed after they were accepted", Run(|r| count(r.incoming.abandoned))),
+    row("incoming.abandoned", "failed incoming faxes", Count, LOWER, "incoming faxes that failed after they were accepted", Run(|r| count(r.incoming.failed))),
     row("incoming.lost", "lost incoming faxes", Count, LOWER, "incoming faxes that were lost", Run(|r| count(r.incoming.lost))),
     row("incoming.in_flight", "unfinished incoming faxes", Count, LOWER, "incoming faxes in flight when the run reached its length", Run(|r| count(r.incoming.in_flight))),
     row("internal.offered", "offered internal faxes", Count, NEITHER, "internal faxes offered: those from client to client", Run(|r| count(r.internal.offered))),
     row("internal.delivered", "delivered internal faxes", Count, HIGHER, "internal faxes that were delivered", Run(|r| count(r.internal.delivered))),
     row("internal.refused", "rejected internal faxes", Count, LOWER, "internal faxes that were rejected", Run(|r| count(r.internal.rejected))),
-    row("internal.abandoned", "failed internal faxes", Count, LOWER, "internal faxes that failed after they were accepted", Run(|r| count(r.internal.abandoned))),
+    row("internal.abandoned", "failed internal faxes", Count, LOWER, "internal faxes that failed after they were accepted", Run(|r| count(r.internal.failed))),
     row("internal.lost", "lost internal faxes", Count, LOWER, "internal faxes that were lost", Run(|r| count(r.internal.lost))),
     row("internal.in_flight", "unfinished internal faxes", Count, LOWER, "internal faxes in flight when the run reached its length", Run(|r| count(r.internal.in_flight))),
     row("delivery_time.mean", "mean delivery time", Time(PARTIAL), LOWER, "mean delivery time (latency): from when a fax is offered until it reaches its destination; a fax that fails within the run has no such time, and one that is followed beyond it and never arrives counts with its wait", Run(|r| time_statistic(r.delivery_time.all, |t| t.mean))).per(Run(|r| count(r.delivery_time.all.count))),
@@ -294,7 +294,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("backlog.max", "peak backlog", Count, LOWER, "peak backlog (queue length): the most faxes that waited at once for a line, a server or another component, at clients, servers or callers", Service(|s| s.if_measured(s.peak_backlog as f64))).meaningful_without_jobs().extremum(),
     row("recovery_time", "time to clear the backlog", Time(""), LOWER, "longest time from a repair until the backlog is cleared, that is, back to its normal level; 0 without failures, and 10000000000 (never) if the run ends first", Service(|s| s.if_measured(s.recovery_time))).meaningful_without_jobs().extremum(),
     row("TRAFFIC.refused", "rejected faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that were rejected", Faxes(|f| count(f.jobs.rejected))),
-    row("TRAFFIC.abandoned", "failed faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that failed after they were accepted", Faxes(|f| count(f.jobs.abandoned))),
+    row("TRAFFIC.abandoned", "failed faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that failed after they were accepted", Faxes(|f| count(f.jobs.failed))),
     row("TRAFFIC.lost", "lost faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that were lost", Faxes(|f| count(f.jobs.lost))),
     row("TRAFFIC.in_flight", "unfinished faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source in flight when the run reached its length", Faxes(|f| count(f.jobs.in_flight))),
     row("TRAFFIC.undelivered", "undelivered faxes for TRAFFIC", Count, LOWER, "faxes of the traffic source that were rejected, failed or were lost", Faxes(|f| undelivered(f.jobs))),
@@ -380,7 +380,7 @@ const fn unless(is_unobserved: bool, value: Option<f64>) -> Option<f64> {
 }
 
 fn undelivered(jobs: JobCounts) -> Option<f64> {
-    count(jobs.rejected + jobs.abandoned + jobs.lost)
+    count(jobs.rejected + jobs.failed + jobs.lost)
 }
 
 fn ratio(numerator: f64, denominator: u64) -> Option<f64> {

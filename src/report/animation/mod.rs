@@ -126,7 +126,7 @@ pub(crate) enum CaptionKind {
     Fault,
     /// A peer takes a job over.
     Takeover,
-    /// A job is rejected or abandoned.
+    /// A job is rejected or failed.
     Refusal,
     /// A job is lost or duplicated.
     Loss,

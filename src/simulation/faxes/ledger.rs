@@ -1,5 +1,5 @@
 //! Records the true outcome of each job (one fax), whatever the servers believe: delivered,
-//! rejected, abandoned or lost. A job is settled once it has an outcome, and in flight until then.
+//! rejected, failed or lost. A job is settled once it has an outcome, and in flight until then.
 //! Deliveries and result reports after the first count as duplicates.
 
 use std::collections::BTreeSet;

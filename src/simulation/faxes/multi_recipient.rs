@@ -138,7 +138,7 @@ impl Core<'_, '_> {
     }
 
     /// Handles a job's expiry on the server side: `server` reports that it has deleted the
-    /// document. The job is normally settled as abandoned. However, the server may be wrong in
+    /// document. The job is normally settled as failed. However, the server may be wrong in
     /// believing that it had a copy. If no copy exists on a server that is up or will restart, the
     /// job is settled as lost.
     pub(crate) fn on_server_expiry(&mut self, server: ServerId, id: JobId) {

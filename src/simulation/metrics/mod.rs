@@ -60,7 +60,7 @@ pub struct MetricsCollector {
     on_time: OnTimeCounter,
     /// The time until a server has stored all pages of an incoming fax.
     stored_time: SpanSample,
-    /// Faxes that were rejected, or abandoned because no line was idle and the queue was full.
+    /// Faxes that were rejected, or failed because no line was idle and the queue was full.
     blocked: u64,
     /// Faxes whose client or caller found its server down while another server was up.
     stranded: u64,

@@ -97,7 +97,7 @@ impl OutcomeCounter {
         self.update(job.direction, Some(job.flow), |FaxTotals { jobs, .. }| match job.outcome {
             Some(Outcome::Delivered) => jobs.delivered += 1,
             Some(Outcome::Rejected) => jobs.rejected += 1,
-            Some(Outcome::Failed) => jobs.abandoned += 1,
+            Some(Outcome::Failed) => jobs.failed += 1,
             Some(Outcome::Lost) => jobs.lost += 1,
             None => jobs.pending += 1,
         });

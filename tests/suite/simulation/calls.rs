@@ -309,13 +309,13 @@ repair-after = "2 h"
     // A fax is abandoned after 12 attempts, 5 min apart. Faxes submitted in the first 64 of the
     // outage's 120 min therefore fail before the trunk is repaired.
     assert!(
-        (85..=130).contains(&results.record.outgoing.abandoned),
+        (85..=130).contains(&results.record.outgoing.failed),
         "{:?}",
         results.record.outgoing
     );
-    assert_eq!(causes.ends.get(&FailureReason::Outage), Some(&results.record.outgoing.abandoned));
-    assert!(outgoing_jobs(TRUNK_OUTAGE, &[]).abandoned < 10, "one channel carries most faxes");
-    assert_eq!(outgoing_jobs(TRUNK_OUTAGE, &["trunks.spare.channels=4"]).abandoned, 0);
+    assert_eq!(causes.ends.get(&FailureReason::Outage), Some(&results.record.outgoing.failed));
+    assert!(outgoing_jobs(TRUNK_OUTAGE, &[]).failed < 10, "one channel carries most faxes");
+    assert_eq!(outgoing_jobs(TRUNK_OUTAGE, &["trunks.spare.channels=4"]).failed, 0);
 }
 
 #[test]
@@ -502,7 +502,7 @@ at = "0 s"
     assert_eq!((settlement.dials, breakdown.end), (5, Some(FailureReason::Busy)));
     assert_eq!(breakdown.spent.on(Cause::Pause), Span::from_secs((5 + 5 + 15 + 40) * 60));
     assert!(
-        at.since(Time::ZERO) < Span::from_secs(66 * 60) && results.record.outgoing.abandoned == 1
+        at.since(Time::ZERO) < Span::from_secs(66 * 60) && results.record.outgoing.failed == 1
     );
 }
 

@@ -123,7 +123,7 @@ const ONE_DELIVERED: JobCounts = JobCounts {
     offered: 1,
     delivered: 1,
     rejected: 0,
-    abandoned: 0,
+    failed: 0,
     lost: 0,
     pending: 0,
     in_flight: 0,

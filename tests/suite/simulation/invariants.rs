@@ -301,7 +301,7 @@ fn run_and_cross_check(text: &str) -> (Ledger, String) {
     let digest = finished.digest.to_string();
     let record = finished.results(&loaded.scenario).record;
     let jobs = record.jobs();
-    let outcomes = [jobs.delivered, jobs.rejected, jobs.abandoned, jobs.lost];
+    let outcomes = [jobs.delivered, jobs.rejected, jobs.failed, jobs.lost];
     assert_eq!(outcomes, finished.ledger.settled, "the record and the ledger agree");
     assert_eq!(jobs.offered, outcomes.iter().sum::<u64>() + jobs.pending);
     (finished.ledger, digest)

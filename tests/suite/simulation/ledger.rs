@@ -106,7 +106,7 @@ fn unanswered_incoming_fax_is_rejected_after_the_last_retry() {
 #[test]
 fn fax_to_an_always_busy_number_is_abandoned() {
     let record = run(&[OUTGOING_FAX], &["fax57.busy=1"]);
-    assert_eq!(record.outgoing, JobCounts { offered: 1, abandoned: 1, ..JobCounts::default() });
+    assert_eq!(record.outgoing, JobCounts { offered: 1, failed: 1, ..JobCounts::default() });
     assert_eq!(record.result_time.all.count, 1, "the client was notified");
 }
 

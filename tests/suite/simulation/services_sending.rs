@@ -191,6 +191,6 @@ fn fax_is_abandoned_after_three_failed_attempts() {
         let record = simulate(RETRIES, built_in.name, &["length=20 min"]);
         let jobs = record.jobs();
         // The dropped call succeeds when it is retried. The other two faxes are abandoned.
-        assert_eq!((jobs.delivered, jobs.abandoned), (1, 2), "{}", built_in.name);
+        assert_eq!((jobs.delivered, jobs.failed), (1, 2), "{}", built_in.name);
     }
 }

@@ -212,7 +212,7 @@ fn faxes_queued_for_a_number_can_expire_and_survive_faults() {
         let policy = format!("rules={}", built_in.name);
         let record = run(TO_ONE_NUMBER, &[&policy, "offers.expires-after=5 min"]);
         assert!(record.outgoing.delivered < 10, "{policy}: {:?}", record.outgoing);
-        assert_eq!(record.outgoing.delivered + record.outgoing.abandoned, 21, "{policy}");
+        assert_eq!(record.outgoing.delivered + record.outgoing.failed, 21, "{policy}");
         let max_result_time = record.result_time.outgoing.max;
         assert!(max_result_time < 400.0, "{policy}: notified after {max_result_time} s");
         for part in ["s", "s.unit"] {
@@ -254,7 +254,7 @@ fn unanswered_call_holds_its_line_for_a_minute() {
         "equipment=1993",
     ];
     let record = run(TO_ONE_NUMBER, &unanswered);
-    assert_eq!(record.outgoing.abandoned, 1);
+    assert_eq!(record.outgoing.failed, 1);
     // 4 s of dialling plus T.30's timer T0 (60 s).
     assert!((record.servers[0].lines_busy_mean * 6.0 * 3_600.0 - 64.0).abs() < 0.001);
 }

@@ -185,7 +185,7 @@ impl KeyedRun for YearRun<'_> {
         let results = run.results(self.0);
         let jobs = results.record.jobs();
         Ok((
-            (jobs.rejected + jobs.abandoned + jobs.lost) as f64,
+            (jobs.rejected + jobs.failed + jobs.lost) as f64,
             is_unrecovered(results.record.service.recovery_time),
         ))
     }

@@ -96,7 +96,7 @@ fn wrong_number_stays_wrong_and_has_the_stated_share() {
          [facsimiles.far]\nlines = 100\nperson-answers = 0.2\n[[traffic]]\nrate = '20 /h'\nat-most = 2000"
     );
     let (results, log) = simulate(&text, &[]);
-    let failed = results.record.outgoing.abandoned;
+    let failed = results.record.outgoing.failed;
     // The binomial standard deviation is 18.
     assert!((340..=460).contains(&failed), "{failed} of 2000 faxes failed");
     assert_eq!(log.dials as u64, 2_000 + 2 * failed);
@@ -129,7 +129,7 @@ fn wrong_numbers_fail_with_and_without_batching() {
         "{INSTANT_SERVER}profile = 'hylafax'\n[facsimiles.far]\nperson-answers = 0.3\n\
          [[traffic]]\nat = '0 s'\nbatch = 40"
     );
-    let failed = |set| simulate(&text, set).0.record.outgoing.abandoned;
+    let failed = |set| simulate(&text, set).0.record.outgoing.failed;
     assert!(failed(&[]) > 0);
     assert_eq!(failed(&[]), failed(&["fax.faxes-per-call=1"]));
 }

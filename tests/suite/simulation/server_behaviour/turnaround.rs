@@ -116,7 +116,7 @@ fn turnaround_of_an_expired_fax_does_not_speed_up_a_later_one() {
          {MANY_NUMBERS}[[traffic]]\nat = '0 s'\nbatch = 3\nexpires-after = '30 s'\n[[traffic]]\nat = '1 h'"
     );
     let (results, log) = simulate(&text, &[]);
-    assert_eq!(results.record.outgoing.abandoned, 2);
+    assert_eq!(results.record.outgoing.failed, 2);
     assert_within(log.calls[1].0.dialled.as_secs_f64(), 3_610.0, 1e-5, "the later dial");
 }
 
