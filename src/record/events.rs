@@ -62,7 +62,7 @@ pub enum MessageFault {
     /// The message is dropped.
     Lost,
     /// The message is duplicated.
-    Doubled,
+    Duplicated,
     /// The message is delayed, so that others may overtake it.
     Late,
 }
@@ -106,7 +106,7 @@ pub enum TraceEvent {
     /// A client has received an image. Holds the time since the client first requested it.
     Shown(Span),
     /// A duplicate delivery or result report for the job.
-    Doubled(JobId),
+    Duplicated(JobId),
     /// A job has ended, or is still in flight at the end of the run.
     Settled(Settlement),
     /// A server starts to hand a document over to a helper. [`TraceEvent::TakenOver`] follows if
@@ -380,7 +380,7 @@ impl TraceEvent {
                 | Self::Result(..)
                 | Self::NoResult(_)
                 | Self::Shown(_)
-                | Self::Doubled(_)
+                | Self::Duplicated(_)
                 | Self::Settled(_)
                 | Self::GivenUp(_)
                 | Self::InDoubt { .. }
@@ -457,7 +457,7 @@ pub enum Annotation {
     InFlightAtEnd(Settlement),
     /// A fax that was followed beyond the end of the run does not arrive, and waits until this time.
     NeverDelivered(Settlement, Time),
-    /// Accompanies [`TraceEvent::Doubled`].
+    /// Accompanies [`TraceEvent::Duplicated`].
     Duplicate {
         direction: Direction,
         /// Whether only the result report was duplicated.
@@ -711,7 +711,7 @@ pub struct Settlement {
     pub has_result: bool,
     /// The index of the job's traffic source.
     pub flow: u32,
-    /// Whether the job was either rejected, or failed because no line was idle and the queue was
+    /// Whether the job was rejected, or failed because no line was idle and the queue was
     /// full.
     pub blocked: bool,
     /// The time at which the document was encoded and ready to send, if it got that far.

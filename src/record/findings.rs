@@ -77,7 +77,7 @@ impl FaxCounts {
             rejected: jobs.rejected,
             failed: jobs.failed,
             late: record.late,
-            duplicates: record.doubled,
+            duplicates: record.duplicates,
             ..Self::default()
         }
     }

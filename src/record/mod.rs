@@ -74,7 +74,7 @@ pub struct Record {
     /// Jobs from clients to clients.
     pub internal: JobCounts,
     /// Duplicates: deliveries and result reports beyond the first.
-    pub doubled: u64,
+    pub duplicates: u64,
     /// Jobs that took longer to arrive than the scenario's `late-after`, or their source's deadline.
     pub late: u64,
     /// Jobs whose client had no result within that time.
@@ -85,7 +85,7 @@ pub struct Record {
     pub delivery_time: TimesByDirection,
     /// The time from a job's offer until its client was notified.
     pub result_time: TimesByDirection,
-    /// Jobs that were either rejected, or failed because no line was idle and the queue was full.
+    /// Jobs that were rejected, or that failed because no line was idle and the queue was full.
     pub blocked: u64,
     /// Jobs whose client or caller found its server down while another server was up.
     pub stranded: u64,
@@ -94,7 +94,7 @@ pub struct Record {
     /// Documents that had to wait for their first call attempt, including those that never got one.
     pub waited: u64,
     /// Documents that waited longer than the scenario's `acceptable-wait` for their first call
-    /// attempt, or were failed without one.
+    /// attempt, or failed without one.
     pub waited_too_long: u64,
     /// The time-averaged number of unfinished jobs.
     pub in_system_mean: f64,
@@ -425,7 +425,7 @@ pub struct TrafficRecord {
     pub offered: u64,
     /// Jobs whose document reached its destination.
     pub delivered: u64,
-    /// Jobs that were either rejected, or failed because no line was idle and the queue was full.
+    /// Jobs that were rejected, or that failed because no line was idle and the queue was full.
     pub blocked: u64,
     /// Handovers to helpers that were started.
     pub takeovers: u64,

@@ -97,7 +97,7 @@ fn sample_record() -> crate::record::Record {
         outgoing: JobCounts { offered: 3, delivered: 2, in_flight: 1, ..JobCounts::default() },
         incoming: JobCounts::default(),
         internal: JobCounts::default(),
-        doubled: 0,
+        duplicates: 0,
         late: 1,
         within: DEFAULT_LIMITS
             .map(|limit| ServiceLevel { limit, ..ServiceLevel::default() })

@@ -200,7 +200,7 @@ pub(super) fn retrieval_server(run: &Core<'_, '_>, id: JobId) -> ServerId {
 }
 
 /// Restarts elsewhere the uploads to servers that are unreachable or fail their service check. A
-/// server discards an incomplete document, so no fax is doubled. A complete one stays where it is.
+/// server discards an incomplete document, so no fax is duplicated. A complete one stays where it is.
 pub(super) fn move_uploads(run: &mut Core<'_, '_>) {
     let has_failed_hop = run.outages.down().iter().any(|part| part.is_network());
     if !has_failed_hop && !run.context.scenario.has_service_check() {

@@ -423,7 +423,7 @@ fn caption_kind(sentence: &Sentence<'_>) -> CaptionKind {
         Sentence::Job(_, event) => match event {
             JobEvent::TakenOver(_) | JobEvent::Moved(..) => CaptionKind::Takeover,
             JobEvent::Settled(JobEnd::Rejected | JobEnd::Failed, _) => CaptionKind::Refusal,
-            JobEvent::Settled(JobEnd::Lost, _) | JobEvent::Doubled | JobEvent::DuplicateResult => {
+            JobEvent::Settled(JobEnd::Lost, _) | JobEvent::Duplicated | JobEvent::DuplicateResult => {
                 CaptionKind::Loss
             }
             JobEvent::PageConfirmed(..) | JobEvent::SetAside(..) | JobEvent::FreeAgain(..) => {

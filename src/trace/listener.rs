@@ -85,7 +85,7 @@ impl<'s, L> TraceObserver<'s, L> {
 impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
     fn see(&mut self, at: Time, event: &TraceEvent) {
         self.story_context.observe(event);
-        if let TraceEvent::Doubled(job) = *event {
+        if let TraceEvent::Duplicated(job) = *event {
             // The annotation that follows says what was duplicated.
             self.duplicated_job = Some(job);
             return;
@@ -118,7 +118,7 @@ impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
             let sentence = Some(Sentence::duplicate(job.0, is_result_only));
             self.listener.on_event(&TraceNotification {
                 at,
-                event: TraceEvent::Doubled(job),
+                event: TraceEvent::Duplicated(job),
                 sentence,
             });
         }

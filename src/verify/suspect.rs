@@ -81,7 +81,7 @@ impl Criterion {
                 _ => None,
             }),
             ("doubled", true) => Self::FirstEvent(|it| match it {
-                TraceEvent::Doubled(job) => Some(*job),
+                TraceEvent::Duplicated(job) => Some(*job),
                 _ => None,
             }),
             ("in_doubt" | "faxes_in_doubt", true) => Self::FirstEvent(|event| match event {

@@ -52,7 +52,7 @@ pub(super) const METRICS: &[MetricSpec] = &[
     row("calls.engaged", "far-end busy calls", Fraction, LOWER, "far-end busy: fraction of calls.made that found the remote fax machine busy with another call", Run(|r| ratio(r.calls.all.engaged as f64, r.calls.all.made))).per(Run(|r| count(r.calls.all.made))),
     row("stranded", "faxes stranded without failover", Count, LOWER, "faxes that waited or failed for lack of failover: their client or caller found its server down or unreachable while another was up", Run(|r| count(r.stranded))),
     row("accessibility", "service accessibility", Fraction, HIGHER, "fraction of offered faxes that were not rejected: service accessibility (ITU-T E.800)", Run(|r| ratio(r.jobs().offered as f64 - r.jobs().rejected as f64, r.jobs().offered))).per(Run(|r| count(r.jobs().offered))),
-    row("doubled", "duplicates", Count, LOWER, "duplicates: deliveries and result reports beyond the first", Run(|r| count(r.doubled))),
+    row("doubled", "duplicates", Count, LOWER, "duplicates: deliveries and result reports beyond the first", Run(|r| count(r.duplicates))),
     row("late", "late faxes", Count, LOWER, "faxes that arrived later than late-after, or the deadline of their source, counted from when they were due; a fax for a client has arrived once it is stored", Run(|r| count(r.late))),
     row("late_results", "faxes with a late result", Count, LOWER, "faxes whose result took longer than late-after, or was still missing after that time; the deadline of a source replaces that limit, and counts from when a fax is due", Run(|r| count(r.late_results))),
     row("outgoing.offered", "offered outgoing faxes", Count, NEITHER, "outgoing faxes offered: those from clients to remote fax machines", Run(|r| count(r.outgoing.offered))),

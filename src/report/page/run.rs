@@ -379,7 +379,7 @@ impl RunReport<'_> {
             key_figures
                 .push((html! { (format_thousands(taken_over)) }, format!("{noun} by a peer")));
         }
-        let lost_or_duplicated = record.jobs().lost + record.doubled;
+        let lost_or_duplicated = record.jobs().lost + record.duplicates;
         key_figures.push((
             html! { (format_thousands(lost_or_duplicated)) " " (status_icon(lost_or_duplicated == 0)) },
             "lost faxes and duplicates".to_owned(),

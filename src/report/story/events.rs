@@ -82,7 +82,7 @@ pub(crate) fn sentence_for_event<'s>(
         TraceEvent::Expired { server: id, job } => (job, JobEvent::Expired(name(id))),
         TraceEvent::InDoubt { server: id, job } => (job, JobEvent::InDoubt(name(id))),
         TraceEvent::Adopted { server: id, job } => (job, JobEvent::TakenOver(name(id))),
-        TraceEvent::Doubled(job) => (job, JobEvent::Doubled),
+        TraceEvent::Duplicated(job) => (job, JobEvent::Duplicated),
         TraceEvent::Settled(ref settlement) => (settlement.job, settlement_event(now, settlement)),
         // The story omits these events. Messages or the job's final outcome already cover most of
         // them, and LAN heartbeats would flood the story.

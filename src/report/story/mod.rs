@@ -74,7 +74,7 @@ impl<'a> Sentence<'a> {
 
     /// Creates the sentence for a fax that is delivered again, or whose result is reported again.
     pub(crate) const fn duplicate(job: u32, is_result_only: bool) -> Self {
-        Self::Job(job, if is_result_only { JobEvent::DuplicateResult } else { JobEvent::Doubled })
+        Self::Job(job, if is_result_only { JobEvent::DuplicateResult } else { JobEvent::Duplicated })
     }
 
     /// Creates the sentence for a timer that fires at `server`.
@@ -191,7 +191,7 @@ impl Sentence<'_> {
                 Self::Job(job, JobEvent::PageConfirmed(..)),
                 Sentence::Job(
                     other_job,
-                    JobEvent::Settled(..) | JobEvent::Doubled | JobEvent::DuplicateResult,
+                    JobEvent::Settled(..) | JobEvent::Duplicated | JobEvent::DuplicateResult,
                 ),
             ) => job == other_job,
             _ => false,

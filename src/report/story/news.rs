@@ -56,7 +56,7 @@ impl fmt::Display for MessageFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Lost => "is lost",
-            Self::Doubled => "is duplicated",
+            Self::Duplicated => "is duplicated",
             Self::Late => "is delayed",
         })
     }
@@ -134,7 +134,7 @@ pub(crate) enum JobEvent<'a> {
     /// A timer for the job expires: `(server, timer description)`.
     TimerOver(&'a str, &'static str),
     /// The fax is delivered a second time.
-    Doubled,
+    Duplicated,
     /// The result of the fax is reported a second time.
     DuplicateResult,
     /// The job reaches its final outcome: `(outcome, seconds since the job was offered)`.
@@ -218,7 +218,7 @@ impl JobEvent<'_> {
             Self::TimerOver(server, timer) => {
                 format!("The {timer} timer for job {job} fires at {server}.")
             }
-            Self::Doubled => format!("Job {job} is delivered again, as a duplicate."),
+            Self::Duplicated => format!("Job {job} is delivered again, as a duplicate."),
             Self::DuplicateResult => format!("The result of job {job} is reported again."),
             Self::Reckoned(times, reason) => describe_time_breakdown(job, times, *reason),
             Self::Settled(outcome, elapsed) => {

@@ -159,7 +159,7 @@ has_content!(variants of Direction {
 });
 has_content!(variants of MessageFault {
     "Lost" => Lost,
-    "Doubled" => Doubled,
+    "Doubled" => Duplicated,
     "Late" => Late,
 });
 has_content!(variants of WhenFull {

@@ -46,7 +46,7 @@ section! {
 /// The values of the `effect` key.
 const EFFECTS: [(&str, MessageFault); 3] = [
     ("lost", MessageFault::Lost),
-    ("doubled", MessageFault::Doubled),
+    ("doubled", MessageFault::Duplicated),
     ("late", MessageFault::Late),
 ];
 

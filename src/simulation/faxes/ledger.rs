@@ -239,7 +239,7 @@ impl Core<'_, '_> {
         // The digest is a hash of the run's events. `settle` puts the outcome in the low byte, and
         // 0xff there marks a duplicate.
         self.context.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | 0xff);
-        self.emit_for_job(id, TraceEvent::Doubled(id));
+        self.emit_for_job(id, TraceEvent::Duplicated(id));
         let job = self.faxes.get(id);
         let (direction, failed_part) = (job.direction, self.outages.suspected_part(job));
         self.annotate(id, Annotation::Duplicate { direction, is_result_only, failed_part });

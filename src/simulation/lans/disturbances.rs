@@ -30,12 +30,12 @@ impl Core<'_, '_> {
         self.emit(&TraceEvent::Disturbed { from, to, message, effect });
         match effect {
             MessageFault::Lost => self.on_transfer_lost(transfer),
-            MessageFault::Doubled | MessageFault::Late => {
+            MessageFault::Duplicated | MessageFault::Late => {
                 self.schedule_delayed_message(DelayedMessage { from, to, message }, delay);
             }
         }
         // A duplicated message is delivered both now and after the delay.
-        effect == MessageFault::Doubled
+        effect == MessageFault::Duplicated
     }
 
     /// If the lost transfer was a document between two servers, aborts that handover.

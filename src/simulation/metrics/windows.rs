@@ -209,7 +209,7 @@ impl ScopedCollector {
             | TraceEvent::FirstDialled { waited: age, .. } => is_age_in_scope(age),
             // `Span::MAX` is not an age. It means that the result will never come.
             TraceEvent::NoResult(age) if age < Span::MAX => is_age_in_scope(age),
-            TraceEvent::Doubled(job)
+            TraceEvent::Duplicated(job)
             | TraceEvent::GivenUp(job)
             | TraceEvent::InDoubt { job, .. }
             | TraceEvent::Adopted { job, .. }

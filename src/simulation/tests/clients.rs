@@ -82,7 +82,7 @@ fn report_result(result: CallResult) -> Output {
 
 fn duplicate_count(script: &ScriptedRun) -> usize {
     let events = script.sim.state.observer.0.iter();
-    events.filter(|event| **event == TraceEvent::Doubled(OUTGOING_JOB)).count()
+    events.filter(|event| **event == TraceEvent::Duplicated(OUTGOING_JOB)).count()
 }
 
 #[test]

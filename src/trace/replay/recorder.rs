@@ -178,7 +178,7 @@ impl<'s> ReplayRecorder<'s> {
             }
             Action::Double(envelope) => {
                 self.fates.on_duplicate(&envelope);
-                self.add_message_fault(&envelope, MessageFault::Doubled);
+                self.add_message_fault(&envelope, MessageFault::Duplicated);
             }
             Action::Confirm(id, job) => {
                 self.fates.on_document_end(server_node(id), FACSIMILE, job, true);
@@ -283,7 +283,7 @@ impl<'s> ReplayRecorder<'s> {
                 self.add(EntryKind::ModelEvent(envelope.from, sentence));
             }
             // A second acknowledgement has no effect worth telling.
-            Payload::Told(_) | Payload::Shown(_) if fault == MessageFault::Doubled => {}
+            Payload::Told(_) | Payload::Shown(_) if fault == MessageFault::Duplicated => {}
             // These payloads are a client's acknowledgement of a server's message. The event
             // describes that original message, so `from` and `to` are swapped.
             Payload::Told(job) | Payload::Shown(job) => {

@@ -69,7 +69,7 @@ coverage_points! {
     ServerStopped = "server stopped",
     StoppedWithinStep = "server stopped within a step",
     MessageLost = "message lost",
-    MessageDoubled = "message doubled",
+    MessageDuplicated = "message doubled",
     MessageLate = "message late",
     HeaderOnly = "header alone sent",
     SendWindow = "fax waits for its send window",
@@ -178,7 +178,7 @@ impl CoverageTracker {
             TraceEvent::FaultBegins { part: Part::Server(_), .. } => CoveragePoint::ServerStopped,
             TraceEvent::Disturbed { effect, .. } => match effect {
                 MessageFault::Lost => CoveragePoint::MessageLost,
-                MessageFault::Doubled => CoveragePoint::MessageDoubled,
+                MessageFault::Duplicated => CoveragePoint::MessageDuplicated,
                 MessageFault::Late => CoveragePoint::MessageLate,
             },
             _ => return,

@@ -211,7 +211,7 @@ impl Observer for TranscriptRecorder<'_> {
                 };
                 self.add_line(at, DigestLevel::Outcome, format_args!("job {} {outcome}", job.0));
             }
-            TraceEvent::Doubled(job) => {
+            TraceEvent::Duplicated(job) => {
                 self.add_line(at, DigestLevel::Outcome, format_args!("job {} doubled", job.0));
             }
             _ => {}

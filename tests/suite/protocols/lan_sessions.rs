@@ -138,9 +138,9 @@ fn uploads_in_flight_survive_a_crash_a_pause_or_a_failed_link_in_order() {
         let scenario = upload.scenario("conventional", disk)
             + &format!("faults = [{{ {fault}, at = '{start:.3} s', repair-after = '5 s' }}]\n");
         let mut transfers = Transfers::default();
-        let [delivered, doubled] = measure(&scenario, &mut transfers, ["delivered", "doubled"]);
+        let [delivered, duplicates] = measure(&scenario, &mut transfers, ["delivered", "doubled"]);
         assert!(count_in_flight(&transfers.submissions, start, upload.delay()) >= 3, "{scenario}");
-        assert_eq!([delivered as u32, doubled as u32], [upload.faxes, 0], "{scenario}");
+        assert_eq!([delivered as u32, duplicates as u32], [upload.faxes, 0], "{scenario}");
         let jobs: Vec<_> = transfers.accepted.iter().map(|(job, _)| job.0).collect();
         assert_eq!(jobs, (1..=upload.faxes).collect::<Vec<_>>(), "{scenario}");
         // What has been transmitted still crosses a link that fails.
@@ -174,11 +174,11 @@ fn no_fax_is_lost_if_handovers_in_flight_are_aborted() {
             "{site}faults = [{{ part = {part}, at = '{start:.6} s', repair-after = '3 s' }}]"
         );
         let names = ["delivered", "in_flight", "doubled"];
-        let [delivered, stuck, doubled] = measure(&scenario, &mut (), names);
+        let [delivered, stuck, duplicates] = measure(&scenario, &mut (), names);
         assert_eq!((delivered + stuck) as u32, 26, "{scenario}");
         // Under the patent, a server never learns that its helper has crashed, and keeps those faxes.
         assert_eq!(stuck > 0.0, policy == "patent" && part == "'branch'", "{scenario}");
-        assert!(policy != "hardened" || doubled < 1.0, "{scenario}");
+        assert!(policy != "hardened" || duplicates < 1.0, "{scenario}");
     }
 }
 

@@ -54,7 +54,7 @@ fn assert_ideal_pool_has_fewest_rejected_and_late(seeds: RangeInclusive<u64>) {
             let ideal = run_office("ideal-pool", seed, set);
             let jobs_and_late_count = |record: &Record| (record.jobs(), record.late);
             let (ideal_jobs, ideal_late_count) = jobs_and_late_count(&ideal);
-            assert_eq!((ideal_jobs.lost, ideal.doubled), (0, 0), "{set:?}, seed {seed}");
+            assert_eq!((ideal_jobs.lost, ideal.duplicates), (0, 0), "{set:?}, seed {seed}");
             for built_in in faxsim::internals::systems::BUILT_IN_POLICIES
                 .iter()
                 .filter(|built_in| built_in.name != "ideal-pool")

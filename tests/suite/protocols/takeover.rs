@@ -71,7 +71,7 @@ fn run_network(network: &str, set: &[&str]) -> Record {
 #[test]
 fn client_gets_the_fax_from_its_new_owner() {
     let record = run(&[]);
-    assert_eq!((record.jobs().delivered, record.doubled), (1, 0));
+    assert_eq!((record.jobs().delivered, record.duplicates), (1, 0));
     let longest = record.delivery_time.incoming.max;
     assert!(longest < 200.0, "{longest} s");
 }
@@ -84,7 +84,7 @@ fn resent_fax_is_a_duplicate_if_the_first_was_kept() {
         let record = run(&[&[CRASH_BEFORE_CONFIRMATION], set].concat());
         let jobs = record.jobs();
         assert_eq!((jobs.delivered, jobs.rejected), (1, 0), "{set:?}");
-        record.doubled
+        record.duplicates
     };
     assert_eq!(duplicates(&[]), 1);
     // The caller dials the load balancer while server 14 stays down, so server 15 answers the second
@@ -112,7 +112,7 @@ fn fax_is_sent_by_the_server_its_client_failed_over_to() {
             &network,
             &[&set[..], &["received.to=fax57", "received.at=1 s", repair_option]].concat(),
         );
-        (record.jobs().delivered, record.doubled, record.in_doubt)
+        (record.jobs().delivered, record.duplicates, record.in_doubt)
     };
     assert_eq!(counts_with("stop14.repair-after=5 s"), (1, 0, 0));
     // Server 14 restarts after an hour. By then server 15 has sent the fax and forgotten it, so

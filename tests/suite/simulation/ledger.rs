@@ -150,7 +150,7 @@ repair-after = "2 s"
 "#;
     let record = run(&[OUTGOING_FAX, faults], &[]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
-    assert_eq!(record.doubled, 1);
+    assert_eq!(record.duplicates, 1);
 }
 
 /// Server 14 restarts between sending the last page and receiving its confirmation.
@@ -159,7 +159,7 @@ fn a_conventional_server_sends_twice_after_a_restart() {
     let restart = "[[faults]]\npart = \"server14\"\nat = \"82 s\"\nrepair-after = \"2 s\"\n";
     let record = run(&[OUTGOING_FAX, restart], &["rules=conventional"]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
-    assert_eq!(record.doubled, 1);
+    assert_eq!(record.duplicates, 1);
 }
 
 #[test]

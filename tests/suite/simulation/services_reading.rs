@@ -40,7 +40,7 @@ impl Observer for ClientLog {
         match event {
             TraceEvent::Result(..) => self.notified_at = Some(now),
             TraceEvent::Shown(span) => self.display_time = Some(*span),
-            TraceEvent::Doubled(_) => self.duplicates += 1,
+            TraceEvent::Duplicated(_) => self.duplicates += 1,
             TraceEvent::Accepted { .. } => self.accepted_at = Some(now),
             TraceEvent::Departure(Departure { from, message, .. }) => match message.letter() {
                 'S' => self.polls.push(now),

@@ -88,7 +88,7 @@ fn seconds(seconds: u64) -> Time {
 fn broadcast_reaches_every_recipient() {
     for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let record = simulate(BROADCAST, built_in.name, &["length=30 min"]);
-        let counts = (record.outgoing.delivered, record.internal.delivered, record.doubled);
+        let counts = (record.outgoing.delivered, record.internal.delivered, record.duplicates);
         assert_eq!(counts, (3, 2, 0), "{}", built_in.name);
     }
 }

@@ -72,7 +72,7 @@ fn hardened_loses_nothing_at_any_crash_point() {
     for output_number in 1.. {
         let (record, restarts) = run(&crash_before(&output_number.to_string()));
         assert_eq!(record.jobs().delivered, 2, "before output {output_number}");
-        if record.doubled > 0 {
+        if record.duplicates > 0 {
             crash_points_with_duplicates.push(output_number);
         }
         // If the server did not crash, then `output_number` is beyond its last output, and every
@@ -95,7 +95,7 @@ fn hardened_loses_nothing_at_any_crash_point() {
 fn server_can_crash_before_each_listed_output() {
     let (record, restarts) = run(&crash_before("[3, 2, 1, 4, 5, 6, 7, 8]"));
     // Both faxes are delivered, none twice, and the server restarts once per listed output.
-    assert_eq!((record.jobs().delivered, record.doubled, restarts), (2, 0, 8));
+    assert_eq!((record.jobs().delivered, record.duplicates, restarts), (2, 0, 8));
 }
 
 #[test]

@@ -25,7 +25,7 @@ fn job_events_match_stored_stories() {
         JobEvent::FreeAgain("server15", "server14"),
         JobEvent::TransferBroken("server14", "server15"),
         message_fault("server14", "server15", 'd', MessageFault::Lost),
-        message_fault("server15", "pc52", 'm', MessageFault::Doubled),
+        message_fault("server15", "pc52", 'm', MessageFault::Duplicated),
         JobEvent::PageConfirmed("server15", 3),
         // The flag is whether the server signals RNR (receiver not ready).
         JobEvent::Held("server14", true),
@@ -65,7 +65,7 @@ fn model_checker_events_have_the_expected_wording() {
     // The model checker names its servers `s0`, `s1`, ... and its client PCs `t0`, `t1`, ...
     let job_sentences = [
         message_fault("s0", "t0", 'e', MessageFault::Lost),
-        message_fault("s0", "s1", 'b', MessageFault::Doubled),
+        message_fault("s0", "s1", 'b', MessageFault::Duplicated),
         JobEvent::TakenUnheard("s0", "t0"),
         JobEvent::GivenUpCalling,
         JobEvent::TimerOver("s0", "answer"),

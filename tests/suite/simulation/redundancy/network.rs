@@ -138,13 +138,13 @@ fn a_cut_in_mid_submission_neither_loses_nor_doubles_a_fax() {
                 &text,
                 &[&format!("rules={policy}"), "out.batch=3", "a.storage-rate=10 Mbit/s"],
             );
-            let [delivered, lost, doubled] =
+            let [delivered, lost, duplicates] =
                 ["delivered", "lost", "doubled"].map(|name| metric(&results, name) as u32);
             assert_eq!((delivered, lost), (3, 0), "{policy}\n{text}");
             // A shared queue reassigns the accepted faxes of a worker that it no longer hears.
             assert!(
-                doubled == 0
-                    || policy == "shared-queue" && doubled <= metric(&results, "a.sent") as u32,
+                duplicates == 0
+                    || policy == "shared-queue" && duplicates <= metric(&results, "a.sent") as u32,
                 "{policy}\n{text}"
             );
             sent_before_repair +=
