@@ -7,7 +7,7 @@ mod differences;
 mod gate;
 mod group;
 #[cfg(test)]
-mod laws;
+mod properties;
 pub(crate) mod rule;
 pub(crate) mod series;
 

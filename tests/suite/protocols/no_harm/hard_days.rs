@@ -1,5 +1,5 @@
 //! Every policy survives a hard day. Each [stressed site](super::stressed_sites) runs with its outages,
-//! without them, and with a trivial fault. A fax is *harmed* if it is undelivered or late. The laws are:
+//! without them, and with a trivial fault. A fax is *harmed* if it is undelivered or late. The properties are:
 //!
 //! 1. Every fax ends.
 //! 2. Long after the last repair, new faxes do about as well as without the outages.
@@ -151,7 +151,7 @@ struct Trial {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Law {
+enum Property {
     EveryFaxEnds,
     NewFaxesRecover,
     TrivialFaultIsTrivial,
@@ -173,23 +173,23 @@ impl Trial {
         [&self.calm, &self.with_outages, &self.with_trivial_fault]
     }
 
-    fn broken_laws(&self) -> Vec<Law> {
+    fn broken_properties(&self) -> Vec<Property> {
         let Self { calm, with_outages, with_trivial_fault } = self;
         let days = self.days();
         let new_faxes = with_outages.new_faxes().count();
         let recovery_limit = 2 * calm.harmed_new_faxes() + 3 * new_faxes / 100 + 5;
         let checks = [
-            (Law::EveryFaxEnds, days.iter().all(|day| day.unfinished() == 0)),
-            (Law::NewFaxesRecover, with_outages.harmed_new_faxes() <= recovery_limit),
-            (Law::TrivialFaultIsTrivial, with_trivial_fault.harmed() <= 3 * calm.harmed() / 2 + 10),
-            (Law::NoExpiredFaxIsDialled, days.iter().all(|day| day.expired_dials == 0)),
-            (Law::UtilisationIsAFraction, days.iter().all(|day| day.highest_utilisation() <= 1.0)),
+            (Property::EveryFaxEnds, days.iter().all(|day| day.unfinished() == 0)),
+            (Property::NewFaxesRecover, with_outages.harmed_new_faxes() <= recovery_limit),
+            (Property::TrivialFaultIsTrivial, with_trivial_fault.harmed() <= 3 * calm.harmed() / 2 + 10),
+            (Property::NoExpiredFaxIsDialled, days.iter().all(|day| day.expired_dials == 0)),
+            (Property::UtilisationIsAFraction, days.iter().all(|day| day.highest_utilisation() <= 1.0)),
         ];
-        checks.into_iter().filter(|(_, holds)| !holds).map(|(law, _)| law).collect()
+        checks.into_iter().filter(|(_, holds)| !holds).map(|(property, _)| property).collect()
     }
 }
 
-/// A documented reason for which a policy breaks a law.
+/// A documented reason for which a policy breaks a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Gap {
     /// Under `patent`, nothing repeats or ends the handover of a received fax that is interrupted, or
@@ -201,16 +201,16 @@ enum Gap {
 }
 
 impl Trial {
-    /// Returns the gap that explains why `policy` breaks `law` in this trial, if there is one.
-    fn gap(&self, policy: &[&str], law: Law) -> Option<Gap> {
+    /// Returns the gap that explains why `policy` breaks `property` in this trial, if there is one.
+    fn gap(&self, policy: &[&str], property: Property) -> Option<Gap> {
         let crosses_link = policy == ["rules=shared-queue"] || policy == TWO_COPIES;
         let is_link_saturated = self.calm.metrics.get("link.utilisation") > Some(&SATURATED_LINK);
-        match law {
-            Law::EveryFaxEnds if policy == ["rules=seed"] => {
+        match property {
+            Property::EveryFaxEnds if policy == ["rules=seed"] => {
                 let is_explained = self.days().iter().all(|day| day.has_only_stuck_handovers());
                 is_explained.then_some(Gap::ReceivedFaxStuckInHandover)
             }
-            Law::EveryFaxEnds | Law::NewFaxesRecover if crosses_link && is_link_saturated => {
+            Property::EveryFaxEnds | Property::NewFaxesRecover if crosses_link && is_link_saturated => {
                 Some(Gap::LinkTooThinForPolicy)
             }
             _ => None,
@@ -218,7 +218,7 @@ impl Trial {
     }
 }
 
-fn assert_laws_hold(seeds: Range<u64>) {
+fn assert_properties_hold(seeds: Range<u64>) {
     let names = BUILT_IN_POLICIES.iter().map(|policy| format!("rules={}", policy.name));
     let names: Vec<_> = names.collect();
     let mut policies: Vec<_> = names.iter().map(|name| vec![name.as_str()]).collect();
@@ -228,12 +228,12 @@ fn assert_laws_hold(seeds: Range<u64>) {
         let site = StressedSite::generate(seed);
         for policy in &policies {
             let trial = Trial::run(&site, policy);
-            for law in trial.broken_laws() {
-                if let Some(gap) = trial.gap(policy, law) {
-                    println!("# site {seed}, {policy:?}: {law:?} has the gap {gap:?}");
+            for property in trial.broken_properties() {
+                if let Some(gap) = trial.gap(policy, property) {
+                    println!("# site {seed}, {policy:?}: {property:?} has the gap {gap:?}");
                 } else {
                     failures += 1;
-                    println!("# site {seed}, {policy:?}: {law:?} is broken\n{site}");
+                    println!("# site {seed}, {policy:?}: {property:?} is broken\n{site}");
                 }
             }
         }
@@ -243,11 +243,11 @@ fn assert_laws_hold(seeds: Range<u64>) {
 
 #[test]
 fn every_policy_survives_a_hard_day() {
-    assert_laws_hold(0..quick_or_full(1, 20));
+    assert_properties_hold(0..quick_or_full(1, 20));
 }
 
 #[test]
 #[ignore = "slow"]
 fn every_policy_survives_a_hard_day_on_many_sites() {
-    assert_laws_hold(experiment_seeds(1_000..1_090));
+    assert_properties_hold(experiment_seeds(1_000..1_090));
 }
