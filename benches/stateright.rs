@@ -52,8 +52,7 @@ impl Model for StaterightModel {
 #[test]
 fn stateright_reports_the_same_counts() {
     let hardened = timeless(protocol::Rules::Hardened(HardenedSettings::default()).into());
-    // `Seed` is the patent's protocol.
-    let patent = Rules::from(protocol::Rules::Seed(PatentSettings::default()));
+    let patent = Rules::from(protocol::Rules::Patent(PatentSettings::default()));
     let shared_queue = timeless(Rules::SharedQueue(SharedQueueSettings::default()));
     let no_symmetry = Reductions { exchange: false, ..Reductions::ALL };
     // `exchange` is the symmetry reduction. `idle` is the reduction that immediately delivers

@@ -14,9 +14,8 @@ use crate::units::Span;
 pub enum Rules {
     /// Standalone servers without peers (figures 6 and 7 of the patent).
     Conventional,
-    /// The `patent` policy, also called `seed`: a literal implementation of the patent's
-    /// embodiments 1 to 5 and all five of its claims. The name is unrelated to random seeds.
-    Seed(PatentSettings),
+    /// A literal implementation of the patent's embodiments 1 to 5 and all five of its claims.
+    Patent(PatentSettings),
     /// The fault-tolerant version of the patent's protocol, in which a takeover cannot lose a fax.
     Hardened(HardenedSettings),
     /// Faxes that a server cannot send are forwarded to one fixed peer.
@@ -65,7 +64,7 @@ impl Rules {
     /// returned unchanged.
     pub(crate) fn with_strategy(self, strategy: SelectionStrategy) -> Self {
         match self {
-            Self::Seed(settings) => Self::Seed(PatentSettings { choose: strategy, ..settings }),
+            Self::Patent(settings) => Self::Patent(PatentSettings { choose: strategy, ..settings }),
             Self::Hardened(settings) => {
                 Self::Hardened(HardenedSettings { choose: strategy, ..settings })
             }
@@ -87,7 +86,7 @@ impl Rules {
     /// or duplicate jobs. So `sessions_tell` and `clients_know_jobs`, which cover these cases, are
     /// false for the two policies that the patent describes: `conventional` and `patent`.
     pub const fn assumptions(&self) -> Assumptions {
-        let is_from_patent = matches!(self, Self::Conventional | Self::Seed(_));
+        let is_from_patent = matches!(self, Self::Conventional | Self::Patent(_));
         // `heartbeat` is (interval, missed heartbeats until a timeout).
         let (heartbeat, copies, at_most_once, server_ids_matter) = match self {
             Self::Hardened(settings) => {
@@ -146,7 +145,7 @@ impl Rules {
                 let peers = PeersTried::Cheapest { handover_time: settings.hand_over_time };
                 return LoadSharing::new(peers, RenderedBy::Either);
             }
-            Self::Seed(settings) => Negotiation {
+            Self::Patent(settings) => Negotiation {
                 queue_offers: match (settings.waiting_threshold, settings.waits_at) {
                     (0, WaitsAt::Home) => QueueOffers::IfQueueIsFull,
                     (0, WaitsAt::ShortestQueue) => QueueOffers::LastResort,
@@ -163,7 +162,7 @@ impl Rules {
     /// implements, only this one asks peers for help.
     pub(super) const fn patent_settings(&self) -> Option<&PatentSettings> {
         match self {
-            Self::Seed(settings) => Some(settings),
+            Self::Patent(settings) => Some(settings),
             _ => None,
         }
     }
@@ -178,7 +177,7 @@ impl Rules {
     /// `None` for `hardened`, which schedules its own reports.
     pub(super) const fn state_report_interval(&self) -> Option<Span> {
         match self {
-            Self::Seed(PatentSettings { choose: SelectionStrategy::Gossip(interval), .. })
+            Self::Patent(PatentSettings { choose: SelectionStrategy::Gossip(interval), .. })
             | Self::Ranked(RankedSettings { tell_every: interval, .. }) => Some(*interval),
             _ => None,
         }

@@ -465,8 +465,7 @@ call job 1   # the first
             accept_one_copy: true,
             fencing: crate::protocol::Fencing::Strict,
         });
-        // `Rules::Seed` is the patent's policy.
-        let patent = |choose| Rules::Seed(PatentSettings { choose, ..PatentSettings::default() });
+        let patent = |choose| Rules::Patent(PatentSettings { choose, ..PatentSettings::default() });
         let (tell_every, call_time) = (span, span);
         let ranked = RankedSettings { tell_every, call_time, hand_over_time: span };
         let budget = LogBudget { losses: 1, storages: 2, ..parsed.budget.clone() };
@@ -477,7 +476,7 @@ call job 1   # the first
             patent(SelectionStrategy::FirstOffer),
             patent(SelectionStrategy::Threshold(5)),
             patent(SelectionStrategy::Nearest),
-            Rules::Seed(PatentSettings {
+            Rules::Patent(PatentSettings {
                 waits_at: WaitsAt::ShortestQueue,
                 waiting_threshold: 1,
                 ..PatentSettings::default()
@@ -511,7 +510,7 @@ call job 1   # the first
     #[test]
     fn default_settings_are_omitted() {
         let header = LogHeader {
-            rules: Rules::Seed(PatentSettings::default()).into(),
+            rules: Rules::Patent(PatentSettings::default()).into(),
             jobs: vec!["1 page from t0".to_owned()],
             ..parse_header(LOG).unwrap()
         };

@@ -34,8 +34,7 @@ static BUILT_IN: &[Entry] = &[
         require_no_settings(it, ServerRules::Conventional)
     }),
     Entry::with_builder(BUILT_IN_POLICIES[1], |_, it| {
-        // `Seed` is the patent's protocol.
-        Ok(ServerRules::Seed(from_json::<PatentSettings>(it)?).into())
+        Ok(ServerRules::Patent(from_json::<PatentSettings>(it)?).into())
     }),
     Entry::with_builder(BUILT_IN_POLICIES[2], |_, it| {
         Ok(ServerRules::Hardened(from_json::<HardenedSettings>(it)?).into())
@@ -225,7 +224,7 @@ impl Rules {
         // The index into `BUILT_IN_POLICIES`.
         let index = match self {
             Self::Servers(ServerRules::Conventional) => 0,
-            Self::Servers(ServerRules::Seed(_)) => 1,
+            Self::Servers(ServerRules::Patent(_)) => 1,
             Self::Servers(ServerRules::Hardened(_)) => 2,
             Self::Servers(ServerRules::StaticProxy) => 3,
             Self::Servers(ServerRules::OrderedList) => 4,
@@ -241,7 +240,7 @@ impl Rules {
     /// the policy has no such setting.
     pub(crate) const fn choose(&self) -> Option<SelectionStrategy> {
         match self {
-            Self::Servers(ServerRules::Seed(settings)) => Some(settings.choose),
+            Self::Servers(ServerRules::Patent(settings)) => Some(settings.choose),
             Self::Servers(ServerRules::Hardened(settings)) => Some(settings.choose),
             _ => None,
         }
@@ -284,7 +283,7 @@ impl Rules {
             return to_json(&settings);
         }
         match self {
-            Self::Servers(ServerRules::Seed(settings)) => to_json(settings),
+            Self::Servers(ServerRules::Patent(settings)) => to_json(settings),
             Self::Servers(ServerRules::Ranked(settings)) => to_json(settings),
             Self::Servers(_) | Self::IdealPool => json!({}),
             Self::SharedQueue(settings) => to_json(settings),

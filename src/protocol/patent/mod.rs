@@ -1,6 +1,6 @@
 //! A literal implementation of the patent, including its gaps. It provides the policies
 //! `conventional` (the patent's figures 6 and 7) and `patent` (its embodiments 1 to 5 and claims 1
-//! to 5; [`Rules::Seed`] in code). The `forwarding` module adds policies that model commercial
+//! to 5; [`Rules::Patent`] in code). The `forwarding` module adds policies that model commercial
 //! products, which forward a fax to a peer without asking that peer first.
 //!
 //! The [`spooler`] does the work that needs no peers. The submodules implement cooperation between
@@ -222,8 +222,8 @@ const fn spooler_config(rules: &Rules, has_peers: bool) -> &'static SpoolerConfi
     };
     match rules {
         Rules::Conventional => &CONVENTIONAL,
-        Rules::Seed(_) if has_peers => &PATENT,
-        Rules::Seed(_) => &PATENT_WITHOUT_PEERS,
+        Rules::Patent(_) if has_peers => &PATENT,
+        Rules::Patent(_) => &PATENT_WITHOUT_PEERS,
         _ => &COMMERCIAL,
     }
 }

@@ -37,7 +37,7 @@ fn selection_strategy() -> impl Strategy<Value = SelectionStrategy> {
     ])
 }
 
-/// Generates a decentralised policy, one in which each server decides for itself. `Rules::Seed` is
+/// Generates a decentralised policy, one in which each server decides for itself. `Rules::Patent` is
 /// the patent's policy.
 fn rules() -> impl Strategy<Value = Rules> {
     prop_oneof![
@@ -57,7 +57,7 @@ fn rules() -> impl Strategy<Value = Rules> {
             }),
         4 => (prop::sample::select(vec![WhenCongested::Image, WhenCongested::Everything]), selection_strategy())
             .prop_map(|(when_congested, choose)| {
-                Rules::Seed(PatentSettings { when_congested, choose, ..PatentSettings::default() })
+                Rules::Patent(PatentSettings { when_congested, choose, ..PatentSettings::default() })
             }),
     ]
 }

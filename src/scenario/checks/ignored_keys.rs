@@ -41,7 +41,7 @@ impl Family {
             Rules::Servers(protocol::Rules::StaticProxy) => StaticProxy,
             Rules::Servers(protocol::Rules::OrderedList) => OrderedList,
             Rules::Servers(protocol::Rules::Ranked(_)) => Ranked,
-            Rules::Servers(protocol::Rules::Seed(_) | protocol::Rules::Hardened(_)) => {
+            Rules::Servers(protocol::Rules::Patent(_) | protocol::Rules::Hardened(_)) => {
                 match rules.choose() {
                     Some(SelectionStrategy::Policy(_)) => CustomStrategy,
                     _ => Negotiating,

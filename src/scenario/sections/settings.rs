@@ -113,7 +113,7 @@ impl Settings {
             "seed" | PATENT => {
                 // A strategy in the policy name overrides `choose`, the strategy in the settings.
                 let choose = strategy.unwrap_or(builtin.seed.choose);
-                Some(protocol::Rules::Seed(PatentSettings { choose, ..builtin.seed }).into())
+                Some(protocol::Rules::Patent(PatentSettings { choose, ..builtin.seed }).into())
             }
             "hardened" => {
                 let choose = strategy.unwrap_or(builtin.hardened.choose);

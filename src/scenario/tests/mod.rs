@@ -69,7 +69,7 @@ fn full_scenario_is_parsed() {
     assert_eq!(settings.answer_time, Span::from_secs(5));
     assert_eq!(settings.when_congested, WhenCongested::Image);
     assert_eq!((settings.waits_at, settings.waiting_threshold), (WaitsAt::ShortestQueue, 2));
-    assert_eq!(scenario.rules_of("seed"), Some(systems::Rules::Servers(Rules::Seed(*settings))));
+    assert_eq!(scenario.rules_of("seed"), Some(systems::Rules::Servers(Rules::Patent(*settings))));
     assert_eq!(
         scenario.rules_of("conventional"),
         Some(systems::Rules::Servers(Rules::Conventional))

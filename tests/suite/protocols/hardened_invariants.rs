@@ -238,10 +238,10 @@ proptest! {
     }
 }
 
-/// Runs random walks on the patent's protocol (`Rules::Seed`), and returns the shortest
+/// Runs random walks on the patent's protocol (`Rules::Patent`), and returns the shortest
 /// counterexample to `invariant`.
 fn shortest_patent_violation(invariant: &str) -> Failure {
-    let inputs = (setting(Rules::Seed(PatentSettings::default()), 3), action_weights(), choices());
+    let inputs = (setting(Rules::Patent(PatentSettings::default()), 3), action_weights(), choices());
     let mut runner = TestRunner::deterministic();
     let failures = (0..2_000).filter_map(|_| {
         let (setting, weights, choices) =

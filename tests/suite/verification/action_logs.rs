@@ -45,10 +45,10 @@ fn replay_log(text: &str) -> ReplayResult {
     replay(&start, &lines, None, &mut ())
 }
 
-/// Returns the patent's policy, whose variant is named `Seed`, with the given peer selection
+/// Returns the patent's policy with the given peer selection
 /// strategy.
 fn patent(choose: SelectionStrategy) -> Rules {
-    protocol::Rules::Seed(PatentSettings { choose, ..PatentSettings::default() }).into()
+    protocol::Rules::Patent(PatentSettings { choose, ..PatentSettings::default() }).into()
 }
 
 /// Returns the `hardened` policy with the given peer selection strategy and number of copies of

@@ -35,7 +35,7 @@ fn hardened_with(settings: HardenedSettings) -> Rules {
 }
 
 fn patent() -> Rules {
-    protocol::Rules::Seed(PatentSettings::default()).into()
+    protocol::Rules::Patent(PatentSettings::default()).into()
 }
 
 fn shared_queue() -> Rules {

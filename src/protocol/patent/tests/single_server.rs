@@ -9,7 +9,7 @@ use crate::protocol::*;
 use crate::units::{Bytes, Span};
 
 /// The `patent` policy.
-const PATENT: Rules = Rules::Seed(PatentSettings {
+const PATENT: Rules = Rules::Patent(PatentSettings {
     answer_time: Span::from_secs(30),
     when_congested: WhenCongested::Everything,
     choose: SelectionStrategy::FirstOffer,
@@ -257,7 +257,7 @@ fn outgoing_fax_starts_over_after_restart() {
 /// The `Threshold` strategy asks the peers one at a time.
 #[test]
 fn late_answer_does_not_end_wait_for_next_peer() {
-    let mut harness = Harness::new(Rules::Seed(PatentSettings {
+    let mut harness = Harness::new(Rules::Patent(PatentSettings {
         choose: SelectionStrategy::Threshold(2),
         ..PatentSettings::default()
     }));
