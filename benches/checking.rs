@@ -7,12 +7,12 @@ use std::num::NonZeroUsize;
 use cpu_time::CpuTime;
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
 use faxsim::internals::verify::check::timeless;
-use faxsim::protocol::{HardenedSettings, Rules};
+use faxsim::protocol::{HardenedSettings, Policy};
 use faxsim::verify::check::{Limits, Reductions, System, check};
 
 fn bench_model_checker(criterion: &mut Criterion<CpuTime>) {
     // The model checker has no clock, so `timeless` makes all durations in the settings equal.
-    let rules = timeless(Rules::Hardened(HardenedSettings::default()).into());
+    let policy = timeless(Policy::Hardened(HardenedSettings::default()).into());
     // `losses` is the budget for lost or duplicated messages, broken transfers and failed calls.
     // `faults` is the budget for failures of servers and their components.
     //
@@ -20,7 +20,7 @@ fn bench_model_checker(criterion: &mut Criterion<CpuTime>) {
     // pages (`room`).
     for (servers, losses) in [(2, 1), (3, 0), (3, 1)] {
         let system = System {
-            rules,
+            policy,
             servers,
             faxes: 1,
             services: false,

@@ -7,7 +7,7 @@ use std::num::NonZeroUsize;
 use faxsim::internals::verify::check::{State, timeless};
 use faxsim::internals::verify::invariants;
 use faxsim::protocol::{self, HardenedSettings, PatentSettings};
-use faxsim::systems::{Rules, SharedQueueSettings};
+use faxsim::systems::{Policy, SharedQueueSettings};
 use faxsim::verify::check::{Limits, Reductions, System, check};
 use stateright::{Checker, Model, Property};
 
@@ -51,16 +51,16 @@ impl Model for StaterightModel {
 
 #[test]
 fn stateright_reports_the_same_counts() {
-    let hardened = timeless(protocol::Rules::Hardened(HardenedSettings::default()).into());
-    let patent = Rules::from(protocol::Rules::Patent(PatentSettings::default()));
-    let shared_queue = timeless(Rules::SharedQueue(SharedQueueSettings::default()));
+    let hardened = timeless(protocol::Policy::Hardened(HardenedSettings::default()).into());
+    let patent = Policy::from(protocol::Policy::Patent(PatentSettings::default()));
+    let shared_queue = timeless(Policy::SharedQueue(SharedQueueSettings::default()));
     let no_symmetry = Reductions { exchange: false, ..Reductions::ALL };
     // `exchange` is the symmetry reduction. `idle` is the reduction that immediately delivers
     // messages that have no effect.
     let no_symmetry_or_noop_delivery = Reductions { idle: false, ..no_symmetry };
     // `faults` is the budget for failures of servers and their components. `losses` is the budget
     // for lost or duplicated messages, broken transfers and failed calls.
-    for (reductions, rules, faults, losses) in [
+    for (reductions, policy, faults, losses) in [
         (Reductions::ALL, hardened, 0, 1),
         (Reductions::NONE, hardened, 0, 1),
         (no_symmetry_or_noop_delivery, hardened, 1, 0),
@@ -73,7 +73,7 @@ fn stateright_reports_the_same_counts() {
         // There are no deferred or internal faxes (`services`), and a disk holds two pages
         // (`room`).
         let system = System {
-            rules,
+            policy,
             servers: 2,
             faxes: 1,
             services: false,

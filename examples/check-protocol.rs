@@ -71,7 +71,7 @@ fn main() {
         let settings = json!({ "ignore-transfer-errors": has_bug });
         let system = System {
             // The model checker has no clock, so `timeless` makes all durations equal.
-            rules: entry.rules(&settings).expect("the settings are valid").timeless(),
+            policy: entry.policy(&settings).expect("the settings are valid").timeless(),
             servers: 2,
             faxes: 1,
             services: false, // no deferred or internal faxes

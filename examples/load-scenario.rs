@@ -32,7 +32,7 @@ fn main() -> ExitCode {
 
 fn print_summary(scenario: &Scenario) {
     println!("{}", scenario.title);
-    println!("policy {}, length {}", scenario.rules, scenario.length);
+    println!("policy {}, length {}", scenario.policy, scenario.length);
     for server in &scenario.servers {
         println!("server {}: lines {}, disk {}", server.name, server.lines, server.disk);
     }

@@ -61,7 +61,7 @@ pub mod report {
 pub mod scenario {
     pub use crate::scenario::action_log::ActionLog;
     pub use crate::scenario::sections::faults::FaultSchedule;
-    pub use crate::scenario::sections::policy_names::rule_names;
+    pub use crate::scenario::sections::policy_names::policy_names;
     pub use crate::scenario::sections::traffic::{Arrivals, Direction, LogRow};
     pub use crate::scenario::syntax::keys::keys;
 

@@ -127,7 +127,7 @@
 //! }
 //!
 //! let system = System {
-//!     rules: Entry::new::<Standalone>("standalone", "no load sharing").default_rules().timeless(),
+//!     policy: Entry::new::<Standalone>("standalone", "no load sharing").default_policy().timeless(),
 //!     servers: 1,
 //!     faxes: 1,
 //!     services: false, // no deferred or internal faxes

@@ -55,7 +55,7 @@ impl BusySignalMetrics {
             Some(outcomes)
         };
         let totals_by_metric = self.0.iter().map(|names| {
-            let policy_count = plan.rules.len();
+            let policy_count = plan.policies.len();
             let mut totals = vec![BusyCallCounts::default(); plan.variations.len() * policy_count];
             // A work unit is one replication of one variation. Its rows cycle through the policies,
             // and each holds the busy fraction and the number of attempts.

@@ -129,7 +129,7 @@ impl Analysis {
             .files
             .iter()
             .map(|file| (normalised(file.loaded.text()), file.loaded.scenario.log_hash()));
-        let programs = systems::entries().filter_map(|entry| entry.default_rules().program());
+        let programs = systems::entries().filter_map(|entry| entry.default_policy().program());
         let programs: Vec<_> = programs.map(|program| &program.fingerprint).collect();
         hash_of(&[&words, &programs, &files.collect::<Vec<_>>()])
     }

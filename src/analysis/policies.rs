@@ -15,7 +15,7 @@ pub(crate) fn queue_warning<'r>(
     policies: impl IntoIterator<Item = &'r str>,
 ) -> Option<String> {
     let is_ineffective = |name: &&str| {
-        let Some(policy) = scenario.rules_of(name) else { return false };
+        let Some(policy) = scenario.policy_named(name) else { return false };
         let settings = policy.settings();
         // With `waits-at = "home"`, a fax that finds no idle line waits at its own server.
         let can_queue_at_peer = settings.get("waits-at").is_none_or(|place| place != "home")
@@ -46,7 +46,7 @@ pub(crate) fn expand_all(names: &[String], scenario: &Scenario) -> Vec<String> {
         |policy: &str| names.iter().any(|name| scenario::canonical_policy_name(name) == policy);
     let mut expanded = Vec::new();
     for name in names {
-        if name == ALL && !scenario.rule_names().contains(&ALL) {
+        if name == ALL && !scenario.policy_names().contains(&ALL) {
             let built_in = BUILT_IN_POLICIES.iter().map(|policy| policy.name);
             expanded.extend(built_in.filter(|policy| !is_named(policy)).map(str::to_owned));
         } else {
@@ -68,7 +68,7 @@ pub(crate) fn resolve(
     scenario: &Scenario,
     define_hint: &str,
 ) -> Result<&'static str, AnalysisError> {
-    let known = scenario.rule_names();
+    let known = scenario.policy_names();
     let canonical = scenario::canonical_policy_name(name);
     known.iter().find(|policy| **policy == canonical).copied().ok_or_else(|| {
         let display_names: Vec<_> =

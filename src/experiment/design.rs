@@ -52,20 +52,20 @@ pub struct WorkUnit {
 }
 
 impl Design {
-    /// Parses every scenario of the study and checks that its runs produce `metrics`. `rules` names
+    /// Parses every scenario of the study and checks that its runs produce `metrics`. `policies` names
     /// the policies to run, and `baseline` is the index of the policy with which the others are
     /// compared.
     pub fn new(
         source: Source<'_>,
         variations: Vec<Variation>,
-        rules: &[&str],
+        policies: &[&str],
         baseline: usize,
         metrics: &[&str],
     ) -> Result<Self, StudyError> {
         Self::of_files(
             &[("", ScenarioFile::new(source.name, source.text))],
             variations,
-            rules,
+            policies,
             baseline,
             metrics,
         )
@@ -80,8 +80,8 @@ impl Design {
         metric_names: &[&str],
     ) -> Result<Self, StudyError> {
         let metrics: Vec<_> = metric_names.iter().map(|name| canonical_name(name)).collect();
-        let rules = policies.iter().map(|&policy| policy.to_owned()).collect();
-        let mut plan = StudyPlan { variations, rules, baseline, metrics: Vec::new(), batches: 1 };
+        let names = policies.iter().map(|&policy| policy.to_owned()).collect();
+        let mut plan = StudyPlan { variations, policies: names, baseline, metrics: Vec::new(), batches: 1 };
         // The first variation of each file shows which metrics there are.
         let (mut scenarios, mut samples, mut sampled_files) =
             (Vec::new(), Vec::new(), CompactSet::new());
@@ -90,7 +90,7 @@ impl Design {
                 files.iter().find(|(name, _)| files.len() > 1 && variation.file() == Some(name));
             let (name, source) = file.unwrap_or(&files[0]);
             let mut by_policy = Vec::new();
-            for policy in 0..plan.rules.len() {
+            for policy in 0..plan.policies.len() {
                 let mut set = variation.set[usize::from(file.is_some())..].to_vec();
                 set.push(format!("rules={}", plan.policy(index, policy)));
                 let mut scenario = source.load(set)?.scenario;
@@ -174,7 +174,7 @@ impl Design {
     /// Compares each policy with a version that is not simulated. `saved` has its runs for each variation and
     /// policy, in the order of [`Self::all_scenarios`].
     pub(crate) fn against(self, saved: Vec<SavedVersion>) -> Self {
-        let policy_count = self.plan.rules.len();
+        let policy_count = self.plan.policies.len();
         let peak_hours =
             self.peak_hours.iter().flat_map(|hours| vec![hours.clone(); policy_count]).collect();
         let scenarios =
@@ -244,7 +244,7 @@ impl Design {
             }
         }
         site_hashes.extend(self.saved.iter().map(|version| hash_of(&[version])));
-        hash_of(&[&site_hashes, &self.plan.rules.len(), &self.plan.batches])
+        hash_of(&[&site_hashes, &self.plan.policies.len(), &self.plan.batches])
     }
 
     /// Returns a hash for each of [`Self::all_scenarios`], which every version of its protocol shares.

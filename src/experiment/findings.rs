@@ -37,7 +37,7 @@ struct Cell {
 impl Findings {
     /// Creates empty statistics for `plan`.
     pub(crate) fn new(plan: StudyPlan) -> Self {
-        let cell_count = plan.variations.len() * plan.rules.len() * plan.metrics.len();
+        let cell_count = plan.variations.len() * plan.policies.len() * plan.metrics.len();
         Self {
             exact_variations: vec![false; plan.variations.len()],
             plan,
@@ -64,13 +64,13 @@ impl Findings {
         replication: &ReplicationValues,
         weights: &ReplicationValues,
     ) {
-        let StudyPlan { rules, metrics, baseline, batches, .. } = &self.plan;
-        let cells_per_variation = rules.len() * metrics.len();
+        let StudyPlan { policies, metrics, baseline, batches, .. } = &self.plan;
+        let cells_per_variation = policies.len() * metrics.len();
         let variation_cells =
             &mut self.cells[variation * cells_per_variation..][..cells_per_variation];
         assert_eq!(
             replication.len(),
-            rules.len() * *batches as usize,
+            policies.len() * *batches as usize,
             "one row for each policy and batch"
         );
         let observe = |row: usize, metric: usize| {
@@ -79,7 +79,7 @@ impl Findings {
         };
         for (row, values) in replication.iter().enumerate() {
             assert_eq!(values.len(), metrics.len(), "a value for each metric");
-            let policy = row % rules.len();
+            let policy = row % policies.len();
             let cells = &mut variation_cells[policy * metrics.len()..][..metrics.len()];
             for (metric, cell) in cells.iter_mut().enumerate() {
                 let observation = observe(row, metric);
@@ -99,9 +99,9 @@ impl Findings {
     /// Returns all findings, ordered by variation, then metric, then policy. The confidence `level`
     /// applies to each mean individually, and to all differences jointly.
     pub(crate) fn all(&self, level: f64) -> impl Iterator<Item = Finding> {
-        let StudyPlan { variations, rules, metrics, .. } = &self.plan;
+        let StudyPlan { variations, policies, metrics, .. } = &self.plan;
         let (variation_count, policy_count, metric_count) =
-            (variations.len(), rules.len(), metrics.len());
+            (variations.len(), policies.len(), metrics.len());
         (0..variation_count).flat_map(move |variation| {
             (0..metric_count).flat_map(move |metric| {
                 (0..policy_count)
@@ -113,9 +113,9 @@ impl Findings {
     /// Returns the finding at the indices `[variation, policy, metric]`, with intervals at the
     /// confidence `level`.
     pub(crate) fn finding_at(&self, at: [usize; 3], level: f64) -> Finding {
-        let StudyPlan { rules, metrics, baseline, .. } = &self.plan;
+        let StudyPlan { policies, metrics, baseline, .. } = &self.plan;
         let [variation, policy, metric] = at;
-        let cell = &self.cells[(variation * rules.len() + policy) * metrics.len() + metric];
+        let cell = &self.cells[(variation * policies.len() + policy) * metrics.len() + metric];
         let comparisons = self.plan.comparisons();
         let mut mean =
             cell.pooled.estimate(is_fraction(&metrics[metric].name)).at_confidence(level);
@@ -145,7 +145,7 @@ mod tests {
         let names = |names: &[&str]| names.iter().map(|&name| name.to_owned()).collect();
         let plan = StudyPlan {
             variations: vec![Variation { name: "as it is".to_owned(), set: Vec::new() }],
-            rules: names(&["one", "other"]),
+            policies: names(&["one", "other"]),
             baseline: 1,
             metrics: vec![StudyMetric {
                 name: "late".to_owned(),

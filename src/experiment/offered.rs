@@ -107,7 +107,7 @@ fn with_unlimited_capacity(scenario: &Scenario) -> Scenario {
     }
     // Under the "conventional" policy, each server works alone instead of sharing a queue.
     if theory::has_shared_queue(scenario) {
-        unconstrained.rules = "conventional";
+        unconstrained.policy = "conventional";
     }
     unconstrained.remove_trunk_capacity_limits();
     unconstrained.faults.clear();

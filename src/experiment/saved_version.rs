@@ -43,14 +43,14 @@ impl SavedVersion {
 /// policies become conditions: each variation is repeated for each of them.
 pub(super) fn pair_with_saved(plan: &StudyPlan) -> StudyPlan {
     let mut paired = StudyPlan { baseline: 0, ..plan.clone() };
-    if let [policy] = &plan.rules[..] {
-        paired.rules = vec![format!("{policy}{SAVED_SUFFIX}"), policy.clone()];
+    if let [policy] = &plan.policies[..] {
+        paired.policies = vec![format!("{policy}{SAVED_SUFFIX}"), policy.clone()];
         return paired;
     }
-    paired.rules = SAVED_AND_CURRENT.map(str::to_owned).into();
+    paired.policies = SAVED_AND_CURRENT.map(str::to_owned).into();
     paired.variations.clear();
     for variation in &plan.variations {
-        for policy in &plan.rules {
+        for policy in &plan.policies {
             let choice = format!("{POLICY_CHOICE}{}", display_policy_name(policy));
             let name = match variation.varied().next() {
                 Some(_) => format!("{}, {choice}", variation.name),
@@ -70,7 +70,7 @@ pub(super) fn pair_with_saved(plan: &StudyPlan) -> StudyPlan {
 /// Returns the policies that the study of `plan` has simulated itself.
 pub(crate) fn simulated_policies(plan: &StudyPlan) -> Vec<&str> {
     let mut policies = plan.policies();
-    if plan.rules == SAVED_AND_CURRENT {
+    if plan.policies == SAVED_AND_CURRENT {
         policies.clear();
         for variation in &plan.variations {
             let policy = variation.set.last().and_then(|choice| choice.strip_prefix(POLICY_CHOICE));

@@ -65,7 +65,7 @@ impl StoppingRule {
 
 /// Returns whether a variation's mean has the `required` precision under every policy.
 fn is_precise(findings: &Findings, variation: usize, required: &Precision, level: f64) -> bool {
-    (0..findings.plan().rules.len()).all(|policy| {
+    (0..findings.plan().policies.len()).all(|policy| {
         let mean = findings.finding_at([variation, policy, required.metric], level).mean;
         let reached = mean.as_ref().and_then(relative_half_width);
         reached.is_some_and(|half_width| half_width <= required.share)

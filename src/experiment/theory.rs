@@ -52,7 +52,7 @@ pub(super) fn total_traffic(scenario: &Scenario) -> Option<(f64, f64)> {
 /// Returns whether, under the scenario's policy, faxes wait in a single queue for all
 /// servers.
 pub(super) fn has_shared_queue(scenario: &Scenario) -> bool {
-    let policy = scenario.rules_of(scenario.rules);
+    let policy = scenario.policy_named(scenario.policy);
     policy.is_some_and(|policy| policy.have_queue() || policy.are_ideal())
 }
 

@@ -31,7 +31,7 @@ use self::program::Program;
 pub(crate) use self::program::{CommandLine, blame_last_reply};
 pub(crate) use self::supervision::FailureHandler;
 use self::wire::UnansweredOutput;
-use crate::systems::{self, Entry, PolicyInfo, RegisteredProtocol, Rules};
+use crate::systems::{self, Entry, PolicyInfo, RegisteredProtocol, Policy};
 
 /// The JSON Schema of the requests and replies.
 pub(crate) const SCHEMA: &str = include_str!("wire/schema.json");
@@ -103,13 +103,13 @@ pub(crate) fn finish() -> Result<(), NodeError> {
     result
 }
 
-fn build_policy(name: &'static str, values: &Json) -> Result<Rules, String> {
+fn build_policy(name: &'static str, values: &Json) -> Result<Policy, String> {
     let program =
         programs().find(|program| program.name() == name).expect("an entry has its program");
     let defaults = Settings::defaults(program);
     let settings = defaults.with_values(values)?;
     let identity = Some(program.identity());
-    Ok(Rules::Registered(RegisteredProtocol::with_defaults::<ExternalNode>(
+    Ok(Policy::Registered(RegisteredProtocol::with_defaults::<ExternalNode>(
         name, settings, &defaults, identity,
     )))
 }

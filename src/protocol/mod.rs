@@ -39,7 +39,7 @@ mod options;
 mod parts;
 pub(crate) mod patent;
 mod retries;
-mod rules;
+mod policy;
 mod selection;
 mod setup;
 pub(crate) mod shared_queue;
@@ -74,7 +74,7 @@ pub use options::{Delivery, WaitsAt, WhenCongested};
 pub use parts::{Part, Parts};
 pub use retries::RetryPolicy;
 pub(crate) use retries::{FailedAttempts, FaxAttempts, priority_after_failure};
-pub use rules::{PatentSettings, RankedSettings, Rules};
+pub use policy::{PatentSettings, RankedSettings, Policy};
 pub use setup::ServerSetup;
 pub(crate) use truncation::OfferLimits;
 
@@ -108,25 +108,25 @@ macro_rules! dispatch {
 }
 
 impl Server {
-    /// Creates a server without jobs that follows `rules`. The driver must first send it
+    /// Creates a server without jobs that follows `policy`. The driver must first send it
     /// [`Input::Restarted`], as after a crash.
-    pub fn new(setup: ServerSetup, rules: &Rules) -> Self {
-        let mut servers = Self::nodes(rules, &ClusterLayout::new(&[setup], &[]));
+    pub fn new(setup: ServerSetup, policy: &Policy) -> Self {
+        let mut servers = Self::nodes(policy, &ClusterLayout::new(&[setup], &[]));
         servers.pop().expect("each setup yields one server")
     }
 
     /// Handles one input and appends the resulting outputs to `out`, in order.
-    pub fn step(&mut self, rules: &Rules, input: Input, out: &mut impl Outbox) {
-        self.step_dyn(rules, input, &mut DynOutbox(out));
+    pub fn step(&mut self, policy: &Policy, input: Input, out: &mut impl Outbox) {
+        self.step_dyn(policy, input, &mut DynOutbox(out));
     }
 
     /// The body of `step`. It is not generic, so that downstream code that wraps a server does not
     /// recompile the protocols.
-    fn step_dyn(&mut self, rules: &Rules, input: Input, out: &mut DynOutbox<'_>) {
-        match (&mut self.0, rules.hardened()) {
-            (ServerKind::Patent(server), _) => server.step(rules, input, out),
+    fn step_dyn(&mut self, policy: &Policy, input: Input, out: &mut DynOutbox<'_>) {
+        match (&mut self.0, policy.hardened()) {
+            (ServerKind::Patent(server), _) => server.step(policy, input, out),
             (ServerKind::Hardened(server), Some(settings)) => server.step(settings, input, out),
-            // `rules` is not `hardened`, but the server was created as such. It cannot switch
+            // `policy` is not `hardened`, but the server was created as such. It cannot switch
             // protocols, so the input is ignored.
             (ServerKind::Hardened(_), None) => {}
         }
@@ -165,38 +165,38 @@ impl Server {
 /// The trait documents each method.
 #[warn(clippy::missing_trait_methods)]
 impl Protocol for Server {
-    type Settings = Rules;
+    type Settings = Policy;
 
-    fn nodes(rules: &Rules, layout: &ClusterLayout<'_>) -> Vec<Self> {
-        if let Some(settings) = rules.hardened() {
+    fn nodes(policy: &Policy, layout: &ClusterLayout<'_>) -> Vec<Self> {
+        if let Some(settings) = policy.hardened() {
             let servers = hardened::Server::nodes(settings, layout).into_iter();
             return servers.map(ServerKind::Hardened).map(Self).collect();
         }
-        let servers = patent::PatentServer::nodes(rules, layout).into_iter();
+        let servers = patent::PatentServer::nodes(policy, layout).into_iter();
         servers.map(ServerKind::Patent).map(Self).collect()
     }
 
-    fn step(&mut self, rules: &Rules, input: Input, out: &mut impl Outbox) {
-        self.step(rules, input, out);
+    fn step(&mut self, policy: &Policy, input: Input, out: &mut impl Outbox) {
+        self.step(policy, input, out);
     }
 
     fn view(&self) -> NodeView {
         self.view()
     }
 
-    fn assumptions(rules: &Rules) -> Assumptions {
-        rules.assumptions()
+    fn assumptions(policy: &Policy) -> Assumptions {
+        policy.assumptions()
     }
 
-    fn invariants(_: &Rules) -> Vec<Invariant<Self>> {
+    fn invariants(_: &Policy) -> Vec<Invariant<Self>> {
         Vec::new()
     }
 
-    fn message_names(_: &Rules) -> Vec<&'static str> {
+    fn message_names(_: &Policy) -> Vec<&'static str> {
         Vec::new()
     }
 
-    fn timer_names(_: &Rules) -> Vec<&'static str> {
+    fn timer_names(_: &Policy) -> Vec<&'static str> {
         Vec::new()
     }
 
@@ -216,8 +216,8 @@ impl Protocol for Server {
         self.counts_on(job)
     }
 
-    fn step_for(&mut self, rules: &Rules, _: ServerId, input: Input, out: &mut impl Outbox) {
-        self.step(rules, input, out);
+    fn step_for(&mut self, policy: &Policy, _: ServerId, input: Input, out: &mut impl Outbox) {
+        self.step(policy, input, out);
     }
 
     fn view_of(&self, id: ServerId) -> NodeView {
@@ -228,10 +228,10 @@ impl Protocol for Server {
         dispatch!(&mut self.0, server => server.foresee(id, part, out));
     }
 
-    fn timeless(rules: Rules) -> Rules {
-        rules
+    fn timeless(policy: Policy) -> Policy {
+        policy
             .hardened()
-            .map_or(rules, |settings| Rules::Hardened(settings.with_uniform_durations()))
+            .map_or(policy, |settings| Policy::Hardened(settings.with_uniform_durations()))
     }
 
     fn heartbeat(&self) -> Option<Message> {
@@ -248,14 +248,14 @@ impl Protocol for Server {
 
     fn stays_idle(
         &self,
-        rules: &Rules,
+        policy: &Policy,
         from: ServerId,
         message: &Message,
         is_referenced: bool,
     ) -> bool {
-        match (&self.0, rules.hardened()) {
+        match (&self.0, policy.hardened()) {
             (ServerKind::Patent(server), _) => {
-                server.stays_idle(rules, from, message, is_referenced)
+                server.stays_idle(policy, from, message, is_referenced)
             }
             (ServerKind::Hardened(server), Some(settings)) => {
                 server.stays_idle(settings, from, message, is_referenced)

@@ -129,14 +129,14 @@ impl Group {
     pub(crate) fn is_reference(&self, member: Alternative, plan: &StudyPlan) -> bool {
         self.dimension == Dimension::Policy
             && self.members.len() > 2
-            && plan.rules[member.policy] == IDEAL_POLICY
+            && plan.policies[member.policy] == IDEAL_POLICY
     }
 }
 
 /// Groups the alternatives that differ only in `dimension`.
 pub(crate) fn groups(plan: &StudyPlan, grouping: &Grouping, dimension: Dimension) -> Vec<Group> {
     let (mut groups, mut indices) = (Vec::new(), CompactMap::new());
-    for policy in 0..plan.rules.len() {
+    for policy in 0..plan.policies.len() {
         for variation in 0..plan.variations.len() {
             let member = Alternative { variation, policy };
             let (condition, baseline) = match dimension {

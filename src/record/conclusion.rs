@@ -4,7 +4,7 @@
 //!
 //! A finding is the result for one metric, in one variation of the scenario, under one policy. Its
 //! field `at` holds the indices `[variation, policy, metric]`. A harm is a bad outcome for a fax,
-//! such as being lost or late. The plan's field `rules` lists the policies.
+//! such as being lost or late. The plan's field `policies` lists the policies.
 
 use super::metrics::{self, Better, DELIVERED_SHARE, MAX_LEFT_OUT};
 use super::study::{Finding, StudyPlan};
@@ -139,7 +139,7 @@ impl<'a> FindingsTable<'a> {
         let [variation, policy, metric] = index;
         let usual = self
             .findings
-            .get((variation * self.plan.metrics.len() + metric) * self.plan.rules.len() + policy);
+            .get((variation * self.plan.metrics.len() + metric) * self.plan.policies.len() + policy);
         let finding = usual.into_iter().chain(self.findings).find(|finding| finding.at == index);
         finding.expect("every variation, policy and metric has a finding")
     }
@@ -335,7 +335,7 @@ impl<'a> FindingsTable<'a> {
     fn alternatives(&self) -> impl Iterator<Item = &'a Finding> + Clone {
         let plan = self.plan;
         let is_alternative = move |it: usize| {
-            it != plan.baseline && (plan.rules.len() == 2 || plan.rules[it] != IDEAL_POLICY)
+            it != plan.baseline && (plan.policies.len() == 2 || plan.policies[it] != IDEAL_POLICY)
         };
         self.findings.iter().filter(move |it| is_alternative(it.at[1]))
     }
@@ -401,7 +401,7 @@ impl Conclusion {
         let worst = table.worst_findings();
         let (variation, near_worst) = table.worst_variation(&mut worst.iter().map(|at| at[2]));
         let comparison =
-            (table.plan.rules.len() > 1).then(|| table.compare_policies(variation, indecisive));
+            (table.plan.policies.len() > 1).then(|| table.compare_policies(variation, indecisive));
         Self { worst_findings: worst, worst_variation: variation, near_worst, comparison }
     }
 }

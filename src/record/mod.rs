@@ -57,7 +57,7 @@ pub struct Record {
     /// The scenario's title.
     pub title: String,
     /// The name of the policy that the servers followed.
-    pub rules: String,
+    pub policy: String,
     /// The random seed.
     pub seed: u64,
     /// The length of the run, including the warm-up.

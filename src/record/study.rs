@@ -24,8 +24,8 @@ pub(crate) struct StudyPlan {
     /// The variations.
     pub variations: Vec<Variation>,
     /// The names of the policies.
-    pub rules: Vec<String>,
-    /// The index in `rules` of the baseline policy, with which the others are compared.
+    pub policies: Vec<String>,
+    /// The index in `policies` of the baseline policy, with which the others are compared.
     pub baseline: usize,
     /// The metrics to compare.
     pub metrics: Vec<StudyMetric>,
@@ -59,7 +59,7 @@ pub(crate) struct ExactValues {
 impl StudyPlan {
     /// Returns whether the first policy stands for the runs of another study, as with `--against`.
     pub(crate) fn has_saved_baseline(&self) -> bool {
-        self.rules == SAVED_AND_CURRENT || self.rules[0].ends_with(SAVED_SUFFIX)
+        self.policies == SAVED_AND_CURRENT || self.policies[0].ends_with(SAVED_SUFFIX)
     }
 
     /// Returns the key paths of the parameters that the study varies, or an empty list if the
@@ -77,12 +77,12 @@ impl StudyPlan {
     pub(crate) fn policy(&self, variation: usize, policy: usize) -> &str {
         let variation = &self.variations[variation];
         let own = variation.set.iter().find_map(|option| option.strip_prefix("rules="));
-        own.filter(|_| variation.file().is_some()).unwrap_or(&self.rules[policy])
+        own.filter(|_| variation.file().is_some()).unwrap_or(&self.policies[policy])
     }
 
     /// Returns every policy that the study runs.
     pub(crate) fn policies(&self) -> Vec<&str> {
-        let mut policies: Vec<_> = self.rules.iter().map(String::as_str).collect();
+        let mut policies: Vec<_> = self.policies.iter().map(String::as_str).collect();
         for own in (0..self.variations.len()).map(|variation| self.policy(variation, 0)) {
             if !policies.contains(&own) {
                 policies.push(own);
@@ -111,13 +111,13 @@ impl StudyPlan {
 
     /// Returns the name of the baseline policy.
     pub(crate) fn baseline(&self) -> &str {
-        &self.rules[self.baseline]
+        &self.policies[self.baseline]
     }
 
     /// Returns the number of comparisons with the baseline: one for each combination of a metric, a
     /// variation and a policy other than the baseline.
     pub(crate) fn comparisons(&self) -> usize {
-        self.variations.len() * (self.rules.len() - 1) * self.metrics.len()
+        self.variations.len() * (self.policies.len() - 1) * self.metrics.len()
     }
 }
 

@@ -87,7 +87,7 @@ impl<'a> SweepRanges<'a> {
         let sweep = study.x_axis.as_ref()?;
         let plan = study.table.plan;
         let compares_policies =
-            plan.rules.len() > 1 && (study.subject == Dimension::Policy || plan.compares_files());
+            plan.policies.len() > 1 && (study.subject == Dimension::Policy || plan.compares_files());
         let dimension = if compares_policies || !sweep.has_other_keys() {
             Dimension::Policy
         } else {
@@ -137,10 +137,10 @@ impl<'a> SweepRanges<'a> {
         if self.dimension == Dimension::Policy {
             for row in &rows {
                 curves_by_panel
-                    .push((0..plan.rules.len()).map(|policy| curve(row, policy)).collect());
+                    .push((0..plan.policies.len()).map(|policy| curve(row, policy)).collect());
             }
         } else {
-            for policy in 0..plan.rules.len() {
+            for policy in 0..plan.policies.len() {
                 curves_by_panel.push(rows.iter().map(|row| curve(row, policy)).collect());
             }
             curves_by_panel[..=self.study.main_policy].rotate_right(1);

@@ -1,6 +1,6 @@
 //! Renders the findings of a study as tables, CSV and JSON. A finding is the mean of one metric in
 //! one variation under one policy, with its difference from the baseline policy. Its field `at`
-//! holds the indices `[variation, policy, metric]`. The plan's field `rules` lists the policies. A
+//! holds the indices `[variation, policy, metric]`. The plan's field `policies` lists the policies. A
 //! variation is one combination of parameter values.
 //!
 //! Intervals and verdicts are reported as given, never recomputed.
@@ -85,7 +85,7 @@ pub(crate) fn render_tables(study: &RankedStudy<'_>, pairs_variations: bool) -> 
         text += &metric_table(study, metric, pairs_variations);
         text.push('\n');
     }
-    if plan.rules.len() > 1 || pairs_variations {
+    if plan.policies.len() > 1 || pairs_variations {
         text += &if study.table.has_sampling_error() {
             legend()
         } else {
@@ -180,7 +180,7 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
         rows.insert(member, row);
     }
     let dimensions = [
-        (plan.rules.len() > 1).then_some(Dimension::Policy),
+        (plan.policies.len() > 1).then_some(Dimension::Policy),
         pairs_variations.then_some(Dimension::Variation),
     ];
     for rankings in dimensions.into_iter().flatten().map(|dimension| study.rankings(dimension)) {
@@ -393,7 +393,7 @@ impl<W: io::Write> RunsWriter<W> {
         value_rows: &ReplicationValues,
     ) -> csv::Result<()> {
         let first_number = u64::from(replication - 1) * u64::from(plan.batches) + 1;
-        for (number, batch) in (first_number..).zip(value_rows.chunks(plan.rules.len())) {
+        for (number, batch) in (first_number..).zip(value_rows.chunks(plan.policies.len())) {
             let number = number.to_string();
             for (policy, values) in batch.iter().enumerate() {
                 let policy = plan.policy(variation, policy);

@@ -65,7 +65,7 @@ impl RankedStudy<'_> {
             }
             Dimension::Variation => {
                 let setting = self.grouping.settings[variation].as_str();
-                ((!setting.is_empty()).then_some(setting), plan.rules.len() > 1)
+                ((!setting.is_empty()).then_some(setting), plan.policies.len() > 1)
             }
         };
         let policy = has_policy.then(|| format!(" under {}", self.policy_name(group.baseline)));
@@ -782,11 +782,11 @@ impl RankedStudy<'_> {
         }
         let with_variation =
             (plan.variations.len() > 1).then(|| format!("with {}", self.variation_name(variation)));
-        let under_policy = (plan.rules.len() > 1 || with_variation.is_none())
+        let under_policy = (plan.policies.len() > 1 || with_variation.is_none())
             .then(|| format!("under {}", self.policy_name(Alternative { variation, policy })));
         let qualifiers: Vec<_> = with_variation.into_iter().chain(under_policy).collect();
         let extreme = match plan.metrics[metric].better {
-            _ if plan.variations.len() * plan.rules.len() == 1 => "",
+            _ if plan.variations.len() * plan.policies.len() == 1 => "",
             Some(_) => " (the worst mean)",
             None => " (the highest mean)",
         };

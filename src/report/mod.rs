@@ -89,7 +89,7 @@ fn sample_record() -> crate::record::Record {
     let times = TimeStats { count: 2, mean: 50.0, sd, min, p50: 40.0, p95: 60.0, p99: 60.0, max };
     Record {
         title: "Sample".to_owned(),
-        rules: "seed".to_owned(),
+        policy: "seed".to_owned(),
         seed: 1,
         length: Span::from_secs(7_200),
         warm_up: Span::from_secs(60),

@@ -98,7 +98,8 @@ struct RunIdentity {
     /// The title of the scenario.
     title: String,
     /// The policy that the servers followed.
-    rules: String,
+    #[serde(rename = "rules")]
+    policy: String,
     /// The random seed.
     seed: u64,
     /// The number of events handled.
@@ -125,7 +126,7 @@ impl Origin {
                 record.digest.map(|hash| format!("{hash:016x}"));
             RunIdentity {
                 title: record.title.clone(),
-                rules: record.rules.clone(),
+                policy: record.policy.clone(),
                 seed: record.seed,
                 events: record.events,
                 digest: HexDigest { outcome, messages, timing, draws },

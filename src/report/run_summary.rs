@@ -30,7 +30,7 @@ pub(crate) fn summary(results: &Results) -> Summary {
     let run = format!(
         "This is one run of {} under {}, with seed {}. `faxsim plan` makes many, and sizes the site.",
         record.length,
-        format::policy_name(&record.rules),
+        format::policy_name(&record.policy),
         record.seed
     );
     let mut directions = metrics.direction_table();

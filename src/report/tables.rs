@@ -117,8 +117,8 @@ fn render_header(record: &Record) -> String {
 }
 
 fn describe_run(record: &Record) -> String {
-    let Record { rules, seed, length, warm_up, .. } = record;
-    let policy = format::policy_name(rules);
+    let Record { policy, seed, length, warm_up, .. } = record;
+    let policy = format::policy_name(policy);
     let mut text = format!("policy {policy}, random seed {seed}, duration {length}");
     if *warm_up > Span::ZERO {
         let _ = write!(text, ", including a warm-up of {warm_up}");

@@ -66,7 +66,7 @@ pub struct LogLine {
 pub struct LogHeader {
     /// The policy that the servers follow. Ideal policies are not allowed; these have a single
     /// dispatcher that controls all servers and never fails.
-    pub rules: systems::Rules,
+    pub policy: systems::Policy,
     /// Number of servers. Server N has one client, with the same number.
     pub servers: u32,
     /// Lines per server.
@@ -88,7 +88,7 @@ section! {
     /// The header of an action log of the untimed model.
     struct HeaderKeys => LogHeader, resolve_header {
         /// The policy that the servers follow.
-        rules: &'static str = PolicyNameParser, required;
+        policy: &'static str = PolicyNameParser, required;
         /// Settings of each policy, by policy name.
         settings: Settings = table::<Settings>(), default "{}";
         /// Custom selection strategies, by name.
@@ -152,7 +152,7 @@ fn resolve_header(
     reader: &ScenarioReader,
 ) -> Result<LogHeader, ScenarioError> {
     let HeaderKeys {
-        rules: name,
+        policy: name,
         settings,
         policies,
         servers,
@@ -164,14 +164,14 @@ fn resolve_header(
         budget,
     } = keys;
     let find_strategy = |name: &str| custom_strategies::find_strategy(&policies, name, []);
-    let Some(rules) =
-        settings.resolve_policy(name, find_strategy).filter(|rules| !rules.are_ideal())
+    let Some(policy) =
+        settings.resolve_policy(name, find_strategy).filter(|policy| !policy.are_ideal())
     else {
         let message =
             format!("`{name}` has a single dispatcher that never fails; choose another policy");
         return Err(reader.error_at_keys(table, &["rules"], &message));
     };
-    Ok(LogHeader { rules, servers, lines, room, dials, jobs, tidied, budget })
+    Ok(LogHeader { policy, servers, lines, room, dials, jobs, tidied, budget })
 }
 
 /// Removes the model revision from `header` and returns it.
@@ -333,8 +333,8 @@ impl fmt::Display for NetworkHeader {
 impl fmt::Display for LogHeader {
     /// Writes the header and the separator line. The output parses back to an equal header.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { rules, servers, lines, room, dials, jobs, tidied, budget } = self;
-        let (name, settings) = format_policy(rules);
+        let Self { policy, servers, lines, room, dials, jobs, tidied, budget } = self;
+        let (name, settings) = format_policy(policy);
         writeln!(f, "rules = \"{name}\"")?;
         settings.iter().try_for_each(|setting| writeln!(f, "{setting}"))?;
         writeln!(f, "servers = {servers}\nlines = {lines}\nroom = {room}\ndials = {dials}")?;
@@ -370,14 +370,14 @@ impl fmt::Display for LogHeader {
 /// Returns the name of the policy, and a TOML line for each setting that differs from its default.
 /// A selection strategy (how a server picks a peer) is appended to the name unless it is the
 /// policy's default, as in `hardened/d-peers`.
-fn format_policy(rules: &systems::Rules) -> (String, Vec<String>) {
-    let (name, defaults) = (rules.name(), rules.with_default_settings());
-    let [actual_values, default_values] = [rules, &defaults].map(systems::Rules::settings);
+fn format_policy(policy: &systems::Policy) -> (String, Vec<String>) {
+    let (name, defaults) = (policy.name(), policy.with_default_settings());
+    let [actual_values, default_values] = [policy, &defaults].map(systems::Policy::settings);
     let changed = actual_values.as_object().into_iter().flatten();
     let changed = changed.filter(|(key, value)| default_values.get(key) != Some(value));
     let format_setting = |(key, value)| format!("settings.{name}.{key} = {}", json_to_toml(value));
     let mut settings: Vec<_> = changed.map(format_setting).collect();
-    let Some(strategy) = rules.choose().filter(|_| rules.choose() != defaults.choose()) else {
+    let Some(strategy) = policy.choose().filter(|_| policy.choose() != defaults.choose()) else {
         return (name.to_owned(), settings);
     };
     match strategy {
@@ -400,7 +400,7 @@ fn format_policy(rules: &systems::Rules) -> (String, Vec<String>) {
 mod tests {
     use super::*;
     use crate::protocol::{
-        Delivery, HardenedSettings, Mutant, PatentSettings, RankedSettings, Rules, WaitsAt,
+        Delivery, HardenedSettings, Mutant, PatentSettings, RankedSettings, Policy, WaitsAt,
         WhenCongested,
     };
     use crate::systems::SharedQueueSettings;
@@ -444,9 +444,9 @@ call job 1   # the first
             misses: 1,
             ..HardenedSettings::default()
         };
-        assert_eq!(parsed.rules, Rules::Hardened(settings).into());
+        assert_eq!(parsed.policy, Policy::Hardened(settings).into());
         let span = Span::from_millis(2_500);
-        let hardened = Rules::Hardened(HardenedSettings {
+        let hardened = Policy::Hardened(HardenedSettings {
             answer_time: span,
             when_congested: WhenCongested::Image,
             choose: SelectionStrategy::Gossip(span),
@@ -465,31 +465,31 @@ call job 1   # the first
             accept_one_copy: true,
             fencing: crate::protocol::Fencing::Strict,
         });
-        let patent = |choose| Rules::Patent(PatentSettings { choose, ..PatentSettings::default() });
+        let patent = |choose| Policy::Patent(PatentSettings { choose, ..PatentSettings::default() });
         let (tell_every, call_time) = (span, span);
         let ranked = RankedSettings { tell_every, call_time, hand_over_time: span };
         let budget = LogBudget { losses: 1, storages: 2, ..parsed.budget.clone() };
         let queue = SharedQueueSettings { heartbeat: span, misses: 7, retry_after: span };
         let server_policies = [
             hardened,
-            Rules::Hardened(HardenedSettings::default()),
+            Policy::Hardened(HardenedSettings::default()),
             patent(SelectionStrategy::FirstOffer),
             patent(SelectionStrategy::Threshold(5)),
             patent(SelectionStrategy::Nearest),
-            Rules::Patent(PatentSettings {
+            Policy::Patent(PatentSettings {
                 waits_at: WaitsAt::ShortestQueue,
                 waiting_threshold: 1,
                 ..PatentSettings::default()
             }),
-            Rules::Ranked(ranked),
-            Rules::Conventional,
-            Rules::StaticProxy,
-            Rules::OrderedList,
+            Policy::Ranked(ranked),
+            Policy::Conventional,
+            Policy::StaticProxy,
+            Policy::OrderedList,
         ];
-        let server_policies = server_policies.into_iter().map(systems::Rules::from);
-        for rules in server_policies.chain([systems::Rules::SharedQueue(queue)]) {
+        let server_policies = server_policies.into_iter().map(systems::Policy::from);
+        for policy in server_policies.chain([systems::Policy::SharedQueue(queue)]) {
             let header =
-                LogHeader { rules, tidied: true, budget: budget.clone(), ..parsed.clone() };
+                LogHeader { policy, tidied: true, budget: budget.clone(), ..parsed.clone() };
             assert_eq!(self::parse_header(&header.to_string()), Ok(header.clone()), "{header}");
         }
         assert_eq!(parse_header(&parsed.to_string()), Ok(parsed));
@@ -497,10 +497,10 @@ call job 1   # the first
 
     #[test]
     fn header_prints_only_the_custom_strategy_in_use() {
-        let rules_and_strategies = "\"hardened/mine\"\npolicies.mine = { lowest = 'load * 2', ties = 'first' }\n\
+        let policies_and_strategies = "\"hardened/mine\"\npolicies.mine = { lowest = 'load * 2', ties = 'first' }\n\
                         policies.other.highest = 'lines'";
         let parsed =
-            parse_header(&LOG.replace("\"hardened/d-peers\"", rules_and_strategies)).unwrap();
+            parse_header(&LOG.replace("\"hardened/d-peers\"", policies_and_strategies)).unwrap();
         let expected = "rules = \"hardened/mine\"\nsettings.hardened.misses = 1\n\
                         policies.mine.lowest = \"load * 2\"\npolicies.mine.ties = \"first\"\nservers";
         assert!(parsed.to_string().starts_with(expected), "{parsed}");
@@ -510,7 +510,7 @@ call job 1   # the first
     #[test]
     fn default_settings_are_omitted() {
         let header = LogHeader {
-            rules: Rules::Patent(PatentSettings::default()).into(),
+            policy: Policy::Patent(PatentSettings::default()).into(),
             jobs: vec!["1 page from t0".to_owned()],
             ..parse_header(LOG).unwrap()
         };

@@ -21,7 +21,7 @@ impl LoadedScenario {
         root.retain(|key, _| !IGNORED_KEYS.contains(&key));
         root.insert(
             "rules".to_owned(),
-            display_policy_name(self.scenario.rules).into_owned().into(),
+            display_policy_name(self.scenario.policy).into_owned().into(),
         );
         for key in TABLE_ARRAYS {
             let Some(Value::Array(items)) = root.remove(key) else { continue };

@@ -56,7 +56,7 @@ pub(crate) use sections::load_balancers::{LoadBalancer, Routing};
 pub(crate) use sections::page_files::{CallEstimates, estimate_calls};
 pub(crate) use sections::phone_numbers::PhoneNumber;
 pub(crate) use sections::phone_numbers::dialled_number_index;
-pub(crate) use sections::policy_names::rule_names;
+pub(crate) use sections::policy_names::policy_names;
 pub(crate) use sections::policy_names::{
     canonical_policy_name, display_policy_name, is_protocol_name, with_node_hint,
 };

@@ -232,8 +232,8 @@ fn is_distinct(kind: EntityKind, scenario: &Scenario) -> bool {
             scenario.traffic.iter().any(|it| it.active && matches!(it.arrivals, Arrivals::Log(_)))
         }
         EntityKind::Server => {
-            let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
-            let Assumptions { one_dispatcher, server_order_matters, .. } = rules.assumptions();
+            let policy = scenario.policy_named(scenario.policy).expect("the policy was validated");
+            let Assumptions { one_dispatcher, server_order_matters, .. } = policy.assumptions();
             // With two servers, each has one peer, and there is no order to follow.
             one_dispatcher || server_order_matters && scenario.servers.len() > 2
         }

@@ -85,7 +85,7 @@ use crate::record::Results;
 use crate::record::events::Annotation;
 use crate::record::window::Window;
 use crate::scenario::{PeerTopology, Scenario};
-use crate::systems::{DynNode, Rules};
+use crate::systems::{DynNode, Policy};
 use crate::units::{Span, Time};
 use context::{Context, RunStage};
 use detection::Detection;
@@ -333,27 +333,27 @@ const EVENTS_PER_AUDIT: u64 = 16 * EVENTS_PER_PROGRESS_CHECK;
 impl<'s, O: Observer> Simulation<'s, O> {
     /// Creates a simulation of `scenario` at time zero.
     pub fn new(scenario: &'s Scenario, observer: O) -> Self {
-        Self::start(scenario, &scenario.policy(), None, observer)
+        Self::start(scenario, &scenario.configured_policy(), None, observer)
     }
 
     /// Like [`Self::new`], but the run also collects metrics.
     fn measured(scenario: &'s Scenario, observer: O) -> Self {
         let collector = Box::new(MetricsCollector::new(scenario));
-        Self::start(scenario, &scenario.policy(), Some(collector), observer)
+        Self::start(scenario, &scenario.configured_policy(), Some(collector), observer)
     }
 
     fn start(
         scenario: &'s Scenario,
-        rules: &Rules,
+        policy: &Policy,
         collector: Option<Box<MetricsCollector>>,
         observer: O,
     ) -> Self {
         let streams = RandomStreams::new(scenario.seed, 0);
-        let (servers, heartbeats) = build_servers(scenario, rules);
+        let (servers, heartbeats) = build_servers(scenario, policy);
         let state = RunState {
-            context: Context::new(scenario, rules.assumptions()),
+            context: Context::new(scenario, policy.assumptions()),
             time_limit: Time::ZERO,
-            step_state: StepState::new(scenario, rules, &streams, observer.follows_steps()),
+            step_state: StepState::new(scenario, policy, &streams, observer.follows_steps()),
             limits: limits::RunLimits::default(),
             lans: Lans::new(scenario, &servers, heartbeats),
             telephony: Telephony::new(scenario, servers.len(), &streams),
@@ -753,15 +753,15 @@ impl Core<'_, '_> {
 }
 
 /// Builds the servers with their nodes, and the scheduler of their heartbeats.
-fn build_servers<'s>(scenario: &'s Scenario, rules: &Rules) -> (Servers<'s>, HeartbeatScheduler) {
+fn build_servers<'s>(scenario: &'s Scenario, policy: &Policy) -> (Servers<'s>, HeartbeatScheduler) {
     let peers = PeerTopology::new(scenario);
-    let setups = servers::site::node_setups(scenario, rules, &peers);
-    let nodes = build_nodes(scenario, rules, &setups);
+    let setups = servers::site::node_setups(scenario, policy, &peers);
+    let nodes = build_nodes(scenario, policy, &setups);
     // Heartbeats can be batched only if every server declares the heartbeat it would send.
     let are_heartbeats_predictable =
         nodes.iter().take(setups.len()).all(|node| node.heartbeat().is_some());
-    let servers = Servers::new(scenario, rules, peers, &setups, nodes);
-    let crate::protocol::Assumptions { heartbeat, queue_heartbeat, .. } = rules.assumptions();
+    let servers = Servers::new(scenario, policy, peers, &setups, nodes);
+    let crate::protocol::Assumptions { heartbeat, queue_heartbeat, .. } = policy.assumptions();
     let queue = [scenario.queue_id()];
     let receivers =
         setups.iter().map(|setup| if heartbeat.is_some() { &*setup.peers } else { &queue[..] });
@@ -781,9 +781,9 @@ fn build_servers<'s>(scenario: &'s Scenario, rules: &Rules) -> (Servers<'s>, Hea
 /// Builds the initial protocol node of `server`, which may be the shared queue. Does not support
 /// the ideal pool, where one dispatcher controls all servers.
 pub(crate) fn build_node(scenario: &Scenario, server: ServerId) -> DynNode {
-    let rules = scenario.policy();
-    let setups = servers::site::node_setups(scenario, &rules, &PeerTopology::new(scenario));
-    build_nodes(scenario, &rules, &setups).swap_remove(server.index())
+    let policy = scenario.configured_policy();
+    let setups = servers::site::node_setups(scenario, &policy, &PeerTopology::new(scenario));
+    build_nodes(scenario, &policy, &setups).swap_remove(server.index())
 }
 
 /// Returns the page encoding that `server` and `facsimile` negotiate.
@@ -798,7 +798,7 @@ pub(crate) fn negotiated_encoding(
 }
 
 /// Builds the protocol nodes of all servers, and of the shared queue if the protocol has one.
-fn build_nodes(scenario: &Scenario, rules: &Rules, setups: &[ServerSetup]) -> Vec<DynNode> {
+fn build_nodes(scenario: &Scenario, policy: &Policy, setups: &[ServerSetup]) -> Vec<DynNode> {
     let home_servers: Vec<_> =
         scenario.clients.iter().map(|client| client.servers[0]).collect();
     let domains = scenario.disks_by_domain();
@@ -806,7 +806,7 @@ fn build_nodes(scenario: &Scenario, rules: &Rules, setups: &[ServerSetup]) -> Ve
         scenario.facsimiles.iter().map(|facsimile| facsimile.lines).collect();
     let mut reprioritising: Vec<_> = setups.iter().map(|setup| setup.id).collect();
     reprioritising.retain(|&server| scenario.behaviour_of(server).retry_changes_priority);
-    rules.nodes(&ClusterLayout {
+    policy.nodes(&ClusterLayout {
         reprioritising: &reprioritising,
         domains: &domains,
         destination_lines: &destination_lines,

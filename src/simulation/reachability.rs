@@ -114,8 +114,8 @@ pub(crate) struct ServiceModel<'s> {
 
 impl<'s> ServiceModel<'s> {
     pub(crate) fn new(scenario: &'s Scenario) -> Self {
-        let rules = scenario.rules_of(scenario.rules).expect("the policy was validated");
-        let assumptions = rules.assumptions();
+        let policy = scenario.policy_named(scenario.policy).expect("the policy was validated");
+        let assumptions = policy.assumptions();
         let mut demands = CompactMap::new();
         let (mut volumes, mut outbound_lifetime) = ([0.0; 3], Span::ZERO);
         for (traffic, faxes) in active_traffic(scenario) {

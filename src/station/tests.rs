@@ -9,7 +9,7 @@ use crate::protocol::{
     self, CallResult, ClusterLayout, DiagnosisReason, Header, Medium, Message, Node, Part, Parts,
     Request, RequestTopic, RetryPolicy, ServerSetup,
 };
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::units::{Bytes, Span};
 
 const LOCAL: ServerId = ServerId(0);
@@ -113,8 +113,8 @@ impl Fixture {
             waiting_room: None,
             retries: RetryPolicy::default(),
         };
-        let rules = Rules::from(protocol::Rules::Conventional);
-        let node = rules.nodes(&ClusterLayout::new(&[setup], &[LOCAL])).pop();
+        let policy = Policy::from(protocol::Policy::Conventional);
+        let node = policy.nodes(&ClusterLayout::new(&[setup], &[LOCAL])).pop();
         let station = Station::new(node, Disk::new(Bytes::new(100), Bytes::ZERO), None);
         Self { station, env: TestEnvironment::default() }
     }

@@ -127,7 +127,7 @@ impl BreakdownReader<'_> {
             }
             // No command repeats a single batch, or the run of another version.
             if self.plan.batches == 1
-                && !self.plan.rules[member.policy].ends_with(SAVED_SUFFIX)
+                && !self.plan.policies[member.policy].ends_with(SAVED_SUFFIX)
                 && let Some(collapse) = runs.collapse(member)
                 && context.collapse.is_none_or(|worst| collapse.missing > worst.missing)
             {
@@ -146,7 +146,7 @@ impl BreakdownReader<'_> {
             let unit = WorkUnit { variation: member.variation as u32, replication };
             let of_all_policies = self.journal.named_values(unit, &names)?;
             rows.extend(
-                of_all_policies.into_iter().skip(member.policy).step_by(self.plan.rules.len()),
+                of_all_policies.into_iter().skip(member.policy).step_by(self.plan.policies.len()),
             );
         }
         Ok(Runs { names, rows })

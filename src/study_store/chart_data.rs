@@ -29,7 +29,7 @@ pub(super) fn read_percentiles(
     let members = &study.detailed(study.subject).group.members;
     let Some(metric) = study.table.delivery_time() else { return Ok(None) };
     let Some(family) = percentile_family(&plan.metrics[metric].name) else { return Ok(None) };
-    if study.x_axis.is_some() || plan.variations.len() * plan.rules.len() > MAX_WITH_PERCENTILES {
+    if study.x_axis.is_some() || plan.variations.len() * plan.policies.len() > MAX_WITH_PERCENTILES {
         return Ok(None);
     }
     let names = PERCENTILES.map(|percent| Some(format!("{family}.p{percent}")));
@@ -39,7 +39,7 @@ pub(super) fn read_percentiles(
         for replication in 1..=replications[member.variation] {
             let unit = WorkUnit { variation: member.variation as u32, replication };
             let rows = journal.named_values(unit, &names)?;
-            runs.extend(rows.into_iter().skip(member.policy).step_by(plan.rules.len()));
+            runs.extend(rows.into_iter().skip(member.policy).step_by(plan.policies.len()));
         }
         let mut estimates = Vec::new();
         for column in 0..names.len() {

@@ -107,7 +107,7 @@ impl Journal {
     /// Reads the journal files of `source`.
     pub(crate) fn read(source: JournalSource<'_>, plan: &StudyPlan) -> Result<Self, StoreError> {
         let mut journal = Self {
-            rows_per_unit: plan.rules.len() * plan.batches as usize,
+            rows_per_unit: plan.policies.len() * plan.batches as usize,
             files: Vec::new(),
             units: CompactMap::new(),
             reader: None,

@@ -53,12 +53,12 @@ fn mean_loads(
     for server in names {
         columns.extend(SERVER_METRICS.map(|metric| Some(format!("{server}{metric}"))));
     }
-    let mut means = vec![vec![None; columns.len()]; plan.rules.len()];
+    let mut means = vec![vec![None; columns.len()]; plan.policies.len()];
     let runs = f64::from(replications) * f64::from(plan.batches);
     for replication in 1..=replications {
         let unit = WorkUnit { variation: variation as u32, replication };
         let rows = journal.named_values(unit, &columns).ok()?;
-        for (policy, row) in (0..plan.rules.len()).cycle().zip(rows) {
+        for (policy, row) in (0..plan.policies.len()).cycle().zip(rows) {
             let shares = by_server(&row).iter().filter_map(|[.., share]| *share);
             if shares.reduce(|sum, share| sum + share).is_some_and(|sum| sum < 1.0 - 1e-6) {
                 return None;

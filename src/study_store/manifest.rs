@@ -63,7 +63,8 @@ pub(crate) struct StudyManifest {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) sites: Vec<String>,
     /// The names of the policies that the study compares.
-    rules: Vec<String>,
+    #[serde(rename = "rules")]
+    policies: Vec<String>,
     /// The name of the policy that the others are compared with.
     baseline: String,
     metrics: Vec<MetricEntry>,
@@ -123,7 +124,7 @@ struct NodeEntry {
 impl NodeEntry {
     /// Returns the entry for the policy `name`, if a program currently implements it.
     fn current(name: &str) -> Option<Self> {
-        let program = systems::entries().find(|it| it.name() == name)?.default_rules().program()?;
+        let program = systems::entries().find(|it| it.name() == name)?.default_policy().program()?;
         program.mark_as_used();
         let (command, fingerprint) = (program.command.clone(), program.fingerprint.clone());
         Some(Self { name: name.to_owned(), command, fingerprint })
@@ -185,7 +186,7 @@ impl StudyManifest {
             blake3: fingerprint(loaded, ""),
             content: None,
             sites: Vec::new(),
-            rules: plan.rules.clone(),
+            policies: plan.policies.clone(),
             baseline: plan.baseline().to_owned(),
             metrics: plan.metrics.iter().map(metric_entry).collect(),
             variations: plan.variations.iter().map(variation_entry).collect(),
@@ -507,7 +508,7 @@ impl StudyManifest {
             [self, other].map(|it| it.failover.as_ref().map(|entry| &entry.options));
         let differences = [
             ("different failures, targets or options", own_failover != other_failover),
-            ("different policies", self.rules != other.rules),
+            ("different policies", self.policies != other.policies),
             (
                 "a different program for --node",
                 !self.node_fingerprints().eq(other.node_fingerprints()),
@@ -555,8 +556,8 @@ impl StudyManifest {
             |it: &VariationEntry| Variation { name: it.name.clone(), set: it.set.clone() };
         Some(StudyPlan {
             variations: self.variations.iter().map(to_variation).collect(),
-            rules: self.rules.clone(),
-            baseline: self.rules.iter().position(|policy| *policy == self.baseline)?,
+            policies: self.policies.clone(),
+            baseline: self.policies.iter().position(|policy| *policy == self.baseline)?,
             metrics: self.metrics.iter().map(to_plan_metric).collect::<Option<_>>()?,
             batches: self.batches,
         })
@@ -574,11 +575,11 @@ impl StudyManifest {
             copies.push((name, loaded));
         }
         let files: Vec<_> = copies.iter().map(|(name, loaded)| (*name, loaded.file())).collect();
-        let rules: Vec<_> = plan.rules.iter().map(String::as_str).collect();
+        let policies: Vec<_> = plan.policies.iter().map(String::as_str).collect();
         let metrics: Vec<_> = plan.metrics.iter().map(|metric| metric.name.as_str()).collect();
         let variations = plan.variations.clone();
         let mut design =
-            Design::of_files(&files, variations, &rules, plan.baseline, &metrics).ok()?;
+            Design::of_files(&files, variations, &policies, plan.baseline, &metrics).ok()?;
         design.plan.batches = plan.batches;
         (design.plan == *plan || self.differs_from(&design)).then_some(design)
     }

@@ -51,13 +51,13 @@ impl StoredFindings {
         let variation = unit.variation as usize;
         let runs = self.columns.read(journal, unit)?;
         // Only the last batch of each policy has seen the whole run.
-        for run in runs.iter().rev().take(plan.rules.len()) {
+        for run in runs.iter().rev().take(plan.policies.len()) {
             self.runs += 1;
             self.runs_without_fault += usize::from(run.lacks_fault);
         }
         let mut values = Vec::new();
         let mut weights = Vec::new();
-        for (policy, run) in (0..plan.rules.len()).cycle().zip(&runs) {
+        for (policy, run) in (0..plan.policies.len()).cycle().zip(&runs) {
             if policy == 0
                 && let Some(offered) = run.offered
             {
@@ -121,7 +121,7 @@ impl StoredFindings {
         members: &[Alternative],
         replications: &[u32],
     ) -> Result<Vec<AlternativeRuns>, StoreError> {
-        let policy_count = self.findings.plan().rules.len();
+        let policy_count = self.findings.plan().policies.len();
         let mut all_series = Vec::new();
         for neighbours in members.chunk_by(|first, second| first.variation == second.variation) {
             let variation = neighbours[0].variation;

@@ -1,4 +1,4 @@
-//! The policies that a scenario can select with its `rules` key, and the nodes that each one
+//! The policies that a scenario can select with its `policy` key, and the nodes that each one
 //! creates. A policy is a protocol together with its settings; the protocols themselves are
 //! implemented in [`protocol`]. A node is the protocol state machine of one server, queue or
 //! dispatcher.
@@ -48,12 +48,12 @@ pub(crate) fn summary_of(name: &str) -> Option<&'static str> {
     BUILT_IN_POLICIES.iter().position(|policy| policy.name == name).map(|index| SUMMARIES[index])
 }
 
-/// A policy with its settings: the value of a scenario's `rules` key.
+/// A policy with its settings: the value of a scenario's `policy` key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
-pub enum Rules {
+pub enum Policy {
     /// Fax servers with no central node, which follow the given protocol.
-    Servers(protocol::Rules),
+    Servers(protocol::Policy),
     /// Servers that share one central queue.
     SharedQueue(SharedQueueSettings),
     /// Servers that a single dispatcher operates as one pool.
@@ -62,18 +62,18 @@ pub enum Rules {
     Registered(RegisteredProtocol),
 }
 
-impl From<protocol::Rules> for Rules {
-    fn from(rules: protocol::Rules) -> Self {
-        Self::Servers(rules)
+impl From<protocol::Policy> for Policy {
+    fn from(policy: protocol::Policy) -> Self {
+        Self::Servers(policy)
     }
 }
 
-impl Rules {
+impl Policy {
     /// Returns the settings if this is the `hardened` policy.
     #[doc(hidden)]
     pub const fn hardened(&self) -> Option<&HardenedSettings> {
         match self {
-            Self::Servers(rules) => rules.hardened(),
+            Self::Servers(policy) => policy.hardened(),
             _ => None,
         }
     }
@@ -88,7 +88,7 @@ impl Rules {
     #[doc(hidden)]
     pub const fn assumptions(&self) -> Assumptions {
         match self {
-            Self::Servers(rules) => rules.assumptions(),
+            Self::Servers(policy) => policy.assumptions(),
             Self::SharedQueue(settings) => shared_queue::assumptions(settings),
             Self::IdealPool => ideal_pool::ASSUMPTIONS,
             Self::Registered(protocol) => protocol.assumptions(),

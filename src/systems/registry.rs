@@ -1,5 +1,5 @@
 //! The registry of protocols by name. The built-in protocols are listed here, and downstream code
-//! can register more. A *policy* ([`Rules`]) is a protocol together with its settings.
+//! can register more. A *policy* ([`Policy`]) is a protocol together with its settings.
 
 use std::sync::{Mutex, OnceLock};
 
@@ -9,11 +9,11 @@ use serde_json::{Value as Json, json};
 
 use super::node::DynNode;
 use super::registered::RegisteredProtocol;
-use super::{BUILT_IN_POLICIES, PolicyInfo, Rules, SharedQueueSettings};
+use super::{BUILT_IN_POLICIES, PolicyInfo, Policy, SharedQueueSettings};
 use crate::ordering::CompactSet;
 use crate::protocol::{
     ClusterLayout, HardenedSettings, PatentSettings, Protocol, RankedSettings,
-    Rules as ServerRules, SelectionStrategy, hardened, ideal_pool, intern, patent, shared_queue,
+    Policy as ServerPolicy, SelectionStrategy, hardened, ideal_pool, intern, patent, shared_queue,
 };
 
 /// A protocol in the registry: its name, its description, and a function that builds it from its
@@ -22,7 +22,7 @@ use crate::protocol::{
 pub struct Entry {
     info: PolicyInfo,
     /// Builds the policy from its name and its settings, or returns an error message.
-    build: fn(&'static str, &Json) -> Result<Rules, String>,
+    build: fn(&'static str, &Json) -> Result<Policy, String>,
     /// Descriptions of the settings, as `(key, description)` pairs.
     key_descriptions: &'static [(&'static str, &'static str)],
 }
@@ -31,27 +31,27 @@ pub struct Entry {
 /// protocol, append `Entry::new::<NodeType>(name, description)`, as downstream code would.
 static BUILT_IN: &[Entry] = &[
     Entry::with_builder(BUILT_IN_POLICIES[0], |_, it| {
-        require_no_settings(it, ServerRules::Conventional)
+        require_no_settings(it, ServerPolicy::Conventional)
     }),
     Entry::with_builder(BUILT_IN_POLICIES[1], |_, it| {
-        Ok(ServerRules::Patent(from_json::<PatentSettings>(it)?).into())
+        Ok(ServerPolicy::Patent(from_json::<PatentSettings>(it)?).into())
     }),
     Entry::with_builder(BUILT_IN_POLICIES[2], |_, it| {
-        Ok(ServerRules::Hardened(from_json::<HardenedSettings>(it)?).into())
+        Ok(ServerPolicy::Hardened(from_json::<HardenedSettings>(it)?).into())
     }),
     Entry::with_builder(BUILT_IN_POLICIES[3], |_, it| {
-        require_no_settings(it, ServerRules::StaticProxy)
+        require_no_settings(it, ServerPolicy::StaticProxy)
     }),
     Entry::with_builder(BUILT_IN_POLICIES[4], |_, it| {
-        require_no_settings(it, ServerRules::OrderedList)
+        require_no_settings(it, ServerPolicy::OrderedList)
     }),
     Entry::with_builder(BUILT_IN_POLICIES[5], |_, it| {
-        Ok(ServerRules::Ranked(from_json::<RankedSettings>(it)?).into())
+        Ok(ServerPolicy::Ranked(from_json::<RankedSettings>(it)?).into())
     }),
     Entry::with_builder(BUILT_IN_POLICIES[6], |_, it| {
-        Ok(Rules::SharedQueue(from_json::<SharedQueueSettings>(it)?))
+        Ok(Policy::SharedQueue(from_json::<SharedQueueSettings>(it)?))
     }),
-    Entry::with_builder(BUILT_IN_POLICIES[7], |_, it| require_no_settings(it, Rules::IdealPool)),
+    Entry::with_builder(BUILT_IN_POLICIES[7], |_, it| require_no_settings(it, Policy::IdealPool)),
 ];
 
 /// The protocols registered by downstream code.
@@ -68,9 +68,9 @@ fn to_json(settings: &impl Serialize) -> Json {
     serde_json::to_value(settings).expect("settings serialize to JSON")
 }
 
-fn require_no_settings(settings: &Json, rules: impl Into<Rules>) -> Result<Rules, String> {
+fn require_no_settings(settings: &Json, policy: impl Into<Policy>) -> Result<Policy, String> {
     match settings.as_object() {
-        Some(keys) if keys.is_empty() => Ok(rules.into()),
+        Some(keys) if keys.is_empty() => Ok(policy.into()),
         _ => Err("this policy has no settings".to_owned()),
     }
 }
@@ -84,7 +84,7 @@ impl Entry {
         P::Settings: Default + Serialize + DeserializeOwned,
     {
         let build = |name, settings: &Json| {
-            Ok(Rules::Registered(RegisteredProtocol::new::<P>(name, from_json(settings)?)))
+            Ok(Policy::Registered(RegisteredProtocol::new::<P>(name, from_json(settings)?)))
         };
         Self { info: PolicyInfo { name, about: description }, build, key_descriptions: &[] }
     }
@@ -98,7 +98,7 @@ impl Entry {
     /// Creates an entry whose policy `build` makes from its name and settings.
     pub(crate) const fn with_builder(
         info: PolicyInfo,
-        build: fn(&'static str, &Json) -> Result<Rules, String>,
+        build: fn(&'static str, &Json) -> Result<Policy, String>,
     ) -> Self {
         Self { info, build, key_descriptions: &[] }
     }
@@ -118,13 +118,13 @@ impl Entry {
 
     /// Builds the policy from `settings`, or returns an error message if they are invalid. Omitted
     /// keys take their default values.
-    pub fn rules(&self, settings: &Json) -> Result<Rules, String> {
+    pub fn policy(&self, settings: &Json) -> Result<Policy, String> {
         (self.build)(self.name(), settings)
     }
 
     /// Returns the policy with its default settings.
-    pub fn default_rules(&self) -> Rules {
-        self.rules(&json!({})).expect("every setting has a default")
+    pub fn default_policy(&self) -> Policy {
+        self.policy(&json!({})).expect("every setting has a default")
     }
 }
 
@@ -133,11 +133,11 @@ pub fn entries() -> impl Iterator<Item = &'static Entry> {
     BUILT_IN.iter().chain(added()).chain(PROGRAMS.get().into_iter().flatten())
 }
 
-/// Returns the entries that have no variant of [`Rules`] to themselves, and so build a
-/// `Rules::Registered`. These are the ones created with [`Entry::new`]. Their settings are
+/// Returns the entries that have no variant of [`Policy`] to themselves, and so build a
+/// `Policy::Registered`. These are the ones created with [`Entry::new`]. Their settings are
 /// accessible only as JSON.
 pub(crate) fn generic_entries() -> impl Iterator<Item = &'static Entry> {
-    entries().filter(|entry| matches!(entry.default_rules(), Rules::Registered(_)))
+    entries().filter(|entry| matches!(entry.default_policy(), Policy::Registered(_)))
 }
 
 /// Returns the protocols registered by downstream code.
@@ -177,22 +177,22 @@ pub(crate) fn register_programs(entries: Vec<Entry>) {
     let _ = PROGRAMS.set(entries);
 }
 
-impl Rules {
+impl Policy {
     /// Creates all nodes in their initial state: the servers in order, followed by the queue if
     /// there is one. An ideal pool has only its dispatcher.
     pub(crate) fn nodes(&self, layout: &ClusterLayout<'_>) -> Vec<DynNode> {
         // Nodes hold a `&'static` reference to their settings, so the settings are interned.
-        static INTERNED_RULES: Mutex<CompactSet<&Rules>> = Mutex::new(CompactSet::new());
+        static INTERNED_POLICIES: Mutex<CompactSet<&Policy>> = Mutex::new(CompactSet::new());
         static INTERNED_HARDENED: Mutex<CompactSet<&HardenedSettings>> =
             Mutex::new(CompactSet::new());
         if let Some(settings) = self.hardened() {
             let settings = intern(&INTERNED_HARDENED, Box::new(*settings));
             return DynNode::create_all::<hardened::Server>(settings, layout);
         }
-        match intern(&INTERNED_RULES, Box::new(*self)) {
+        match intern(&INTERNED_POLICIES, Box::new(*self)) {
             // `PatentServer` implements every remaining protocol of this variant, not only the
             // patent's.
-            Self::Servers(rules) => DynNode::create_all::<patent::PatentServer>(rules, layout),
+            Self::Servers(policy) => DynNode::create_all::<patent::PatentServer>(policy, layout),
             Self::SharedQueue(settings) => {
                 DynNode::create_all::<shared_queue::SharedQueueNode>(settings, layout)
             }
@@ -207,7 +207,7 @@ impl Rules {
     #[must_use]
     pub fn timeless(self) -> Self {
         if let Some(settings) = self.hardened() {
-            return ServerRules::Hardened(settings.with_uniform_durations()).into();
+            return ServerPolicy::Hardened(settings.with_uniform_durations()).into();
         }
         match self {
             Self::SharedQueue(settings) => {
@@ -223,12 +223,12 @@ impl Rules {
     pub const fn name(&self) -> &'static str {
         // The index into `BUILT_IN_POLICIES`.
         let index = match self {
-            Self::Servers(ServerRules::Conventional) => 0,
-            Self::Servers(ServerRules::Patent(_)) => 1,
-            Self::Servers(ServerRules::Hardened(_)) => 2,
-            Self::Servers(ServerRules::StaticProxy) => 3,
-            Self::Servers(ServerRules::OrderedList) => 4,
-            Self::Servers(ServerRules::Ranked(_)) => 5,
+            Self::Servers(ServerPolicy::Conventional) => 0,
+            Self::Servers(ServerPolicy::Patent(_)) => 1,
+            Self::Servers(ServerPolicy::Hardened(_)) => 2,
+            Self::Servers(ServerPolicy::StaticProxy) => 3,
+            Self::Servers(ServerPolicy::OrderedList) => 4,
+            Self::Servers(ServerPolicy::Ranked(_)) => 5,
             Self::SharedQueue(_) => 6,
             Self::IdealPool => 7,
             Self::Registered(protocol) => return protocol.name(),
@@ -240,8 +240,8 @@ impl Rules {
     /// the policy has no such setting.
     pub(crate) const fn choose(&self) -> Option<SelectionStrategy> {
         match self {
-            Self::Servers(ServerRules::Patent(settings)) => Some(settings.choose),
-            Self::Servers(ServerRules::Hardened(settings)) => Some(settings.choose),
+            Self::Servers(ServerPolicy::Patent(settings)) => Some(settings.choose),
+            Self::Servers(ServerPolicy::Hardened(settings)) => Some(settings.choose),
             _ => None,
         }
     }
@@ -253,7 +253,7 @@ impl Rules {
             Self::Registered(protocol) => Self::Registered(protocol.with_default_settings()),
             _ => entries()
                 .find(|entry| entry.name() == self.name())
-                .map_or(*self, Entry::default_rules),
+                .map_or(*self, Entry::default_policy),
         }
     }
 
@@ -268,11 +268,11 @@ impl Rules {
             merged[*key] = value.clone();
         }
         let entry = entries().find(|entry| entry.name() == self.name());
-        let rules = entry.map_or(Ok(*self), |entry| entry.rules(&merged))?;
+        let policy = entry.map_or(Ok(*self), |entry| entry.policy(&merged))?;
         // The JSON settings omit the selection strategy, so copy it from `self`.
-        Ok(match (rules, self.choose()) {
-            (Self::Servers(rules), Some(strategy)) => Self::Servers(rules.with_strategy(strategy)),
-            (rules, _) => rules,
+        Ok(match (policy, self.choose()) {
+            (Self::Servers(policy), Some(strategy)) => Self::Servers(policy.with_strategy(strategy)),
+            (policy, _) => policy,
         })
     }
 
@@ -283,8 +283,8 @@ impl Rules {
             return to_json(&settings);
         }
         match self {
-            Self::Servers(ServerRules::Patent(settings)) => to_json(settings),
-            Self::Servers(ServerRules::Ranked(settings)) => to_json(settings),
+            Self::Servers(ServerPolicy::Patent(settings)) => to_json(settings),
+            Self::Servers(ServerPolicy::Ranked(settings)) => to_json(settings),
             Self::Servers(_) | Self::IdealPool => json!({}),
             Self::SharedQueue(settings) => to_json(settings),
             Self::Registered(protocol) => protocol.settings().clone(),

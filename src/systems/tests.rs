@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use serde_json::json;
 
 use super::registered::RegisteredProtocol;
-use super::{BUILT_IN_POLICIES, DispatcherAction, DynNode, Rules, SharedQueueSettings, entries};
+use super::{BUILT_IN_POLICIES, DispatcherAction, DynNode, Policy, SharedQueueSettings, entries};
 use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::{
     CallEnd, CallResult, ClusterLayout, DiagnosisReason, DiagnosisResult, FreeCapacity,
@@ -36,7 +36,7 @@ impl Outbox for RecordingOutbox {
     }
 }
 
-fn create_nodes(rules: &Rules) -> Vec<DynNode> {
+fn create_nodes(policy: &Policy) -> Vec<DynNode> {
     let setup = |id: u32| ServerSetup {
         id: ServerId(id),
         peers: (0..SERVER_COUNT).filter(|&peer| peer != id).map(ServerId).collect(),
@@ -48,7 +48,7 @@ fn create_nodes(rules: &Rules) -> Vec<DynNode> {
     };
     let setups: Vec<ServerSetup> = (0..SERVER_COUNT).map(setup).collect();
     // The only client has server 0 as its home server.
-    rules.nodes(&ClusterLayout::new(&setups, &[ServerId(0)]))
+    policy.nodes(&ClusterLayout::new(&setups, &[ServerId(0)]))
 }
 
 /// Generates one of the three job IDs 1, 2 and 3.
@@ -162,18 +162,18 @@ fn every_built_in_policy_is_in_the_registry() {
         BUILT_IN_POLICIES.iter().all(|policy| entries().any(|entry| entry.name() == policy.name))
     );
     for entry in entries() {
-        let defaults = entry.default_rules();
+        let defaults = entry.default_policy();
         assert_eq!((defaults.name(), defaults.with_default_settings()), (entry.name(), defaults));
         assert_eq!(
-            entry.rules(&defaults.settings()),
+            entry.policy(&defaults.settings()),
             Ok(defaults),
             "settings survive a round trip through JSON"
         );
-        assert!(entry.rules(&json!({ "no-setting": 1 })).is_err(), "{}", entry.name());
+        assert!(entry.policy(&json!({ "no-setting": 1 })).is_err(), "{}", entry.name());
     }
     // The entry at index 2 is `hardened`. Its setting `misses` is a number of missed heartbeats.
     let hardened_with_misses =
-        |misses: u32| entries().nth(2).unwrap().rules(&json!({ "misses": misses }));
+        |misses: u32| entries().nth(2).unwrap().policy(&json!({ "misses": misses }));
     assert_eq!(hardened_with_misses(7).unwrap().hardened().unwrap().misses, 7);
 }
 
@@ -194,11 +194,11 @@ fn registered_protocols_compare_by_their_settings() {
 proptest! {
     #[test]
     fn nodes_accept_any_input_in_any_state(events in prop::collection::vec(any_event(), 0..60)) {
-        for rules in [Rules::SharedQueue(SharedQueueSettings::default()), Rules::IdealPool] {
-            let mut nodes = create_nodes(&rules);
+        for policy in [Policy::SharedQueue(SharedQueueSettings::default()), Policy::IdealPool] {
+            let mut nodes = create_nodes(&policy);
             // In an ideal pool, a single dispatcher node handles the events of all servers.
-            let node_index = |node: u32| if rules.are_ideal() { 0 } else { node as usize };
-            let id_count = SERVER_COUNT + u32::from(rules.have_queue());
+            let node_index = |node: u32| if policy.are_ideal() { 0 } else { node as usize };
+            let id_count = SERVER_COUNT + u32::from(policy.have_queue());
             for &(node, event) in events.iter().filter(|(node, _)| node.0 < id_count) {
                 let mut outbox = RecordingOutbox::default();
                 match event {

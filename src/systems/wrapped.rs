@@ -7,17 +7,17 @@ use crate::protocol::{
     Protocol, Term, ideal_pool, shared_queue,
 };
 
-use super::{RegisteredProtocol, Rules};
+use super::{RegisteredProtocol, Policy};
 
 /// A node that delegates every method to a node of protocol `P`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct DelegatingNode<P>(P);
 
-/// Returns `rules` as a registered protocol, as if downstream code had added it. `rules` must be
+/// Returns `policy` as a registered protocol, as if downstream code had added it. `policy` must be
 /// the shared queue or the ideal pool; any other policy yields the ideal pool.
-pub(crate) fn wrap_as_registered(rules: Rules) -> Rules {
-    Rules::Registered(match rules {
-        Rules::SharedQueue(settings) => RegisteredProtocol::new::<
+pub(crate) fn wrap_as_registered(policy: Policy) -> Policy {
+    Policy::Registered(match policy {
+        Policy::SharedQueue(settings) => RegisteredProtocol::new::<
             DelegatingNode<shared_queue::SharedQueueNode>,
         >("queue", settings),
         _ => RegisteredProtocol::new::<DelegatingNode<ideal_pool::Dispatcher>>("pool", ()),

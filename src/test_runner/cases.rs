@@ -168,9 +168,9 @@ impl TestSuite {
         full: bool,
     ) {
         let scenario = &loaded.scenario;
-        // The expectation's `rules` key lists the policies to test. `None` stands for the
+        // The expectation's `policy` key lists the policies to test. `None` stands for the
         // scenario's own policy.
-        let policies = expectation.rules.iter().flatten().map(|&policy| Some(policy));
+        let policies = expectation.policy.iter().flatten().map(|&policy| Some(policy));
         let policies: Vec<_> = policies.collect();
         for &policy in if policies.is_empty() { &[None] } else { &policies[..] } {
             let overrides = expectation.set.iter().cloned();

@@ -11,7 +11,7 @@ use crate::ordering::{CompactMap, CompactSet};
 use crate::protocol::PropertyKind;
 use crate::report::format;
 use crate::scenario::{FaultClass, FuzzCampaign, LoadedScenario, ScenarioError, SearchBounds};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::verify::check::{ExtraFaults, Reductions, SearchSpace, System, TimerOrder};
 use crate::verify::fuzz::scenario_trial::Scope;
 use crate::words::pluralise;
@@ -46,12 +46,13 @@ pub(super) enum ProtocolCase {
     },
 }
 
-pub(super) fn search_space(policy: Rules, bounds: &SearchBounds) -> SearchSpace {
+pub(super) fn search_space(policy: Policy, bounds: &SearchBounds) -> SearchSpace {
     let &SearchBounds { servers, faxes, faults, losses, room, services, pauses, .. } = bounds;
     let order = TimerOrder::timed_if(bounds.timed);
-    let (rules, room, reductions) =
-        (order.prepare(policy), room.unwrap_or(faxes + 1), Reductions::ALL);
-    let system = System { rules, servers, faxes, services, room, faults, losses, reductions };
+    let policy = order.prepare(policy);
+    let room = room.unwrap_or(faxes + 1);
+    let reductions = Reductions::ALL;
+    let system = System { policy, servers, faxes, services, room, faults, losses, reductions };
     SearchSpace::new(
         system,
         ExtraFaults { stops_within_steps: bounds.stop_within_steps, pauses },
@@ -59,7 +60,7 @@ pub(super) fn search_space(policy: Rules, bounds: &SearchBounds) -> SearchSpace 
     )
 }
 
-fn describe_bounds(policy: Rules, bounds: &SearchBounds) -> String {
+fn describe_bounds(policy: Policy, bounds: &SearchBounds) -> String {
     let mut text = search_space(policy, bounds).system.describe();
     text.extend(bounds.room.map(|pages| format!(", room {pages}")));
     text.extend(bounds.services.then_some(", services"));
@@ -89,7 +90,7 @@ impl TestSuite {
             }
         };
         let scenario = if variant.is_some() { self.scenario(variant) } else { &loaded.scenario };
-        let (policy, suffix) = (scenario.policy(), self.name_suffix(variant, scenario.rules));
+        let (policy, suffix) = (scenario.configured_policy(), self.name_suffix(variant, scenario.policy));
         let mut cases = Vec::new();
         if checks.invariants == Some(true) {
             let replications = loaded.scenario.expect[index].replications;
@@ -173,13 +174,13 @@ impl TestSuite {
         }
         for (variant, seeds) in seeds_by_variant {
             let scenario = self.scenario(variant);
-            let policy = scenario.policy();
+            let policy = scenario.configured_policy();
             if policy.own_invariants().is_empty()
                 && policy.own_properties(PropertyKind::Sometimes).is_empty()
             {
                 continue;
             }
-            let name = format!("own invariants{}", self.name_suffix(variant, scenario.rules));
+            let name = format!("own invariants{}", self.name_suffix(variant, scenario.policy));
             let case = ProtocolCase::Invariants { variant, seeds, scope: Scope::Own };
             self.add_case(&name, None, CaseKind::Protocol(case));
         }
@@ -194,13 +195,13 @@ impl TestSuite {
     }
 
     /// Returns the policy whose situations the check can reach, if it looks for any.
-    pub(super) fn observed_policy(&self, kind: &CaseKind) -> Option<Rules> {
+    pub(super) fn observed_policy(&self, kind: &CaseKind) -> Option<Policy> {
         match *kind {
             CaseKind::Protocol(
                 ProtocolCase::Invariants { variant, .. }
                 | ProtocolCase::Search { variant, .. }
                 | ProtocolCase::Fuzz { variant, .. },
-            ) => Some(self.scenario(variant).policy()),
+            ) => Some(self.scenario(variant).configured_policy()),
             _ => None,
         }
     }

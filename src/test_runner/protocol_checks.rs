@@ -10,7 +10,7 @@ use super::{Host, TestError, saved_logs, violations};
 use crate::ordering::CompactMap;
 use crate::record::verdict::CheckVerdict;
 use crate::scenario::{FuzzCampaign, Overrides};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::trace::RunError;
 use crate::verify::check::{self, SearchSpace, SizeLimit};
 use crate::verify::exemptions::ExemptionCounts;
@@ -58,9 +58,9 @@ impl<'h> ProtocolChecker<'h> {
             }
             ProtocolCase::Search { variant, ref bounds } => {
                 let scenario = suite.scenario(variant);
-                let space = search_space(scenario.policy(), bounds);
+                let space = search_space(scenario.configured_policy(), bounds);
                 let limit = bounds.max_states.map_or(DEFAULT_LIMIT, SizeLimit::of_states);
-                (variant, search(self.host, &space, scenario.rules, limit)?)
+                (variant, search(self.host, &space, scenario.policy, limit)?)
             }
             ProtocolCase::Fuzz { variant, ref campaign } => {
                 (variant, fuzz(self.host, suite, variant, campaign)?)
@@ -76,7 +76,7 @@ impl<'h> ProtocolChecker<'h> {
                 return Ok(self.evidence.entry(policy).or_default().judge(situation));
             }
         };
-        let evidence = self.evidence.entry(suite.scenario(variant).policy().name()).or_default();
+        let evidence = self.evidence.entry(suite.scenario(variant).configured_policy().name()).or_default();
         evidence.marks.add(&marks);
         evidence.has_searched |= !matches!(case, ProtocolCase::Invariants { .. });
         let mut trials = runs.iter().filter_map(|(_, output)| output.checked.as_ref());
@@ -114,7 +114,7 @@ impl Evidence {
 }
 
 /// Returns the result of a check that has passed after this much `work`.
-fn passed(mut work: String, marks: &OwnMarks, policy: &Rules) -> CaseResult {
+fn passed(mut work: String, marks: &OwnMarks, policy: &Policy) -> CaseResult {
     if policy.is_custom() {
         let [messages, timers] =
             [MarkKind::Message, MarkKind::Timer].map(|kind| marks.describe(kind, policy));
@@ -155,7 +155,7 @@ fn check_runs(
     if scope == Scope::All {
         work.extend(excused.explain("faxes"));
     }
-    Ok((passed(work, &marks, &suite.scenario(variant).policy()), marks))
+    Ok((passed(work, &marks, &suite.scenario(variant).configured_policy()), marks))
 }
 
 /// Searches `space` up to its first violation.
@@ -165,7 +165,7 @@ pub(super) fn search(
     policy_name: &str,
     limit: SizeLimit,
 ) -> Result<(CaseResult, OwnMarks), TestError> {
-    let policy = &space.system.rules;
+    let policy = &space.system.policy;
     if policy.are_ideal() {
         let problem =
             format!("{policy_name} can't be checked: it is an idealised reference, not a protocol");
@@ -216,7 +216,7 @@ fn fuzz(
     let scenario = suite.scenario(variant);
     if !options.iter().any(|option| option.starts_with("rules=")) {
         // The log must keep its policy if the file gets another.
-        options.push(format!("rules={}", scenario.rules));
+        options.push(format!("rules={}", scenario.policy));
     }
     let loaded = host.load(&suite.path, &Overrides { seed: None, set: options.clone() })?;
     let mut network = BaseNetwork::new(&suite.file.replace(path::MAIN_SEPARATOR, "/"), &loaded);
@@ -230,7 +230,7 @@ fn fuzz(
     let (outcome, marks) = campaign::run_marked(&network, config, &mut |_| should_continue())?;
     let result = match outcome.broken.first() {
         Some((_, violation)) if violation.invariant == DETERMINISM => {
-            return Err(TestError::HiddenState(scenario.rules));
+            return Err(TestError::HiddenState(scenario.policy));
         }
         Some((seed, violation)) => {
             let run = campaign::run_seed(&network, *seed)?;
@@ -238,7 +238,7 @@ fn fuzz(
         }
         None => {
             let excused = outcome.marks.exemptions.explain("faxes").unwrap_or_default();
-            passed(pluralise(outcome.runs, "run", "runs") + &excused, &marks, &scenario.policy())
+            passed(pluralise(outcome.runs, "run", "runs") + &excused, &marks, &scenario.configured_policy())
         }
     };
     if should_continue() { Ok((result, marks)) } else { Err(RunError::Interrupted.into()) }

@@ -253,7 +253,7 @@ impl RunOutputs {
 
 /// Returns what the runs that claims add to `variant` must record. All its claims share those runs.
 fn outputs_of_added_runs(suite: &TestSuite, variant: Option<usize>) -> RequiredOutputs {
-    let has_invariants = !suite.scenario(variant).policy().own_invariants().is_empty();
+    let has_invariants = !suite.scenario(variant).configured_policy().own_invariants().is_empty();
     let mut required = RequiredOutputs {
         scope: has_invariants.then_some(Scope::Own),
         ..RequiredOutputs::default()
@@ -373,7 +373,7 @@ fn record_messages(
     };
     let story_observer =
         required.story.then(|| TraceObserver::new(scenario, Narrator::new(None, on_sentence)));
-    let has_names = required.golden && scenario.policy().is_custom();
+    let has_names = required.golden && scenario.configured_policy().is_custom();
     let golden_recorder = (
         required.golden.then(|| TranscriptRecorder::new(scenario, MessageNaming::Letters)),
         has_names.then(|| TranscriptRecorder::new(scenario, MessageNaming::Names)),

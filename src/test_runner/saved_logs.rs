@@ -34,7 +34,7 @@ fn check_search_log(
     log: &ActionLog,
 ) -> Result<CaseResult, TestError> {
     let (start, lines) = log::parse(log)?;
-    let policy = start.setting.rules;
+    let policy = start.setting.policy;
     let outcome = replay(&start, &lines, None, &mut ());
     if let Some((_, violation)) = &outcome.broken {
         let story = counterexample::tell_log(&start, &lines, violation)?.story;
@@ -68,7 +68,7 @@ fn check_fuzzing_log(
         let story =
             counterexample::story_of_run(&CheckedRun::new(&scenario, &replayed), violation)?;
         let events = counterexample::shortened_events(&story);
-        return Ok(violations::in_saved_log(path, &scenario.policy(), violation, events));
+        return Ok(violations::in_saved_log(path, &scenario.configured_policy(), violation, events));
     }
     if let Some(skipped) = saved.skipped.first() {
         let advice = format!("correct that line, which does not fit {}", saved.network.name);
@@ -79,7 +79,7 @@ fn check_fuzzing_log(
         ));
     }
     let actions = pluralise(saved.plan.actions.len() as u64, "action", "actions");
-    let summary = format!("{actions} replayed under {}", format::policy_name(scenario.rules));
+    let summary = format!("{actions} replayed under {}", format::policy_name(scenario.policy));
     let mut plans = retiming::retimed_plans(&saved.plan, &scenario, replayed.end, RETIMED_RUNS);
     plans.retain(|plan| saved.network.apply_plan(plan).is_ok());
     let runs = pluralise(plans.len() as u64, "run", "runs");

@@ -9,7 +9,7 @@ use crate::record::verdict::CheckVerdict;
 use crate::report::page::violation::ViolationReport;
 use crate::report::{format, invariants};
 use crate::scenario::Scenario;
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::trace::checked_run::CheckedRun;
 use crate::trace::counterexample;
 use crate::units::Time;
@@ -36,17 +36,17 @@ fn failure(
     CaseResult::new(CheckVerdict::Failed, summary, lines.join("\n") + "\n")
 }
 
-fn story_options(policy: &Rules) -> &'static str {
+fn story_options(policy: &Policy) -> &'static str {
     if policy.is_custom() { "--format story --states" } else { "--format story" }
 }
 
-fn replay_line(log: &Path, policy: &Rules) -> String {
+fn replay_line(log: &Path, policy: &Policy) -> String {
     let (command, log) = (format::command("replay"), format::path_argument(log));
     format!("replay    {command} {log} {}", story_options(policy))
 }
 
 /// Saves the log of `report`, and says what to do with it.
-fn save(host: &dyn Host, report: &ViolationReport, policy: &Rules) -> String {
+fn save(host: &dyn Host, report: &ViolationReport, policy: &Policy) -> String {
     match host.save_log(&report.files[0]) {
         Some(path) => format!(
             "{}\nto keep   move that log to a folder under version control, and name the folder in `counterexamples` of an [[expect]] table",
@@ -73,13 +73,13 @@ pub(super) fn in_scenario(
     if trial.end > Time::ZERO + scenario.length {
         when += "; the run continued past its end without new traffic";
     }
-    let is_own = scenario.policy().own_invariants().contains(&violation.invariant);
+    let is_own = scenario.configured_policy().own_invariants().contains(&violation.invariant);
     let invariants = if is_own { "own" } else { "all" };
     let command = format!(
         "replay    {} {} {} --invariants {invariants}",
         format::command("trace"),
         run_arguments(&suite.file, seed, &suite.options(variant)),
-        story_options(&scenario.policy())
+        story_options(&scenario.configured_policy())
     );
     Ok(Some(failure(violation, vec![when], counterexample::shortened_events(&story), command)))
 }
@@ -100,7 +100,7 @@ pub(super) fn in_search(
     let events = search_events(&trace.setting, &report.story);
     let hints = report.told[1..].iter().map(|hint| format!("note      {hint}"));
     let details = hints.chain([legend]).collect();
-    Ok(failure(&trace.violation, details, events, save(host, &report, &trace.setting.rules)))
+    Ok(failure(&trace.violation, details, events, save(host, &report, &trace.setting.policy)))
 }
 
 pub(super) fn in_fuzzed_run(
@@ -114,14 +114,14 @@ pub(super) fn in_fuzzed_run(
     // The labels of a check's report are one character wider.
     let notes = report.told.iter().map(|note| note.replacen(' ', "  ", 1));
     let details = notes.chain(report.actions.iter().map(|action| format!("  {action}"))).collect();
-    let closing = save(host, &report, &network.0.scenario.policy());
+    let closing = save(host, &report, &network.0.scenario.configured_policy());
     let violation = Violation { invariant: report.invariant, what: report.what };
     Ok(failure(&violation, details, counterexample::shortened_events(&report.story), closing))
 }
 
 pub(super) fn in_saved_log(
     path: &Path,
-    policy: &Rules,
+    policy: &Policy,
     violation: &Violation,
     events: Vec<String>,
 ) -> CaseResult {

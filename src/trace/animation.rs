@@ -51,8 +51,8 @@ pub(crate) fn html_page(
     let recording = if has_messages { record(run, job)? } else { None };
     let scenario = run.scenario;
     let film_run = FilmRun {
-        name: format::policy_name(scenario.rules).into_owned(),
-        summary: systems::summary_of(scenario.rules).unwrap_or_default(),
+        name: format::policy_name(scenario.policy).into_owned(),
+        summary: systems::summary_of(scenario.policy).unwrap_or_default(),
         history: &history,
         messages: recording.as_ref(),
         followed_job: job.map(|job| job.0),

@@ -13,7 +13,7 @@ use crate::report::page::violation::ViolationReport;
 use crate::scenario::{ActionLog, Scenario};
 use crate::simulation;
 use crate::systems::step_log::{Detail, StepLog};
-use crate::systems::{Rules, crash};
+use crate::systems::{Policy, crash};
 use crate::verify::check::{CounterexampleTrace, Step};
 use crate::verify::fuzz::campaign::DETERMINISM;
 use crate::verify::fuzz::plan::BaseNetwork;
@@ -57,7 +57,7 @@ pub(crate) fn events(story: &[String]) -> &[String] {
 }
 
 /// A program's own invariant is about its state. That of a Rust node is too long to show unasked.
-fn start_step_log(policy: &Rules, violation: &Violation) -> StepLog {
+fn start_step_log(policy: &Policy, violation: &Violation) -> StepLog {
     let shows_states =
         policy.program().is_some() && policy.own_invariants().contains(&violation.invariant);
     StepLog::start(match violation.invariant {
@@ -68,7 +68,7 @@ fn start_step_log(policy: &Rules, violation: &Violation) -> StepLog {
 }
 
 /// Returns the comment that opens a counterexample's file if a program implements `policy`.
-fn node_comment(policy: &Rules) -> String {
+fn node_comment(policy: &Policy) -> String {
     let Some(program) = policy.program() else { return String::new() };
     let node = shell_quote(&format!("{}={}", policy.name(), program.command));
     format_comment(format_args!("This needs --node {node}"))
@@ -85,7 +85,7 @@ pub(crate) fn of_search(
         invariant.split(|char: char| !char.is_alphanumeric()).filter(|word| !word.is_empty());
     let words = words.collect::<Vec<_>>().join("-");
     let stem = format!("{}-{words:.MAX_NAME_CHARS$}", policy_name.replace('/', "-"));
-    let text = node_comment(&trace.setting.rules) + &trace.log();
+    let text = node_comment(&trace.setting.policy) + &trace.log();
     let (start, lines) = log::parse(&ActionLog::parse(&stem, &text)?)?;
     let ToldLog { chart, story, last_step } = tell_log(&start, &lines, &trace.violation)?;
     let mut files = vec![(format!("{stem}.log"), text)];
@@ -118,7 +118,7 @@ pub(crate) fn tell_log(
     let scenario =
         source::naming_scenario(&invariants::chart_title(violation.invariant), &start.setting);
     let mut recorder = ReplayRecorder::new(&scenario);
-    let steps = start_step_log(&start.setting.rules, violation);
+    let steps = start_step_log(&start.setting.policy, violation);
     replay(start, lines, None, &mut recorder);
     let verdict = invariants::format_violation(violation.invariant, &violation.what);
     let recording = RecordedReplay::new(&scenario, recorder.into_entries(), Some(verdict));
@@ -132,7 +132,7 @@ pub(crate) fn story_of_run(
     run: &CheckedRun<'_>,
     violation: &Violation,
 ) -> Result<Vec<String>, TraceError> {
-    let policy = run.scenario().policy();
+    let policy = run.scenario().configured_policy();
     // Other faxes are often part of the cause, so show them too if there is space.
     let whole = story::lines_with_steps(run, None, start_step_log(&policy, violation))?;
     let job = mentioned_job(violation);
@@ -167,7 +167,7 @@ pub(crate) fn of_fuzzed_run(
         None => None,
         job => draw_svg(&run, job)?.into_complete_text(),
     };
-    let (seed, comment) = (plan.seed, node_comment(&scenario.policy()));
+    let (seed, comment) = (plan.seed, node_comment(&scenario.configured_policy()));
     let log = format_comment(violation) + &comment + &plan.log(network, overrides);
     let toml = comment
         + &network.text(&plan, &scenario.title)

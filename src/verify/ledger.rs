@@ -15,7 +15,7 @@ use super::plurals::format_job_ids;
 use super::plurals::format_times;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, Guarantees, Medium};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::verify::exemptions::{Exemption, ExemptionUses};
 
 pub(crate) const DOUBT_HAS_CAUSE: &str = "no fax is in doubt without a call";
@@ -116,7 +116,7 @@ enum Breach {
 }
 
 impl CallLedger {
-    pub(super) fn new(policy: &Rules, servers: usize, is_full_mesh: bool) -> Self {
+    pub(super) fn new(policy: &Policy, servers: usize, is_full_mesh: bool) -> Self {
         let assumptions = policy.assumptions();
         let Guarantees { reports_doubt, bounds_doubt, .. } = assumptions.guarantees;
         Self {

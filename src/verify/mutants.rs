@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 use super::check::{self, Limits, Reductions, Report, System};
 use super::fuzz::campaign::{self, CampaignConfig, CampaignResult};
 use super::fuzz::plan::BaseNetwork;
-use crate::protocol::{Delivery, HardenedSettings, Mutant, Rules};
+use crate::protocol::{Delivery, HardenedSettings, Mutant, Policy};
 use crate::scenario::{self, Overrides};
 
 /// A system in which a mutant violates an invariant, kept as small as possible so that model
@@ -115,9 +115,9 @@ impl MutantSetup {
     pub fn system(self, mutant: Option<Mutant>) -> System {
         let Self { servers, faxes, faults, losses, copies, delivery } = self;
         let settings = HardenedSettings { copies, delivery, mutant, ..HardenedSettings::default() };
-        let rules = check::timeless(Rules::Hardened(settings).into());
+        let policy = check::timeless(Policy::Hardened(settings).into());
         let (disk_pages, services, reductions) = (self.disk_pages(), false, Reductions::ALL);
-        System { rules, servers, faxes, services, room: disk_pages, faults, losses, reductions }
+        System { policy, servers, faxes, services, room: disk_pages, faults, losses, reductions }
     }
 }
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::protocol::{Message, NodeState, PropertyKind, Timer};
-use crate::systems::{DynNode, RegisteredProtocol, Rules};
+use crate::systems::{DynNode, RegisteredProtocol, Policy};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum MarkKind {
@@ -69,9 +69,9 @@ impl OwnMarks {
     }
 
     /// Returns the count of each mark of `kind` that was reached or that `policy` declares.
-    pub(crate) fn counts(&self, kind: MarkKind, policy: &Rules) -> BTreeMap<&'static str, u32> {
+    pub(crate) fn counts(&self, kind: MarkKind, policy: &Policy) -> BTreeMap<&'static str, u32> {
         let mut counts = BTreeMap::new();
-        let Rules::Registered(protocol) = policy else { return counts };
+        let Policy::Registered(protocol) = policy else { return counts };
         let mut names = match kind {
             MarkKind::Situation => policy.own_properties(PropertyKind::Sometimes),
             MarkKind::Message => protocol.message_names().to_vec(),
@@ -85,13 +85,13 @@ impl OwnMarks {
     }
 
     /// Returns the marks of `kind` that `policy` declares, but that were never reached.
-    pub(crate) fn missing(&self, kind: MarkKind, policy: &Rules) -> Vec<&'static str> {
+    pub(crate) fn missing(&self, kind: MarkKind, policy: &Policy) -> Vec<&'static str> {
         let counts = self.counts(kind, policy).into_iter();
         counts.filter(|&(_, count)| count == 0).map(|(name, _)| name).collect()
     }
 
     /// Returns a phrase such as "Offer, Request (never: Refusal)".
-    pub(crate) fn describe(&self, kind: MarkKind, policy: &Rules) -> String {
+    pub(crate) fn describe(&self, kind: MarkKind, policy: &Policy) -> String {
         let separator = if kind == MarkKind::Situation { "; " } else { ", " };
         let mut reached: Vec<_> = self.counts(kind, policy).into_keys().collect();
         let missing = self.missing(kind, policy);

@@ -41,7 +41,7 @@ impl CompareRequest {
         let (files, loaded, monitor) = (&analysis.files, analysis.site(), &*analysis.store.monitor);
         let mut study = loaded.scenario.study.clone();
         if let Some(baseline) = &self.baseline
-            && (files.len() > 1 && self.rules.is_empty() || baseline.contains(".toml"))
+            && (files.len() > 1 && self.policies.is_empty() || baseline.contains(".toml"))
         {
             return Err(invalid(
                 "--baseline names one of the policies of --policy; in `compare old.toml new.toml`, \
@@ -49,7 +49,7 @@ impl CompareRequest {
             ));
         }
         if files.len() > 1 {
-            (study.rules, study.baseline) = (Some(vec![loaded.scenario.rules]), None);
+            (study.policy, study.baseline) = (Some(vec![loaded.scenario.policy]), None);
             study.vary.clear();
             study.only.clear();
         }
@@ -66,10 +66,10 @@ impl CompareRequest {
                 }
             })
         };
-        let policies: Vec<&str> = if self.rules.is_empty() {
+        let policies: Vec<&str> = if self.policies.is_empty() {
             default_policies(analysis, &study)
         } else {
-            expand_all(&self.rules, &loaded.scenario)
+            expand_all(&self.policies, &loaded.scenario)
                 .iter()
                 .map(|name| resolve_policy("--policy", name))
                 .collect::<Result<_, _>>()?
@@ -84,7 +84,7 @@ impl CompareRequest {
         }
         let baseline = match &self.baseline {
             Some(name) => resolve_policy("--baseline", name)?,
-            None => study.baseline.filter(|_| self.rules.is_empty()).unwrap_or(policies[0]),
+            None => study.baseline.filter(|_| self.policies.is_empty()).unwrap_or(policies[0]),
         };
         let baseline_index =
             policies.iter().position(|policy| *policy == baseline).ok_or_else(|| {
@@ -253,7 +253,7 @@ impl CompareRequest {
                 let mut own = alignment.overrides_after(&variation.set);
                 own.retain(|option| saved.as_ref().is_none_or(|study| study.has_override(option)));
                 own.extend(
-                    self.rules.is_empty().then(|| format!("rules={}", loaded.scenario.rules)),
+                    self.policies.is_empty().then(|| format!("rules={}", loaded.scenario.policy)),
                 );
                 let name = if self.vary.is_empty() {
                     choice.clone()
@@ -286,9 +286,9 @@ impl CompareRequest {
                 "--x {key}: name a key to which --vary gives several numbers or quantities"
             )));
         }
-        let names_policies = !self.rules.is_empty()
+        let names_policies = !self.policies.is_empty()
             || self.baseline.is_some()
-            || loaded.scenario.study.rules.is_some();
+            || loaded.scenario.study.policy.is_some();
         let (conditions, choices): (Vec<_>, Vec<_>) =
             varied.into_iter().partition(|key| loaded.is_condition(key));
         let varies_site = choices.iter().any(|key| !key.starts_with("settings."));
@@ -298,7 +298,7 @@ impl CompareRequest {
             targets: if has_site_metrics { targets::metric_names(loaded) } else { Vec::new() },
             limits: Vec::new(),
             x: x.map(str::to_owned),
-            policy: (varies_site && !names_policies).then(|| loaded.scenario.rules.to_owned()),
+            policy: (varies_site && !names_policies).then(|| loaded.scenario.policy.to_owned()),
             conditions: conditions
                 .into_iter()
                 .filter(|key| *key != LOAD_KEY)
@@ -311,14 +311,14 @@ impl CompareRequest {
 /// Returns the policies of a request that names none: those of the `study`, or else the defaults and the
 /// file's own, followed by each `--node`.
 fn default_policies(analysis: &Analysis, study: &Study) -> Vec<&'static str> {
-    let mut policies = study.rules.as_deref().unwrap_or(&DEFAULT_POLICIES).to_vec();
+    let mut policies = study.policy.as_deref().unwrap_or(&DEFAULT_POLICIES).to_vec();
     // Several files each run their own policy, and the folder of another model revision has no further runs.
     let outdated = analysis.storage.outdated_study().and_then(|saved| saved.plan());
-    if analysis.files.len() > 1 || outdated.is_some_and(|plan| plan.rules == policies) {
+    if analysis.files.len() > 1 || outdated.is_some_and(|plan| plan.policies == policies) {
         return policies;
     }
-    let own = study.rules.is_none().then_some(analysis.site().scenario.rules);
-    let nodes = systems::entries().filter(|entry| entry.default_rules().program().is_some());
+    let own = study.policy.is_none().then_some(analysis.site().scenario.policy);
+    let nodes = systems::entries().filter(|entry| entry.default_policy().program().is_some());
     for policy in own.into_iter().chain(nodes.map(Entry::name)) {
         if !policies.contains(&policy) {
             policies.push(policy);

@@ -44,7 +44,7 @@ const MSER_5: &str = "mser-5";
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct CompareRequest {
-    pub(crate) rules: Vec<String>,
+    pub(crate) policies: Vec<String>,
     pub(crate) baseline: Option<String>,
     /// The folder of the study whose runs are the baseline.
     pub(crate) against: Option<PathBuf>,
@@ -66,7 +66,7 @@ impl CompareRequest {
     /// Adds a policy. The others are compared with the first.
     #[must_use]
     pub fn policy(mut self, name: &str) -> Self {
-        self.rules.push(name.to_owned());
+        self.policies.push(name.to_owned());
         self
     }
 
@@ -105,7 +105,7 @@ impl CompareRequest {
             std::iter::once("compare".to_owned()).chain(files.iter().map(|file| file.name.clone()));
         let words = words
             .chain(option_args("--set", set))
-            .chain(comma_list_args("--policy", &self.rules))
+            .chain(comma_list_args("--policy", &self.policies))
             .chain(option_args("--baseline", &self.baseline))
             .chain(option_args("--against", self.against.as_ref().map(|folder| folder.display())))
             .chain(option_args("--vary", &self.vary))
@@ -135,8 +135,8 @@ impl Comparison {
     /// confidence. Fractions and means are pooled over the calls or faxes of all runs. Returns `None`
     /// if the comparison lacks the policy or the metric.
     pub fn findings(&self, policy: &str, metric: &str) -> Option<Vec<(&str, &Finding)>> {
-        let StudyPlan { variations, rules, metrics, .. } = &self.plan;
-        let policy = rules.iter().position(|name| *name == canonical_policy_name(policy))?;
+        let StudyPlan { variations, policies, metrics, .. } = &self.plan;
+        let policy = policies.iter().position(|name| *name == canonical_policy_name(policy))?;
         let metric = metrics.iter().position(|known| known.name == canonical_name(metric))?;
         let own = self.findings.iter().filter(|finding| finding.at[1..] == [policy, metric]);
         Some(own.map(|finding| (variations[finding.at[0]].name.as_str(), finding)).collect())
@@ -181,8 +181,8 @@ impl Analysis {
         }
         let saved = SavedBaseline::open(folder, self.storage.folder.as_deref())?;
         let mut request = request.clone();
-        if request.rules.is_empty() {
-            request.rules = saved.policies();
+        if request.policies.is_empty() {
+            request.policies = saved.policies();
         }
         self.define(&request, &command, Some(saved))
     }
@@ -260,7 +260,7 @@ impl Analysis {
         manifest.request = Some(self.request_key(command));
         let varied = plan.variations[0].varied().skip(1);
         let mut set: Vec<_> = varied.map(|(path, value)| format!("{path}={value}")).collect();
-        set.extend((!request.rules.is_empty()).then(|| format!("rules={}", plan.rules[0])));
+        set.extend((!request.policies.is_empty()).then(|| format!("rules={}", plan.policies[0])));
         for file in &self.files[1..] {
             manifest.add_file(&file.loaded, file.changes_from(first, &set));
         }

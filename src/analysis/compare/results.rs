@@ -152,7 +152,7 @@ fn describe_study(title: &str, plan: &StudyPlan, runs: &str) -> String {
     };
     let policies = match &plan.policies()[..] {
         [policy] => format!("policy {}", format::policy_name(policy)),
-        _ if plan.rules.len() == 1 => "each under its own policy".to_owned(),
+        _ if plan.policies.len() == 1 => "each under its own policy".to_owned(),
         several => format!("{} policies", several.len()),
     };
     let variations = format_count(plan.variations.len(), "variation");

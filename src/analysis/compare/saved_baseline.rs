@@ -100,10 +100,10 @@ impl SavedBaseline {
         }
         let mut versions = Vec::new();
         for (index, hash) in design.site_hashes().iter().enumerate() {
-            let name = &plan.variations[index / plan.rules.len()].name;
+            let name = &plan.variations[index / plan.policies.len()].name;
             let saved_index = self
                 .find_site(hash, name)
-                .ok_or_else(|| self.mismatch(&plan.rules[index % plan.rules.len()]))?;
+                .ok_or_else(|| self.mismatch(&plan.policies[index % plan.policies.len()]))?;
             let version = self.read_version(saved_index, count)?;
             if let Some(metric) = needed.iter().find(|metric| !version.metrics.contains(metric)) {
                 return Err(refusal(
@@ -137,7 +137,7 @@ impl SavedBaseline {
         if matches.len() > 1 {
             let policy_suffix = format!(", {POLICY_CHOICE}");
             matches.retain(|index| {
-                let saved_name = &self.plan.variations[index / self.plan.rules.len()].name;
+                let saved_name = &self.plan.variations[index / self.plan.policies.len()].name;
                 saved_name.split(&policy_suffix).next() == Some(name)
             });
         }
@@ -163,7 +163,7 @@ impl SavedBaseline {
 
     /// Reads the first `count` replications of the saved site at `index`.
     fn read_version(&mut self, index: usize, count: u32) -> Result<SavedVersion, AnalysisError> {
-        let policy_count = self.plan.rules.len();
+        let policy_count = self.plan.policies.len();
         let first = WorkUnit { variation: (index / policy_count) as u32, replication: 1 };
         let (metrics, _) = self.journal.full_outcome(first)?;
         let names: Vec<_> = metrics.iter().cloned().map(Some).collect();

@@ -208,7 +208,7 @@ impl RunStore {
     ) -> Result<(), AnalysisError> {
         let _deferral = self.monitor.defer_exit();
         let key = log_key(case, (!result.is_exact).then(|| run.seed()));
-        let has_node = run.scenario().policy().program().is_some();
+        let has_node = run.scenario().configured_policy().program().is_some();
         Ok(lock(&self.log).append(&key, &result.value, has_node)?)
     }
 

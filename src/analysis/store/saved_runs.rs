@@ -31,8 +31,8 @@ impl RunSubject {
     pub(crate) fn of(scenarios: &[Scenario]) -> Self {
         let mut subject = Self::default();
         for scenario in scenarios {
-            let policy = scenario.policy();
-            subject.policies.push(scenario.rules);
+            let policy = scenario.configured_policy();
+            subject.policies.push(scenario.policy);
             subject.failures.extend(scenario.active_faults().map(|fault| fault.part.noun()));
             if policy.program().is_some() {
                 subject.node.get_or_insert(policy.name());

@@ -148,7 +148,7 @@ impl<'s> StudyRuns<'s> {
         let mut count = 0;
         for &unit in units {
             if self.journal.contains(unit) && self.used.insert(unit) {
-                count += self.plan.rules.len();
+                count += self.plan.policies.len();
             }
         }
         lock(&self.store.saved_runs).used += count;

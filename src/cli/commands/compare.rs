@@ -62,8 +62,8 @@ pub(in crate::cli) struct Compare {
     set: Vec<String>,
     /// The policies to compare, separated by commas, or `all` built-in ones [default: conventional, patent, hardened, ideal-pool, the file's
     /// own and each --node]
-    #[arg(long = "policy", value_name = "POLICY", value_delimiter = ',')]
-    rules: Vec<String>,
+    #[arg(id = "policy", long = "policy", value_name = "POLICY", value_delimiter = ',')]
+    policies: Vec<String>,
     /// The policy that the others are compared with [default: the first]
     #[arg(long, value_name = "POLICY")]
     baseline: Option<String>,
@@ -330,8 +330,8 @@ impl Compare {
 
     /// Refuses to hold two nodes against a default baseline, which a slower version would still beat.
     fn check_baseline_is_named(&self) -> Result<(), Failure> {
-        let nodes = systems::entries().filter(|entry| entry.default_rules().program().is_some());
-        let is_named = !self.rules.is_empty()
+        let nodes = systems::entries().filter(|entry| entry.default_policy().program().is_some());
+        let is_named = !self.policies.is_empty()
             || self.baseline.is_some()
             || self.against.is_some()
             || self.files.len() > 1;
@@ -345,7 +345,7 @@ impl Compare {
 
     fn request(&self) -> CompareRequest {
         CompareRequest {
-            rules: self.rules.clone(),
+            policies: self.policies.clone(),
             baseline: self.baseline.clone(),
             against: self.against.clone(),
             vary: self.vary.clone(),
@@ -389,7 +389,7 @@ impl Compare {
         let metrics: Vec<_> = plan.metrics.iter().map(|metric| metric.name.as_str()).collect();
         let policies: Vec<_> = plan.policies().into_iter().map(format::policy_name).collect();
         let variation_count = plan.variations.len();
-        let runs = variation_count as u64 * plan.rules.len() as u64 * u64::from(stopping.most);
+        let runs = variation_count as u64 * plan.policies.len() as u64 * u64::from(stopping.most);
         let (at_most, until) = match &self.precision {
             Some(precision) => ("at most ", format!(", until {precision}")),
             None => ("", String::new()),

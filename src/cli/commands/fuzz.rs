@@ -114,11 +114,11 @@ impl Fuzz {
         let mut network = BaseNetwork::new(&name, &loaded);
         network.omissions = Omissions::new(&self.without, &loaded, &self.set);
         network.check_fuzzable().map_err(|problem| Failure::new(Exit::Usage, problem))?;
-        let policy = loaded.scenario.policy();
+        let policy = loaded.scenario.configured_policy();
         if !policy.has_setting("mutant") && (self.require_marks || self.mutant.is_some()) {
             let message = format_args!(
                 "--require-marks and --mutant apply only to `hardened`, not to `{}`",
-                format::policy_name(loaded.scenario.rules)
+                format::policy_name(loaded.scenario.policy)
             );
             return Err(Failure::new(Exit::Usage, message));
         }
@@ -170,13 +170,13 @@ impl Fuzz {
         let mut text = String::new();
         if self.json {
             let start =
-                checker_findings::protocol_json((loaded.scenario.rules, &policy), &marks, &verdict);
+                checker_findings::protocol_json((loaded.scenario.policy, &policy), &marks, &verdict);
             text = self.format_json(start, &campaign_result, &counterexamples, paths);
         } else {
             for (index, counterexample) in counterexamples.iter().enumerate() {
                 text += &(format_counterexample(counterexample, paths.get(index)) + "\n");
             }
-            text += &self.format_summary(&campaign_result, loaded.scenario.rules);
+            text += &self.format_summary(&campaign_result, loaded.scenario.policy);
             text += &checker_findings::describe_protocol(&policy, &marks);
         }
         screen::print(&text)?;
@@ -314,7 +314,7 @@ impl Fuzz {
         let (title, diagram) = (&scenario.title, report_writer.add_diagram(scenario)?);
         let &CampaignResult { runs, twice: repeated_runs, ref marks, broken: ref failures } =
             campaign_result;
-        let own_marks = MarkKind::ALL.map(|kind| own_marks.counts(kind, &scenario.policy()));
+        let own_marks = MarkKind::ALL.map(|kind| own_marks.counts(kind, &scenario.configured_policy()));
         let marks = marks.counts().chain(own_marks.into_iter().flatten()).collect();
         let stopped = self.time.is_some() || runner::is_interrupted();
         let (seed, failed_runs) = (self.seed, failures.len());

@@ -443,12 +443,12 @@ fn server_start_failure(error: &io::Error) -> Failure {
 
 /// Rejects policies that real processes cannot run.
 fn check_supported(scenario: &Scenario) -> Result<(), Failure> {
-    let policy = scenario.rules_of(scenario.rules);
+    let policy = scenario.policy_named(scenario.policy);
     if policy.is_some_and(|policy| policy.assumptions().one_dispatcher) {
         let message = format_args!(
             "`{}` cannot run live, because its central dispatcher moves faxes instantly; choose another policy \
              with --set rules=...",
-            format::policy_name(scenario.rules)
+            format::policy_name(scenario.policy)
         );
         return Err(Failure::new(Exit::Usage, message));
     }

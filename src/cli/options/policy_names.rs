@@ -43,7 +43,7 @@ impl TypedValueParser for PolicyNameParser {
     }
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
-        let names = scenario::rule_names().into_iter().filter(|name| *name != "ideal-pool");
+        let names = scenario::policy_names().into_iter().filter(|name| *name != "ideal-pool");
         Some(Box::new(
             names.map(|name| PossibleValue::new(scenario::display_policy_name(name).into_owned())),
         ))

@@ -8,7 +8,7 @@ use crate::cli::exit::{Failure, usage};
 use crate::experiment::design::path_of;
 
 /// The option's ID, which is also that of the commands with a `--policy` of their own.
-pub(super) const ID: &str = "rules";
+pub(super) const ID: &str = "policy";
 const COMMANDS: [&str; 7] = ["run", "plan", "trace", "test", "fuzz", "live", "explain"];
 
 pub(in crate::cli) fn with_option(program: clap::Command) -> clap::Command {

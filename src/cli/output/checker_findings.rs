@@ -9,12 +9,12 @@ use crate::cli::exit::{Exit, Failure};
 use crate::protocol::PropertyKind;
 use crate::report::invariants;
 use crate::report::page::violation::ViolationReport;
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::trace::counterexample;
 use crate::verify::own_marks::{MarkKind, OwnMarks};
 
 /// Says what was checked of a custom protocol, and what it was seen to do.
-pub(in crate::cli) fn describe_protocol(policy: &Rules, marks: &OwnMarks) -> String {
+pub(in crate::cli) fn describe_protocol(policy: &Policy, marks: &OwnMarks) -> String {
     let mut text = invariants::format_own_invariants(&policy.own_invariants());
     if !policy.own_properties(PropertyKind::Sometimes).is_empty() {
         let _ =
@@ -29,7 +29,7 @@ pub(in crate::cli) fn describe_protocol(policy: &Rules, marks: &OwnMarks) -> Str
 
 /// Fails if a situation that the protocol must reach sometimes was never reached.
 pub(in crate::cli) fn require_situations(
-    policy: &Rules,
+    policy: &Policy,
     marks: &OwnMarks,
     advice: &str,
 ) -> Result<(), Failure> {
@@ -52,7 +52,7 @@ pub(in crate::cli) fn hidden_state(policy: &str) -> Failure {
 
 /// Returns the keys with which the JSON output starts.
 pub(in crate::cli) fn protocol_json(
-    (name, policy): (&str, &Rules),
+    (name, policy): (&str, &Policy),
     marks: &OwnMarks,
     verdict: &Result<(), Failure>,
 ) -> Json {

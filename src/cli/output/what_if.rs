@@ -55,8 +55,8 @@ fn build_page(name: &str, loaded: &LoadedScenario, options: PageInput) -> Result
         let message = "this build does not include the what-if page; rebuild with `cargo install --locked --path . --features what-if`";
         return Err(message.to_owned());
     }
-    if systems::added().iter().any(|entry| loaded.scenario.rules == entry.name()) {
-        return Err(format!("the page cannot run your custom policy {}", loaded.scenario.rules));
+    if systems::added().iter().any(|entry| loaded.scenario.policy == entry.name()) {
+        return Err(format!("the page cannot run your custom policy {}", loaded.scenario.policy));
     }
     let (text, log_row_count) = self_contained_text(loaded);
     let input = PageInput { name: name.to_owned(), text, ..options };

@@ -43,7 +43,7 @@ pub(in crate::cli) fn write(
     let mut runs = Vec::new();
     for (variation, &count) in replications.iter().enumerate() {
         for replication in 1..=count {
-            runs.extend((0..plan.rules.len()).map(|policy| (variation, policy, replication)));
+            runs.extend((0..plan.policies.len()).map(|policy| (variation, policy, replication)));
         }
     }
     let simulate = |&(variation, policy, replication): &(usize, usize, u32),

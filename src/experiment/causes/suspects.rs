@@ -185,7 +185,7 @@ fn advice(site: &LoadedScenario, Results { record }: &Results) -> Vec<Vec<String
     if site.scenario.requires_second_copy() && !record.findings.outages.is_empty() {
         settings.push(vec![ACCEPT_ONE_COPY.to_owned()]);
     }
-    let assumptions = site.scenario.policy().assumptions();
+    let assumptions = site.scenario.configured_policy().assumptions();
     let is_cut = record
         .findings
         .outages

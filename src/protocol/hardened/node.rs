@@ -11,7 +11,7 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::contract::{Assumptions, ClusterLayout, Protocol};
 use crate::protocol::interface::{DiagnosisReason, Input, Outbox};
 use crate::protocol::message::{HandoverId, HandoverSide, Message, Term};
-use crate::protocol::{NodeView, Rules, ServerSetup, selection};
+use crate::protocol::{NodeView, Policy, ServerSetup, selection};
 
 impl Protocol for Server {
     type Settings = HardenedSettings;
@@ -119,7 +119,7 @@ impl Protocol for Server {
     }
 
     fn assumptions(settings: &HardenedSettings) -> Assumptions {
-        Rules::Hardened(*settings).assumptions()
+        Policy::Hardened(*settings).assumptions()
     }
 
     fn waiting_for_line(&self) -> Option<usize> {

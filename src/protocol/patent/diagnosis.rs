@@ -49,7 +49,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// peer that can send it more cheaply (the `ranked` policy).
     pub(super) fn on_job_diagnosed(&mut self, id: JobId, diagnosis: DiagnosisResult) {
         // Only forwarding and a custom selection strategy can use the document's size.
-        let needs_size = match self.rules.patent_settings() {
+        let needs_size = match self.policy.patent_settings() {
             Some(settings) => matches!(settings.choose, SelectionStrategy::Policy(_)),
             None => self.forwards_without_asking(),
         };

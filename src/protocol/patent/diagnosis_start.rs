@@ -20,7 +20,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     ) {
         // Only the `patent` policy answers. A conventional server has no component that receives
         // such requests (reference numeral 19 in the patent).
-        if self.rules.patent_settings().is_some() {
+        if self.policy.patent_settings().is_some() {
             let topic = RequestTopic::Trouble(shortage);
             self.diagnose(DiagnosisReason::Peer { asker: requester, about: topic, job, round });
         }
@@ -29,7 +29,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// Handles a peer's request to transfer a document to this server by a PSTN call (message **n**
     /// in the patent's embodiment 4).
     pub(super) fn on_line_request(&mut self, requester: ServerId, job: JobId, round: HandoverId) {
-        if self.rules.patent_settings().is_some() {
+        if self.policy.patent_settings().is_some() {
             self.diagnose(DiagnosisReason::Peer {
                 asker: requester,
                 about: RequestTopic::LineUse,

@@ -19,14 +19,14 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{DiagnosisResult, Medium, Node, Outbox, Output};
 use crate::protocol::message::{CallResult, StateReport};
 use crate::protocol::parts::{Part, Parts};
-use crate::protocol::rules::{RankedSettings, Rules};
+use crate::protocol::policy::{RankedSettings, Policy};
 use crate::protocol::selection;
 use crate::protocol::spooler::FaxLocation;
 use crate::units::Span;
 
 impl<O: Outbox> PatentStep<'_, O> {
     pub(super) const fn forwards_without_asking(&self) -> bool {
-        self.rules.forward_without_asking()
+        self.policy.forward_without_asking()
     }
 
     /// Forwards a fax that this server cannot send because `shortage` (its line, modem or another
@@ -34,12 +34,12 @@ impl<O: Outbox> PatentStep<'_, O> {
     pub(super) fn try_forward(&mut self, id: JobId, shortage: Part) -> bool {
         let can_queue =
             shortage == Part::Line && !self.has_no_working_line && !self.is_queue_full();
-        let helper = match self.rules {
+        let helper = match self.policy {
             _ if can_queue && self.is_crowded_by_copies => None,
-            Rules::StaticProxy => self.server.setup.proxy,
-            Rules::OrderedList => self.server.setup.peers.first().copied(),
+            Policy::StaticProxy => self.server.setup.proxy,
+            Policy::OrderedList => self.server.setup.peers.first().copied(),
             // A fax that lacks only a line has been ranked, and this server came first.
-            Rules::Ranked(settings) if shortage != Part::Line => {
+            Policy::Ranked(settings) if shortage != Part::Line => {
                 self.cheapest_peer(settings, id).map(|(_, peer)| peer)
             }
             _ => None,
@@ -51,7 +51,7 @@ impl<O: Outbox> PatentStep<'_, O> {
     /// Under `ranked`, forwards a fax whose `diagnosis` has just ended, unless this server is the
     /// cheapest to send it. Returns whether the fax was forwarded.
     pub(super) fn try_forward_by_rank(&mut self, id: JobId, diagnosis: &DiagnosisResult) -> bool {
-        let Rules::Ranked(settings) = self.rules else { return false };
+        let Policy::Ranked(settings) = self.policy else { return false };
         let Some(required_parts) = self.required_parts(id) else { return false };
         let waiting = self.server.spooler.waiting_for_line.len();
         let own_state = selection::state_report(&self.server.setup, waiting, diagnosis);
@@ -126,10 +126,10 @@ impl<O: Outbox> PatentStep<'_, O> {
             return self.spooler().finish(id, CallResult::TimedOut);
         }
         self.server.selector.clear_state(helper);
-        let next_peer = match self.rules {
+        let next_peer = match self.policy {
             // A new diagnosis ranks the other servers.
-            Rules::Ranked(_) => return self.spooler().start_sending(id),
-            Rules::OrderedList => {
+            Policy::Ranked(_) => return self.spooler().start_sending(id),
+            Policy::OrderedList => {
                 let peers = &self.server.setup.peers;
                 peers.iter().skip_while(|&&peer| peer != helper).nth(1).copied()
             }
@@ -147,7 +147,7 @@ impl<O: Outbox> PatentStep<'_, O> {
 
     /// Starts a state report to the peers, if the policy sends them.
     pub(super) fn start_state_report(&mut self) {
-        if let Some(interval) = self.rules.state_report_interval() {
+        if let Some(interval) = self.policy.state_report_interval() {
             selection::start_state_report(interval, &self.server.setup, self.out);
         }
     }

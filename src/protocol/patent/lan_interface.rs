@@ -8,7 +8,7 @@ use crate::protocol::options::WhenCongested;
 impl<O: Outbox> PatentStep<'_, O> {
     /// Returns the medium for control messages: requests to peers, and their answers.
     pub(super) fn control_medium(&self) -> Medium {
-        match self.rules.patent_settings() {
+        match self.policy.patent_settings() {
             Some(settings) if settings.when_congested == WhenCongested::Everything => {
                 self.document_medium()
             }

@@ -1,6 +1,6 @@
 //! A literal implementation of the patent, including its gaps. It provides the policies
 //! `conventional` (the patent's figures 6 and 7) and `patent` (its embodiments 1 to 5 and claims 1
-//! to 5; [`Rules::Patent`] in code). The `forwarding` module adds policies that model commercial
+//! to 5; [`Policy::Patent`] in code). The `forwarding` module adds policies that model commercial
 //! products, which forward a fax to a peer without asking that peer first.
 //!
 //! The [`spooler`] does the work that needs no peers. The submodules implement cooperation between
@@ -27,7 +27,7 @@ use super::contract::{Assumptions, ClusterLayout, Protocol};
 use super::interface::{DiagnosisReason, Input, Outbox, Timer};
 use super::message::HandoverId;
 use super::parts::Part;
-use super::rules::Rules;
+use super::policy::Policy;
 use super::selection::HelperSelector;
 use super::spooler::{
     self, ExpiryPolicy, FaxPhase, NotifyPolicy, PrecheckPolicy, Spooler, SpoolerConfig,
@@ -86,18 +86,18 @@ impl PatentServer {
 }
 
 impl Protocol for PatentServer {
-    type Settings = Rules;
+    type Settings = Policy;
 
-    fn nodes(_: &Rules, layout: &ClusterLayout<'_>) -> Vec<Self> {
+    fn nodes(_: &Policy, layout: &ClusterLayout<'_>) -> Vec<Self> {
         layout.servers.iter().cloned().map(Self::new).collect()
     }
 
     #[inline]
-    fn step(&mut self, rules: &Rules, input: Input, out: &mut impl Outbox) {
-        let config = spooler_config(rules, !self.setup.peers.is_empty());
+    fn step(&mut self, policy: &Policy, input: Input, out: &mut impl Outbox) {
+        let config = spooler_config(policy, !self.setup.peers.is_empty());
         let mut step = PatentStep {
             server: self,
-            rules,
+            policy,
             config,
             out,
             has_no_working_line: false,
@@ -154,8 +154,8 @@ impl Protocol for PatentServer {
         view
     }
 
-    fn assumptions(rules: &Rules) -> Assumptions {
-        rules.assumptions()
+    fn assumptions(policy: &Policy) -> Assumptions {
+        policy.assumptions()
     }
 
     fn waiting_for_line(&self) -> Option<usize> {
@@ -203,7 +203,7 @@ impl Protocol for PatentServer {
 /// Returns the spooler configuration for a policy. A `patent` server without peers skips the
 /// precheck (checking its line, disk and other components before it uses them), because it has
 /// nobody to ask for help.
-const fn spooler_config(rules: &Rules, has_peers: bool) -> &'static SpoolerConfig {
+const fn spooler_config(policy: &Policy, has_peers: bool) -> &'static SpoolerConfig {
     const CONVENTIONAL: SpoolerConfig = SpoolerConfig {
         sends_accept: false,
         precheck: PrecheckPolicy::Never,
@@ -220,10 +220,10 @@ const fn spooler_config(rules: &Rules, has_peers: bool) -> &'static SpoolerConfi
         precheck: PrecheckPolicy::BeforeSending,
         ..PATENT_WITHOUT_PEERS
     };
-    match rules {
-        Rules::Conventional => &CONVENTIONAL,
-        Rules::Patent(_) if has_peers => &PATENT,
-        Rules::Patent(_) => &PATENT_WITHOUT_PEERS,
+    match policy {
+        Policy::Conventional => &CONVENTIONAL,
+        Policy::Patent(_) if has_peers => &PATENT,
+        Policy::Patent(_) => &PATENT_WITHOUT_PEERS,
         _ => &COMMERCIAL,
     }
 }
@@ -231,7 +231,7 @@ const fn spooler_config(rules: &Rules, has_peers: bool) -> &'static SpoolerConfi
 /// The context for handling one input.
 struct PatentStep<'a, O> {
     server: &'a mut PatentServer,
-    rules: &'a Rules,
+    policy: &'a Policy,
     config: &'static SpoolerConfig,
     out: &'a mut O,
     /// The input is a diagnosis that found no line in service, so the local queue cannot move.

@@ -20,7 +20,7 @@ use crate::protocol::interface::{
 use crate::protocol::message::{FreeCapacity, HandoverId, Message};
 use crate::protocol::options::WaitsAt;
 use crate::protocol::parts::{Part, Parts};
-use crate::protocol::rules::PatentSettings;
+use crate::protocol::policy::PatentSettings;
 use crate::protocol::selection::Peers;
 use crate::protocol::spooler::{FaxLocation, FaxPhase};
 use crate::units::Bytes;
@@ -32,8 +32,8 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
     pub(super) fn settings_if_may_ask_peers(&mut self, id: JobId) -> Option<&'a PatentSettings> {
         let has_peers = !self.server.setup.peers.is_empty();
         let is_own_job = self.fax(id).is_some_and(|fax| fax.requester.is_none());
-        let rules = self.rules;
-        rules.patent_settings().filter(|_| has_peers && is_own_job)
+        let policy = self.policy;
+        policy.patent_settings().filter(|_| has_peers && is_own_job)
     }
 
     /// Handles a job for which the part `shortage` is unusable. Asks the peers for help if that is
@@ -89,7 +89,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
 
     /// Sends the request for help to `peers`, or concludes the round if `peers` is empty.
     fn ask_peers(&mut self, id: JobId, peers: Peers) {
-        let Some(settings) = self.rules.patent_settings() else { return };
+        let Some(settings) = self.policy.patent_settings() else { return };
         let Some(fax) = self.server.spooler.faxes.get_mut(id) else { return };
         let round = fax.sharing.round;
         let Some(inquiry) = &mut fax.sharing.inquiry else { return };
@@ -134,7 +134,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
     fn capacity_for_answer(&self, diagnosis: DiagnosisResult) -> FreeCapacity {
         let super::PatentServer { setup, spooler, .. } = &*self.server;
         let waiting = spooler.waiting_for_line.len() as u32;
-        let strategy = self.rules.patent_settings().map(|settings| settings.choose);
+        let strategy = self.policy.patent_settings().map(|settings| settings.choose);
         let mut free = strategy.map_or(diagnosis.free, |strategy| {
             strategy.advertised_capacity(diagnosis.free, waiting as usize)
         });
@@ -142,7 +142,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
             free.places =
                 setup.waiting_room.map_or(u32::MAX, |capacity| capacity.saturating_sub(waiting));
             if self
-                .rules
+                .policy
                 .patent_settings()
                 .is_some_and(|settings| settings.waits_at == WaitsAt::ShortestQueue)
             {
@@ -156,7 +156,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
     /// (`places`), and is shorter than `waiting_threshold`.
     fn can_queue_peer_fax(&self, free: &FreeCapacity) -> bool {
         let threshold =
-            self.rules.patent_settings().map_or(0, |settings| settings.waiting_threshold);
+            self.policy.patent_settings().map_or(0, |settings| settings.waiting_threshold);
         free.places > 0 && self.is_queue_shorter_than(threshold)
     }
 
@@ -167,7 +167,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
     /// the local queue is longer or full. Otherwise a peer is used only if the local queue is full,
     /// and the selection strategy decides which.
     fn select_remote_queue(&mut self, id: JobId) -> Option<(ServerId, FreeCapacity)> {
-        let settings = self.rules.patent_settings()?;
+        let settings = self.policy.patent_settings()?;
         let PatentServer { spooler, selector, setup, .. } = &mut *self.server;
         let local_queue_length = spooler.waiting_for_line.len() as u32;
         let FaxSharing { inquiry: Some(inquiry), size, .. } =
@@ -272,7 +272,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
             self.out.put(Output::Unhelped(id));
             return self.continue_locally(id, shortage);
         }
-        if let Some(settings) = self.rules.patent_settings() {
+        if let Some(settings) = self.policy.patent_settings() {
             let request = HelpRequest { shortage: inquiry.shortage, size: fax.sharing.size };
             let offers = &mut inquiry.offers;
             selector.rank_offers(settings.choose, setup, request, offers, |&offer| offer, self.out);
@@ -313,7 +313,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
     /// document over the PSTN. When no offer is left, uses the congested LAN to hand the document
     /// over to the peer with the best offer.
     fn ask_for_line(&mut self, id: JobId, offer_index: usize) {
-        let Some(settings) = self.rules.patent_settings() else { return };
+        let Some(settings) = self.policy.patent_settings() else { return };
         let Some(fax) = self.server.spooler.faxes.get_mut(id) else { return };
         let round = fax.sharing.round;
         let Some(inquiry) = &mut fax.sharing.inquiry else { return };
@@ -376,7 +376,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         let Some(fax) = self.server.spooler.faxes.get_mut(id) else { return };
         let Some(inquiry) = fax.sharing.inquiry.take() else { return };
         let (helper, _) = inquiry.offers[offer_index];
-        if let Some(settings) = self.rules.patent_settings() {
+        if let Some(settings) = self.policy.patent_settings() {
             self.server.selector.record_helper(settings.choose, helper);
         }
         // An outgoing fax counts as handed over at once. An incoming one is in transit until the

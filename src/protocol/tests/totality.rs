@@ -37,33 +37,33 @@ fn selection_strategy() -> impl Strategy<Value = SelectionStrategy> {
     ])
 }
 
-/// Generates a decentralised policy, one in which each server decides for itself. `Rules::Patent` is
+/// Generates a decentralised policy, one in which each server decides for itself. `Policy::Patent` is
 /// the patent's policy.
-fn rules() -> impl Strategy<Value = Rules> {
+fn policy() -> impl Strategy<Value = Policy> {
     prop_oneof![
-        1 => Just(Rules::Conventional),
-        1 => Just(Rules::StaticProxy),
-        1 => Just(Rules::OrderedList),
-        1 => Just(Rules::Ranked(RankedSettings {
+        1 => Just(Policy::Conventional),
+        1 => Just(Policy::StaticProxy),
+        1 => Just(Policy::OrderedList),
+        1 => Just(Policy::Ranked(RankedSettings {
             tell_every: Span::from_secs(30),
             call_time: Span::from_secs(60),
             hand_over_time: Span::ZERO,
         })),
         6 => (1..3_u32, prop::sample::select(vec![Delivery::AtLeastOnce, Delivery::AtMostOnce]), selection_strategy())
             .prop_map(|(copies, delivery, choose)| {
-                Rules::Hardened(HardenedSettings {
+                Policy::Hardened(HardenedSettings {
                     copies, delivery, choose, ..HardenedSettings::default()
                 })
             }),
         4 => (prop::sample::select(vec![WhenCongested::Image, WhenCongested::Everything]), selection_strategy())
             .prop_map(|(when_congested, choose)| {
-                Rules::Patent(PatentSettings { when_congested, choose, ..PatentSettings::default() })
+                Policy::Patent(PatentSettings { when_congested, choose, ..PatentSettings::default() })
             }),
     ]
 }
 
 /// Returns server 0 of three.
-fn new_server(rules: &Rules) -> Server {
+fn new_server(policy: &Policy) -> Server {
     let setup = ServerSetup {
         id: ServerId(0),
         peers: vec![ServerId(1), ServerId(2)],
@@ -73,7 +73,7 @@ fn new_server(rules: &Rules) -> Server {
         call_cost: Span::ZERO,
         retries: RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() },
     };
-    Server::new(setup, rules)
+    Server::new(setup, policy)
 }
 
 fn json_round_trip<T: Serialize + DeserializeOwned>(value: &T) -> T {
@@ -85,10 +85,10 @@ proptest! {
 
     #[test]
     fn every_input_is_legal_in_every_state(
-        rules in rules(),
+        policy in policy(),
         inputs in prop::collection::vec(input(), 1..60),
     ) {
-        let mut server = new_server(&rules);
+        let mut server = new_server(&policy);
         let mut armed = BTreeSet::new();
         let mut outputs = Vec::new();
         for input in inputs {
@@ -99,7 +99,7 @@ proptest! {
                 Input::Restarted => armed.clear(),
                 _ => {}
             }
-            server.step(&rules, input, &mut outputs);
+            server.step(&policy, input, &mut outputs);
             for output in outputs.drain(..) {
                 match output {
                     Output::Arm { timer, .. } | Output::Await(timer) => { armed.insert(timer); }
@@ -122,7 +122,7 @@ proptest! {
             }
             prop_assert!(view.waiting_for_line <= view.jobs, "every queued job exists");
             prop_assert!(server.open_rounds_are_consistent(), "heartbeats carry the earliest open round");
-            let is_standalone = rules == Rules::Conventional;
+            let is_standalone = policy == Policy::Conventional;
             // `asking` counts the jobs with an open request for help.
             prop_assert!(view.asking == 0 || !is_standalone, "a conventional server must not ask peers");
         }
@@ -132,17 +132,17 @@ proptest! {
     /// state.
     #[test]
     fn a_step_is_a_function_of_state_and_input(
-        rules in rules(),
+        policy in policy(),
         inputs in prop::collection::vec(input(), 1..40),
     ) {
-        let (mut original, mut restored) = (new_server(&rules), new_server(&rules));
+        let (mut original, mut restored) = (new_server(&policy), new_server(&policy));
         let (mut original_outputs, mut restored_outputs) = (Vec::new(), Vec::new());
         for (index, input) in inputs.iter().enumerate() {
-            original.step(&rules, *input, &mut original_outputs);
+            original.step(&policy, *input, &mut original_outputs);
             if index % 16 == 15 {
                 restored = json_round_trip(&restored);
             }
-            restored.step(&rules, *input, &mut restored_outputs);
+            restored.step(&policy, *input, &mut restored_outputs);
             prop_assert_eq!(&original, &restored);
         }
         prop_assert_eq!(&inputs, &json_round_trip(&inputs));
@@ -175,16 +175,16 @@ proptest! {
     /// it relies on the debug assertions that check each job's invariants after every step.
     #[test]
     fn every_response_to_an_output_is_legal(
-        rules in rules(),
+        policy in policy(),
         inputs in prop::collection::vec((input(), any::<u16>()), 30..120),
     ) {
-        let mut server = new_server(&rules);
+        let mut server = new_server(&policy);
         let (mut responses, mut outputs) = (Vec::new(), Vec::new());
         for (input, choice) in inputs {
             // Four times in five, pick one of the 40 latest responses. Otherwise, or if that
             // response does not exist yet, use the arbitrary input.
             let recent_response = responses.iter().rev().take(40).nth(usize::from(choice % 50));
-            server.step(&rules, recent_response.copied().unwrap_or(input), &mut outputs);
+            server.step(&policy, recent_response.copied().unwrap_or(input), &mut outputs);
             outputs
                 .drain(..)
                 .for_each(|output| super::responses::push_responses(&output, &mut responses));

@@ -79,9 +79,9 @@ impl<'a> RankedStudy<'a> {
         let grouping = Grouping::new(plan, focus);
         let of_policies = RankedDimension::new(table, &grouping, Dimension::Policy, read_runs);
         let of_variations = RankedDimension::new(table, &grouping, Dimension::Variation, read_runs);
-        let own_policy = plan.rules.iter().position(|policy| Some(policy) == focus.policy.as_ref());
+        let own_policy = plan.policies.iter().position(|policy| Some(policy) == focus.policy.as_ref());
         let is_about_variations = plan.variations.len() > 1
-            && (plan.rules.len() == 1 || own_policy.is_some() || plan.compares_files());
+            && (plan.policies.len() == 1 || own_policy.is_some() || plan.compares_files());
         let mut indecisive = CompactSet::new();
         for gap in of_policies.rankings.iter().flat_map(|ranking| ranking.from_baseline.values()) {
             let is_share = plan.metrics[gap.metric].name == DELIVERED_SHARE;
@@ -190,7 +190,7 @@ impl<'a> RankedStudy<'a> {
 
     /// Returns the dimension whose members are the rows and curves of tables and charts.
     pub(crate) const fn series(&self) -> Dimension {
-        if self.table.plan.rules.len() > 1 { Dimension::Policy } else { self.subject }
+        if self.table.plan.policies.len() > 1 { Dimension::Policy } else { self.subject }
     }
 
     /// Returns the ranking for the charts and tables that can show only one: that of the worst variation.

@@ -107,7 +107,7 @@ fn rank(policies: &[&AlternativeRuns]) -> Ranking {
     };
     let plan = StudyPlan {
         variations: vec![Variation { name: "as it is".to_owned(), set: Vec::new() }],
-        rules: (0..policies.len()).map(|index| format!("policy{index}")).collect(),
+        policies: (0..policies.len()).map(|index| format!("policy{index}")).collect(),
         baseline: 0,
         metrics: metric_names().into_iter().map(study_metric).collect(),
         batches: 1,

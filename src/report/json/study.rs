@@ -2,7 +2,7 @@
 //!
 //! A study runs each variation (a set of overrides to the scenario file) under each policy. A
 //! finding is the result for one metric in one variation under one policy. The policies are listed
-//! in `plan.rules`.
+//! in `plan.policies`.
 
 use serde_json::{Value as Json, json};
 

@@ -109,7 +109,7 @@ pub(crate) fn diagram(scenario: &Scenario, record: &Record, timeline: &RunTimeli
 }
 
 fn alt_text(subject: &str, record: &Record) -> String {
-    format!("{subject}. {}, policy {}.", record.title, format::policy_name(&record.rules))
+    format!("{subject}. {}, policy {}.", record.title, format::policy_name(&record.policy))
 }
 
 fn sum(values: &[f64]) -> f64 {
@@ -402,7 +402,7 @@ fn run_context(record: &Record, files: &[&str]) -> Markup {
             }
             @if warm_up > 0.0 { ", excluding a warm-up of " (format::short_span(warm_up)) }
         }
-        span { "policy " (format::policy_name(&record.rules)) }
+        span { "policy " (format::policy_name(&record.policy)) }
         (animation::link(files))
         (what_if_link(files))
     }

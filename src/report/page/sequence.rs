@@ -22,7 +22,7 @@ pub(crate) struct SequenceReport<'a> {
     /// The scenario's title.
     pub title: &'a str,
     /// The name of the policy that the servers follow.
-    pub rules: &'a str,
+    pub policy: &'a str,
     /// The number of the job (one fax) to which the report is restricted, if any.
     pub job: Option<u32>,
     /// The run's sequence chart as SVG.
@@ -53,7 +53,7 @@ pub(crate) fn html_with_headline(
     diagram: Option<&Diagram>,
     (command, files): (&Command, &[&str]),
 ) -> String {
-    let SequenceReport { title, rules: policy, job, chart, described: expected, story } = *report;
+    let SequenceReport { title, policy, job, chart, described: expected, story } = *report;
     let title = if title.is_empty() { "Simulation run" } else { title };
     let context_line = html! {
         b { (title) }
@@ -94,7 +94,7 @@ mod tests {
     fn expected_sequence_is_shown_only_if_the_run_differs() {
         let report = SequenceReport {
             title: "Two",
-            rules: "seed",
+            policy: "seed",
             job: Some(7),
             chart: "<svg>run</svg>",
             described: None,

@@ -1,36 +1,36 @@
 //! Warns about a policy whose availability cannot be told from what it declares.
 
 use crate::scenario::sections::root::Scenario;
-use crate::systems::Rules;
+use crate::systems::Policy;
 
 impl Scenario {
     /// Returns a warning for any result that reports availability, if that may be too high.
     pub(crate) fn availability_warning(&self) -> Option<String> {
-        let rules = self.policy_with_peers()?;
-        rules.assumptions().declared_load_sharing().is_none().then(|| {
+        let policy = self.policy_with_peers()?;
+        policy.assumptions().declared_load_sharing().is_none().then(|| {
             format!(
                 "The protocol `{}` does not declare which peers its servers try, so availability, \
                  downtime and single points of failure assume that every working peer helps, and \
                  may be too optimistic. Set `load_sharing` in its `Protocol::assumptions`, or in its \
                  reply to `hello`.",
-                rules.name()
+                policy.name()
             )
         })
     }
 
     /// Returns a warning if the failure detector of the scenario's policy has no slack.
     pub(crate) fn heartbeat_warning(&self) -> Option<String> {
-        let rules = self.policy_with_peers()?;
-        matches!(rules.assumptions().heartbeat, Some((_, 1))).then(|| {
+        let policy = self.policy_with_peers()?;
+        matches!(policy.assumptions().heartbeat, Some((_, 1))).then(|| {
             format!(
                 "With `misses = 1`, `{}` suspects a peer whenever a heartbeat is due. Its calls to \
                  check on them can take all lines, which availability does not show. Use 2 or more.",
-                rules.name()
+                policy.name()
             )
         })
     }
 
-    fn policy_with_peers(&self) -> Option<Rules> {
-        if self.servers.len() > 1 { self.rules_of(self.rules) } else { None }
+    fn policy_with_peers(&self) -> Option<Policy> {
+        if self.servers.len() > 1 { self.policy_named(self.policy) } else { None }
     }
 }

@@ -10,7 +10,7 @@ use crate::scenario::sections::policy_names::display_policy_name;
 use crate::scenario::sections::redundancy::CheckDepth;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::server_behaviour::{Profile, ServerBehaviour};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::units::Span;
 use crate::words::{by_count, join_with_and};
 
@@ -35,21 +35,21 @@ enum Family {
 
 impl Family {
     fn of(scenario: &Scenario) -> Self {
-        let Some(rules) = scenario.rules_of(scenario.rules) else { return Custom };
-        match rules {
-            Rules::Servers(protocol::Rules::Conventional) => Standalone,
-            Rules::Servers(protocol::Rules::StaticProxy) => StaticProxy,
-            Rules::Servers(protocol::Rules::OrderedList) => OrderedList,
-            Rules::Servers(protocol::Rules::Ranked(_)) => Ranked,
-            Rules::Servers(protocol::Rules::Patent(_) | protocol::Rules::Hardened(_)) => {
-                match rules.choose() {
+        let Some(policy) = scenario.policy_named(scenario.policy) else { return Custom };
+        match policy {
+            Policy::Servers(protocol::Policy::Conventional) => Standalone,
+            Policy::Servers(protocol::Policy::StaticProxy) => StaticProxy,
+            Policy::Servers(protocol::Policy::OrderedList) => OrderedList,
+            Policy::Servers(protocol::Policy::Ranked(_)) => Ranked,
+            Policy::Servers(protocol::Policy::Patent(_) | protocol::Policy::Hardened(_)) => {
+                match policy.choose() {
                     Some(SelectionStrategy::Policy(_)) => CustomStrategy,
                     _ => Negotiating,
                 }
             }
-            Rules::SharedQueue(_) => SharedQueue,
-            Rules::IdealPool => IdealPool,
-            Rules::Registered(_) => Custom,
+            Policy::SharedQueue(_) => SharedQueue,
+            Policy::IdealPool => IdealPool,
+            Policy::Registered(_) => Custom,
         }
     }
 }
@@ -223,7 +223,7 @@ impl Scenario {
             let mut policies = Vec::new();
             for (scenario, family) in variations.iter().zip(&families) {
                 if (key.ignored_by.contains(family) || !is_used) && (key.is_stated)(scenario) {
-                    let policy = display_policy_name(scenario.rules).into_owned();
+                    let policy = display_policy_name(scenario.policy).into_owned();
                     if !policies.contains(&policy) {
                         policies.push(policy);
                     }

@@ -213,7 +213,7 @@ impl<'s> Usage<'s> {
     /// if these have peers.
     fn share_work(&mut self) {
         let scenario = self.scenario;
-        let assumptions = scenario.rules_of(scenario.rules).map(|rules| rules.assumptions());
+        let assumptions = scenario.policy_named(scenario.policy).map(|policy| policy.assumptions());
         let reaches_all = scenario.failover
             || assumptions.as_ref().is_none_or(|it| it.has_queue || it.one_dispatcher);
         let reaches_peers = assumptions.is_some_and(|it| it.knows_peers);
@@ -280,7 +280,7 @@ impl<'s> Usage<'s> {
     fn sending_problem(&self, server: ServerId) -> Option<String> {
         let scenario = self.scenario;
         let all_lines: u32 = scenario.servers.iter().map(|spec| spec.lines).sum();
-        let policy = scenario.rules_of(scenario.rules).map(|rules| rules.assumptions());
+        let policy = scenario.policy_named(scenario.policy).map(|policy| policy.assumptions());
         let mut clients = scenario.clients.iter().zip(&self.clients);
         let is_alone = policy.is_some_and(|policy| {
             !(policy.knows_peers || policy.has_queue || policy.one_dispatcher)

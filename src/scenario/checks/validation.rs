@@ -66,8 +66,8 @@ fn check_mirror_peers(
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<(), ScenarioError> {
-    let rules = scenario.rules_of(scenario.rules);
-    if rules.is_none_or(|rules| rules.assumptions().copies < 2) {
+    let policy = scenario.policy_named(scenario.policy);
+    if policy.is_none_or(|policy| policy.assumptions().copies < 2) {
         return Ok(());
     }
     if scenario.servers.len() < 2 {
@@ -96,8 +96,8 @@ fn check_peer_lists(
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<(), ScenarioError> {
-    let rules = scenario.rules_of(scenario.rules);
-    let must_be_mutual = rules.is_none_or(|rules| rules.assumptions().peers_are_mutual);
+    let policy = scenario.policy_named(scenario.policy);
+    let must_be_mutual = policy.is_none_or(|policy| policy.assumptions().peers_are_mutual);
     if scenario.servers.iter().all(|server| server.peers.is_none()) {
         return Ok(());
     }
@@ -162,8 +162,8 @@ fn check_queue(
         let message = "the scenario has more than one queue; keep only one";
         return Err(reader.error_at_keys(table, &["queues"], message));
     }
-    let rules = scenario.rules_of(scenario.rules);
-    if rules.is_some_and(|rules| rules.have_queue()) && scenario.queues.is_empty() {
+    let policy = scenario.policy_named(scenario.policy);
+    if policy.is_some_and(|policy| policy.have_queue()) && scenario.queues.is_empty() {
         let message = "this policy needs a queue; add a table [queues.NAME]";
         return Err(reader.error_at_keys(table, &["rules"], message));
     }

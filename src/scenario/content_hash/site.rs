@@ -14,7 +14,7 @@ pub(crate) struct SiteWithoutProtocol<'s>(pub(crate) &'s Scenario);
 impl HasContent for SimulatedSite<'_> {
     fn write_to(&self, out: &mut Content) {
         SiteWithoutProtocol(self.0).write_to(out);
-        let policy = self.0.policy();
+        let policy = self.0.configured_policy();
         policy.hash(out);
         policy.program().map(|program| &program.fingerprint).hash(out);
     }
@@ -24,7 +24,7 @@ impl HasContent for SiteWithoutProtocol<'_> {
     fn write_to(&self, out: &mut Content) {
         #[rustfmt::skip]
         let Scenario {
-            rules, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
+            policy, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
             failover, setup_time, lans, bridges, servers, queues, load_balancers, trunks, clients,
             facsimiles, documents, traffic, faults, drains, disturbances,
             reactions, failure_domains, excerpt, withheld_source,
@@ -39,7 +39,7 @@ impl HasContent for SiteWithoutProtocol<'_> {
         let replays: Vec<_> = traffic.iter().map(Traffic::replay_details).collect();
         #[rustfmt::skip]
         let values: &[&dyn HasContent] = &[
-            rules, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
+            policy, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
             failover, setup_time, lans, bridges, servers, queues, load_balancers, trunks,
             clients, facsimiles, documents, traffic, &replays, faults, drains, disturbances, reactions,
             failure_domains, excerpt, withheld_source,

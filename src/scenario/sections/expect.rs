@@ -38,7 +38,7 @@ section! {
         /// mean meets it. Default: 20 to 200 runs for a limit or `== 0` on a random scenario, or else one.
         replications: Option<u32> = integer(1, 100_000), optional;
         /// The policies to test. Default: the scenario's own.
-        rules: Option<Vec<&'static str>> = one_or_many(PolicyNameParser), optional;
+        policy: Option<Vec<&'static str>> = one_or_many(PolicyNameParser), optional;
         /// Overrides for its runs, each `path=value` as for `--set`.
         set: Vec<String> = NamesFiles(FileUse::Override, list(text())), default "[]";
         /// With `~` and `faxsim test --full`: maximum half-width of the interval, as a fraction of
@@ -73,7 +73,7 @@ fn check_expectation(
         that,
         messages,
         replications,
-        rules,
+        policy,
         set,
         within,
         allowance,
@@ -98,8 +98,8 @@ fn check_expectation(
             "this key applies only to `that`, `messages` and `invariants`; `fuzz` has `runs`",
         );
     }
-    if !uses_policy && (rules.is_some() || !set.is_empty()) {
-        let key = if rules.is_some() { "rules" } else { "set" };
+    if !uses_policy && (policy.is_some() || !set.is_empty()) {
+        let key = if policy.is_some() { "rules" } else { "set" };
         return error_at(
             key,
             "a counterexample names its own policy and settings; remove this key",
@@ -111,7 +111,7 @@ fn check_expectation(
             "comparing a mean with an exact value needs several runs; add `replications = 20`",
         );
     }
-    if rules.is_some() && set.iter().any(|option| option.trim_start().starts_with("rules=")) {
+    if policy.is_some() && set.iter().any(|option| option.trim_start().starts_with("rules=")) {
         return error_at(
             "set",
             "`policy` already sets the policy of this expectation; remove it from `set`",
@@ -556,14 +556,14 @@ mod tests {
                 &parsed[0].that[0];
             assert_eq!((name.as_str(), *operator), (metric, comparison), "{text}");
             assert!((value - limit).abs() < 1e-9, "{text}: {value}");
-            assert_eq!((parsed[0].replications, &parsed[0].rules), (None, &None));
+            assert_eq!((parsed[0].replications, &parsed[0].policy), (None, &None));
         }
         // `seed` is the name of the patent's policy.
         let parsed =
             parse_expectations("that = \"late < 1\"\nreplications = 20\nrules = \"seed\"\n")
                 .unwrap();
         assert_eq!(
-            (parsed[0].replications, parsed[0].rules.as_deref()),
+            (parsed[0].replications, parsed[0].policy.as_deref()),
             (Some(20), Some(&["seed"][..]))
         );
         assert_eq!(parsed[0].that[0].to_string(), "late < 1");

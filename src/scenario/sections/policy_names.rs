@@ -1,4 +1,4 @@
-//! Policy names: the values of the `rules` key. A name consists of a protocol and, for protocols
+//! Policy names: the values of the `policy` key. A name consists of a protocol and, for protocols
 //! that ask peers for help, an optional selection strategy after a slash, as in
 //! `hardened/most-free`.
 //!
@@ -37,9 +37,9 @@ section! {
     }
 }
 
-/// Returns the built-in and registered policy names, as accepted by the `rules` key: each protocol
+/// Returns the built-in and registered policy names, as accepted by the `policy` key: each protocol
 /// alone, and `seed` and `hardened` with each built-in selection strategy.
-pub fn rule_names() -> Vec<&'static str> {
+pub fn policy_names() -> Vec<&'static str> {
     let protocols = systems::entries().map(Entry::name);
     // List all `seed/` names (index 0), then all `hardened/` names (index 1).
     let with_strategy = [0, 1]
@@ -129,13 +129,13 @@ fn policy_names_with<'p>(
         |strategy| ["seed", "hardened"].map(|protocol| format!("{protocol}/{strategy}"));
     let custom = custom_strategies.into_iter().flat_map(full_names);
     let custom = custom.map(|name| protocol::intern(&INTERNED, name.into_boxed_str()));
-    rule_names().into_iter().chain(custom).collect()
+    policy_names().into_iter().chain(custom).collect()
 }
 
 impl Scenario {
-    /// Returns the policy names valid in this scenario: those of [`rule_names`], plus those that
+    /// Returns the policy names valid in this scenario: those of [`policy_names`], plus those that
     /// use its custom selection strategies.
-    pub(crate) fn rule_names(&self) -> Vec<&'static str> {
+    pub(crate) fn policy_names(&self) -> Vec<&'static str> {
         policy_names_with(self.policies.iter().map(|strategy| strategy.name.as_str()))
     }
 }
@@ -191,7 +191,7 @@ impl ValueParser for PolicyNameParser {
     fn schema(&self) -> Json {
         let with_strategy_pattern =
             format!("^(seed|{PATENT}|hardened)/{}", NAME_PATTERN.trim_start_matches('^'));
-        let names: Vec<_> = rule_names().into_iter().chain([PATENT]).collect();
+        let names: Vec<_> = policy_names().into_iter().chain([PATENT]).collect();
         json!({ "anyOf": [{ "enum": names }, { "type": "string", "pattern": with_strategy_pattern }] })
     }
 

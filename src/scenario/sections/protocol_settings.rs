@@ -13,7 +13,7 @@ use crate::scenario::syntax::section::{
 };
 use crate::scenario::syntax::tree::{Node, Table, Value};
 use crate::settings::{DescribedSettings, SettingInfo, SettingKind};
-use crate::systems::{self, Entry, Rules};
+use crate::systems::{self, Entry, Policy};
 use crate::units::Span;
 
 /// Formats a JSON value as TOML on one line.
@@ -124,7 +124,7 @@ pub(super) fn custom_protocol_keys() -> impl Iterator<Item = KeyDescription> {
 /// Describes the settings of the protocol that is registered as `entry`, inferring keys and types
 /// from its defaults.
 fn describe_protocol(entry: &Entry) -> SectionDescription {
-    let defaults = entry.default_rules().settings();
+    let defaults = entry.default_policy().settings();
     let describe_key = |(key, value): (&String, &Json)| {
         let doc = entry.about_key(key).map(str::to_owned);
         KeyDescription {
@@ -176,10 +176,10 @@ fn describe_type(value: &Json) -> String {
 pub(super) fn read_custom_protocols(
     settings: &Table,
     reader: &ScenarioReader,
-) -> Result<Vec<(&'static str, Rules)>, ScenarioError> {
+) -> Result<Vec<(&'static str, Policy)>, ScenarioError> {
     let read_entry = |entry: &'static Entry| {
         let policy = match settings.get(entry.name()) {
-            None => entry.default_rules(),
+            None => entry.default_policy(),
             Some(node) => match &node.value {
                 Value::Table(table) => read_protocol(entry, table, reader)?,
                 _ => return Err(reader.type_error(node, "a table")),
@@ -195,7 +195,7 @@ fn read_protocol(
     entry: &Entry,
     table: &Table,
     reader: &ScenarioReader,
-) -> Result<Rules, ScenarioError> {
+) -> Result<Policy, ScenarioError> {
     let keys: Vec<_> =
         describe_protocol(entry).keys.into_iter().map(|description| description.name).collect();
     reader.reject_unknown_keys(table, &keys)?;
@@ -203,11 +203,11 @@ fn read_protocol(
         (setting.key.clone(), setting.node.to_json())
     };
     let settings: Map<_, _> = table.entries.iter().map(to_json_pair).collect();
-    entry.rules(&settings.into()).map_err(|error| {
+    entry.policy(&settings.into()).map_err(|error| {
         // If a single key fails on its own, point the error at that key instead of the whole table.
         let single_key_error = table.entries.iter().find_map(|setting| {
             let single_setting = Map::from_iter([to_json_pair(setting)]);
-            Some((&setting.node.location, entry.rules(&single_setting.into()).err()?))
+            Some((&setting.node.location, entry.policy(&single_setting.into()).err()?))
         });
         let (location, error) = single_key_error.unwrap_or((&table.location, error));
         reader.error_at(location, error)

@@ -81,7 +81,7 @@ impl Scenario {
     /// one. The queue is described as a server without lines.
     pub(crate) fn sites(&self) -> Vec<Named<ServerSpec>> {
         let mut sites = self.servers.clone();
-        if self.rules_of(self.rules).is_some_and(|policy| policy.have_queue()) {
+        if self.policy_named(self.policy).is_some_and(|policy| policy.have_queue()) {
             sites.extend(self.queue_as_server());
         }
         sites

@@ -99,7 +99,7 @@ impl Scenario {
     }
 
     pub(crate) fn is_ideal_pool(&self) -> bool {
-        self.rules_of(self.rules).is_some_and(|rules| rules.are_ideal())
+        self.policy_named(self.policy).is_some_and(|policy| policy.are_ideal())
     }
 }
 

@@ -55,7 +55,7 @@ section! {
         /// The policy that the servers follow, optionally with a selection strategy for load
         /// balancing after a slash. `seed` is the older name of `patent`, still used in CSV and
         /// JSON.
-        pub rules: &'static str = PolicyNameParser, default r#""conventional""#;
+        pub policy: &'static str = PolicyNameParser, default r#""conventional""#;
         /// The equipment that the defaults describe: that of a real site today, or with "1993" the
         /// patent's office, which has small disks, slow LANs and machines, and no line turnaround.
         pub(crate) equipment: Era = choice_of(&Era::ALL), default r#""current""#;

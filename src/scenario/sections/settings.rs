@@ -13,14 +13,14 @@ use crate::scenario::syntax::parsers::table;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{Section, SectionDescription, section};
 use crate::scenario::syntax::tree::{Table, Value};
-use crate::systems::{Rules, SharedQueueSettings};
+use crate::systems::{Policy, SharedQueueSettings};
 
 /// The settings of every policy.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Settings {
     pub(crate) builtin: BuiltinSettings,
     /// The policies registered by downstream code, by name, each with its settings.
-    custom: Vec<(&'static str, Rules)>,
+    custom: Vec<(&'static str, Policy)>,
 }
 
 /// The keys of `[settings]`, including those of custom policies.
@@ -93,7 +93,7 @@ impl Settings {
         &self,
         name: &str,
         custom_strategy: impl FnOnce(&str) -> Option<SelectionStrategy>,
-    ) -> Option<Rules> {
+    ) -> Option<Policy> {
         let builtin = &self.builtin;
         let (protocol_name, strategy) = match name.split_once('/') {
             Some((protocol_name @ ("seed" | PATENT | "hardened"), strategy_name)) => (
@@ -109,24 +109,24 @@ impl Settings {
             None => (name, None),
         };
         match protocol_name {
-            "conventional" => Some(protocol::Rules::Conventional.into()),
+            "conventional" => Some(protocol::Policy::Conventional.into()),
             "seed" | PATENT => {
                 // A strategy in the policy name overrides `choose`, the strategy in the settings.
                 let choose = strategy.unwrap_or(builtin.seed.choose);
-                Some(protocol::Rules::Patent(PatentSettings { choose, ..builtin.seed }).into())
+                Some(protocol::Policy::Patent(PatentSettings { choose, ..builtin.seed }).into())
             }
             "hardened" => {
                 let choose = strategy.unwrap_or(builtin.hardened.choose);
                 Some(
-                    protocol::Rules::Hardened(HardenedSettings { choose, ..builtin.hardened })
+                    protocol::Policy::Hardened(HardenedSettings { choose, ..builtin.hardened })
                         .into(),
                 )
             }
-            "static-proxy" => Some(protocol::Rules::StaticProxy.into()),
-            "ordered-list" => Some(protocol::Rules::OrderedList.into()),
-            "ranked" => Some(protocol::Rules::Ranked(builtin.ranked).into()),
-            "shared-queue" => Some(Rules::SharedQueue(builtin.shared_queue)),
-            "ideal-pool" => Some(Rules::IdealPool),
+            "static-proxy" => Some(protocol::Policy::StaticProxy.into()),
+            "ordered-list" => Some(protocol::Policy::OrderedList.into()),
+            "ranked" => Some(protocol::Policy::Ranked(builtin.ranked).into()),
+            "shared-queue" => Some(Policy::SharedQueue(builtin.shared_queue)),
+            "ideal-pool" => Some(Policy::IdealPool),
             _ => self
                 .custom
                 .iter()
@@ -141,26 +141,26 @@ impl Scenario {
     /// name is unknown. `name` is one of [`crate::systems::entries`], optionally followed by a
     /// slash and a selection strategy.
     #[doc(hidden)]
-    pub fn rules_of(&self, name: &str) -> Option<Rules> {
+    pub fn policy_named(&self, name: &str) -> Option<Policy> {
         self.settings.resolve_policy(name, |name| self.custom_strategy(name))
     }
 
     pub(crate) fn is_hardened(&self) -> bool {
-        self.rules.split('/').next() == Some("hardened")
+        self.policy.split('/').next() == Some("hardened")
     }
 
     /// Returns whether the policy is `hardened`, and accepts no fax without a second copy.
     pub(crate) fn requires_second_copy(&self) -> bool {
         self.is_hardened()
-            && self.rules_of(self.rules).is_some_and(|rules| {
-                let assumptions = rules.assumptions();
+            && self.policy_named(self.policy).is_some_and(|policy| {
+                let assumptions = policy.assumptions();
                 assumptions.copies > 1 && !assumptions.accepts_one_copy
             })
     }
 
     /// Returns the scenario's own policy with its settings.
-    pub(crate) fn policy(&self) -> Rules {
-        self.rules_of(self.rules).expect("the policy was validated")
+    pub(crate) fn configured_policy(&self) -> Policy {
+        self.policy_named(self.policy).expect("the policy was validated")
     }
 }
 

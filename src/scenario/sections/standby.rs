@@ -123,7 +123,7 @@ fn problem(scenario: &Scenario, server: ServerId, role: &Standby) -> Option<Stri
         ));
     }
     let needs_mirror =
-        scenario.rules_of(scenario.rules).is_some_and(|it| it.assumptions().copies > 1);
+        scenario.policy_named(scenario.policy).is_some_and(|it| it.assumptions().copies > 1);
     let topology = PeerTopology::new(scenario);
     let depends_on_standby = |&peer: &ServerId| {
         topology.peers_of(peer).into_iter().all(|it| scenario.standby(it).is_some())

@@ -23,7 +23,7 @@ section! {
     /// Defaults for `faxsim compare`; its options override them.
     pub(crate) struct Study {
         /// The policies to compare. All get the same arrivals, pages and faults.
-        rules: Option<Vec<&'static str>> = one_or_many(PolicyNameParser), optional;
+        policy: Option<Vec<&'static str>> = one_or_many(PolicyNameParser), optional;
         /// The policy that the others are compared with. Default: the first.
         baseline: Option<&'static str> = PolicyNameParser, optional;
         /// The metrics to compare, as named by `faxsim metrics`.

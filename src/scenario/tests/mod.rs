@@ -1,7 +1,7 @@
 //! Black-box tests of scenario loading. This file checks the values that valid scenarios are parsed
 //! into.
 //!
-//! The `rules` key selects the policy. As a policy name, `seed` is the patent as written; it has
+//! The `policy` key selects the policy. As a policy name, `seed` is the patent as written; it has
 //! nothing to do with the random seed.
 
 mod errors;
@@ -21,7 +21,7 @@ use crate::ids::{BridgeId, FacsimileId, LanId, Part, ServerId, ClientId};
 use crate::network::facsimile::{Coding, Modem};
 use crate::network::page::{Resolution, charts};
 use crate::protocol::{
-    Delivery, HardenedSettings, Node, Rules, SelectionStrategy, WaitsAt, WhenCongested,
+    Delivery, HardenedSettings, Node, Policy, SelectionStrategy, WaitsAt, WhenCongested,
 };
 use crate::systems;
 use crate::units::{BitRate, Bytes, EventRate, Span, Time};
@@ -62,17 +62,17 @@ fn hours_after_start(hours: u64) -> Time {
 fn full_scenario_is_parsed() {
     let scenario = parse_text(FULL_SCENARIO).unwrap_or_else(|error| panic!("{error}")).scenario;
     assert_eq!(scenario.title, "Everything at once");
-    assert_eq!((scenario.rules, scenario.seed), ("seed", 42));
+    assert_eq!((scenario.policy, scenario.seed), ("seed", 42));
     assert_eq!(scenario.start.to_string(), "Mon 08:00");
     assert_eq!(scenario.length, Span::from_secs(2 * 86_400));
     let settings = &scenario.settings.builtin.seed;
     assert_eq!(settings.answer_time, Span::from_secs(5));
     assert_eq!(settings.when_congested, WhenCongested::Image);
     assert_eq!((settings.waits_at, settings.waiting_threshold), (WaitsAt::ShortestQueue, 2));
-    assert_eq!(scenario.rules_of("seed"), Some(systems::Rules::Servers(Rules::Patent(*settings))));
+    assert_eq!(scenario.policy_named("seed"), Some(systems::Policy::Servers(Policy::Patent(*settings))));
     assert_eq!(
-        scenario.rules_of("conventional"),
-        Some(systems::Rules::Servers(Rules::Conventional))
+        scenario.policy_named("conventional"),
+        Some(systems::Policy::Servers(Policy::Conventional))
     );
     let hardened = HardenedSettings {
         answer_time: Span::from_secs(10),
@@ -90,13 +90,13 @@ fn full_scenario_is_parsed() {
         keep_pages: Span::from_secs(3_600),
         ..HardenedSettings::default()
     };
-    let hardened_rules = scenario.rules_of("hardened").unwrap();
-    assert_eq!(hardened_rules.hardened(), Some(&hardened));
+    let hardened_policy = scenario.policy_named("hardened").unwrap();
+    assert_eq!(hardened_policy.hardened(), Some(&hardened));
     let gossip =
         HardenedSettings { choose: SelectionStrategy::Gossip(Span::from_secs(60)), ..hardened };
-    assert_eq!(scenario.rules_of("hardened/gossip").unwrap().hardened(), Some(&gossip));
+    assert_eq!(scenario.policy_named("hardened/gossip").unwrap().hardened(), Some(&gossip));
     for unknown in ["none", "seed/none", "conventional/random", "seed/"] {
-        assert_eq!(scenario.rules_of(unknown), None, "{unknown}");
+        assert_eq!(scenario.policy_named(unknown), None, "{unknown}");
     }
 
     let names: Vec<_> = scenario.lans.iter().map(|lan| lan.name.as_str()).collect();

@@ -34,7 +34,7 @@ fn set_overrides_top_level_keys_and_named_entities() {
         Bytes::new(30 << 20)
     );
     assert_eq!(scenario_with("server15.lan=lan11").servers[1].lan.id(), LanId(1));
-    assert_eq!(scenario_with("rules=conventional").rules, "conventional");
+    assert_eq!(scenario_with("rules=conventional").policy, "conventional");
     let settings = scenario_with("settings.seed.answer-time=7 s").settings;
     assert_eq!(settings.builtin.seed.answer_time, Span::from_secs(7));
     assert_eq!(scenario_with("start=Mon 07:00").start.to_string(), "Mon 07:00");
@@ -65,15 +65,15 @@ fn set_overrides_top_level_keys_and_named_entities() {
 /// `seed` is unrelated: it is the random seed.
 #[test]
 fn patent_is_an_alias_of_the_seed_policy() {
-    assert_eq!(scenario_with("rules=patent").rules, "seed");
-    assert_eq!(scenario_with("rules=patent/most-free").rules, "seed/most-free");
+    assert_eq!(scenario_with("rules=patent").policy, "seed");
+    assert_eq!(scenario_with("rules=patent/most-free").policy, "seed/most-free");
     let error = load_with(&["rules=patent/most-fre"]).unwrap_err().to_string();
     assert!(error.contains("did you mean `patent/most-free`?"), "{error}");
     let settings = scenario_with("settings.patent.answer-time=7 s").settings;
     assert_eq!(settings.builtin.seed.answer_time, Span::from_secs(7));
     let scenario = scenario_with("seed=1");
-    assert_eq!(scenario.rules_of("patent/random"), scenario.rules_of("seed/random"));
-    assert!(scenario.rules_of("patent").is_some());
+    assert_eq!(scenario.policy_named("patent/random"), scenario.policy_named("seed/random"));
+    assert!(scenario.policy_named("patent").is_some());
 
     let read = |text: &str| parse("office.toml", text, &Overrides::default());
     let with_seed_key = format!("{}[settings.seed]\nanswer-time = \"7 s\"\n", template());
@@ -112,7 +112,7 @@ fn client_resolution_and_poll_interval_can_be_set() {
 #[test]
 fn hardened_policy_accepts_a_mutant_setting() {
     let mutant_of =
-        |scenario: &Scenario| scenario.rules_of("hardened").unwrap().hardened().unwrap().mutant;
+        |scenario: &Scenario| scenario.policy_named("hardened").unwrap().hardened().unwrap().mutant;
     assert_eq!(mutant_of(&scenario_with("seed=1")), None);
     for &mutant in Mutant::ALL {
         let option = format!("settings.hardened.mutant={mutant}");
@@ -198,8 +198,8 @@ fn unconfigured_policies_use_default_settings() {
     let scenario = loaded.unwrap().scenario;
     for entry in crate::systems::entries() {
         assert_eq!(
-            scenario.rules_of(entry.name()),
-            Some(entry.default_rules()),
+            scenario.policy_named(entry.name()),
+            Some(entry.default_policy()),
             "{}",
             entry.name()
         );

@@ -727,7 +727,7 @@ impl MetricsCollector {
         let [calls, incoming_calls] = self.blocking.run_calls();
         Record {
             title: scenario.title.clone(),
-            rules: scenario.rules.to_owned(),
+            policy: scenario.policy.to_owned(),
             seed: scenario.seed,
             length: scenario.length,
             warm_up: scenario.warm_up,

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::ids::{JobId, ServerId};
 use crate::protocol::Message;
 use crate::record::{Record, Unobserved};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::units::Time;
 
 /// The number of faxes from which finished ones are removed.
@@ -46,9 +46,9 @@ impl BlindSpots {
 
 impl CustomRequests {
     /// Returns `None` for a built-in policy.
-    pub(super) fn of(rules: &Rules) -> Option<Box<Self>> {
-        let Rules::Registered(protocol) = rules else { return None };
-        let has_own_messages = rules.program().is_some() || !protocol.message_names().is_empty();
+    pub(super) fn of(policy: &Policy) -> Option<Box<Self>> {
+        let Policy::Registered(protocol) = policy else { return None };
+        let has_own_messages = policy.program().is_some() || !protocol.message_names().is_empty();
         Some(Box::new(Self {
             first_messages: BTreeMap::new(),
             prune_at: MIN_FAXES_TO_PRUNE,

@@ -24,7 +24,7 @@ use crate::station::{
     DiagnosisRequest, DocumentInfo, Environment, Event, JobAddresses, StationEffect,
     find_wrong_address,
 };
-use crate::systems::{Rules, crash, step_log};
+use crate::systems::{Policy, crash, step_log};
 use crate::units::{Bytes, Span, Time};
 
 /// Output buffers and random streams for stepping the stations.
@@ -52,7 +52,7 @@ pub(crate) struct StepState {
 impl StepState {
     pub(crate) fn new(
         scenario: &Scenario,
-        rules: &Rules,
+        policy: &Policy,
         streams: &RandomStreams,
         record_choices: bool,
     ) -> Self {
@@ -63,7 +63,7 @@ impl StepState {
         Self {
             choice_streams,
             recorded_choices: record_choices.then(Vec::new),
-            is_custom: rules.is_custom(),
+            is_custom: policy.is_custom(),
             loop_guard: LoopGuard::default(),
             chain_guard: crash::is_caught().then(ChainGuard::default),
             longest_own_timer: Span::ZERO,

@@ -36,7 +36,7 @@ use crate::ids::{LanId, Part, ServerId};
 use crate::protocol::{Node, ServerSetup};
 use crate::scenario::{Fault, PeerTopology, Scenario};
 use crate::station::{DiagnosisRequest, Disk};
-use crate::systems::{DynNode, Rules};
+use crate::systems::{DynNode, Policy};
 use crate::units::Time;
 use custom_requests::{BlindSpots, CustomRequests};
 use dispatcher::Dispatcher;
@@ -60,7 +60,7 @@ pub(crate) struct Servers<'s> {
 impl<'s> Servers<'s> {
     pub(crate) fn new(
         scenario: &Scenario,
-        rules: &Rules,
+        policy: &Policy,
         peers: PeerTopology<'s>,
         setups: &[ServerSetup],
         nodes: Vec<DynNode>,
@@ -68,27 +68,27 @@ impl<'s> Servers<'s> {
         let specs = scenario.sites();
         let mut nodes = nodes.into_iter();
         let mut sites: Vec<_> =
-            specs.iter().map(|spec| Site::new(spec, nodes.next(), rules.mutant())).collect();
+            specs.iter().map(|spec| Site::new(spec, nodes.next(), policy.mutant())).collect();
         for (site, setup) in sites.iter_mut().zip(setups) {
             site.set_behaviour(scenario.behaviour_of(setup.id));
             site.lines.keep_for_callers(scenario.line_use(setup.id).incoming_only);
             site.only_receives = scenario.only_receives(setup.id);
-            if rules.assumptions().diagnoses_slow_rendering {
+            if policy.assumptions().diagnoses_slow_rendering {
                 site.slow_imaging_after = Some(specs[setup.id.index()].slow_imaging_after);
             }
-            if rules.assumptions().copies > 1 {
+            if policy.assumptions().copies > 1 {
                 let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
                 let capacities = peers.map(|peer| specs[peer.index()].disk);
                 site.max_peer_capacity = capacities.max().unwrap_or_default();
             }
         }
         let dispatcher =
-            rules.assumptions().one_dispatcher.then(|| Box::new(Dispatcher::new(sites.len())));
+            policy.assumptions().one_dispatcher.then(|| Box::new(Dispatcher::new(sites.len())));
         Self {
             sites,
             peers,
             dispatcher,
-            custom_requests: CustomRequests::of(rules),
+            custom_requests: CustomRequests::of(policy),
             standbys: Vec::new(),
             diagnoses: Slab::new(),
         }

@@ -27,7 +27,7 @@ use crate::simulation::telephony::channel_waits::DialPreparations;
 use crate::simulation::telephony::dial_order::LineWaiters;
 use crate::simulation::telephony::line_assignment::LineReviews;
 use crate::station::{Station, Disk};
-use crate::systems::{DynNode, Rules};
+use crate::systems::{DynNode, Policy};
 use crate::units::{BitRate, Bytes, Span, Time};
 
 /// The simulated state of one server, or of the shared queue.
@@ -254,10 +254,10 @@ pub(crate) fn node_setup(id: ServerId, peers: Vec<ServerId>, scenario: &Scenario
 /// Builds the node configuration of every server.
 pub(crate) fn node_setups(
     scenario: &Scenario,
-    rules: &Rules,
+    policy: &Policy,
     peers: &PeerTopology<'_>,
 ) -> Vec<ServerSetup> {
-    let (ids, assumptions) = ((0..scenario.servers.len()).map(ServerId::from), rules.assumptions());
+    let (ids, assumptions) = ((0..scenario.servers.len()).map(ServerId::from), policy.assumptions());
     ids.map(|id| node_setup(id, known_peers(id, scenario, &assumptions, peers), scenario)).collect()
 }
 

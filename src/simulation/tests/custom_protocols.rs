@@ -3,7 +3,7 @@
 use super::{network, network_with};
 use crate::scenario::Scenario;
 use crate::simulation::Simulation;
-use crate::systems::{Rules, wrap_as_registered};
+use crate::systems::{Policy, wrap_as_registered};
 use crate::tests::size::quick_or_full;
 
 const SERVER_FAULT: &str = r#"
@@ -13,10 +13,10 @@ at = "20 s"
 repair-after = "1 min"
 "#;
 
-/// Runs `scenario` under the protocol `rules`, and returns the run's digest (a hash of its events)
+/// Runs `scenario` under the protocol `policy`, and returns the run's digest (a hash of its events)
 /// and job counts as text.
-fn run_summary(scenario: &Scenario, rules: Rules) -> String {
-    let run = Simulation::start(scenario, &rules, None, ())
+fn run_summary(scenario: &Scenario, policy: Policy) -> String {
+    let run = Simulation::start(scenario, &policy, None, ())
         .run(&mut |_| true)
         .expect("the run was not cancelled");
     assert!(run.events > 10, "the run has enough events to compare");
@@ -31,7 +31,7 @@ fn built_in_protocol_runs_the_same_when_registered_as_custom() {
             network(&[&format!("rules={policy_name}"), length]),
             network_with(&[&format!("rules={policy_name}"), length], SERVER_FAULT),
         ] {
-            let built_in = scenario.rules_of(policy_name).unwrap();
+            let built_in = scenario.policy_named(policy_name).unwrap();
             assert_eq!(
                 run_summary(&scenario, wrap_as_registered(built_in)),
                 run_summary(&scenario, built_in),

@@ -10,7 +10,7 @@ use crate::protocol::{
 };
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, RunStopped, Simulation, Step, TraceEvent};
-use crate::systems::{Entry, Rules};
+use crate::systems::{Entry, Policy};
 use crate::units::{Bytes, Span, Time};
 
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
@@ -117,13 +117,13 @@ impl Observer for Arrivals {
     }
 }
 
-fn policy<P: Protocol<Settings = Settings>>(settings: &Settings) -> Rules {
-    Entry::new::<P>("courier", "").rules(&serde_json::json!(settings)).unwrap()
+fn policy<P: Protocol<Settings = Settings>>(settings: &Settings) -> Policy {
+    Entry::new::<P>("courier", "").policy(&serde_json::json!(settings)).unwrap()
 }
 
-fn arrivals(scenario: &Scenario, rules: Rules) -> Vec<(f64, Option<JobId>, u64)> {
+fn arrivals(scenario: &Scenario, policy: Policy) -> Vec<(f64, Option<JobId>, u64)> {
     let mut arrivals = Arrivals::default();
-    Simulation::start(scenario, &rules, None, &mut arrivals).run(&mut |_| true).unwrap();
+    Simulation::start(scenario, &policy, None, &mut arrivals).run(&mut |_| true).unwrap();
     arrivals.0
 }
 

@@ -20,7 +20,7 @@ use crate::ids;
 use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
 use crate::protocol::{
     DiagnosisReason, HandoverId, HandoverPurpose, HandoverSide, HardenedSettings, Header, Input,
-    Medium, Message, Node, Output, Part, Parts, Request, RequestTopic, Rules, Timer,
+    Medium, Message, Node, Output, Part, Parts, Request, RequestTopic, Policy, Timer,
 };
 use crate::scenario::{self, Overrides, Scenario};
 use crate::units::{Bytes, Span, Time};
@@ -126,10 +126,10 @@ impl<'s> ScriptedRun<'s> {
     /// Creates the simulation and runs it to second 10, when both faxes are started by their
     /// senders.
     fn new(scenario: &'s Scenario) -> Self {
-        let rules = Rules::Hardened(HardenedSettings::default());
+        let policy = Policy::Hardened(HardenedSettings::default());
         let sim = Simulation::start(
             scenario,
-            &crate::systems::Rules::Servers(rules),
+            &crate::systems::Policy::Servers(policy),
             None,
             EventLog::default(),
         );

@@ -158,7 +158,7 @@ fn likely_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottleneck> {
     let (case, _) = trial.evaluator.worst_for_target(target)?;
     let (runs, scenario) = (trial.evaluator.runs(case), &trial.situation.cases[case].scenario);
     let metric = &trial.situation.criteria.claims[target].measure;
-    let policy = scenario.rules_of(scenario.rules);
+    let policy = scenario.policy_named(scenario.policy);
     if let Some(trunk) = metrics::voice_trunk(metric) {
         return Some(Bottleneck::Channels(Some(trunk.to_owned())));
     }
@@ -298,7 +298,7 @@ fn held_fax_bottleneck(
     direction: Option<Direction>,
     scenario: &Scenario,
 ) -> Bottleneck {
-    let assumptions = scenario.rules_of(scenario.rules).map(|policy| policy.assumptions());
+    let assumptions = scenario.policy_named(scenario.policy).map(|policy| policy.assumptions());
     let has_one_copy = assumptions.is_some_and(|it| it.copies < 2 && !it.has_queue);
     match outage_bottleneck(part, direction, scenario) {
         bottleneck @ Bottleneck::SinglePoint(_) => bottleneck,

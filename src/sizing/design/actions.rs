@@ -202,9 +202,9 @@ impl Action {
         let (kind, set) = match self {
             &Self::Policy(to) => {
                 let Assumptions { has_queue, is_own_design, .. } =
-                    scenario.rules_of(to)?.assumptions();
+                    scenario.policy_named(to)?.assumptions();
                 (
-                    ChangeKind::Policy { from: scenario.rules, to, has_queue, is_own_design },
+                    ChangeKind::Policy { from: scenario.policy, to, has_queue, is_own_design },
                     vec![format!("rules={}", display_policy_name(to))],
                 )
             }
@@ -233,7 +233,7 @@ impl Action {
             Self::SecondCopy
                 if has_peers
                     && scenario.is_hardened()
-                    && scenario.rules_of(scenario.rules)?.assumptions().copies < 2 =>
+                    && scenario.policy_named(scenario.policy)?.assumptions().copies < 2 =>
             {
                 // Otherwise a lone survivor would meet a target on lost faxes by accepting none.
                 (ChangeKind::SecondCopy, vec![TWO_COPIES.to_owned(), ACCEPT_ONE_COPY.to_owned()])

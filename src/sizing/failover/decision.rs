@@ -79,7 +79,7 @@ impl FailoverRequest {
     fn confirming_options(&self, proposal: &Proposal) -> Option<Vec<String>> {
         let mut options = CaseOptions {
             set: Vec::new(),
-            rules: Vec::new(),
+            policies: Vec::new(),
             pairs: false,
             ..self.options.clone()
         };

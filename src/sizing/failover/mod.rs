@@ -124,7 +124,7 @@ impl Analysis {
         let (last, mut decision) = (studies.len() - 1, None);
         if let ([study], [findings]) = (&studies[..], &mut by_file[..]) {
             let scenario =
-                Scenario { rules: findings.main().policy, ..self.site().scenario.clone() };
+                Scenario { policy: findings.main().policy, ..self.site().scenario.clone() };
             findings.year = year::analyse(&scenario, &mut &self.store)?;
             decision::drop_remedies_that_harm_voice(self.site(), findings, &self.store)?;
             if findings.policies.len() == 1 {
@@ -140,7 +140,7 @@ impl Analysis {
         studies[last].runs.dir.write_pending_manifest()?;
         self.store.note_saved_runs();
         let set =
-            Vec::from_iter(request.options.rules.first().map(|policy| format!("rules={policy}")));
+            Vec::from_iter(request.options.policies.first().map(|policy| format!("rules={policy}")));
         Ok(Failover {
             by_file,
             baselines: studies.iter().map(|study| study.design.baseline().into_owned()).collect(),

@@ -35,7 +35,8 @@ pub(crate) struct CaseOptions {
     pub(crate) duration: Option<String>,
     pub(crate) parts: Vec<String>,
     pub(crate) pairs: bool,
-    pub(crate) rules: Vec<String>,
+    #[serde(rename = "rules")]
+    pub(crate) policies: Vec<String>,
     pub(crate) targets: Vec<String>,
     pub(crate) set: Vec<String>,
 }
@@ -101,12 +102,12 @@ impl FailoverRequest {
     }
 
     pub(super) fn option_words(&self, options: &CaseOptions) -> impl Iterator<Item = String> {
-        let CaseOptions { at, duration, parts, pairs, rules, targets, set } = options;
+        let CaseOptions { at, duration, parts, pairs, policies, targets, set } = options;
         option_args("--at", at)
             .chain(option_args("--for", duration))
             .chain(option_args("--part", parts))
             .chain(pairs.then(|| "--pairs".to_owned()))
-            .chain(option_args("--policy", (!rules.is_empty()).then(|| rules.join(","))))
+            .chain(option_args("--policy", (!policies.is_empty()).then(|| policies.join(","))))
             .chain(option_args("--target", targets))
             .chain(option_args("--set", set))
             .chain(option_args("--replications", self.replications))
@@ -125,9 +126,9 @@ impl CaseOptions {
             return Err(AnalysisError::vacuous(message));
         }
         let mut policies = Vec::new();
-        let mut names = expand_all(&self.rules, scenario);
+        let mut names = expand_all(&self.policies, scenario);
         // A failure analysis ranks every policy that it gets, and nobody can buy the ideal pool.
-        names.retain(|name| name != IDEAL_POLICY || self.rules.contains(name));
+        names.retain(|name| name != IDEAL_POLICY || self.policies.contains(name));
         for name in &names {
             let hint = "define the strategy in a table [policies.NAME]";
             let policy = resolve("--policy", name, scenario, hint)?;

@@ -240,7 +240,7 @@ impl<'a> FailoverDesign<'a> {
             let applicable = failures.iter().enumerate().filter(|(_, it)| it.applies_to(scenario));
             let failures = applicable.map(|(index, it)| (index, case(&it.names))).collect();
             policies.push(PolicyCases {
-                policy: scenario.rules,
+                policy: scenario.policy,
                 baseline,
                 failures,
                 lookalikes: Vec::new(),
@@ -547,7 +547,7 @@ impl<'a> FailoverDesign<'a> {
         }
         StudyPlan {
             variations,
-            rules: vec![self.policies[0].policy.to_owned()],
+            policies: vec![self.policies[0].policy.to_owned()],
             baseline: 0,
             metrics: names.map(metric).collect(),
             batches: 1,

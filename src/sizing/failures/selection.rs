@@ -37,7 +37,7 @@ impl Failure {
     /// Returns whether the failure can occur under the scenario's policy.
     pub(crate) fn applies_to(&self, scenario: &Scenario) -> bool {
         let is_queue = |part: &Part| part.server() == Some(scenario.queue_id());
-        let has_queue = scenario.rules_of(scenario.rules).is_some_and(|it| it.have_queue());
+        let has_queue = scenario.policy_named(scenario.policy).is_some_and(|it| it.have_queue());
         has_queue || self.kind == DOMAIN_KIND || !self.parts.iter().any(is_queue)
     }
 

@@ -86,7 +86,7 @@ impl Replication<'_> {
             return Vec::new();
         }
         let heartbeat =
-            scenario.rules_of(scenario.rules).and_then(|policy| policy.assumptions().heartbeat);
+            scenario.policy_named(scenario.policy).and_then(|policy| policy.assumptions().heartbeat);
         let detection =
             heartbeat.map_or(Span::ZERO, |(interval, misses)| interval * u64::from(misses + 1));
         let returns = scenario.load_balancers().map(|(_, balancer)| balancer.return_delay);

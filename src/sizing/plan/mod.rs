@@ -146,7 +146,7 @@ impl Analysis {
         check_least_replications(request.replications)?;
         check_replications(request.replications.unwrap_or(0).into())?;
         let loaded = self.site();
-        if let Some(program) = loaded.scenario.policy().program() {
+        if let Some(program) = loaded.scenario.configured_policy().program() {
             program.mark_as_used();
         }
         request.requirements(&[]).targets(loaded)?;

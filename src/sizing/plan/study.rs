@@ -51,7 +51,7 @@ impl SearchStudy {
             values.push(candidates.options(&[index]));
         }
         let metrics: Vec<_> = metrics.iter().map(String::as_str).collect();
-        let policies = [candidates.loaded.scenario.rules];
+        let policies = [candidates.loaded.scenario.policy];
         let mut design =
             Design::of_files(&[("", candidates.loaded.file())], by_value, &policies, 0, &metrics)?;
         design.measure_in_windows(&probes);

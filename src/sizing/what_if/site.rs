@@ -250,16 +250,16 @@ impl Site {
             return;
         }
         let mut names: Vec<_> = systems::entries().map(systems::Entry::name).collect();
-        if !names.contains(&scenario.rules) {
-            names.insert(0, scenario.rules);
+        if !names.contains(&scenario.policy) {
+            names.insert(0, scenario.policy);
         }
         let is_valid = |name: &&str| {
             let options = vec![format!("rules={name}")];
-            *name == scenario.rules
+            *name == scenario.policy
                 || parse_scenario(&self.input, &self.input.text, options).is_ok()
         };
         names.retain(is_valid);
-        let initial = names.iter().position(|name| *name == scenario.rules).unwrap_or(0);
+        let initial = names.iter().position(|name| *name == scenario.policy).unwrap_or(0);
         let choice = |name: &&str| {
             (
                 (*name).to_owned(),

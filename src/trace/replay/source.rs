@@ -47,10 +47,10 @@ pub(crate) struct RecordedReplay<'s> {
 /// client each, a remote fax machine, and the shared queue if the protocol has one.
 pub(crate) fn naming_scenario(
     title: &str,
-    &Setting { servers, ref rules, .. }: &Setting,
+    &Setting { servers, ref policy, .. }: &Setting,
 ) -> Scenario {
     let mut text = "length = \"1 s\"\n[lans.lan]\n[facsimiles.f0]\n".to_owned();
-    if rules.have_queue() {
+    if policy.have_queue() {
         let _ = writeln!(text, "[queues.s{servers}]");
     }
     for index in 0..servers {

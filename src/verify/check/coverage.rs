@@ -2,7 +2,7 @@
 //! says nothing about how a protocol handles the kinds that did not occur.
 
 use crate::protocol::{Message, Part, Timer};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::verify::exemptions::ExemptionCounts;
 use crate::verify::world::{Action, Payload, World};
 
@@ -91,13 +91,13 @@ impl ActionCoverage {
         self.kinds |= other.kinds;
     }
 
-    /// Returns the names of the kinds that never occurred although the protocol in `rules` uses
+    /// Returns the names of the kinds that never occurred although the protocol in `policy` uses
     /// them. For a user-defined protocol, only fault kinds are listed.
-    pub fn missing(self, rules: &Rules) -> impl Iterator<Item = &'static str> {
-        let protocol = match rules {
-            Rules::Registered(_) => CUSTOM,
-            _ if rules.assumptions().expects_losses => HARDENED,
-            _ if rules.have_queue() => SHARED_QUEUE,
+    pub fn missing(self, policy: &Policy) -> impl Iterator<Item = &'static str> {
+        let protocol = match policy {
+            Policy::Registered(_) => CUSTOM,
+            _ if policy.assumptions().expects_losses => HARDENED,
+            _ if policy.have_queue() => SHARED_QUEUE,
             _ => PATENT,
         };
         let applicable =

@@ -166,9 +166,9 @@ impl Protocol for Poller {
 }
 
 fn search(settings: &Settings, reductions: Reductions, threads: usize) -> Report {
-    let rules = Entry::new::<Poller>("poller", "").rules(&json!(settings)).unwrap();
+    let policy = Entry::new::<Poller>("poller", "").policy(&json!(settings)).unwrap();
     let system = System {
-        rules,
+        policy,
         servers: 3,
         faxes: 1,
         services: false,

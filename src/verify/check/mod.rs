@@ -100,7 +100,7 @@ impl CounterexampleTrace {
 
     /// Returns whether an untimed counterexample of a custom protocol fires a timer before one that is due earlier.
     pub(crate) fn breaks_order_of_timers(&self) -> bool {
-        self.setting.rules.is_custom()
+        self.setting.policy.is_custom()
             && self.steps.iter().all(|step| step.action != Action::StartClock)
             && !Replayer::new(&self.start())
                 .can_follow_with_clock(self.steps.iter().flat_map(Step::actions))

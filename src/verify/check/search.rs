@@ -17,7 +17,7 @@ use super::space::SearchSpace;
 use super::starts::Start;
 use super::system::{HashedState, Reductions, State, StateInterner, Step, System};
 use super::visited::VisitedTable;
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::verify::exemptions::ExemptionUses;
 use crate::verify::invariants::{self, NO_CRASH, Violation};
 use crate::verify::own_marks::OwnMarks;
@@ -112,7 +112,7 @@ struct Successors {
 
 /// Records the messages and situations of a custom protocol in a state that is being expanded.
 fn record_own_marks(marks: &mut OwnMarks, world: &World) {
-    let Rules::Registered(protocol) = world.rules() else { return };
+    let Policy::Registered(protocol) = world.policy() else { return };
     marks.record_situations(*protocol, world.node_states());
     for envelope in world.in_flight() {
         if let Payload::Message(message) = &envelope.parcel {
@@ -479,15 +479,15 @@ mod tests {
     /// A user-defined protocol has the same state space as the built-in protocol that it wraps.
     #[test]
     fn wrapped_protocol_has_same_state_space() {
-        let built_in = timeless(Rules::SharedQueue(SharedQueueSettings::default()));
+        let built_in = timeless(Policy::SharedQueue(SharedQueueSettings::default()));
         let [built_in_counts, wrapped_counts] =
-            [built_in, wrap_as_registered(built_in)].map(|rules| {
+            [built_in, wrap_as_registered(built_in)].map(|policy| {
                 // One server and one plain fax, a disk of two pages, at most one fault and no
                 // losses.
                 let (servers, faxes, services, room, faults, losses) = (1, 1, false, 2, 1, 0);
                 let reductions = Reductions::ALL;
                 let system =
-                    System { rules, servers, faxes, services, room, faults, losses, reductions };
+                    System { policy, servers, faxes, services, room, faults, losses, reductions };
                 let space = SearchSpace::new(system, ExtraFaults::default(), TimerOrder::Any);
                 let mut search = Search::new(&space, SizeLimit::DEFAULT);
                 search.run(1, |_| true);
@@ -505,7 +505,7 @@ mod tests {
     #[test]
     fn memory_limit_stops_at_the_same_state_with_any_threads() {
         let system = System {
-            rules: timeless(protocol::Rules::Hardened(HardenedSettings::default()).into()),
+            policy: timeless(protocol::Policy::Hardened(HardenedSettings::default()).into()),
             servers: 3,
             faxes: 2,
             services: false,
@@ -537,10 +537,10 @@ mod tests {
         let states = quick_or_full(3_000, 60_000);
         for (copies, faults, losses, sample_interval) in [(1, 1, 2, 23), (2, 2, 0, 101)] {
             let settings = HardenedSettings { copies, ..HardenedSettings::default() };
-            let rules = timeless(protocol::Rules::Hardened(settings).into());
+            let policy = timeless(protocol::Policy::Hardened(settings).into());
             let (reductions, services, room, servers, faxes) = (Reductions::ALL, false, 2, 2, 1);
             let system =
-                System { rules, servers, faxes, services, room, faults, losses, reductions };
+                System { policy, servers, faxes, services, room, faults, losses, reductions };
             let space = SearchSpace::new(system, ExtraFaults::default(), TimerOrder::Any);
             let mut search = Search::new(&space, SizeLimit::DEFAULT);
             search.run(1, |explored| explored.graph.len() < states);

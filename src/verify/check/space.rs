@@ -47,7 +47,7 @@ impl SearchSpace {
             extra_faults.pauses |= verb == "pause";
             extra_faults.stops_within_steps |= Action::parse_stop_within(action).is_some();
         }
-        let Setting { rules, servers, room, budget, .. } = start.setting;
+        let Setting { policy, servers, room, budget, .. } = start.setting;
         let Budget { stops, deaths, failures, storages, .. } = budget;
         let faults = stops.max(deaths).max(failures).max(storages).max(faults);
         let losses = budget.losses.max(budget.doubles).max(losses);
@@ -55,7 +55,7 @@ impl SearchSpace {
             lines.iter().any(|line| line.action == Action::StartClock.to_string()),
         );
         let system = System {
-            rules: timer_order.prepare(rules),
+            policy: timer_order.prepare(policy),
             servers,
             faxes: start.setting.jobs.len() as u32,
             services: false,
@@ -65,7 +65,7 @@ impl SearchSpace {
             reductions: Reductions::ALL,
         };
         let setting =
-            Setting { rules: system.rules, budget: system.budget(), ..start.setting.clone() };
+            Setting { policy: system.policy, budget: system.budget(), ..start.setting.clone() };
         Self { timer_order, system, extra_faults, settings: vec![setting] }
     }
 
@@ -124,7 +124,7 @@ impl SearchSpace {
     /// variable. The first states are expanded, and then again in reverse order. Other programs have
     /// an audit of their own.
     pub(crate) fn has_hidden_state(&self) -> bool {
-        if !self.system.rules.is_custom() || self.system.rules.program().is_some() {
+        if !self.system.policy.is_custom() || self.system.policy.program().is_some() {
             return false;
         }
         let mut states = self.roots();

@@ -15,7 +15,7 @@ use smallvec::SmallVec;
 use crate::engine::FingerprintHasher;
 use crate::ids::{JobId, ServerId, ClientId};
 use crate::protocol::{CallEnd, Input, JobOptions, Node, Output, Timer};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::verify::invariants;
 use crate::verify::log::{ActionLine, ChosenAction};
 use crate::verify::world::{
@@ -28,7 +28,7 @@ use crate::verify::world::{
 pub struct System {
     /// The protocol that all servers run. It must be decentralized: a central dispatcher is not
     /// supported.
-    pub rules: Rules,
+    pub policy: Policy,
     /// The number of servers. Each has one client.
     pub servers: u32,
     /// The number of one-page faxes. The search covers every mix of outgoing and incoming faxes
@@ -62,10 +62,10 @@ pub(crate) struct ExtraFaults {
     pub pauses: bool,
 }
 
-/// Returns `rules` with the durations in its settings made equal, as [`Rules::timeless`] does. The
+/// Returns `policy` with the durations in its settings made equal, as [`Policy::timeless`] does. The
 /// search has no clock, so states should not differ in durations alone.
-pub fn timeless(rules: Rules) -> Rules {
-    rules.timeless()
+pub fn timeless(policy: Policy) -> Policy {
+    policy.timeless()
 }
 
 /// State-space reductions that preserve every verdict. The `world` module justifies each of them.
@@ -124,7 +124,7 @@ impl Reductions {
             world.forget_dead_variables();
         }
         // Deadlines are kept by their timers, whose rounds must therefore stay.
-        if self.rounds && !(world.is_timed() && world.rules().is_custom()) {
+        if self.rounds && !(world.is_timed() && world.policy().is_custom()) {
             world.renumber_rounds();
         }
     }
@@ -271,7 +271,7 @@ impl System {
             }
         };
         Setting {
-            rules: self.rules,
+            policy: self.policy,
             servers: self.servers,
             lines,
             room: self.room,

@@ -83,7 +83,7 @@ pub(crate) fn run_marked(
     should_continue: &mut dyn FnMut(&CampaignResult) -> bool,
 ) -> Result<(CampaignResult, OwnMarks), ScenarioError> {
     let CampaignConfig { seed, runs, threads, only_first } = config;
-    let is_program = network.scenario.policy().program().is_some();
+    let is_program = network.scenario.configured_policy().program().is_some();
     let (mut results, mut own_marks) = (CampaignResult::default(), OwnMarks::default());
     while results.runs < runs && should_continue(&results) {
         let first_seed = seed + results.runs;
@@ -96,7 +96,7 @@ pub(crate) fn run_marked(
         let seeds: Vec<u64> = (first_seed..first_seed + count).collect();
         let batch = in_order::map(&seeds, threads, |&own_seed| {
             let is_early = own_seed - seed < REPEAT_INTERVAL;
-            run_and_verify(network, own_seed, is_early && network.scenario.policy().is_custom())
+            run_and_verify(network, own_seed, is_early && network.scenario.configured_policy().is_custom())
         });
         for (seed, run_result) in seeds.into_iter().zip(batch) {
             let (trial, repeated) = run_result?;

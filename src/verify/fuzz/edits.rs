@@ -44,9 +44,9 @@ pub(super) fn protocol_setting(
     key: &str,
     value: impl Into<Value>,
 ) -> Option<PlanAction> {
-    let rules = scenario.rules_of(scenario.rules)?;
-    (rules.assumptions().expects_losses && rules.has_setting(key) && rules.program().is_none())
-        .then(|| PlanAction::set(&["settings", rules.name(), key], value))
+    let policy = scenario.policy_named(scenario.policy)?;
+    (policy.assumptions().expects_losses && policy.has_setting(key) && policy.program().is_none())
+        .then(|| PlanAction::set(&["settings", policy.name(), key], value))
 }
 
 pub(super) fn names<T>(items: &[Named<T>]) -> Vec<String> {

@@ -60,7 +60,7 @@ fn disturbance_windows(scenario: &Scenario) -> Vec<Window> {
 fn congestion_windows(scenario: &Scenario) -> Vec<Window> {
     const MIN_LOAD: f64 = 0.9;
     let mut windows = Vec::new();
-    if scenario.rules_of(scenario.rules).is_some_and(|policy| policy.is_custom()) {
+    if scenario.policy_named(scenario.policy).is_some_and(|policy| policy.is_custom()) {
         for part in network_parts(scenario) {
             let Part::Lan(lan) = part else { continue };
             let stages = &scenario.lans[lan.index()].other_traffic;

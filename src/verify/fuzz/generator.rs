@@ -13,7 +13,7 @@ use super::random::Sampler;
 use super::{redundancy, situations, trial};
 use crate::engine::RandomStreams;
 use crate::scenario::{Scenario, ScenarioError};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::units::{Span, Time};
 
 /// The simulated time allowed for a run, which ends earlier if it becomes quiescent: two hours for
@@ -85,10 +85,10 @@ impl FaultKind {
     /// Returns whether this fault applies to the network and its protocol. Most protocols rely on
     /// reliable sessions and do not tolerate lost, duplicated or delayed messages. The protocols
     /// that do tolerate them also tolerate permanent server crashes.
-    fn is_applicable(self, scenario: &Scenario, rules: Option<Rules>) -> bool {
-        let tolerates_losses = rules.is_some_and(|rules| rules.assumptions().expects_losses);
+    fn is_applicable(self, scenario: &Scenario, policy: Option<Policy>) -> bool {
+        let tolerates_losses = policy.is_some_and(|policy| policy.assumptions().expects_losses);
         match self {
-            Self::QueueCrash => rules.is_some_and(|rules| rules.have_queue()),
+            Self::QueueCrash => policy.is_some_and(|policy| policy.have_queue()),
             Self::BridgeFailure => !scenario.bridges.is_empty(),
             Self::TrunkFailure => !scenario.trunks.is_empty(),
             Self::FacsimileOff => !scenario.trunks.is_empty() && !scenario.facsimiles.is_empty(),
@@ -171,8 +171,8 @@ fn enable_shortest_queue(scenario: &Scenario, seed: u64) -> Option<PlanAction> {
 /// loss.
 fn mid_step_crashes(scenario: &Scenario, seed: u64) -> Vec<PlanAction> {
     let mut rng = Sampler(RandomStreams::new(seed, 0).stream("stops within steps"));
-    let rules = scenario.rules_of(scenario.rules);
-    let tolerates_losses = rules.is_some_and(|rules| rules.assumptions().expects_losses);
+    let policy = scenario.policy_named(scenario.policy);
+    let tolerates_losses = policy.is_some_and(|policy| policy.assumptions().expects_losses);
     if !(tolerates_losses && rng.bernoulli(0.3)) {
         return Vec::new();
     }
@@ -202,10 +202,10 @@ pub fn append_random_actions(
     let rng = Sampler(RandomStreams::new(seed, 0).stream("tail"));
     let scenario = &network.scenario;
     let mut generator = PlanGenerator { scenario, start_ms, window_secs: WINDOW_SECS[1], rng };
-    let rules = scenario.rules_of(scenario.rules);
+    let policy = scenario.policy_named(scenario.policy);
     let applicable: Vec<_> = FaultKind::ALL
         .into_iter()
-        .filter(|&it| it.is_applicable(scenario, rules) && it != FaultKind::PermanentCrash)
+        .filter(|&it| it.is_applicable(scenario, policy) && it != FaultKind::PermanentCrash)
         .collect();
     let mut actions = Vec::new();
     while actions.len() < count as usize {
@@ -349,8 +349,8 @@ impl PlanGenerator<'_> {
 
     /// Randomizes protocol settings, if the protocol tolerates message loss.
     fn vary_protocol_settings(&mut self, actions: &mut Vec<PlanAction>) {
-        let rules = self.scenario.rules_of(self.scenario.rules);
-        if rules.is_none_or(|rules| !rules.assumptions().expects_losses) {
+        let policy = self.scenario.policy_named(self.scenario.policy);
+        if policy.is_none_or(|policy| !policy.assumptions().expects_losses) {
             return;
         }
         let scenario = self.scenario;
@@ -450,10 +450,10 @@ impl PlanGenerator<'_> {
     }
 
     fn random_faults(&mut self) -> Vec<PlanAction> {
-        let rules = self.scenario.rules_of(self.scenario.rules);
+        let policy = self.scenario.policy_named(self.scenario.policy);
         let mut enabled_kinds: Vec<_> = FaultKind::ALL
             .into_iter()
-            .filter(|it| it.is_applicable(self.scenario, rules))
+            .filter(|it| it.is_applicable(self.scenario, policy))
             .collect();
         enabled_kinds.retain(|_| self.rng.bernoulli(0.4));
         if enabled_kinds.contains(&FaultKind::PermanentCrash) {

@@ -10,7 +10,7 @@ use crate::protocol::{self, CallEnd, Guarantees, Node};
 use crate::record::events::{Annotation, CallFact};
 use crate::scenario::Scenario;
 use crate::simulation::{Direction, FinishedCall, Observer, Outcome, Simulation, TraceEvent};
-use crate::systems::{RegisteredProtocol, Rules};
+use crate::systems::{RegisteredProtocol, Policy};
 use crate::units::{Span, Time};
 use crate::verify::ledger::CallLedger;
 use crate::verify::own_marks::OwnMarks;
@@ -94,15 +94,15 @@ const CRASH_LOOP_THRESHOLD: u32 = 10;
 impl InvariantObserver {
     /// Creates an observer for a run of `scenario`.
     pub(crate) fn new(scenario: &Scenario) -> Self {
-        let rules = scenario.rules_of(scenario.rules);
-        let settings = rules.as_ref().and_then(Rules::hardened);
-        let assumptions = rules.map(|rules| rules.assumptions()).unwrap_or_default();
+        let policy = scenario.policy_named(scenario.policy);
+        let settings = policy.as_ref().and_then(Policy::hardened);
+        let assumptions = policy.map(|policy| policy.assumptions()).unwrap_or_default();
         let servers = &scenario.servers;
         let is_full_mesh =
             scenario.neighbours.is_none() && servers.iter().all(|it| it.peers.is_none());
         Self {
             ledger: CallLedger::new(
-                &rules.unwrap_or_else(|| protocol::Rules::Conventional.into()),
+                &policy.unwrap_or_else(|| protocol::Policy::Conventional.into()),
                 servers.len(),
                 is_full_mesh,
             ),
@@ -136,8 +136,8 @@ impl InvariantObserver {
             has_queue: assumptions.has_queue,
             heartbeat_interval: assumptions.heartbeat.map_or(Span::ZERO, |(interval, _)| interval),
             own_marks: OwnMarks::default(),
-            custom_protocol: match rules {
-                Some(Rules::Registered(protocol)) => Some(protocol),
+            custom_protocol: match policy {
+                Some(Policy::Registered(protocol)) => Some(protocol),
                 _ => None,
             },
         }

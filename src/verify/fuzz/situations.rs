@@ -53,12 +53,12 @@ pub(super) fn add_situations(
     actions: &mut Vec<PlanAction>,
 ) {
     let streams = RandomStreams::new(seed, 0);
-    let rules = scenario.rules_of(scenario.rules);
+    let policy = scenario.policy_named(scenario.policy);
     let mut generator = SituationGenerator {
         scenario,
         servers: names(&scenario.servers),
         trunks: names(&scenario.trunks),
-        tolerates_losses: rules.is_some_and(|rules| rules.assumptions().expects_losses),
+        tolerates_losses: policy.is_some_and(|policy| policy.assumptions().expects_losses),
         horizon: horizon.into(),
         is_long: false,
         rng: Sampler(streams.stream("situations")),

@@ -156,7 +156,7 @@ impl<'s> TranscriptRecorder<'s> {
             transcript,
             checkpoints,
             run_digest: results.record.digest,
-            has_custom_protocol: scenario.policy().is_custom(),
+            has_custom_protocol: scenario.configured_policy().is_custom(),
         }
     }
 

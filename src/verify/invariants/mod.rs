@@ -17,7 +17,7 @@ use super::ledger::RESULTS_ARE_TRUE;
 use super::world::World;
 use crate::protocol::PropertyKind;
 use crate::systems::crash::Crash;
-use crate::systems::{BrokenInvariant, Rules};
+use crate::systems::{BrokenInvariant, Policy};
 use crate::verify::exemptions::ExemptionUses;
 
 /// A violated invariant and a description of the violation.
@@ -106,7 +106,7 @@ pub(super) fn check_safety_with(world: &World, uses: &mut ExemptionUses) -> Resu
 }
 
 fn check_own(world: &World, kind: PropertyKind) -> Result<(), Violation> {
-    let Rules::Registered(protocol) = world.rules() else { return Ok(()) };
+    let Policy::Registered(protocol) = world.policy() else { return Ok(()) };
     protocol.check_invariants(kind, world.node_states()).map_err(Violation::of_protocol)
 }
 

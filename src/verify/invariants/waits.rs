@@ -19,7 +19,7 @@ use crate::words::format_count;
 /// Checks only protocols that declare this guarantee. The patent's protocol, for example, does not
 /// declare it: a job that waits for one of its server's own resources has no timer.
 pub(super) fn find_violation(world: &World) -> Option<String> {
-    let Assumptions { waits_end, has_queue, .. } = world.rules().assumptions();
+    let Assumptions { waits_end, has_queue, .. } = world.policy().assumptions();
     if !waits_end {
         return None;
     }

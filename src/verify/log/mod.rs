@@ -65,7 +65,7 @@ impl ChosenAction {
 impl LogStart {
     /// Parses the header of a log.
     pub fn read(log: &ActionLog) -> Result<Self, ScenarioError> {
-        let LogHeader { rules, servers, lines, room, dials, jobs, tidied, budget } = log.head()?;
+        let LogHeader { policy, servers, lines, room, dials, jobs, tidied, budget } = log.head()?;
         let parse_job = |(index, text): (usize, &String)| {
             let to_error =
                 |reason: &str| log.problem_of_job(index, format!("invalid job; {reason}"));
@@ -82,17 +82,17 @@ impl LogStart {
         let jobs = jobs.iter().enumerate().map(parse_job).collect::<Result<_, _>>()?;
         let LogBudget { losses, doubles, stops, deaths, failures, storages } = budget;
         let budget = Budget { losses, doubles, stops, deaths, failures, storages };
-        let setting = Setting { rules, servers, lines, room, attempts: dials, jobs, budget };
+        let setting = Setting { policy, servers, lines, room, attempts: dials, jobs, budget };
         Ok(Self { setting, tidied })
     }
 
     fn header(&self) -> LogHeader {
-        let Setting { rules, servers, lines, room, attempts: dials, ref jobs, budget } =
+        let Setting { policy, servers, lines, room, attempts: dials, ref jobs, budget } =
             self.setting;
         let Budget { losses, doubles, stops, deaths, failures, storages } = budget;
         let budget = LogBudget { losses, doubles, stops, deaths, failures, storages };
         let jobs = jobs.iter().map(ToString::to_string).collect();
-        LogHeader { rules, servers, lines, room, dials, jobs, tidied: self.tidied, budget }
+        LogHeader { policy, servers, lines, room, dials, jobs, tidied: self.tidied, budget }
     }
 }
 

@@ -221,13 +221,13 @@ fn check_pattern(text: &str, pattern: &'static str, setting: &Setting) -> Result
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::Rules;
+    use crate::protocol::Policy;
     use crate::verify::world::{Budget, JobSpec};
 
     /// Returns a model with two servers, `s0` and `s1`, and one job.
     fn setting() -> Setting {
         Setting {
-            rules: Rules::Conventional.into(),
+            policy: Policy::Conventional.into(),
             servers: 2,
             lines: 1,
             room: 1,

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use super::{Action, World};
 use crate::ids::ServerId;
 use crate::protocol::{Node, Timer};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::units::Span;
 
 /// The order in which timers fire.
@@ -24,8 +24,8 @@ impl TimerOrder {
     }
 
     /// Without a clock, states should not differ in durations alone.
-    pub(crate) fn prepare(self, rules: Rules) -> Rules {
-        if self == Self::Any { rules.timeless() } else { rules }
+    pub(crate) fn prepare(self, policy: Policy) -> Policy {
+        if self == Self::Any { policy.timeless() } else { policy }
     }
 }
 
@@ -128,7 +128,7 @@ impl World {
             _ => matches!(action, Action::Begin(_) | Action::Pass(_) | Action::Carry(_)),
         };
         if is_between_servers
-            && self.rules().is_custom()
+            && self.policy().is_custom()
             && let (Some(time), Some(deadlines)) =
                 (self.time_to_last_deadline(), &mut self.deadlines)
         {

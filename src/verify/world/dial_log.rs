@@ -36,7 +36,7 @@ pub(super) struct DialLog {
 
 impl DialLog {
     pub(super) fn new(setting: &Setting) -> Self {
-        let Assumptions { guarantees, has_queue, copies, .. } = setting.rules.assumptions();
+        let Assumptions { guarantees, has_queue, copies, .. } = setting.policy.assumptions();
         let counted_jobs = if has_queue || copies > 1 { 0 } else { setting.jobs.len() };
         let is_deferred = |job: &JobSpec| {
             matches!(

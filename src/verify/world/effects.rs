@@ -113,7 +113,7 @@ impl World {
             }
             StationEffect::PlaceCall(job, _) => {
                 self.calls.on_line_seized(job, server);
-                if self.rules.assumptions().confirms_dials {
+                if self.policy.assumptions().confirms_dials {
                     self.site_mut(server).held_calls.insert(job);
                     self.enqueue_input(server, Input::Elapsed(Timer::LineUse(job)));
                 } else {
@@ -177,7 +177,7 @@ impl World {
         let is_send_time = span.is_none() && (options.deferred || options.expires);
         if is_send_time
             && self.dials.is_due(job)
-            && self.rules.assumptions().guarantees.bounds_doubt
+            && self.policy.assumptions().guarantees.bounds_doubt
         {
             self.dispatch_event(server, Event::TimerElapsed(timer));
         }
@@ -333,7 +333,7 @@ impl World {
     /// as lost. A peer's document counts as a copy only if `server` relies on it. Any other is an
     /// unaccepted upload or a withdrawn copy, which the peer may discard.
     fn record_missing_copy(&mut self, server: ServerId, id: JobId) {
-        if !self.rules.assumptions().accepts_one_copy {
+        if !self.policy.assumptions().accepts_one_copy {
             return;
         }
         // A server that has only relayed the call is not the owner.

@@ -351,7 +351,7 @@ impl World {
 
     /// Returns whether `transfer` is broken, or its receiver turns it down for lack of space.
     fn has_failed(&self, transfer: &Transfer) -> bool {
-        let may_be_refused = !transfer.begun && self.rules.assumptions().refuses_without_space;
+        let may_be_refused = !transfer.begun && self.policy.assumptions().refuses_without_space;
         transfer.broken || may_be_refused && !self.can_begin(transfer)
     }
 

@@ -9,7 +9,7 @@ use super::{DESTINATION, Job, JobProgress, Transfer, World};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{DispatcherAction, HandoverPurpose, Output};
 use crate::station::{DocumentInfo, Environment, Event, StationEffect};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::units::Bytes;
 
 /// The outputs with which a protocol node responds to one input.
@@ -40,11 +40,11 @@ impl World {
         }
         let (idle_lines, imaging_works) =
             (self.idle_lines(server), self.site(server).imaging_works);
-        let Self { sites, jobs, transfers, rules, .. } = self;
+        let Self { sites, jobs, transfers, policy, .. } = self;
         let effects = &mut SmallVec::new();
         let mut view = StationView {
             server,
-            rules,
+            policy,
             jobs,
             transfers,
             idle_lines,
@@ -65,7 +65,7 @@ impl World {
 /// The world as seen by one station.
 struct StationView<'a> {
     server: ServerId,
-    rules: &'a Rules,
+    policy: &'a Policy,
     jobs: &'a [Arc<Job>],
     transfers: &'a [Transfer],
     idle_lines: u32,
@@ -141,11 +141,11 @@ impl Environment for StationView<'_> {
     }
 
     fn takes_back_dials(&self) -> bool {
-        self.rules.assumptions().takes_back_dials
+        self.policy.assumptions().takes_back_dials
     }
 
     fn confirms_dials(&self) -> bool {
-        self.rules.assumptions().confirms_dials
+        self.policy.assumptions().confirms_dials
     }
 
     fn idle_lines(&self) -> u32 {

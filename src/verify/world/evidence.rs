@@ -88,7 +88,7 @@ impl World {
     }
 
     pub(super) fn record_dial(&mut self, job: JobId, server: ServerId) {
-        let is_in_fault = self.rules.is_custom()
+        let is_in_fault = self.policy.is_custom()
             && self.calls.holders(job).iter().any(|&holder| self.is_impaired(holder));
         self.calls.on_dial(job, server, is_in_fault);
     }

@@ -57,7 +57,7 @@ use crate::protocol::{
 };
 use crate::station::Event;
 use crate::systems::crash::{self, Crash};
-use crate::systems::{DynNode, Rules, step_log};
+use crate::systems::{DynNode, Policy, step_log};
 use crate::units::{Bytes, Span};
 use crate::verify::ledger::CallLedger;
 
@@ -82,7 +82,7 @@ pub struct Transfer {
 /// job ledger.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct World {
-    rules: Rules,
+    policy: Policy,
     lines_per_server: u32,
     /// Copy-on-write: unchanged servers are shared with predecessor and successor worlds.
     sites: SmallVec<[Arc<Site>; 4]>,
@@ -158,13 +158,13 @@ impl World {
         let setups =
             (0..servers).map(|id| site::server_setup(id.into(), servers, setting.attempts));
         let setups: Vec<_> = setups.collect();
-        assert!(!setting.rules.are_ideal(), "a central dispatcher is not supported");
-        let assumptions = setting.rules.assumptions();
+        assert!(!setting.policy.are_ideal(), "a central dispatcher is not supported");
+        let assumptions = setting.policy.assumptions();
         let domains: Vec<_> = rack(&assumptions, servers).into_iter().map(Vec::from).collect();
         let nodes = setting
-            .rules
+            .policy
             .nodes(&ClusterLayout { domains: &domains, ..ClusterLayout::new(&setups, &[]) });
-        let mutant = setting.rules.mutant();
+        let mutant = setting.policy.mutant();
         let new_site = |node| Arc::new(Site::new(node, mutant, pages_to_bytes(setting.room)));
         let mut jobs: SmallVec<[Arc<Job>; 4]> = SmallVec::new();
         for (index, &spec) in setting.jobs.iter().enumerate() {
@@ -172,7 +172,7 @@ impl World {
             jobs.push(Arc::new(Job::new((index + 1).into(), spec, previous)));
         }
         let mut world = Self {
-            rules: setting.rules,
+            policy: setting.policy,
             lines_per_server: setting.lines,
             sites: nodes.into_iter().map(new_site).collect(),
             jobs,
@@ -188,7 +188,7 @@ impl World {
             paused: SmallVec::new(),
             deadlines: (timer_order == TimerOrder::ByDeadline).then(deadlines::Deadlines::default),
             dials: dial_log::DialLog::new(setting),
-            calls: CallLedger::new(&setting.rules, servers, true),
+            calls: CallLedger::new(&setting.policy, servers, true),
             resubmissions: SmallVec::new(),
             is_symmetric: false,
             pending_inputs: VecDeque::new(),
@@ -277,14 +277,14 @@ impl World {
     }
 
     /// Returns the protocol that the servers run.
-    pub const fn rules(&self) -> &Rules {
-        &self.rules
+    pub const fn policy(&self) -> &Policy {
+        &self.policy
     }
 
     /// Returns the node that holds the shared queue and the shared document store, if there is one.
     /// In that case each client uses only its home server, the one with the same index.
     pub fn queue(&self) -> Option<ServerId> {
-        self.rules.have_queue().then(|| (self.sites.len() - 1).into())
+        self.policy.have_queue().then(|| (self.sites.len() - 1).into())
     }
 
     /// Returns whether `id` is the shared queue, which has no line, fax modem or client.
@@ -341,12 +341,12 @@ impl World {
 
     /// Returns the servers that share a failure domain, if any do.
     pub(in crate::verify) fn rack(&self) -> Option<[ServerId; 2]> {
-        rack(&self.rules.assumptions(), self.sites.len())
+        rack(&self.policy.assumptions(), self.sites.len())
     }
 
     /// Returns the number of disks that must hold a job before it is accepted.
     pub const fn copies(&self) -> u32 {
-        self.rules.assumptions().copies
+        self.policy.assumptions().copies
     }
 
     /// Returns the job with this `id`. Panics if there is none; servers never create jobs.
@@ -455,7 +455,7 @@ impl World {
         outputs: &mut SmallVec<[Output; 8]>,
         choose: &mut dyn FnMut(u32) -> u32,
     ) {
-        if !self.rules.is_custom() {
+        if !self.policy.is_custom() {
             return self.dispatch_event_with(server, Event::Input(input), outputs, choose);
         }
         step_log::begin_step(server, input);
@@ -471,7 +471,7 @@ impl World {
     /// a search would take them for periodic ones.
     fn is_timer_loop(&self, server: ServerId, mut timer: Timer) -> bool {
         // A protocol that normalises its durations for the search may have set them all to zero.
-        let defaults = self.rules.with_default_settings();
+        let defaults = self.policy.with_default_settings();
         if defaults.timeless() != defaults {
             return false;
         }

@@ -1,14 +1,14 @@
 //! The configuration of the untimed model and its fault budget.
 
 use super::job_spec::JobSpec;
-use crate::systems::Rules;
+use crate::systems::Policy;
 
 /// The configuration of the untimed model: its servers, jobs and fault budget.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Setting {
     /// The protocol that all servers run. It must be decentralized: a central dispatcher is not
     /// supported.
-    pub rules: Rules,
+    pub policy: Policy,
     /// The number of servers. Each has one client with the same index. The shared queue, if any, is
     /// numbered after the servers.
     pub servers: u32,
@@ -45,6 +45,6 @@ pub struct Budget {
 impl Setting {
     /// Returns the number of sites: the servers plus the shared queue, if any.
     pub const fn sites(&self) -> u32 {
-        self.servers + self.rules.have_queue() as u32
+        self.servers + self.policy.have_queue() as u32
     }
 }

@@ -63,7 +63,7 @@ impl World {
     /// forwarding [`take_place_of`](crate::protocol::Protocol::take_place_of).
     pub(super) fn nodes_are_symmetric(&self) -> bool {
         let Some(first) = self.sites.len().checked_sub(2) else { return false };
-        if self.rules.assumptions().names_matter {
+        if self.policy.assumptions().names_matter {
             return false;
         }
         let mut swapped = self.clone();

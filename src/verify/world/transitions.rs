@@ -124,7 +124,7 @@ impl World {
         if let Timer::Redial(job) = timer {
             self.dials.mark_due(job);
         } else if let Timer::Expiry(job) = timer
-            && self.rules.assumptions().guarantees.bounds_doubt
+            && self.policy.assumptions().guarantees.bounds_doubt
         {
             self.dials.mark_expired(job);
         }
@@ -154,7 +154,7 @@ impl World {
             && *client == ClientState::Sent(server)
         {
             *client = ClientState::Waits;
-            if self.rules.assumptions().clients_mark_resubmissions {
+            if self.policy.assumptions().clients_mark_resubmissions {
                 self.resubmissions.push(id);
                 self.resubmissions.sort_unstable();
             }
@@ -179,7 +179,7 @@ impl World {
         {
             return;
         }
-        let accepts_on_arrival = self.rules.assumptions().accepts_at_once;
+        let accepts_on_arrival = self.policy.assumptions().accepts_at_once;
         let job = self.job_mut(id);
         let (client, options) = (job.client, job.handling);
         let request = match job.journey {
@@ -255,7 +255,7 @@ impl World {
     /// Lets a polling client discover that `job` is complete on `server`. Applies only to protocols
     /// in which servers do not notify clients.
     fn discover_by_polling(&mut self, job: JobId, server: ServerId) {
-        if self.rules.assumptions().clients_look
+        if self.policy.assumptions().clients_look
             && let JobProgress::Incoming { told: notified_by, .. } = &mut self.job_mut(job).journey
         {
             notified_by.insert(server);
@@ -452,7 +452,7 @@ impl World {
     /// Tells the station of the sender `from` that the handover of `job` to a peer was aborted.
     /// Does nothing unless the protocol assumes that sessions report such aborts.
     pub(super) fn notify_handover_aborted(&mut self, from: ServerId, job: JobId) {
-        if self.rules.assumptions().sessions_tell {
+        if self.policy.assumptions().sessions_tell {
             self.dispatch_event(from, Event::HandoverAborted(job));
         }
     }

@@ -8,7 +8,7 @@ use tempfile::TempDir;
 
 /// Returns the study's result row for one variation, policy and metric.
 fn find_row<'f>(study: &'f Value, [variation, policy, metric]: [&str; 3]) -> &'f Value {
-    // In the JSON, `found` holds the result rows and `rules` names a row's policy.
+    // In the JSON, `found` holds the result rows and `policy` names a row's policy.
     let rows = study["found"].as_array().expect("`found` is an array");
     let is_match = |row: &&Value| {
         row["variation"] == variation && row["rules"] == policy && row["metric"] == metric

@@ -92,7 +92,7 @@ impl StudyTable {
         let headings = COLUMNS.map(|(_, heading, _)| heading).join(" | ");
         let _ = writeln!(markdown, "| variation | policy | {headings} |");
         let _ = writeln!(markdown, "|---|---|{}", "---:|".repeat(COLUMNS.len()));
-        for Row { variation, rules: policy_name, samples } in self.run_study(&text) {
+        for Row { variation, policy: policy_name, samples } in self.run_study(&text) {
             let cells = samples.iter().zip(COLUMNS);
             let cells: Vec<_> = cells
                 .map(|(sample, (.., format_value))| {

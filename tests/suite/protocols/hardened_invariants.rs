@@ -26,7 +26,7 @@ use faxsim::internals::verify::walk;
 use faxsim::internals::verify::walk::{ActionWeights, Failure};
 use faxsim::internals::verify::world::{Budget, JobSpec, Setting};
 use faxsim::protocol::{
-    Delivery, HardenedSettings, JobOptions, Mutant, PatentSettings, Rules, SelectionStrategy,
+    Delivery, HardenedSettings, JobOptions, Mutant, PatentSettings, Policy, SelectionStrategy,
     WhenCongested,
 };
 use faxsim::units::Span;
@@ -37,9 +37,9 @@ use proptest::test_runner::{RngSeed, TestRunner};
 use crate::support::size::quick_or_full;
 
 /// Returns the `hardened` policy with `copies` copies of each fax and the given delivery guarantee.
-fn hardened(copies: u32, delivery: Delivery) -> Rules {
+fn hardened(copies: u32, delivery: Delivery) -> Policy {
     let span = Span::from_secs(30);
-    Rules::Hardened(HardenedSettings {
+    Policy::Hardened(HardenedSettings {
         answer_time: span,
         when_congested: WhenCongested::Everything,
         choose: SelectionStrategy::MostFree,
@@ -60,7 +60,7 @@ fn hardened(copies: u32, delivery: Delivery) -> Rules {
 }
 
 /// Generates `hardened` policies whose selection strategy does not ask all peers at once.
-fn non_broadcast_policy() -> impl Strategy<Value = Rules> {
+fn non_broadcast_policy() -> impl Strategy<Value = Policy> {
     let strategies = vec![
         SelectionStrategy::DPeers(1),
         SelectionStrategy::Threshold(2),
@@ -69,8 +69,8 @@ fn non_broadcast_policy() -> impl Strategy<Value = Rules> {
     ];
     (1..3_u32, delivery(), prop::sample::select(strategies)).prop_map(
         |(copies, delivery, choose)| {
-            let Rules::Hardened(settings) = hardened(copies, delivery) else { unreachable!() };
-            Rules::Hardened(HardenedSettings { choose, ..settings })
+            let Policy::Hardened(settings) = hardened(copies, delivery) else { unreachable!() };
+            Policy::Hardened(HardenedSettings { choose, ..settings })
         },
     )
 }
@@ -112,11 +112,11 @@ fn offered_job(servers: u32) -> impl Strategy<Value = JobSpec> {
 
 /// Generates the parameters of a walk: the servers' lines and disk space (in pages), the limit on
 /// call attempts, the jobs, and the fault budget.
-fn setting(rules: Rules, servers: u32) -> impl Strategy<Value = Setting> {
+fn setting(policy: Policy, servers: u32) -> impl Strategy<Value = Setting> {
     let jobs = prop::collection::vec(offered_job(servers), 1..5);
     (1..3_u32, 3..13_u32, 1..3_u32, jobs, budget()).prop_map(
         move |(lines, space, attempts, jobs, budget)| Setting {
-            rules: rules.into(),
+            policy: policy.into(),
             servers,
             lines,
             room: space,
@@ -230,7 +230,7 @@ proptest! {
 
     #[test]
     fn invariants_hold_for_non_broadcast_selection_strategies(
-        setting in non_broadcast_policy().prop_flat_map(|rules| setting(rules, 3)),
+        setting in non_broadcast_policy().prop_flat_map(|policy| setting(policy, 3)),
         weights in action_weights(),
         choices in choices(),
     ) {
@@ -238,10 +238,10 @@ proptest! {
     }
 }
 
-/// Runs random walks on the patent's protocol (`Rules::Patent`), and returns the shortest
+/// Runs random walks on the patent's protocol (`Policy::Patent`), and returns the shortest
 /// counterexample to `invariant`.
 fn shortest_patent_violation(invariant: &str) -> Failure {
-    let inputs = (setting(Rules::Patent(PatentSettings::default()), 3), action_weights(), choices());
+    let inputs = (setting(Policy::Patent(PatentSettings::default()), 3), action_weights(), choices());
     let mut runner = TestRunner::deterministic();
     let failures = (0..2_000).filter_map(|_| {
         let (setting, weights, choices) =
@@ -273,8 +273,8 @@ fn patent_protocol_duplicates_documents() {
 /// Generates groups of two or three servers with the bug `mutant` injected.
 fn setting_with_mutant(mutant: Mutant) -> impl Strategy<Value = Setting> {
     (1..3_u32, delivery(), 2..4_u32).prop_flat_map(move |(copies, delivery, servers)| {
-        let Rules::Hardened(settings) = hardened(copies, delivery) else { unreachable!() };
-        setting(Rules::Hardened(HardenedSettings { mutant: Some(mutant), ..settings }), servers)
+        let Policy::Hardened(settings) = hardened(copies, delivery) else { unreachable!() };
+        setting(Policy::Hardened(HardenedSettings { mutant: Some(mutant), ..settings }), servers)
     })
 }
 

@@ -51,7 +51,7 @@ fn all_policies_differ_pairwise_in_one_scenario() {
     };
     // Skip the aliases: `seed` (the patent's protocol) is `seed/first-offer`, and `hardened` is
     // `hardened/most-free`.
-    let policies = faxsim::internals::scenario::rule_names()
+    let policies = faxsim::internals::scenario::policy_names()
         .into_iter()
         .filter(|name| !["seed", "hardened"].contains(name));
     let results: Vec<_> = policies.map(|policy| (senders_under(policy), policy)).collect();

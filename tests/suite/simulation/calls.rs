@@ -377,10 +377,10 @@ fn call_that_needs_two_channels_waits_while_only_one_is_idle() {
     "#;
     let results = |overrides: &[&str]| simulate(ODD_TRUNK, overrides).0;
     for policy in ["patent", "hardened", "ranked", "static-proxy", "ordered-list", "shared-queue"] {
-        let rules = format!("rules={policy}");
+        let option = format!("rules={policy}");
         // One call fits at a time, as on a trunk with a single channel and ordinary calls.
-        let single = results(&[&rules, "sip.channels=1", "traffic.1.channels=1"]);
-        let double = results(&[&rules]);
+        let single = results(&[&option, "sip.channels=1", "traffic.1.channels=1"]);
+        let double = results(&[&option]);
         assert!(
             double.record.events < 2 * single.record.events,
             "{policy}: {} events",

@@ -164,7 +164,7 @@ fn assert_golden(folder: &str, stories: &[(String, String)]) {
 #[test]
 fn each_selection_strategy_matches_its_golden_story() {
     let scenario = repository().join("scenarios/choices/who-helps.toml");
-    let strategies = faxsim::internals::scenario::rule_names();
+    let strategies = faxsim::internals::scenario::policy_names();
     let strategies = strategies.iter().filter_map(|policy| policy.strip_prefix("hardened/"));
     let named_story = |strategy: &str| {
         let policy = format!("rules=hardened/{strategy}");

@@ -96,9 +96,9 @@ const CASES: [(&str, Option<&str>); 4] = [
 #[test]
 fn search_finds_each_defect() {
     for (defect, invariant) in CASES {
-        let rules = ENTRY.rules(&json!({ "defect": defect })).expect(defect).timeless();
+        let policy = ENTRY.policy(&json!({ "defect": defect })).expect(defect).timeless();
         let system = System {
-            rules,
+            policy,
             servers: 1,
             faxes: 1,
             services: false,

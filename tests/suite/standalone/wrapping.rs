@@ -10,7 +10,7 @@ use faxsim::internals::verify::fuzz::generator;
 use faxsim::internals::verify::fuzz::plan::{BaseNetwork, PlanActionKind};
 use faxsim::protocol::{
     Assumptions, ClusterLayout, HandoverId, Input, Message, NodeView, Outbox, Part, Protocol,
-    Rules, Server, Term,
+    Policy, Server, Term,
 };
 use faxsim::record::Record;
 use faxsim::scenario::{self, LoadedScenario, Overrides};
@@ -23,7 +23,7 @@ use serde_json::json;
 
 /// The wrapped policies. A wrapper's settings must be serializable, so they hold only an index into
 /// this list.
-static WRAPPED: RwLock<Vec<Rules>> = RwLock::new(Vec::new());
+static WRAPPED: RwLock<Vec<Policy>> = RwLock::new(Vec::new());
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -32,15 +32,15 @@ struct Settings {
 }
 
 impl Settings {
-    /// Adds `rules` to [`WRAPPED`], and returns the settings that refer to them.
-    fn register(rules: Rules) -> Self {
+    /// Adds `policy` to [`WRAPPED`], and returns the settings that refer to them.
+    fn register(policy: Policy) -> Self {
         let mut wrapped = WRAPPED.write().unwrap();
-        wrapped.push(rules);
+        wrapped.push(policy);
         Self { index: wrapped.len() - 1 }
     }
 
-    fn rules(&self) -> Rules {
-        WRAPPED.read().unwrap().get(self.index).copied().unwrap_or(Rules::Conventional)
+    fn policy(&self) -> Policy {
+        WRAPPED.read().unwrap().get(self.index).copied().unwrap_or(Policy::Conventional)
     }
 }
 
@@ -55,11 +55,11 @@ macro_rules! wrapper {
             type Settings = Settings;
 
             fn nodes(settings: &Settings, layout: &ClusterLayout<'_>) -> Vec<Self> {
-                Server::nodes(&settings.rules(), layout).into_iter().map(Self).collect()
+                Server::nodes(&settings.policy(), layout).into_iter().map(Self).collect()
             }
 
             fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
-                self.0.step(&settings.rules(), input, out);
+                self.0.step(&settings.policy(), input, out);
             }
 
             fn view(&self) -> NodeView {
@@ -67,7 +67,7 @@ macro_rules! wrapper {
             }
 
             fn assumptions(settings: &Settings) -> Assumptions {
-                Server::assumptions(&settings.rules())
+                Server::assumptions(&settings.policy())
             }
 
             $($optional)*
@@ -97,18 +97,18 @@ wrapper!(Complete {
     fn waits_for_line(&self, job: JobId) -> bool { self.0.waits_for_line(job) }
     fn counts_on(&self, job: JobId) -> Option<ServerId> { Protocol::counts_on(&self.0, job) }
     fn step_for(&mut self, settings: &Settings, id: ServerId, input: Input, out: &mut impl Outbox) {
-        self.0.step_for(&settings.rules(), id, input, out);
+        self.0.step_for(&settings.policy(), id, input, out);
     }
     fn view_of(&self, id: ServerId) -> NodeView { self.0.view_of(id) }
     fn foresee(&mut self, id: ServerId, part: Option<Part>, out: &mut impl Outbox) {
         self.0.foresee(id, part, out);
     }
-    fn timeless(settings: Settings) -> Settings { Settings::register(Server::timeless(settings.rules())) }
+    fn timeless(settings: Settings) -> Settings { Settings::register(Server::timeless(settings.policy())) }
     fn heartbeat(&self) -> Option<Message> { self.0.heartbeat() }
     fn heeds(&self, peer: ServerId, heartbeat: &Message) -> bool { self.0.heeds(peer, heartbeat) }
     fn owns(&self, job: JobId) -> bool { self.0.owns(job) }
     fn stays_idle(&self, settings: &Settings, from: ServerId, message: &Message, is_named: bool) -> bool {
-        self.0.stays_idle(&settings.rules(), from, message, is_named)
+        self.0.stays_idle(&settings.policy(), from, message, is_named)
     }
     fn begin_anew(&mut self) { self.0.begin_anew(); }
     fn forget(&mut self) { self.0.forget(); }
@@ -137,12 +137,12 @@ const WRAPPERS: [Entry; 3] =
 
 /// Registers the wrappers, and returns every built-in policy that [`Server`] implements. The other
 /// policies have no public node type, so they cannot be wrapped.
-fn wrappable_policies() -> Vec<(&'static str, Rules)> {
+fn wrappable_policies() -> Vec<(&'static str, Policy)> {
     static REGISTER: Once = Once::new();
     REGISTER.call_once(|| systems::register(&WRAPPERS));
     let built_in =
-        faxsim::internals::systems::entries().filter_map(|entry| match entry.default_rules() {
-            systems::Rules::Servers(rules) => Some((entry.name(), rules)),
+        faxsim::internals::systems::entries().filter_map(|entry| match entry.default_policy() {
+            systems::Policy::Servers(policy) => Some((entry.name(), policy)),
             _ => None,
         });
     let built_in: Vec<_> = built_in.collect();
@@ -167,10 +167,10 @@ fn simulate(loaded: &LoadedScenario) -> Record {
 /// outcomes are equal. Returns the built-in policy's record.
 fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
     let built_in = load(text, seed, vec![format!("rules={policy}")]);
-    let Some(systems::Rules::Servers(rules)) = built_in.scenario.rules_of(policy) else {
+    let Some(systems::Policy::Servers(configured)) = built_in.scenario.policy_named(policy) else {
         panic!("{policy} can be wrapped");
     };
-    let (expected, wrapped_index) = (simulate(&built_in), Settings::register(rules).index);
+    let (expected, wrapped_index) = (simulate(&built_in), Settings::register(configured).index);
     let servers = &built_in.scenario.servers;
     let has_clock_groups = built_in.scenario.disturbances.is_empty()
         && servers.iter().any(|it| it.clock.to_bits() != servers[0].clock.to_bits());
@@ -178,7 +178,7 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
         let set =
             vec![format!("rules={wrapper}"), format!("settings.{wrapper}.index={wrapped_index}")];
         let mut wrapped = simulate(&load(text, seed, set));
-        wrapped.rules.clone_from(&expected.rules);
+        wrapped.policy.clone_from(&expected.policy);
         if wrapper != COMPLETE.name() {
             // The other two wrappers prevent some or all heartbeat batching. Unbatched heartbeats
             // are separate events, which can reorder simultaneous messages. The event count and the
@@ -283,23 +283,23 @@ fn wrappers_have_the_same_availability() {
         let mut values = run.results(&scenario).values().into_iter();
         values.find(|it| it.name == "availability.weighted").expect("the metric exists").value
     };
-    for (policy, rules) in wrappable_policies() {
-        let index = Settings::register(rules).index;
+    for (name, policy) in wrappable_policies() {
+        let index = Settings::register(policy).index;
         let wrapped = vec!["rules=minimal".to_owned(), format!("settings.minimal.index={index}")];
         assert_eq!(
             availability(wrapped),
-            availability(vec![format!("rules={policy}")]),
-            "{policy}"
+            availability(vec![format!("rules={name}")]),
+            "{name}"
         );
     }
 }
 
 /// Model-checks a system with one fax, two pages of space (`room`) on each disk, and no message
 /// losses.
-fn search(rules: systems::Rules, servers: u32, faults: u8, max_states: u32) -> Report {
-    let (rules, reductions) = (rules.timeless(), Reductions::ALL);
+fn search(policy: systems::Policy, servers: u32, faults: u8, max_states: u32) -> Report {
+    let (policy, reductions) = (policy.timeless(), Reductions::ALL);
     let system = System {
-        rules,
+        policy,
         servers,
         faxes: 1,
         services: false,
@@ -311,8 +311,8 @@ fn search(rules: systems::Rules, servers: u32, faults: u8, max_states: u32) -> R
     check(&system, &Limits { states: max_states, threads: NonZeroUsize::MIN }, |_| true)
 }
 
-fn wrap(wrapper: Entry, rules: Rules) -> systems::Rules {
-    wrapper.rules(&json!(Settings::register(rules))).expect("valid settings")
+fn wrap(wrapper: Entry, policy: Policy) -> systems::Policy {
+    wrapper.policy(&json!(Settings::register(policy))).expect("valid settings")
 }
 
 /// Returns each violated invariant with the length of its counterexample.
@@ -326,13 +326,13 @@ fn violations(report: &Report) -> Vec<(&'static str, usize)> {
 
 #[test]
 fn complete_wrapper_has_the_same_state_space_and_verdict() {
-    for (policy, rules) in wrappable_policies() {
-        let [built_in, wrapped] = [rules.into(), wrap(COMPLETE, rules)].map(|rules| {
-            let report = search(rules, 3, 1, 200_000);
-            assert!(report.is_exhausted, "{policy}");
+    for (name, policy) in wrappable_policies() {
+        let [built_in, wrapped] = [policy.into(), wrap(COMPLETE, policy)].map(|policy| {
+            let report = search(policy, 3, 1, 200_000);
+            assert!(report.is_exhausted, "{name}");
             (report.states, report.transitions, violations(&report))
         });
-        assert_eq!(wrapped, built_in, "{policy}");
+        assert_eq!(wrapped, built_in, "{name}");
     }
 }
 
@@ -340,12 +340,12 @@ fn complete_wrapper_has_the_same_state_space_and_verdict() {
 /// may not finish, but it reports no false violations.
 #[test]
 fn minimal_wrapper_has_no_additional_violations() {
-    for (policy, rules) in wrappable_policies() {
-        let built_in = violations(&search(rules.into(), 3, 1, 200_000));
-        let wrapped = search(wrap(MINIMAL, rules), 3, 1, 20_000);
+    for (name, policy) in wrappable_policies() {
+        let built_in = violations(&search(policy.into(), 3, 1, 200_000));
+        let wrapped = search(wrap(MINIMAL, policy), 3, 1, 20_000);
         let found = violations(&wrapped);
-        assert!(found.iter().all(|it| built_in.contains(it)), "{policy}: {:?}", wrapped.broken);
-        assert!(!wrapped.is_exhausted || found == built_in, "{policy}: {found:?}");
+        assert!(found.iter().all(|it| built_in.contains(it)), "{name}: {:?}", wrapped.broken);
+        assert!(!wrapped.is_exhausted || found == built_in, "{name}: {found:?}");
     }
 }
 
@@ -369,11 +369,11 @@ fn symmetry_reduction_applies_only_to_renamable_servers() {
     let (_, hardened) =
         wrappable_policies().into_iter().find(|it| it.0 == "hardened").expect("hardened");
     assert!(!Server::assumptions(&hardened).names_matter, "wrappers inherit this");
-    let has_symmetry = |rules| {
+    let has_symmetry = |policy| {
         let reductions = Reductions::ALL;
         let (servers, faxes, services, space, faults, losses) = (3, 1, false, 2, 0, 0);
         let system =
-            System { rules, servers, faxes, services, room: space, faults, losses, reductions };
+            System { policy, servers, faxes, services, room: space, faults, losses, reductions };
         system.roots().iter().any(|root| root.world.with_servers_swapped().is_some())
     };
     assert!(has_symmetry(wrap(COMPLETE, hardened)));

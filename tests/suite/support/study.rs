@@ -40,7 +40,7 @@ pub(crate) struct Row {
     /// The variation's name.
     pub(crate) variation: String,
     /// The policy's name.
-    pub(crate) rules: String,
+    pub(crate) policy: String,
     /// One sample for each metric, in the order requested.
     pub(crate) samples: Vec<Sample>,
 }
@@ -68,7 +68,7 @@ pub(crate) fn study(
     let rows = by_variation.flat_map(|(variation, replication_values)| {
         policies.iter().enumerate().map(move |(policy_index, &policy)| Row {
             variation: variation.name.clone(),
-            rules: policy.to_owned(),
+            policy: policy.to_owned(),
             samples: (0..metrics.len())
                 .map(|metric| {
                     Sample(replication_values.iter().map(|it| it[policy_index][metric]).collect())
@@ -139,7 +139,7 @@ fn every_variation_has_a_row_for_every_policy() {
     let metrics = ["offered", "takeovers", "server15.sent", "reading_time.mean"];
     let rows = study(OFFICE, &variations(), &policies, &metrics, effort(3, 2)).unwrap();
     let names: Vec<_> =
-        rows.iter().map(|row| (row.variation.as_str(), row.rules.as_str())).collect();
+        rows.iter().map(|row| (row.variation.as_str(), row.policy.as_str())).collect();
     let expected = [
         ("as it is", "conventional"),
         ("as it is", "seed"),

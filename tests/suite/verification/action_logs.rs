@@ -25,7 +25,7 @@ use faxsim::internals::verify::world::{Action, Budget, CrashPoint, JobSpec, Sett
 use faxsim::protocol::{
     self, HardenedSettings, JobOptions, Mutant, PatentSettings, SelectionStrategy,
 };
-use faxsim::systems::{Rules, SharedQueueSettings};
+use faxsim::systems::{Policy, SharedQueueSettings};
 use faxsim::units::Span;
 use faxsim::verify::check::{Limits, Reductions, System, check};
 
@@ -47,19 +47,19 @@ fn replay_log(text: &str) -> ReplayResult {
 
 /// Returns the patent's policy with the given peer selection
 /// strategy.
-fn patent(choose: SelectionStrategy) -> Rules {
-    protocol::Rules::Patent(PatentSettings { choose, ..PatentSettings::default() }).into()
+fn patent(choose: SelectionStrategy) -> Policy {
+    protocol::Policy::Patent(PatentSettings { choose, ..PatentSettings::default() }).into()
 }
 
 /// Returns the `hardened` policy with the given peer selection strategy and number of copies of
 /// each fax.
-fn hardened(choose: SelectionStrategy, copies: u32) -> Rules {
+fn hardened(choose: SelectionStrategy, copies: u32) -> Policy {
     let settings = HardenedSettings { choose, copies, ..HardenedSettings::default() };
-    timeless(protocol::Rules::Hardened(settings).into())
+    timeless(protocol::Policy::Hardened(settings).into())
 }
 
-fn shared_queue() -> Rules {
-    timeless(Rules::SharedQueue(SharedQueueSettings::default()))
+fn shared_queue() -> Policy {
+    timeless(Policy::SharedQueue(SharedQueueSettings::default()))
 }
 
 /// A repair reports all lines as usable again in a single step. `Unit` is the server's fax modem.
@@ -83,9 +83,9 @@ fn search_counterexamples_replay_to_the_same_violation() {
     // Columns: policy, whether servers can crash in the middle of a step, maximum number of server
     // or component failures, maximum number of lost messages and calls, and maximum number of
     // states.
-    for (rules, crashes_mid_step, faults, losses, max_states) in [
-        (protocol::Rules::Conventional.into(), false, 1, 1, 200_000),
-        (protocol::Rules::Conventional.into(), true, 1, 0, 200_000),
+    for (policy, crashes_mid_step, faults, losses, max_states) in [
+        (protocol::Policy::Conventional.into(), false, 1, 1, 200_000),
+        (protocol::Policy::Conventional.into(), true, 1, 0, 200_000),
         (patent(SelectionStrategy::FirstOffer), false, 0, 1, 200_000),
         (patent(SelectionStrategy::FirstOffer), false, 1, 0, 200_000),
         (patent(SelectionStrategy::FirstOffer), true, 1, 0, 200_000),
@@ -95,7 +95,7 @@ fn search_counterexamples_replay_to_the_same_violation() {
         let (servers, faxes, reductions) = (2, 1, Reductions::ALL);
         let (services, disk_pages) = (false, faxes);
         let system = System {
-            rules,
+            policy,
             servers,
             faxes,
             services,
@@ -110,7 +110,7 @@ fn search_counterexamples_replay_to_the_same_violation() {
         } else {
             check(&system, &limits, |_| true)
         };
-        assert!(!report.broken.is_empty(), "{rules:?}");
+        assert!(!report.broken.is_empty(), "{policy:?}");
         for counterexample in report.broken {
             let text = counterexample.log();
             mid_step_crashes += u32::from(text.contains("\nstop s0 before output 1\n"));
@@ -227,7 +227,7 @@ fn ownerless_replica_does_not_restore_a_lost_copy() {
 }
 
 /// Returns a model configuration with three servers and one job of each kind.
-fn setting(rules: Rules) -> Setting {
+fn setting(policy: Policy) -> Setting {
     let options = JobOptions { priority: 3, deferred: true, expires: true };
     let client = ClientId;
     // The number after each client is the page count.
@@ -238,7 +238,7 @@ fn setting(rules: Rules) -> Setting {
         JobSpec::Nothing,
     ];
     let budget = Budget { losses: 4, doubles: 4, stops: 2, deaths: 1, failures: 3, storages: 1 };
-    Setting { rules, servers: 3, lines: 1, room: 4, attempts: 2, jobs, budget }
+    Setting { policy, servers: 3, lines: 1, room: 4, attempts: 2, jobs, budget }
 }
 
 /// Applies up to 150 random actions, as the "tail" of an empty log.
@@ -252,18 +252,18 @@ fn random_walks_replay_identically() {
     let gossip = SelectionStrategy::Gossip(Span::from_secs(30));
     let (mut lines_with_random_choices, mut ambiguous_lines, mut violations, mut line_count) =
         (0, 0, 0, 0);
-    for rules in [
+    for policy in [
         patent(SelectionStrategy::Random),
         patent(gossip),
         hardened(SelectionStrategy::MostFree, 1),
         hardened(SelectionStrategy::DPeers(1), 2),
         hardened(SelectionStrategy::Threshold(2), 2),
-        protocol::Rules::StaticProxy.into(),
+        protocol::Policy::StaticProxy.into(),
         shared_queue(),
     ] {
         for seed in 0..40 {
             let uses_reductions = seed % 2 == 0;
-            let start = LogStart { setting: setting(rules), tidied: uses_reductions };
+            let start = LogStart { setting: setting(policy), tidied: uses_reductions };
             let original = random_walk(&start, seed);
             let text = original.taken.iter().fold(start.to_string(), |text, line| {
                 lines_with_random_choices += usize::from(line.to_string().contains("(by chance: "));

@@ -255,7 +255,7 @@ fn ideal_pool_has_no_violations() {
 
 #[test]
 fn every_policy_fuzzes_deterministically_without_panics() {
-    for policy in faxsim::internals::scenario::rule_names() {
+    for policy in faxsim::internals::scenario::policy_names() {
         let result = run_campaign(&office(policy), 1, quick_or_full(3, 10), 2);
         let policy_independent_invariants = ["nothing panics", DETERMINISM];
         let failure = result
@@ -480,8 +480,8 @@ fn permanent_failures_stay_within_the_fault_model() {
             deaths == 1 || deaths == 2 && are_far_apart(death_times[0], death_times[1]),
             "{seed}"
         );
-        let rules = scenario.rules_of(scenario.rules).expect("the policy exists");
-        assert_eq!(rules.hardened().expect("the policy is `hardened`").copies, 2);
+        let policy = scenario.policy_named(scenario.policy).expect("the policy exists");
+        assert_eq!(policy.hardened().expect("the policy is `hardened`").copies, 2);
         assert!(scenario.clients.iter().all(|it| it.servers.len() == scenario.servers.len()));
     }
     assert!(plans_with_death > runs / 10, "{plans_with_death}");

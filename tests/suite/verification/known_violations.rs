@@ -131,7 +131,7 @@ fn random_faults_find_only_known_violations() {
 fn searches_with_room_for_one_of_two_faxes_find_only_known_violations() {
     let threads = NonZeroUsize::new(2).unwrap();
     let limits = Limits { states: quick_or_full(5_000, 400_000), threads };
-    for entry in entries().filter(|entry| !entry.default_rules().are_ideal()) {
+    for entry in entries().filter(|entry| !entry.default_policy().are_ideal()) {
         let policy = entry.name();
         let mut budgets = vec![(1, 1, vec![Trigger::Fault, Trigger::LostMessage])];
         if FORWARDING.contains(&policy) {
@@ -140,7 +140,7 @@ fn searches_with_room_for_one_of_two_faxes_find_only_known_violations() {
         }
         for (faults, losses, triggers) in budgets {
             let system = System {
-                rules: entry.default_rules().timeless(),
+                policy: entry.default_policy().timeless(),
                 servers: 2,
                 faxes: 2,
                 services: false,

@@ -18,36 +18,36 @@ use faxsim::internals::verify::world::{
 };
 use faxsim::internals::verify::{invariants, walk};
 use faxsim::protocol::{self, HardenedSettings, Mutant, PatentSettings};
-use faxsim::systems::{Rules, SharedQueueSettings};
+use faxsim::systems::{Policy, SharedQueueSettings};
 use faxsim::verify::check::{Limits, Reductions, Report, System, check};
 use rustc_hash::FxHashSet;
 
 use crate::support::size::first_if_quick;
 
-fn hardened() -> Rules {
+fn hardened() -> Policy {
     hardened_with(HardenedSettings::default())
 }
 
 /// Returns `hardened` with `settings`. `timeless` makes all durations equal, because the model
 /// checker has no clock.
-fn hardened_with(settings: HardenedSettings) -> Rules {
-    timeless(protocol::Rules::Hardened(settings).into())
+fn hardened_with(settings: HardenedSettings) -> Policy {
+    timeless(protocol::Policy::Hardened(settings).into())
 }
 
-fn patent() -> Rules {
-    protocol::Rules::Patent(PatentSettings::default()).into()
+fn patent() -> Policy {
+    protocol::Policy::Patent(PatentSettings::default()).into()
 }
 
-fn shared_queue() -> Rules {
-    timeless(Rules::SharedQueue(SharedQueueSettings::default()))
+fn shared_queue() -> Policy {
+    timeless(Policy::SharedQueue(SharedQueueSettings::default()))
 }
 
 /// Returns a system with one fax and two pages of space (`room`) on each disk. `faults` limits the
 /// failures of servers and their components, and `losses` limits the lost or duplicated messages
 /// and the failed calls.
-fn system(rules: Rules, servers: u32, faults: u8, losses: u8) -> System {
+fn system(policy: Policy, servers: u32, faults: u8, losses: u8) -> System {
     let reductions = Reductions::ALL;
-    System { rules, servers, faxes: 1, services: false, room: 2, faults, losses, reductions }
+    System { policy, servers, faxes: 1, services: false, room: 2, faults, losses, reductions }
 }
 
 fn limits(max_states: u32, threads: usize) -> Limits {
@@ -162,10 +162,10 @@ fn hardened_violates_no_invariant_in_small_systems() {
     assert!(missing.len() <= 5, "{missing:?}");
 }
 
-/// Returns the message, timer and fault kinds of `rules` that occur in none of the `reports`.
-pub(super) fn unreached_kinds(reports: &[Report], rules: &Rules) -> Vec<&'static str> {
-    let is_missing = |kind, report: &Report| report.reached.missing(rules).any(|it| it == kind);
-    let missing = reports[0].reached.missing(rules);
+/// Returns the message, timer and fault kinds of `policy` that occur in none of the `reports`.
+pub(super) fn unreached_kinds(reports: &[Report], policy: &Policy) -> Vec<&'static str> {
+    let is_missing = |kind, report: &Report| report.reached.missing(policy).any(|it| it == kind);
+    let missing = reports[0].reached.missing(policy);
     missing.filter(|&kind| reports.iter().all(|report| is_missing(kind, report))).collect()
 }
 
@@ -245,7 +245,7 @@ fn patent_protocol_violates_three_invariants() {
 fn polling_client_finds_fax_received_just_before_crash() {
     let (job, server) = (JobId(1), ServerId(0));
     let mut world = World::new(&Setting {
-        rules: protocol::Rules::Conventional.into(),
+        policy: protocol::Policy::Conventional.into(),
         servers: 1,
         lines: 1,
         room: 2,
@@ -296,9 +296,9 @@ fn reductions_change_no_verdict() {
         assert_eq!(violations(&unreduced), violations(&reduced), "{reduced:?}");
         assert!(unreduced.states >= reduced.states);
     };
-    let conventional = protocol::Rules::Conventional.into();
-    for (rules, faults, losses) in [(conventional, 1, 1), (patent(), 1, 1), (hardened(), 0, 1)] {
-        let system = system(rules, 2, faults, losses);
+    let conventional = protocol::Policy::Conventional.into();
+    for (policy, faults, losses) in [(conventional, 1, 1), (patent(), 1, 1), (hardened(), 0, 1)] {
+        let system = system(policy, 2, faults, losses);
         assert_same(search_with(Reductions::NONE, system), search_with(Reductions::ALL, system));
     }
     for system in small_systems() {

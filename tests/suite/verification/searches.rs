@@ -26,9 +26,9 @@ const PAGE: &str = "reports/searches.md";
 /// and the failed calls.
 fn system(policy: &str, settings: &Value, servers: u32, faults: u8, losses: u8) -> System {
     let entry = entries().find(|entry| entry.name() == policy).expect(policy);
-    let rules = entry.rules(settings).expect("valid settings").timeless();
+    let policy = entry.policy(settings).expect("valid settings").timeless();
     let reductions = Reductions::ALL;
-    System { rules, servers, faxes: 1, services: false, room: 2, faults, losses, reductions }
+    System { policy, servers, faxes: 1, services: false, room: 2, faults, losses, reductions }
 }
 
 fn limits(max_states: u32) -> Limits {
@@ -73,7 +73,7 @@ fn format_violations(reports: &[&Report]) -> String {
 
 /// Formats the table cells that describe `system` in terms of the options of `faxsim check`.
 fn format_system(system: &System) -> String {
-    let copies = system.rules.assumptions().copies;
+    let copies = system.policy.assumptions().copies;
     let options = [
         (copies != 1).then(|| format!("`--copies {copies}`")),
         (system.faxes != 1).then(|| format!("`--faxes {}`", system.faxes)),
@@ -137,7 +137,7 @@ fn hardened_table(mid_step_crashes: bool) -> String {
         systems.iter().map(|system| search(system, mid_step_crashes, &[])).collect();
     // Every kind of message, timer and fault must occur in at least one search. Only a server that was
     // wrongly taken for dead leads to the claim of a single copy, which fuzzing covers.
-    let mut unreached = unreached_kinds(&reports, &systems[0].rules);
+    let mut unreached = unreached_kinds(&reports, &systems[0].policy);
     unreached.retain(|kind| *kind != "message u, a claim");
     assert_eq!(unreached, [""; 0]);
     let rows = systems.iter().zip(&reports).map(|(system, report)| {
@@ -200,7 +200,7 @@ fn published_searches_with_little_disk_space() {
     ];
     // Every policy except the ideal pool. `seed` is the patent's protocol.
     for policy in
-        entries().filter(|it| !it.default_rules().are_ideal()).map(faxsim::systems::Entry::name)
+        entries().filter(|it| !it.default_policy().are_ideal()).map(faxsim::systems::Entry::name)
     {
         let system_with =
             |servers, faxes| System { faxes, room: 1, ..system(policy, &json!({}), servers, 0, 0) };

@@ -66,10 +66,10 @@ impl<'s> Findings<'s> {
             ))
         } else if is_exhausted {
             let advice = "raise --faxes, --servers or --faults";
-            checker_findings::require_situations(&self.space.system.rules, &self.marks, advice)
+            checker_findings::require_situations(&self.space.system.policy, &self.marks, advice)
         } else {
             let memory = self.limit.memory_note(states);
-            let counters = if self.space.system.rules.is_custom() {
+            let counters = if self.space.system.policy.is_custom() {
                 ", and let no counter grow for ever"
             } else {
                 ""
@@ -106,7 +106,7 @@ impl<'s> Findings<'s> {
             (false, false) => "No invariant is violated so far.\n",
         };
         let _ = writeln!(text, "Policy {}.", self.describe_system());
-        text += &checker_findings::describe_protocol(&self.space.system.rules, &self.marks);
+        text += &checker_findings::describe_protocol(&self.space.system.policy, &self.marks);
         text += &self.report.reached.exemptions.describe("faxes, over all states");
         let status = if is_exhausted { "search complete" } else { "search incomplete" };
         let seconds = elapsed.as_secs_f64();
@@ -141,7 +141,7 @@ impl<'s> Findings<'s> {
     }
 
     fn uncovered(&self) -> Vec<&'static str> {
-        self.report.reached.missing(&self.space.system.rules).collect()
+        self.report.reached.missing(&self.space.system.policy).collect()
     }
 
     /// Says what the search has left out.
@@ -151,9 +151,9 @@ impl<'s> Findings<'s> {
         } else {
             ""
         };
-        let System { rules, servers, faxes, faults, .. } = self.space.system;
+        let System { policy, servers, faxes, faults, .. } = self.space.system;
         // A single fax always finds an idle line.
-        let takeover = if rules.is_custom() && servers > 1 && faxes == 1 && faults < 2 {
+        let takeover = if policy.is_custom() && servers > 1 && faxes == 1 && faults < 2 {
             "If it takes a fault to start a takeover, a crash during one needs --faults 2.\n"
         } else {
             ""
@@ -175,10 +175,10 @@ impl<'s> Findings<'s> {
     }
 
     pub(super) fn to_json(&self) -> String {
-        let System { rules, servers, faxes, services, room, faults, losses, .. } =
+        let System { policy, servers, faxes, services, room, faults, losses, .. } =
             self.space.system;
-        let policy = (&*canonical_policy_name(self.policy_name), &rules);
-        let mut output = checker_findings::protocol_json(policy, &self.marks, &self.verdict());
+        let named_policy = (&*canonical_policy_name(self.policy_name), &policy);
+        let mut output = checker_findings::protocol_json(named_policy, &self.marks, &self.verdict());
         output["bounds"] = json!({
             "servers": servers,
             "faxes": faxes,
@@ -214,7 +214,7 @@ impl<'s> Findings<'s> {
         }
         let (system, mut never) = (&self.describe_system(), Vec::new());
         for kind in MarkKind::ALL {
-            never.extend(self.marks.missing(kind, &self.space.system.rules));
+            never.extend(self.marks.missing(kind, &self.space.system.policy));
         }
         never.extend(self.uncovered());
         let search =

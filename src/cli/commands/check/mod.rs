@@ -27,7 +27,7 @@ use crate::protocol::hardened::Mutant;
 use crate::report::format;
 use crate::report::origin::Command;
 use crate::scenario::{self, Overrides};
-use crate::systems::{self, Entry, Rules};
+use crate::systems::{self, Entry, Policy};
 use crate::verify::check::{
     self, ExtraFaults, Reductions, SearchSpace, SizeLimit, System, TimerOrder,
 };
@@ -86,7 +86,7 @@ pub(in crate::cli) struct Check {
     losses: Option<u8>,
     /// Policy of all servers [default: that of the only --node, or else hardened]
     #[arg(long = "policy", value_name = "POLICY", value_parser = PolicyNameParser)]
-    rules: Option<String>,
+    policy: Option<String>,
     /// Scenario file that defines the selection strategy named in `--policy`
     #[arg(long, value_name = "FILE")]
     policies: Option<PathBuf>,
@@ -140,12 +140,12 @@ impl Check {
         let implies_hardened =
             self.mutant.is_some() || self.copies.is_some() || self.delivery.is_some();
         let node = external::only_policy().filter(|_| !implies_hardened);
-        self.rules.as_deref().or(set).or(node).unwrap_or("hardened")
+        self.policy.as_deref().or(set).or(node).unwrap_or("hardened")
     }
 
     /// Returns the selected policy, with the template scenario's settings and the `--set`
     /// overrides. Its durations are made equal, unless the search is timed.
-    fn policy(&self) -> Result<Rules, Failure> {
+    fn policy(&self) -> Result<Policy, Failure> {
         const DEFINE_HINT: &str =
             "name the scenario file that defines its selection strategy with --policies";
         let no_overrides = Overrides::default();
@@ -156,7 +156,7 @@ impl Check {
         }
         let name = resolve("--policy", self.policy_name(), &scenario, DEFINE_HINT)?;
         let policy = scenario
-            .rules_of(name)
+            .policy_named(name)
             .filter(|policy| !policy.are_ideal())
             .map(|policy| TimerOrder::timed_if(self.timed).prepare(policy));
         let message =
@@ -191,7 +191,7 @@ impl Check {
             settings.push(("delivery", json!(delivery)));
         }
         if let Some((key, _)) = settings.iter().find(|(key, _)| !policy.has_setting(key)) {
-            let has_key = |entry: &&Entry| entry.default_rules().has_setting(key);
+            let has_key = |entry: &&Entry| entry.default_policy().has_setting(key);
             let supporting_policies: Vec<_> =
                 systems::entries().filter(has_key).map(Entry::name).collect();
             let policy_list = scenario::quoted_list(&supporting_policies);
@@ -211,7 +211,7 @@ impl Check {
         let faxes = self.faxes();
         let default_disk_pages = if self.mutant.is_some() { setup.disk_pages() } else { faxes + 1 };
         Ok(System {
-            rules: policy,
+            policy: policy,
             servers,
             faxes,
             services: self.services,

@@ -102,8 +102,8 @@ struct AnalysisOptions {
     #[arg(long)]
     pairs: bool,
     /// Compare these policies, separated by commas, or `all` built-in ones but ideal-pool. Details and remedies are for the first
-    #[arg(long = "policy", value_name = "POLICY", value_delimiter = ',')]
-    rules: Vec<String>,
+    #[arg(id = "policy", long = "policy", value_name = "POLICY", value_delimiter = ',')]
+    policies: Vec<String>,
     /// A target that must hold during each outage, as for `faxsim plan`; repeatable. Replaces the scenario's
     /// `targets`. Default: 99 % of incoming calls are answered, 95 % of outgoing faxes are delivered within 10 minutes,
     /// and 95 % of incoming faxes within 1 hour
@@ -123,7 +123,7 @@ impl Failover {
     }
 
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
-        if self.figures.is_given() && self.files.len().max(self.options.rules.len()) == 1 {
+        if self.figures.is_given() && self.files.len().max(self.options.policies.len()) == 1 {
             return Err(usage(
                 "--figure-size and --figure-format are for the charts of a comparison; name several policies or files",
             ));
@@ -280,11 +280,11 @@ impl Failover {
     }
 
     fn request(&self, is_merge: bool) -> FailoverRequest {
-        let AnalysisOptions { at, duration, parts, pairs, rules, targets, set } =
+        let AnalysisOptions { at, duration, parts, pairs, policies, targets, set } =
             self.options.clone();
         let has_folder = self.report.is_some() || self.study.out.is_some();
         FailoverRequest {
-            options: CaseOptions { at, duration, parts, pairs, rules, targets, set },
+            options: CaseOptions { at, duration, parts, pairs, policies, targets, set },
             replications: self.replications,
             proposed_file: None,
             is_merge,

@@ -94,7 +94,7 @@ pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {
             trace::animate(&ScenarioRun::new(&scenario, &ConsoleDriver), replay.job.map(JobId))?;
         }
         Some(ReplayFormat::Trace(format)) => {
-            let steps = replay.start_step_log(&scenario.policy())?;
+            let steps = replay.start_step_log(&scenario.configured_policy())?;
             replay.print_trace(&CheckedRun::new(&scenario, &checked_run), format, steps)?;
         }
     }

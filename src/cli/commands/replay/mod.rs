@@ -19,7 +19,7 @@ use crate::ids::JobId;
 use crate::record::revision::REVISION;
 use crate::report::invariants;
 use crate::scenario::{ActionLog, LogLine, Scenario};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::systems::step_log::{Detail, StepLog};
 use crate::trace::TraceSource;
 use crate::trace::replay::recorder::ReplayRecorder;
@@ -117,7 +117,7 @@ impl Replay {
             return network::replay(self, &log, header);
         }
         let (start, lines) = log::parse(&log)?;
-        let steps = self.start_step_log(&start.setting.rules)?;
+        let steps = self.start_step_log(&start.setting.policy)?;
         let tail = self.tail.map(|seed| RandomTail { seed, steps: self.steps });
         let title = self.log.file_stem().unwrap_or_default().to_string_lossy();
         // The model has no scenario, so build one just to name its nodes in the trace.
@@ -170,7 +170,7 @@ impl Replay {
     }
 
     /// Starts recording inside the nodes, if the story of a custom protocol is to be printed.
-    fn start_step_log(&self, policy: &Rules) -> Result<Option<StepLog>, Failure> {
+    fn start_step_log(&self, policy: &Policy) -> Result<Option<StepLog>, Failure> {
         let is_story = matches!(self.format, Some(ReplayFormat::Trace(trace::TraceFormat::Story)));
         if self.states {
             trace::check_states_option(is_story, policy)?;

@@ -40,7 +40,7 @@ pub(super) fn replay(
     let loaded = network.apply_plan(&plan)?;
     let checked_run = trial::run_scenario(&loaded);
     let loaded = super::titled_by(checked_run.broken.as_ref(), &loaded);
-    let steps = replay.start_step_log(&loaded.policy())?;
+    let steps = replay.start_step_log(&loaded.configured_policy())?;
     match replay.format {
         None => screen::print(&format_summary(&plan, log_action_count, &skipped, &checked_run))?,
         Some(ReplayFormat::Log) => {

@@ -133,7 +133,7 @@ impl Run {
     ) -> Result<Results, Failure> {
         let budget = match self.causes {
             CauseBudget::None => return Ok(results),
-            CauseBudget::Auto if loaded.scenario.policy().program().is_some() => {
+            CauseBudget::Auto if loaded.scenario.configured_policy().program().is_some() => {
                 results.record.findings.causes.status = TestStatus::ExternalNodes;
                 return Ok(results);
             }

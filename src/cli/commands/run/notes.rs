@@ -8,7 +8,7 @@ use crate::units::Time;
 
 pub(super) fn print(scenario: &Scenario) {
     note_skipped_input(scenario);
-    if let Some(warning) = queue_warning(scenario, [scenario.rules]) {
+    if let Some(warning) = queue_warning(scenario, [scenario.policy]) {
         screen::print_message(&format!("note: {warning}"));
     }
     if let Some(note) = Scenario::ignored_keys_note(&[scenario]) {
@@ -59,7 +59,7 @@ const MAX_FULL_MESH_SERVERS: usize = 500;
 /// monitor each other.
 fn note_monitoring_cost(scenario: &Scenario) {
     let server_count = scenario.servers.len();
-    let policy = scenario.rules_of(scenario.rules);
+    let policy = scenario.policy_named(scenario.policy);
     let monitors_peers = policy.is_some_and(|policy| policy.assumptions().watches_peers);
     let has_peer_limit = scenario.neighbours.is_some()
         || scenario.servers.iter().any(|server| server.peers.is_some());

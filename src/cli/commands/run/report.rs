@@ -95,10 +95,10 @@ pub(super) fn write(
 /// several replications, overridden values or another policy.
 fn evaluate_expectations(scenario: &Scenario, results: &Results) -> Vec<ExpectationResult> {
     let applicable = scenario.expect.iter().filter(|expectation| {
-        let policies = expectation.rules.as_ref();
+        let policies = expectation.policy.as_ref();
         expectation.replications.is_none()
             && expectation.set.is_empty()
-            && policies.is_none_or(|policies| policies.contains(&scenario.rules))
+            && policies.is_none_or(|policies| policies.contains(&scenario.policy))
     });
     let claims = applicable.flat_map(|expectation| &expectation.that);
     let values = results.values();

@@ -15,7 +15,7 @@ use crate::cli::runner::ConsoleDriver;
 use crate::cli::{ScenarioArguments, help_footer};
 use crate::ids::JobId;
 use crate::simulation::{Outcome, Settlement};
-use crate::systems::Rules;
+use crate::systems::Policy;
 use crate::systems::step_log::{Detail, StepLog};
 use crate::trace::animation::{self, AnimatedSvg};
 use crate::trace::chart_image::{self, ChartImage, MAX_IMAGE_ROWS};
@@ -148,7 +148,7 @@ impl Trace {
     fn print_checked(&self, run: &ScenarioRun<'_>, job: Option<JobId>) -> Result<u64, Failure> {
         if self.states {
             let is_story = matches!(self.format, RunFormat::Common(TraceFormat::Story));
-            check_states_option(is_story, &run.scenario().policy())?;
+            check_states_option(is_story, &run.scenario().configured_policy())?;
         }
         let (scope, exit) = match self.invariants.as_deref() {
             None => (Scope::None, Exit::Usage),
@@ -194,7 +194,7 @@ impl Trace {
 }
 
 /// Fails unless `--states` applies.
-pub(super) fn check_states_option(is_story: bool, policy: &Rules) -> Result<(), Failure> {
+pub(super) fn check_states_option(is_story: bool, policy: &Policy) -> Result<(), Failure> {
     let problem = match (is_story, policy.is_custom()) {
         (true, true) => return Ok(()),
         (false, _) => "--states needs --format story",

@@ -81,7 +81,7 @@ impl Trace {
         }
         let sequence = SequenceReport {
             title: &scenario.title,
-            rules: scenario.rules,
+            policy: scenario.policy,
             job: self.job,
             chart: &chart,
             described: expected_chart.as_ref(),

@@ -54,13 +54,13 @@ const ALL_USABLE: DiagnosisResult =
 
 struct TestServer {
     server: Server,
-    rules: Rules,
+    policy: Policy,
 }
 
 impl TestServer {
     /// Creates server 0, with servers 1 and 2 as peers.
     fn new(settings: HardenedSettings) -> Self {
-        let rules = Rules::Hardened(settings);
+        let policy = Policy::Hardened(settings);
         let peers = vec![ServerId(1), ServerId(2)];
         let (near, waiting_room) = (Vec::new(), None);
         let (proxy, call_cost) = (None, Span::ZERO);
@@ -73,7 +73,7 @@ impl TestServer {
             waiting_room,
             retries: RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() },
         };
-        let mut node = Self { server: Server::new(setup, &rules), rules };
+        let mut node = Self { server: Server::new(setup, &policy), policy };
         node.step(Input::Restarted);
         node
     }
@@ -85,7 +85,7 @@ impl TestServer {
 
     fn step(&mut self, input: Input) -> Vec<Output> {
         let mut outputs = Vec::new();
-        self.server.step(&self.rules, input, &mut outputs);
+        self.server.step(&self.policy, input, &mut outputs);
         outputs
     }
 

@@ -9,7 +9,7 @@ use crate::protocol::*;
 use crate::units::{Bytes, Span};
 
 /// The `patent` policy.
-const PATENT: Rules = Rules::Patent(PatentSettings {
+const PATENT: Policy = Policy::Patent(PatentSettings {
     answer_time: Span::from_secs(30),
     when_congested: WhenCongested::Everything,
     choose: SelectionStrategy::FirstOffer,
@@ -39,11 +39,11 @@ fn peer(id: u32) -> Node {
 
 struct Harness {
     server: PatentServer,
-    rules: Rules,
+    policy: Policy,
 }
 
 impl Harness {
-    fn new(rules: Rules) -> Self {
+    fn new(policy: Policy) -> Self {
         let peers = vec![ServerId(1), ServerId(2)];
         let (near, waiting_room) = (Vec::new(), None);
         let (proxy, call_cost) = (None, Span::ZERO);
@@ -56,12 +56,12 @@ impl Harness {
             waiting_room,
             retries: RetryPolicy { dials: 2, tries: 2, ..RetryPolicy::default() },
         };
-        Self { server: PatentServer::new(setup), rules }
+        Self { server: PatentServer::new(setup), policy }
     }
 
     fn step(&mut self, input: Input) -> Vec<Output> {
         let mut outputs = Vec::new();
-        self.server.step(&self.rules, input, &mut outputs);
+        self.server.step(&self.policy, input, &mut outputs);
         outputs
     }
 
@@ -111,7 +111,7 @@ fn busy_line_sends_request_to_all_peers_and_arms_timer() {
 
 #[test]
 fn conventional_server_asks_no_peers() {
-    let mut harness = Harness::new(Rules::Conventional);
+    let mut harness = Harness::new(Policy::Conventional);
     let outputs = harness.receive(
         CLIENT_NODE,
         Message::Image { job: JOB, request: Request::Send(REMOTE_FAX), header: HEADER },
@@ -229,7 +229,7 @@ fn refused_pstn_transfer_tries_next_helper_then_lan() {
 
 #[test]
 fn pending_page_is_retried_when_space_is_freed() {
-    let mut harness = Harness::new(Rules::Conventional);
+    let mut harness = Harness::new(Policy::Conventional);
     harness.step(Input::Ringing { job: JOB, client: ClientId(0) });
     harness.step(Input::Page { job: JOB, last: true });
     let disk_full =
@@ -257,7 +257,7 @@ fn outgoing_fax_starts_over_after_restart() {
 /// The `Threshold` strategy asks the peers one at a time.
 #[test]
 fn late_answer_does_not_end_wait_for_next_peer() {
-    let mut harness = Harness::new(Rules::Patent(PatentSettings {
+    let mut harness = Harness::new(Policy::Patent(PatentSettings {
         choose: SelectionStrategy::Threshold(2),
         ..PatentSettings::default()
     }));

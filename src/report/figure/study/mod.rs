@@ -161,7 +161,7 @@ impl StudyCharts<'_> {
     fn style(&self, group: &Group, member: Alternative) -> usize {
         let plan = self.study.table.plan;
         let is_ideal = |other: &Alternative| {
-            group.dimension == Dimension::Policy && plan.rules[other.policy] == IDEAL_POLICY
+            group.dimension == Dimension::Policy && plan.policies[other.policy] == IDEAL_POLICY
         };
         let others =
             group.members.iter().filter(|other| **other != group.baseline && !is_ideal(other));
@@ -329,7 +329,7 @@ impl StudyCharts<'_> {
     pub(in crate::report) fn differences(&self, metric: usize) -> Vec<Chart> {
         let (study, name, mut charts) = (self.study, self.metric_name(metric), Vec::new());
         let unit = study.display_unit(metric).for_differences();
-        let mut kinds = Vec::from_iter((study.table.plan.rules.len() > 1).then_some((
+        let mut kinds = Vec::from_iter((study.table.plan.policies.len() > 1).then_some((
             Dimension::Policy,
             "differences",
             SUMMARY_FILE,

@@ -263,7 +263,7 @@ impl StudyPage<'_> {
         let table = self.study.table;
         html! { p.pale.notes.full-width {
             @if !table.has_default_metrics() { (self.constant_metrics()) }
-            @if table.plan.rules.iter().any(|name| name == IDEAL_POLICY) {
+            @if table.plan.policies.iter().any(|name| name == IDEAL_POLICY) {
                 (IDEAL_POLICY) " is an idealised reference that pools all lines and disks at no cost. It is not ranked among several policies, and is not a bound on every metric. "
             }
             @if table.plan.variations.len() > MAX_SHOWN {

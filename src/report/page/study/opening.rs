@@ -51,7 +51,7 @@ impl Summary {
 fn describe_range(study: &RankedStudy<'_>) -> Option<String> {
     let plan = study.table.plan;
     let has_limit = SweepRanges::of(study).is_some_and(|ranges| ranges.limiting_target().is_some());
-    if plan.variations.len() * plan.rules.len() == 1
+    if plan.variations.len() * plan.policies.len() == 1
         || !study.criteria_of(study.subject).is_empty()
         || has_limit
     {

@@ -21,7 +21,7 @@ pub(super) enum Sharing {
 
 impl Sharing {
     pub(super) fn of(scenario: &Scenario) -> Self {
-        match scenario.rules_of(scenario.rules).map(|rules| rules.assumptions()) {
+        match scenario.policy_named(scenario.policy).map(|policy| policy.assumptions()) {
             Some(policy) if policy.one_dispatcher => Self::All,
             Some(policy) if policy.knows_peers || policy.has_queue => Self::Outgoing,
             _ => Self::None,
@@ -300,7 +300,7 @@ pub(super) fn active_servers(scenario: &Scenario) -> impl Iterator<Item = usize>
 /// Returns the load balancer behind the number of `client`, if it offers each call to only one
 /// server.
 pub(super) fn splitter(scenario: &Scenario, client: usize) -> Option<&LoadBalancer> {
-    let is_pool = scenario.rules_of(scenario.rules).is_some_and(|rules| rules.are_ideal());
+    let is_pool = scenario.policy_named(scenario.policy).is_some_and(|policy| policy.are_ideal());
     scenario.load_balancer(client.into()).filter(|balancer| !balancer.overflow && !is_pool)
 }
 

@@ -120,7 +120,7 @@ fn describe_evidence(findings: &FailoverFindings) -> String {
 }
 
 fn describe_failover(scenario: &Scenario) -> String {
-    let policy = format::policy_name(scenario.rules);
+    let policy = format::policy_name(scenario.policy);
     let is_set = if scenario.failover { "on" } else { "off" };
     let mut sentences = vec![format!("The policy is {policy}, and failover is {is_set}.")];
     sentences.extend(scenario.queue_lan().filter(|_| scenario.lans.len() > 1).map(|lan| {
@@ -139,7 +139,7 @@ fn describe_failover(scenario: &Scenario) -> String {
     }
     sentences.extend(scenario.reroute_time().map(|time| format!("Routes change {}.", after(time))));
     let delays = scenario.load_balancers().map(|(_, it)| it.health_check_delay);
-    let uses_balancers = scenario.rules_of(scenario.rules).is_some_and(|it| !it.are_ideal());
+    let uses_balancers = scenario.policy_named(scenario.policy).is_some_and(|it| !it.are_ideal());
     sentences.extend(
         delays
             .max()

@@ -132,7 +132,7 @@ pub(crate) fn render_controls(controls: &[Control]) -> String {
 /// Returns the display text of a drop-down option. The page's URL uses the raw `value`.
 fn option_label<'v>(control: &Control, value: &'v str) -> Cow<'v, str> {
     match (&*control.name, value) {
-        // The control `rules` selects the policy, and `down` selects the outage.
+        // The control `policy` selects the policy, and `down` selects the outage.
         ("rules", _) => format::policy_name(value),
         ("down", "nothing") => "none".into(),
         _ => value.into(),

@@ -134,8 +134,8 @@ const fn fault_kind_index(fault: &Fault, is_queue: bool) -> u32 {
 #[test]
 fn every_key_and_fault_is_generated_or_exempt() {
     let (mut generated_keys, mut generated_fault_kinds) = (BTreeSet::new(), BTreeSet::new());
-    for rules in ["hardened", "shared-queue"] {
-        let text = format!("rules = '{rules}'\n{NETWORK}");
+    for policy in ["hardened", "shared-queue"] {
+        let text = format!("rules = '{policy}'\n{NETWORK}");
         let network = BaseNetwork::new(
             "network",
             &scenario::parse("network", &text, &Overrides::default()).unwrap(),

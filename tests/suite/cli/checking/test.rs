@@ -1,7 +1,7 @@
 //! End-to-end tests of `faxsim test`: how expectations are evaluated and reported.
 //!
 //! A check is one thing that `faxsim test` evaluates, such as an expectation. In `OFFICE`, a peer
-//! takes over one of the three faxes, so `takeovers` is 1. In `rules`, `seed` is the name of the
+//! takes over one of the three faxes, so `takeovers` is 1. In `policy`, `seed` is the name of the
 //! patent's policy; elsewhere it is the random seed.
 
 use std::fs;

@@ -163,7 +163,7 @@ impl Generator {
     }
 
     fn add_policy(&mut self) {
-        let (with_strategy, plain): (Vec<_>, Vec<_>) = faxsim::internals::scenario::rule_names()
+        let (with_strategy, plain): (Vec<_>, Vec<_>) = faxsim::internals::scenario::policy_names()
             .into_iter()
             .partition(|name| name.contains('/'));
         // The strategies that ask only some peers have the most ways to fail.

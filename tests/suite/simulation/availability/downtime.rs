@@ -118,9 +118,9 @@ fn availability_is_the_fraction_of_faxes_that_get_through_on_many_sites() {
 
 #[test]
 fn asking_one_of_two_peers_once_halves_the_service() {
-    let site = |rules: &str| {
+    let site = |policy: &str| {
         format!(
-            "rules = \"{rules}\"\nlength = \"4 h\"\nsettings.choose.d = 1\nservers.fax.count = 3\n\
+            "rules = \"{policy}\"\nlength = \"4 h\"\nsettings.choose.d = 1\nservers.fax.count = 3\n\
              terminals.pc.server = \"fax1\"\n[[traffic]]\nrate = \"5 /h\"\n{}{}",
             fault("fax1.unit", 60, 120),
             fault("fax2.unit", 60, 120),
@@ -282,7 +282,7 @@ fn server_whose_calls_are_all_rejected_gets_no_help() {
 
 #[test]
 fn fax_that_expires_as_the_run_ends_is_not_lost() {
-    for policy in faxsim::internals::scenario::rule_names() {
+    for policy in faxsim::internals::scenario::policy_names() {
         let text = format!(
             "rules = '{policy}'\nlength = '10 min'\nservers.fax.lines = 1\n\
              documents.long = {{ pages = ['itu1'], holding-time = '20 min' }}\n\

@@ -50,6 +50,6 @@ fn every_policy_and_strategy_is_generated() {
     let custom = ["seed/custom", "hardened/custom"];
     assert_eq!(
         generated,
-        faxsim::internals::scenario::rule_names().into_iter().chain(custom).collect()
+        faxsim::internals::scenario::policy_names().into_iter().chain(custom).collect()
     );
 }

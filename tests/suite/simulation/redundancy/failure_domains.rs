@@ -31,15 +31,15 @@ impl Observer for Changes {
 #[test]
 fn all_parts_fail_and_return_together_with_one_crew() {
     let between = "between = ['1 h', '9 h']\nrepair-after = '1 h'\n";
-    for (rules, schedule) in POLICIES.into_iter().flat_map(|it| [(it, RANDOM), (it, between)]) {
+    for (policy, schedule) in POLICIES.into_iter().flat_map(|it| [(it, RANDOM), (it, between)]) {
         let text = format!(
-            "rules = '{rules}'\nrepair-crews = 1\n{SITE}[[faults]]\npart = 'dc'\n{schedule}"
+            "rules = '{policy}'\nrepair-crews = 1\n{SITE}[[faults]]\npart = 'dc'\n{schedule}"
         );
         let mut changes = Changes::default();
         run_with(&text, &[], &mut changes);
         let instants: Vec<_> = changes.0.into_values().collect();
-        assert_eq!(instants.len(), 5 + usize::from(rules == "shared-queue"), "{rules}");
-        assert!(instants[0].len() >= 2 && instants.iter().all(|it| *it == instants[0]), "{rules}");
+        assert_eq!(instants.len(), 5 + usize::from(policy == "shared-queue"), "{policy}");
+        assert!(instants[0].len() >= 2 && instants.iter().all(|it| *it == instants[0]), "{policy}");
     }
 }
 

@@ -103,10 +103,10 @@ fn a_transfer_moves_to_the_detour_and_back() {
 fn clients_notice_a_crash_and_a_cut_after_the_same_time() {
     for policy in POLICIES {
         for part in ["a", "room", "link"] {
-            let (text, rules) =
+            let (text, option) =
                 (format!("{SITE}{ONE_FAX}{}", fault(part, 10, 60)), format!("rules={policy}"));
             let [early, late] = ["failover-time=2 min", "failover-time=5 min"]
-                .map(|time| run(&text, &[&rules, time]));
+                .map(|time| run(&text, &[&option, time]));
             let expected = if policy == "ideal-pool" { 0.0 } else { 180.0 };
             for name in ["delivery_time.max", "downtime"] {
                 assert_near(

@@ -77,12 +77,12 @@ fn standby_takes_its_primarys_place_behind_a_load_balancer() {
 /// Two overloaded primaries would use any peer that they could.
 #[test]
 fn standby_works_only_while_it_has_taken_over_under_every_policy() {
-    for (seed, rules) in (0..).zip(POLICIES) {
+    for (seed, policy) in (0..).zip(POLICIES) {
         let mut stream = RandomStreams::new(seed, 0).stream("outage");
         let (start, switchover) = (20 + stream.below(20), 1 + stream.below(10));
         let end = start + switchover + 20 + stream.below(20);
         let text = format!(
-            "rules = '{rules}'\nlength = '12 h'\n[servers.a]\nstorage = '1 GiB'\n\
+            "rules = '{policy}'\nlength = '12 h'\n[servers.a]\nstorage = '1 GiB'\n\
              [servers.spare]\nlines = 8\nstandby-for = 'a'\nswitchover-time = '{switchover} min'\n\
              [servers.b]\nstorage = '1 GiB'\n\
              [documents.letter]\npages = ['itu1']\nholding-time = '2 min'\n\
@@ -93,11 +93,11 @@ fn standby_works_only_while_it_has_taken_over_under_every_policy() {
         let mut dials = Dials::default();
         let results = run_with(&text, &[], &mut dials);
         let at_standby = || dials.0.iter().filter(|(_, dial)| dial.server.0 == 1);
-        assert!(at_standby().any(|(_, dial)| dial.flow == 0), "{rules}: the standby sends");
+        assert!(at_standby().any(|(_, dial)| dial.flow == 0), "{policy}: the standby sends");
         // After the failback, it may finish the faxes that it has.
         let active = f64::from(start + switchover)..f64::from(end + 15);
-        assert!(at_standby().all(|(minute, _)| active.contains(minute)), "{rules}");
-        assert!(metric(&results, "in_flight") < 1.0, "{rules}: every fax is settled");
+        assert!(at_standby().all(|(minute, _)| active.contains(minute)), "{policy}");
+        assert!(metric(&results, "in_flight") < 1.0, "{policy}: every fax is settled");
     }
 }
 

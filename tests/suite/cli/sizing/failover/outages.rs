@@ -414,9 +414,9 @@ fn a_study_names_its_worst_variation() {
 #[test]
 fn plots_have_units_and_legends() {
     let dir = fixture_dir("hot-spot");
-    let rules = "conventional,static-proxy,hardened/round-robin,hardened/least-loaded,shared-queue,ideal-pool";
+    let policy = "conventional,static-proxy,hardened/round-robin,hardened/least-loaded,shared-queue,ideal-pool";
     let study = format!(
-        "compare office.toml --policy {rules} --vary load=0.5..1.5:0.5 --replications 5 --report out --figure-size 85x60"
+        "compare office.toml --policy {policy} --vary load=0.5..1.5:0.5 --replications 5 --report out --figure-size 85x60"
     );
     let metrics = ["--metric", "outgoing.delivery_time.p95,outgoing.within(5 min)"];
     let text = dir.run(study.split(' ').chain(metrics)).expect_success();
@@ -435,9 +435,9 @@ fn plots_have_units_and_legends() {
 
 #[test]
 fn significant_difference_is_reported_as_significant() {
-    let rules = "hardened/round-robin,hardened/least-loaded,hardened/listed-order";
+    let policy = "hardened/round-robin,hardened/least-loaded,hardened/listed-order";
     let study = format!(
-        "compare office.toml --policy {rules} --metric outgoing.delivery_time.p95,s2.carried_share --replications 10"
+        "compare office.toml --policy {policy} --metric outgoing.delivery_time.p95,s2.carried_share --replications 10"
     );
     let text = fixture_dir("hot-spot").faxsim(&study).expect_success();
     assert_contains_all(text.lines().nth(1).unwrap(), &["Share of traffic carried by s2: "]);

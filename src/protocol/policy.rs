@@ -8,10 +8,10 @@ use super::selection::SelectionStrategy;
 use crate::settings::settings;
 use crate::units::Span;
 
-/// The policy that the servers follow (the scenario key `rules`), with its settings.
+/// The policy that the servers follow (the scenario key `policy`), with its settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
-pub enum Rules {
+pub enum Policy {
     /// Standalone servers without peers (figures 6 and 7 of the patent).
     Conventional,
     /// A literal implementation of the patent's embodiments 1 to 5 and all five of its claims.
@@ -59,7 +59,7 @@ settings! {
     }
 }
 
-impl Rules {
+impl Policy {
     /// Returns this policy with the selection strategy `strategy`. Policies without a strategy are
     /// returned unchanged.
     pub(crate) fn with_strategy(self, strategy: SelectionStrategy) -> Self {
