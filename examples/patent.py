@@ -6,7 +6,7 @@ does a server whose rendering is slow (paragraph [0008]). If the LAN is congeste
 the PSTN (embodiment 4). docs/patent.md explains the message letters, and docs/node-format.md the
 requests and replies.
 
-    faxsim trace scenarios/seed/claim-4.toml --node "mine=python3 examples/patent.py" --policy mine
+    faxsim trace scenarios/patent/claim-4.toml --node "mine=python3 examples/patent.py" --policy mine
 
 The program is written from the documentation alone, so it is an independent check of the built-in
 `patent` policy; tests/patent/messages.py compares the two. Do not copy from the built-in code.

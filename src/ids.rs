@@ -129,9 +129,9 @@ impl Part {
     /// Returns the word for this kind of part, for use in messages.
     pub const fn noun(self) -> &'static str {
         match self {
-            Self::Modem(_) => "unit",
+            Self::Modem(_) => "modem",
             Self::Line(_) | Self::Hook(_) => "line",
-            Self::Disk(_) => "storage",
+            Self::Disk(_) => "disk",
             Self::Imaging(_) => "imaging",
             Self::Server(_) => "server",
             Self::Lan(_) => "LAN",

@@ -187,6 +187,7 @@ pub mod analysis;
 mod call_logs;
 #[cfg(feature = "cli")]
 pub mod cli;
+mod disk;
 mod engine;
 mod experiment;
 #[cfg(feature = "cli")]
@@ -210,7 +211,6 @@ pub mod simulation;
 mod sizing;
 mod station;
 mod statistics;
-mod disk;
 mod study_store;
 pub mod systems;
 #[cfg(feature = "cli")]

@@ -21,7 +21,8 @@ use self::monitor::Callback;
 use self::store::RunStore;
 use self::store::folder::Storage;
 use crate::migrate;
-use crate::record::{Results, synonyms};
+use crate::migrate::words::Spelling;
+use crate::record::Results;
 use crate::report::origin::{Command, file_name};
 use crate::scenario::content_hash::hash_of;
 use crate::scenario::syntax::equivalence::normalised;
@@ -46,7 +47,7 @@ pub struct Analysis {
 }
 
 fn overrides(set: &[&str]) -> Overrides {
-    Overrides { seed: None, set: set.iter().map(|option| synonyms::older_option(option)).collect() }
+    Overrides { seed: None, set: set.iter().map(|option| Spelling::Today.option(option)).collect() }
 }
 
 impl Analysis {
@@ -131,6 +132,7 @@ impl Analysis {
             .map(|file| (normalised(file.loaded.text()), file.loaded.scenario.log_hash()));
         let programs = systems::entries().filter_map(|entry| entry.default_policy().program());
         let programs: Vec<_> = programs.map(|program| &program.fingerprint).collect();
+        let words = migrate::commands::hashed_words(words);
         hash_of(&[&words, &programs, &files.collect::<Vec<_>>()])
     }
 }

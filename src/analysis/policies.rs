@@ -2,7 +2,6 @@
 
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::protocol::SelectionStrategy;
-use crate::report::format;
 use crate::scenario::{self, Scenario, hint, quoted_list};
 use crate::systems::BUILT_IN_POLICIES;
 use crate::words::by_count;
@@ -26,9 +25,7 @@ pub(crate) fn queue_warning<'r>(
                 Some(SelectionStrategy::Policy(ranking)) if ranking.compares_queues()
             )
     };
-    let affected: Vec<_> =
-        policies.into_iter().filter(is_ineffective).map(format::policy_name).collect();
-    let affected: Vec<&str> = affected.iter().map(AsRef::as_ref).collect();
+    let affected: Vec<_> = policies.into_iter().filter(is_ineffective).collect();
     let protocol = affected.first()?.split('/').next()?;
     let verb = by_count(affected.len(), "compares", "compare");
     Some(format!(
@@ -60,7 +57,7 @@ pub(crate) fn expand_all(names: &[String], scenario: &Scenario) -> Vec<String> {
 /// `option`. Fails if `scenario` has no such policy.
 ///
 /// A name may have the form `protocol/strategy`. `define_hint` explains how to define a selection
-/// strategy. The error may include it if the protocol is `seed` or `hardened`, where only the
+/// strategy. The error may include it if the protocol is `patent` or `hardened`, where only the
 /// strategy can be at fault.
 pub(crate) fn resolve(
     option: &str,
@@ -71,16 +68,13 @@ pub(crate) fn resolve(
     let known = scenario.policy_names();
     let canonical = scenario::canonical_policy_name(name);
     known.iter().find(|policy| **policy == canonical).copied().ok_or_else(|| {
-        let display_names: Vec<_> =
-            known.iter().map(|name| format::policy_name(name).into_owned()).collect();
         let fallback_hint = || match canonical.split_once('/') {
-            // `seed` is the canonical name of the patent's policy.
-            Some(("seed" | "hardened", _)) => define_hint.to_owned(),
-            _ => format!("choose from {}", quoted_list(&display_names)),
+            Some(("patent" | "hardened", _)) => define_hint.to_owned(),
+            _ => format!("choose from {}", quoted_list(&known)),
         };
         let message = format!(
             "{option} {name}: there is no such policy; {}",
-            hint(name, &display_names, fallback_hint)
+            hint(name, &known, fallback_hint)
         );
         invalid(scenario::with_node_hint(message, name))
     })

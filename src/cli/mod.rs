@@ -28,7 +28,7 @@ use commands::{
 pub(crate) use exit::{Exit, Failure};
 use options::arguments::{ScenarioArguments, load};
 use options::help::help_footer;
-use options::{help, nodes, policy_option, spelling};
+use options::{help, nodes, older_words, policy_option};
 use output::screen;
 
 use self::options::temporary_report::TemporaryReport;
@@ -193,7 +193,9 @@ fn print_usage_error(error: &clap::Error) {
 
 /// Returns the definition of all commands and their options.
 fn definition() -> clap::Command {
-    nodes::with_options(policy_option::with_option(spelling::with_synonyms(Cli::command())))
+    nodes::with_options(policy_option::with_option(older_words::with_upgraded_values(
+        Cli::command(),
+    )))
 }
 
 fn parse(arguments: Vec<OsString>) -> Result<(Cli, ArgMatches), clap::Error> {
@@ -201,8 +203,5 @@ fn parse(arguments: Vec<OsString>) -> Result<(Cli, ArgMatches), clap::Error> {
     let matches = definition()
         .try_get_matches_from(&arguments)
         .or_else(|_| help::with_grouped_help(definition()).try_get_matches_from(arguments))?;
-    if let Some((_, options)) = matches.subcommand() {
-        spelling::adopt_from_options(options);
-    }
     Ok((Cli::from_arg_matches(&matches)?, matches))
 }

@@ -20,11 +20,7 @@ fn space_level_follows_low_water_mark_and_capacity() {
         (100, SpaceLevel::Low),
         (101, SpaceLevel::None),
     ] {
-        assert_eq!(
-            disk.space_level_after(Bytes::new(added_bytes)),
-            level,
-            "{added_bytes} pending"
-        );
+        assert_eq!(disk.space_level_after(Bytes::new(added_bytes)), level, "{added_bytes} pending");
     }
     disk.add(JOB, Bytes::new(80));
     assert_eq!(disk.space_level_after(Bytes::ZERO), SpaceLevel::Low);
@@ -63,10 +59,7 @@ fn failure_loses_all_documents_and_repair_leaves_disk_empty() {
     }
     assert_eq!(disk.fail(), [JobId(3), JobId(5), JobId(7)]);
     assert!(!disk.fits(Bytes::ZERO));
-    assert_eq!(
-        (disk.space_level_after(Bytes::ZERO), disk.free()),
-        (SpaceLevel::None, Bytes::ZERO)
-    );
+    assert_eq!((disk.space_level_after(Bytes::ZERO), disk.free()), (SpaceLevel::None, Bytes::ZERO));
     assert_eq!(disk.fail(), []);
     disk.repair();
     assert_eq!(

@@ -35,7 +35,7 @@ mod tests {
     fn busy_hour_of(traffic: &str) -> (u64, u64, f64) {
         let text = format!(
             "length = \"3 d\"\nwarm-up = \"30 min\"\nstart = \"Mon 06:00\"\n[lans.lan]\n[servers.s]\nlan = \"lan\"\n\
-             [terminals.pc]\nlan = \"lan\"\nserver = \"s\"\n[facsimiles.fax]\n[documents.letter]\n\
+             [clients.pc]\nlan = \"lan\"\nserver = \"s\"\n[facsimiles.fax]\n[documents.letter]\n\
              pages = [\"itu1\"]\n[[traffic]]\nfrom = \"pc\"\nto = \"fax\"\ndocuments = \"letter\"\n{traffic}\n"
         );
         let loaded = parse("office.toml", &text, &Overrides::default()).unwrap();

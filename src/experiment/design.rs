@@ -10,6 +10,7 @@ use super::saved_version::{SavedVersion, pair_with_saved};
 use super::source::Source;
 use super::theory;
 use super::warm_up::{WarmUp, warm_up};
+use crate::migrate::words;
 use crate::ordering::{CompactMap, CompactSet};
 use crate::record::Results;
 use crate::record::alternatives::Alternative;
@@ -17,7 +18,6 @@ use crate::record::metrics::{MetricSpec, MetricValue, better, canonical_name, we
 use crate::record::run_details::FirstRun;
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
 use crate::record::study_targets::StudyTarget;
-use crate::record::synonyms::WordKind;
 use crate::record::window::WindowedMetric;
 use crate::scenario::content_hash::{SimulatedSite, SiteWithoutProtocol, hash_of};
 use crate::scenario::{Axis, Combine, Constraint, Scenario, ScenarioFile, hint, unquote};
@@ -81,7 +81,8 @@ impl Design {
     ) -> Result<Self, StudyError> {
         let metrics: Vec<_> = metric_names.iter().map(|name| canonical_name(name)).collect();
         let names = policies.iter().map(|&policy| policy.to_owned()).collect();
-        let mut plan = StudyPlan { variations, policies: names, baseline, metrics: Vec::new(), batches: 1 };
+        let mut plan =
+            StudyPlan { variations, policies: names, baseline, metrics: Vec::new(), batches: 1 };
         // The first variation of each file shows which metrics there are.
         let (mut scenarios, mut samples, mut sampled_files) =
             (Vec::new(), Vec::new(), CompactSet::new());
@@ -92,7 +93,7 @@ impl Design {
             let mut by_policy = Vec::new();
             for policy in 0..plan.policies.len() {
                 let mut set = variation.set[usize::from(file.is_some())..].to_vec();
-                set.push(format!("rules={}", plan.policy(index, policy)));
+                set.push(format!("policy={}", plan.policy(index, policy)));
                 let mut scenario = source.load(set)?.scenario;
                 // A run produces a parameterized metric, such as `within(10 min)`, only if its
                 // scenario lists that metric.
@@ -456,7 +457,7 @@ pub(crate) fn variations(
     {
         return Err("`seed` cannot be set or varied: each replication has its own random seed (1, 2, 3 and so on)".to_owned());
     }
-    if varied_paths.any(|path| WordKind::Key.older(path) == "rules") {
+    if varied_paths.any(|path| words::KEYS.today(path) == "policy") {
         return Err("the policy cannot be varied; compare policies with `faxsim compare --policy`"
             .to_owned());
     }

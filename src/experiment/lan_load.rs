@@ -39,9 +39,7 @@ pub(crate) fn lan_loads(scenario: &Scenario) -> Vec<f64> {
         let bytes = traffic.expected_arrivals_until(scenario.load, end) * mean_bytes(scenario, mix);
         // Each entry is a group of clients and the fraction of `bytes` that the group transfers.
         let client_groups: &[(&[_], f64)] = match &mix.route {
-            Route::ToFacsimile(clients, _) | Route::ToClient(_, clients) => {
-                &[(clients, 1.0)]
-            }
+            Route::ToFacsimile(clients, _) | Route::ToClient(_, clients) => &[(clients, 1.0)],
             Route::BetweenClients(from, to) => &[(from, 1.0), (to, 1.0)],
             // A client submits a broadcast only once, but `bytes` counts it once for each
             // recipient, so divide by their number.
@@ -91,7 +89,7 @@ mod tests {
     #[test]
     fn document_loads_both_client_lan_and_server_lan() {
         let text = "length = \"1 h\"\n[lans.desks]\nrate = \"1 Mbit/s\"\nefficiency = 0.5\n[lans.room]\nrate = \"10 Mbit/s\"\n\
-                    [bridges.b]\njoins = [\"desks\", \"room\"]\n[servers.s]\nlan = \"room\"\n[terminals.pc]\n\
+                    [bridges.b]\njoins = [\"desks\", \"room\"]\n[servers.s]\nlan = \"room\"\n[clients.pc]\n\
                     lan = \"desks\"\n[pages.p]\nraw = \"250 kB\"\nmh = \"9 kB\"\nmr = \"9 kB\"\nmmr = \"9 kB\"\n\
                     [documents.two]\npages = [\"p\", \"p\"]\n[[traffic]]\nrate = \"900 /h\"\n";
         let loaded =

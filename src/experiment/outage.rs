@@ -134,12 +134,12 @@ mod tests {
 
     #[test]
     fn all_forms_of_an_outage_give_the_same_run() {
-        const PARTS: [&str; 7] = ["fax1", "fax2.unit", "fax1.storage", "sip", "lan", "fax", "rack"];
+        const PARTS: [&str; 7] = ["fax1", "fax2.modem", "fax1.disk", "sip", "lan", "fax", "rack"];
         let mut random = ChaCha8Rng::seed_from_u64(1);
         for _ in 0..quick_or_full(5, 40) {
             let policy = ["conventional", "hardened", "shared-queue"].choose(&mut random).unwrap();
             let text = format!(
-                "rules = '{policy}'\nstart = 'Tue 23:00'\nlength = '3 h'\nlans.lan = {{}}\n\
+                "policy = '{policy}'\nstart = 'Tue 23:00'\nlength = '3 h'\nlans.lan = {{}}\n\
                  servers.fax = {{ count = 2, lines = 2 }}\ntrunks.sip = {{ channels = 3, health-check-delay = '2 min' }}\n\
                  failure-domains.rack.parts = ['clients2', 'fax2', 'sip']\n\
                  traffic = [{{ rate = '30 /h' }}, {{ from = 'remote', rate = '30 /h' }}]\n"

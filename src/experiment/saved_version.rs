@@ -6,7 +6,6 @@ use crate::record::study::{
     ReplicationValues, SAVED_AND_CURRENT, SAVED_SUFFIX, StudyPlan, Variation,
 };
 use crate::scenario::content_hash::has_content;
-use crate::scenario::display_policy_name;
 
 /// Precedes the policy in the variations of a study that compares several with their saved versions.
 pub(crate) const POLICY_CHOICE: &str = "policy=";
@@ -51,7 +50,7 @@ pub(super) fn pair_with_saved(plan: &StudyPlan) -> StudyPlan {
     paired.variations.clear();
     for variation in &plan.variations {
         for policy in &plan.policies {
-            let choice = format!("{POLICY_CHOICE}{}", display_policy_name(policy));
+            let choice = format!("{POLICY_CHOICE}{}", policy);
             let name = match variation.varied().next() {
                 Some(_) => format!("{}, {choice}", variation.name),
                 None => choice.clone(),

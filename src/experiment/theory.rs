@@ -179,7 +179,7 @@ mod tests {
     fn no_formula_applies_when_an_assumption_is_violated() {
         let five_lines = "O02-erlang-b-5-lines";
         for set in [
-            "rules=ideal-pool",
+            "policy=ideal-pool",
             "setup-time=\"4 s\"",
             "fax.busy=0.1",
             "fax.lines=4",

@@ -31,7 +31,7 @@ use self::program::Program;
 pub(crate) use self::program::{CommandLine, blame_last_reply};
 pub(crate) use self::supervision::FailureHandler;
 use self::wire::UnansweredOutput;
-use crate::systems::{self, Entry, PolicyInfo, RegisteredProtocol, Policy};
+use crate::systems::{self, Entry, Policy, PolicyInfo, RegisteredProtocol};
 
 /// The JSON Schema of the requests and replies.
 pub(crate) const SCHEMA: &str = include_str!("wire/schema.json");

@@ -1,6 +1,7 @@
 //! The command lines that folders store, and from which the keys of their answers are hashed. Up to release
 //! 0.1.5, they had `--rules` for `--policy`, and `plan` had the option `--survive-server[=TIME]`.
 
+use super::words::Spelling;
 use crate::units::Span;
 
 const POLICY: &str = "--policy";
@@ -18,6 +19,19 @@ pub(crate) fn earlier_spelling(words: &[String]) -> Option<Vec<String>> {
     let mut earlier = words.to_vec();
     RULES.clone_into(&mut earlier[index]);
     Some(earlier)
+}
+
+/// Returns the `words` of a command as they are hashed into the key of its answer.
+pub(crate) fn hashed_words(words: &[String]) -> Vec<String> {
+    let mut hashed = words.to_vec();
+    for index in 1..words.len() {
+        match words[index - 1].as_str() {
+            "--set" => hashed[index] = Spelling::Older.option(&words[index]),
+            "--part" => hashed[index] = Spelling::Older.part(&words[index]),
+            _ => {}
+        }
+    }
+    hashed
 }
 
 /// Returns whether a stored command line has only options that still exist.

@@ -7,6 +7,7 @@ use std::path::Path;
 
 use serde::Deserialize;
 
+use super::words::Spelling;
 use crate::record::sizing::TargetVerdict;
 use crate::report::file_names::FAILOVER_JSON_FILE;
 use crate::report::format;
@@ -54,7 +55,7 @@ struct Document {
 
 #[derive(Deserialize)]
 struct PolicyResults {
-    #[serde(rename = "rules")]
+    #[serde(alias = "rules")]
     policy: String,
     baseline: Harm,
     failures: Vec<Failure>,
@@ -179,7 +180,7 @@ impl PolicyResults {
                 rows.push(remedy.harm.to_row(&format!("  with {}", remedy.remedy)));
             }
         }
-        let policy = format::policy_name(&self.policy);
+        let policy = Spelling::Today.policy(&self.policy);
         format!("Policy {policy}, means of {replications} runs:\n{}", harm_table(rows))
     }
 }

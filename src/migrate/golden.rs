@@ -5,6 +5,7 @@ use serde::Deserialize;
 use toml::{Table, Value};
 
 use super::metrics::upgrade_name;
+use super::words::OUTCOMES;
 
 /// From this revision on, the `spent` metrics attribute the time of faxes to root causes.
 const ROOT_CAUSE_REVISION: u32 = 4;
@@ -59,6 +60,19 @@ fn upgrade_measures(lines: &str, revision: Option<u32>) -> String {
         None => line.to_owned(),
     };
     lines.split_inclusive('\n').map(upgrade_line).collect()
+}
+
+/// Returns a line of a stored transcript in today's words.
+pub(crate) fn upgrade_line(line: &str) -> String {
+    match line.rsplit_once(' ') {
+        Some((start, word)) => format!("{start} {}", OUTCOMES.today(word)),
+        None => line.to_owned(),
+    }
+}
+
+/// Returns the word that stands for an `outcome` in the digests of a transcript.
+pub(crate) fn digested_outcome(outcome: &str) -> &str {
+    OUTCOMES.older(outcome)
 }
 
 fn parse_digest(hex: &str) -> Result<u64, toml::de::Error> {

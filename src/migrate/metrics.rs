@@ -1,5 +1,7 @@
 //! The names of metrics in stored results.
 
+use super::words::Spelling;
+
 /// Up to this model revision, `late` counted the faxes whose client had no result in time.
 const LAST_REVISION_OF_LATE_RESULTS: u32 = 9;
 
@@ -12,13 +14,22 @@ pub(crate) fn upgrade_name(name: &str, revision: Option<u32>) -> String {
     if is_late && revision <= Some(LAST_REVISION_OF_LATE_RESULTS) {
         format!("{metric}_results{window}")
     } else {
-        name.to_owned()
+        let (prefix, metric) = metric.split_at(metric.rfind(':').map_or(0, |colon| colon + 1));
+        format!("{prefix}{}{window}", Spelling::Today.metric(metric))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn older_words_are_found_between_prefix_and_window() {
+        assert_eq!(
+            upgrade_name("weight:fax.storage.mean@1-2", Some(9)),
+            "weight:fax.disk.mean@1-2"
+        );
+    }
 
     #[test]
     fn only_the_earlier_late_is_renamed() {

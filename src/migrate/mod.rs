@@ -11,7 +11,8 @@
 //! | `metrics` | The names of metrics in all stored results |
 //! | `scenario` | The keys and defaults of scenarios |
 //! | `story` | The sentences of `.story` files |
-//! | `study` | `study.json` |
+//! | `study` | `study.json` and `origin.json` |
+//! | `words` | The older words in scenarios, options, action logs and tables |
 //!
 //! `tests/suite/docs/layers.rs` lists the readers, and `tests/stored` has files of every release.
 
@@ -24,3 +25,4 @@ pub(crate) mod metrics;
 pub(crate) mod scenario;
 pub(crate) mod story;
 pub(crate) mod study;
+pub(crate) mod words;

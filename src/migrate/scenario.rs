@@ -14,7 +14,7 @@ use crate::scenario::syntax::tree::{Node, Table, Value};
 const REAL_SITE_REVISION: u32 = 10;
 
 const EARLIER_SITE: [(&str, &str); 3] =
-    [("equipment", r#""1993""#), ("rules", r#""seed""#), ("length", r#""1 d""#)];
+    [("equipment", r#""1993""#), ("policy", r#""patent""#), ("length", r#""1 d""#)];
 /// A declared `remote` had the defaults of any other remote fax machine.
 const EARLIER_REMOTE: [(&str, &str); 4] =
     [("modem", r#""9600 V.29""#), ("ecm", "false"), ("coding", r#""MH""#), ("lines", "1")];

@@ -7,12 +7,12 @@
 //! identifies it.
 
 pub(crate) mod call_timing;
+pub(crate) mod disk;
 pub(crate) mod facsimile;
 pub(crate) mod gauge;
 pub(crate) mod imaging;
 pub(crate) mod lan;
 pub(crate) mod page;
 pub(crate) mod pstn;
-pub(crate) mod disk;
 pub(crate) mod transport;
 pub(crate) mod trunk_errors;

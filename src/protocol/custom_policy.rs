@@ -199,9 +199,9 @@ pub(crate) const POLICY_VARIABLES: [PolicyVariable; 16] = variables![
     lines, "1", "number of working lines on the peer", |it, _| it.free.lines_in_all.into();
     idle_lines, "1", "lines that the peer can offer: idle, not reserved, and not held back for its own clients",
         |it, _| it.free.lines.into();
-    storage, "B", "size of the peer's disk", |it, _| saturate_to_i64(it.free.memory_in_all.get());
-    free_storage, "B", "free disk space on the peer that is not reserved", |it, _| saturate_to_i64(it.free.memory.get());
-    free, "1 or B", "`free_storage` if the requesting server is short of disk space, otherwise `idle_lines`", |it, _| it.available();
+    disk, "B", "size of the peer's disk", |it, _| saturate_to_i64(it.free.memory_in_all.get());
+    free_disk, "B", "free disk space on the peer that is not reserved", |it, _| saturate_to_i64(it.free.memory.get());
+    free, "1 or B", "`free_disk` if the requesting server is short of disk space, otherwise `idle_lines`", |it, _| it.available();
     load, "1/1000", "the peer's disk utilisation if the requesting server is short of disk space, otherwise its line utilisation", |it, _| it.load();
     waiting, "1", "number of faxes queued for a line on the peer", |it, _| it.free.waiting.into();
     call_cost, "s", "the peer's `call-cost`, in whole seconds", |it, policy| {
@@ -212,9 +212,9 @@ pub(crate) const POLICY_VARIABLES: [PolicyVariable; 16] = variables![
     place, "1", "the peer's position in the requesting server's `peers` list, starting at 1", |it, _| it.position();
     turn, "1", "like `place`, but counted from after the peer that last took over a fax (round robin)", |it, _| it.round_robin_position();
     size, "B", "size of the fax, or of the part received so far", |it, _| saturate_to_i64(it.request.size.get());
-    storage_trouble, "1", "1 if the requesting server is short of disk space, or is being drained and holds a fax, otherwise 0", |it, _| it.shortage_flag(Part::Disk);
+    disk_trouble, "1", "1 if the requesting server is short of disk space, or is being drained and holds a fax, otherwise 0", |it, _| it.shortage_flag(Part::Disk);
     line_trouble, "1", "1 if the requesting server has no idle line, otherwise 0", |it, _| it.shortage_flag(Part::Line);
-    unit_trouble, "1", "1 if the requesting server's fax modem has failed, or the server is being drained and has a fax to \
+    modem_trouble, "1", "1 if the requesting server's fax modem has failed, or the server is being drained and has a fax to \
          send, otherwise 0",
         |it, _| it.shortage_flag(Part::Modem);
     imaging_trouble, "1", "1 if rendering is slow or has failed on the requesting server, otherwise 0", |it, _| it.shortage_flag(Part::Imaging);
@@ -266,13 +266,13 @@ mod tests {
         };
         assert_eq!(
             format_values(Part::Line, None),
-            "lines 5, idle_lines 4, storage 100, free_storage 70, free 4, load 200, waiting 6, \
-             call_cost 2, same_lan 1, place 3, turn 3, size 8, storage_trouble 0, line_trouble 1, \
-             unit_trouble 0, imaging_trouble 0"
+            "lines 5, idle_lines 4, disk 100, free_disk 70, free 4, load 200, waiting 6, \
+             call_cost 2, same_lan 1, place 3, turn 3, size 8, disk_trouble 0, line_trouble 1, \
+             modem_trouble 0, imaging_trouble 0"
         );
         let text = format_values(Part::Disk, Some(ServerId(1)));
         assert!(text.contains("free 70, load 300"), "{text}");
-        assert!(text.contains("turn 1, size 8, storage_trouble 1, line_trouble 0"), "{text}");
+        assert!(text.contains("turn 1, size 8, disk_trouble 1, line_trouble 0"), "{text}");
         assert!(format_values(Part::Modem, Some(ServerId(2))).contains("turn 3, size 8"));
     }
 

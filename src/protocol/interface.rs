@@ -18,7 +18,7 @@ use super::message::{
     CallResult, FreeCapacity, HandoverId, HandoverSide, Header, Message, Request,
 };
 use super::parts::{Part, Parts};
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::units::{Bytes, Span};
 
 /// The sender or destination of a message.
@@ -570,11 +570,7 @@ impl Output {
     }
 
     /// Notifies a client of the result of its fax (message **m**).
-    pub(crate) const fn notify_result(
-        client: ClientId,
-        job: JobId,
-        result: CallResult,
-    ) -> Self {
+    pub(crate) const fn notify_result(client: ClientId, job: JobId, result: CallResult) -> Self {
         Self::notify(client, Message::Result { job, round: 0, result })
     }
 

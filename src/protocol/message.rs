@@ -17,7 +17,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::parts::{Part, Parts};
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::units::{Bytes, Span};
 
 /// Identifies a round of requests for help with one job, and the handover that results from it.
@@ -772,7 +772,7 @@ impl fmt::Display for Message {
             Self::Result { result: CallResult::TimedOut, .. } => "result: time over",
             Self::Result { result: CallResult::Broken, .. } => "result: call broken",
             Self::Result { result: CallResult::NoLine, .. } => "result: no line",
-            Self::Result { result: CallResult::DiskFailed, .. } => "result: storage failed",
+            Self::Result { result: CallResult::DiskFailed, .. } => "result: disk failed",
             Self::Result { result: CallResult::Unknown, .. } => "result: not known",
             Self::Acknowledged { .. } => "acknowledged",
             Self::StatusRequest { .. } => "status request",

@@ -38,8 +38,8 @@ mod message;
 mod options;
 mod parts;
 pub(crate) mod patent;
-mod retries;
 mod policy;
+mod retries;
 mod selection;
 mod setup;
 pub(crate) mod shared_queue;
@@ -72,9 +72,9 @@ pub use message::{
 };
 pub use options::{Delivery, WaitsAt, WhenCongested};
 pub use parts::{Part, Parts};
+pub use policy::{PatentSettings, Policy, RankedSettings};
 pub use retries::RetryPolicy;
 pub(crate) use retries::{FailedAttempts, FaxAttempts, priority_after_failure};
-pub use policy::{PatentSettings, RankedSettings, Policy};
 pub use setup::ServerSetup;
 pub(crate) use truncation::OfferLimits;
 

@@ -177,7 +177,9 @@ impl Policy {
     /// `None` for `hardened`, which schedules its own reports.
     pub(super) const fn state_report_interval(&self) -> Option<Span> {
         match self {
-            Self::Patent(PatentSettings { choose: SelectionStrategy::Gossip(interval), .. })
+            Self::Patent(PatentSettings {
+                choose: SelectionStrategy::Gossip(interval), ..
+            })
             | Self::Ranked(RankedSettings { tell_every: interval, .. }) => Some(*interval),
             _ => None,
         }

@@ -484,10 +484,8 @@ mod tests {
         selector.record_state(ServerId(3), state_report(Parts::NONE, capacity(0, 1, 1)));
         selector
             .record_state(ServerId(2), state_report(Parts::of(&[Part::Line]), capacity(0, 0, 1)));
-        selector.record_state(
-            ServerId(1),
-            state_report(Parts::of(&[Part::Disk]), capacity(0, 4, 9)),
-        );
+        selector
+            .record_state(ServerId(1), state_report(Parts::of(&[Part::Disk]), capacity(0, 4, 9)));
         selector.record_state(ServerId(4), state_report(Parts::NONE, capacity(0, 9, 9)));
         // Server 2 has no idle line, so it is not asked. Server 1 lacks only disk space, which is
         // not needed.

@@ -62,7 +62,7 @@ causes! {
     /// backlog that it leaves.
     Down "down" "an outage",
     /// The fax is waiting for disk space.
-    Disk "storage" "disk space",
+    Disk "disk" "disk space",
     /// No line is idle.
     Line "line" "a line",
     /// A line is idle, but no trunk channel is.

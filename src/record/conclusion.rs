@@ -20,36 +20,37 @@ pub(crate) const IDEAL_POLICY: &str = "ideal-pool";
 /// The first metrics of a study that names none. Their
 /// positions are part of the charts' file names.
 pub(crate) const DEFAULT_METRICS: [&str; 10] = [
-    "refused",
-    "abandoned",
+    "rejected",
+    "failed",
     "lost",
-    "doubled",
+    "duplicates",
     "late",
     "takeovers",
     "delivery_time.p95",
     "jain.carried",
-    "jain.line_utilisation",
+    "load_balance",
     "undelivered",
 ];
 
 /// The harms that rank a study of the [`DEFAULT_METRICS`], from most to least severe.
-pub(crate) const DEFAULT_HARMS: [&str; 4] = ["undelivered", "lost", "doubled", "late"];
+pub(crate) const DEFAULT_HARMS: [&str; 4] = ["undelivered", "lost", "duplicates", "late"];
 
 /// The measure of load balance that ranks such a study.
-pub(crate) const DEFAULT_BALANCE: &str = "jain.line_utilisation";
+pub(crate) const DEFAULT_BALANCE: &str = "load_balance";
 
 /// The harms among named metrics, from most to least severe. Each is matched against the part of a
-/// metric's name after the last dot. `doubled` counts duplicates, and `given_up` counts faxes whose
+/// metric's name after the last dot. `given_up` counts faxes whose
 /// outcome is unknown.
 const HARM_METRICS: [&str; 8] =
-    ["lost", "doubled", "refused", "abandoned", "given_up", "blocked", "late", "late_results"];
+    ["lost", "duplicates", "rejected", "failed", "given_up", "blocked", "late", "late_results"];
 
 /// Returns the default metric whose part `name` plays. Stored studies may have `late_results` for `late`.
 fn default_role(name: &str) -> &str {
     if name == "late_results" { "late" } else { name }
 }
 
-const LOAD_BALANCE_PREFIXES: [&str; 3] = ["jain.", "cv.carried", "max_to_mean.carried"];
+const LOAD_BALANCE_PREFIXES: [&str; 4] =
+    ["load_balance", "jain.", "cv.carried", "max_to_mean.carried"];
 
 /// The indices of a finding's variation, policy and metric, in that order.
 pub(crate) type FindingIndex = [usize; 3];
@@ -137,9 +138,9 @@ impl<'a> FindingsTable<'a> {
     pub(crate) fn get(&self, index: FindingIndex) -> &'a Finding {
         // A study lists its findings by variation, metric and policy. A caller of the library may not.
         let [variation, policy, metric] = index;
-        let usual = self
-            .findings
-            .get((variation * self.plan.metrics.len() + metric) * self.plan.policies.len() + policy);
+        let usual = self.findings.get(
+            (variation * self.plan.metrics.len() + metric) * self.plan.policies.len() + policy,
+        );
         let finding = usual.into_iter().chain(self.findings).find(|finding| finding.at == index);
         finding.expect("every variation, policy and metric has a finding")
     }

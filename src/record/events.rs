@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use super::causes::Cause;
 use super::takeovers::TakeoverKind;
-use crate::ids::{FacsimileId, JobId, LanId, Part as FailingPart, ServerId, ClientId, TrunkId};
+use crate::ids::{ClientId, FacsimileId, JobId, LanId, Part as FailingPart, ServerId, TrunkId};
 use crate::network::facsimile::Session;
 pub(crate) use crate::network::facsimile::V34Rate;
 use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};

@@ -9,11 +9,11 @@ mod table;
 
 use super::events::Direction;
 use super::service::ServiceRecord;
-use super::synonyms::{self, WordKind};
 use super::{
     BridgeRecord, FaxStats, LanRecord, Record, Results, ServerRecord, ServiceLevel, TrafficRecord,
     TrunkRecord, VoiceCalls,
 };
+use crate::migrate::words::Spelling;
 use crate::units::Span;
 use table::METRICS;
 
@@ -168,6 +168,11 @@ pub(crate) fn name_for_term(term: &str) -> Option<String> {
 /// because the name of a part may contain them too.
 pub(crate) fn template(name: &str) -> &str {
     MetricSpec::find(name).map_or(name, |spec| spec.metric.name)
+}
+
+/// Returns whether the metric is a fairness index of the servers' loads, for which 1 is even.
+pub(crate) fn is_fairness_index(name: &str) -> bool {
+    name == LOAD_BALANCE || name.starts_with("jain.")
 }
 
 /// Returns whether the metric counts call attempts rather than faxes.
@@ -358,44 +363,20 @@ pub(crate) fn span(name: &str) -> Option<Span> {
 }
 
 /// Returns a metric's name as [`Results::values`] reports it, with the duration in its shortest
-/// form: `within(60 min)` becomes `within(1 h)`. A synonym such as `rejected` becomes `refused`.
+/// form: `within(60 min)` becomes `within(1 h)`. An older name becomes today's.
 pub(crate) fn canonical_name(name: &str) -> String {
     match (split_argument(name), span(name)) {
         (Some((prefix, _)), Some(span)) => format!("{prefix}({span})"),
-        _ => older_name(name),
+        _ => Spelling::Today.metric(name),
     }
-}
-
-impl Metric {
-    /// Returns the name that guides use, such as `rejected` for `refused`. Input may have either.
-    pub fn preferred_name(&self) -> String {
-        synonyms::respell_metric(self.name, WordKind::preferred)
-    }
-}
-
-/// Returns the name of the metric of which `name` is a synonym, or else `name` itself.
-pub(crate) fn older_name(name: &str) -> String {
-    let older = synonyms::respell_metric(name, WordKind::older);
-    if older != name && MetricSpec::find(&older).is_some() { older } else { name.to_owned() }
-}
-
-/// Gives each metric in a text such as `rejected < 1` its older name.
-pub(crate) fn with_older_names(text: &str) -> String {
-    text.split(' ').map(older_name).collect::<Vec<_>>().join(" ")
-}
-
-/// Gives each metric in a text such as `refused < 1` the name that people read.
-pub(crate) fn with_preferred_names(text: &str) -> String {
-    let respell = |word: &str| match MetricSpec::find(word) {
-        Some(_) => synonyms::respell_metric(word, WordKind::preferred),
-        None => word.to_owned(),
-    };
-    text.split(' ').map(respell).collect::<Vec<_>>().join(" ")
 }
 
 /// The delivery time limits that every run reports. A scenario can name further limits.
 pub(crate) const DEFAULT_LIMITS: [Span; 4] =
     [Span::from_secs(60), Span::from_secs(300), Span::from_secs(900), Span::from_secs(3_600)];
+
+/// Jain's fairness index of the servers' line utilisation.
+pub(crate) const LOAD_BALANCE: &str = "load_balance";
 
 /// The fraction of the offered faxes that a run delivers.
 pub(crate) const DELIVERED_SHARE: &str = "delivered.share";

@@ -27,7 +27,6 @@ pub mod study;
 pub(crate) mod study_context;
 pub(crate) mod study_targets;
 pub(crate) mod sweep_ranges;
-pub(crate) mod synonyms;
 pub(crate) mod takeovers;
 pub(crate) mod time_series;
 pub(crate) mod timeline;

@@ -76,7 +76,7 @@ impl StudyPlan {
     /// Returns the policy that a variation runs in place `policy`. A file may bring its own.
     pub(crate) fn policy(&self, variation: usize, policy: usize) -> &str {
         let variation = &self.variations[variation];
-        let own = variation.set.iter().find_map(|option| option.strip_prefix("rules="));
+        let own = variation.set.iter().find_map(|option| option.strip_prefix("policy="));
         own.filter(|_| variation.file().is_some()).unwrap_or(&self.policies[policy])
     }
 

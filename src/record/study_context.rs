@@ -15,13 +15,13 @@ pub(crate) struct Segment<P: 'static> {
 
 /// The reasons why a fax is undelivered, with the metrics that count them.
 pub(crate) const LOSS_SEGMENTS: [Segment<&str>; 4] = [
-    Segment { name: "caller_gave_up", label: "caller gave up", parts: &["incoming.refused"] },
+    Segment { name: "caller_gave_up", label: "caller gave up", parts: &["incoming.rejected"] },
     Segment {
         name: "client_rejected",
         label: "client turned away",
-        parts: &["outgoing.refused", "internal.refused"],
+        parts: &["outgoing.rejected", "internal.rejected"],
     },
-    Segment { name: "failed", label: "accepted, then failed", parts: &["abandoned"] },
+    Segment { name: "failed", label: "accepted, then failed", parts: &["failed"] },
     Segment { name: "lost", label: "lost", parts: &["lost"] },
 ];
 

@@ -86,8 +86,8 @@ impl<'a> SweepRanges<'a> {
     pub(crate) fn of(study: &'a RankedStudy<'a>) -> Option<Self> {
         let sweep = study.x_axis.as_ref()?;
         let plan = study.table.plan;
-        let compares_policies =
-            plan.policies.len() > 1 && (study.subject == Dimension::Policy || plan.compares_files());
+        let compares_policies = plan.policies.len() > 1
+            && (study.subject == Dimension::Policy || plan.compares_files());
         let dimension = if compares_policies || !sweep.has_other_keys() {
             Dimension::Policy
         } else {

@@ -79,7 +79,7 @@ pub(crate) struct OutagePeriod {
     /// The name of the affected server, LAN, bridge, trunk or remote fax machine.
     pub of: String,
     /// The kind of outage: `drain`, `slow imaging`, or the failed component, such as `server`,
-    /// `disk`, `line`, `unit` (the modem), `imaging`, `LAN` or `bridge`.
+    /// `disk`, `line`, `modem`, `imaging`, `LAN` or `bridge`.
     pub what: &'static str,
     /// The start, in seconds since the start of the run.
     pub from: f64,

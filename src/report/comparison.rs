@@ -12,7 +12,6 @@ use anstyle::Style;
 use super::conclusion::RANKING_HEADINGS;
 use super::csv::text_cell;
 use super::format;
-use super::format::policy_name;
 use super::json::round_portably;
 pub(crate) use super::json::verdict_name;
 use super::metric_labels::direction_hint;
@@ -22,9 +21,7 @@ use crate::record::alternatives::{Alternative, Dimension};
 pub(crate) use crate::record::conclusion::constant_value;
 use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::file_changes::FileChanges;
-use crate::record::metrics::{
-    Better, MAX_LEFT_OUT, is_time_of_faxes, population_suffix, with_preferred_names,
-};
+use crate::record::metrics::{Better, MAX_LEFT_OUT, is_time_of_faxes, population_suffix};
 use crate::record::ranking::RankedStudy;
 use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
@@ -128,9 +125,8 @@ pub(super) fn correlated_batches_warning(plan: &StudyPlan, findings: &[Finding])
     else {
         return String::new();
     };
-    let (variation, policy) =
-        (&plan.variations[*variation].name, policy_name(plan.policy(*variation, *policy)));
-    let (metric, value) = (with_preferred_names(&plan.metrics[*metric].name), correlation.value);
+    let (variation, policy) = (&plan.variations[*variation].name, plan.policy(*variation, *policy));
+    let (metric, value) = (&plan.metrics[*metric].name, correlation.value);
     let others = match correlated.len() {
         1 => String::new(),
         2 => " One other result is also affected.".to_owned(),
@@ -152,7 +148,7 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
         "1" => String::new(),
         unit => format!(" in {unit}{}", population_suffix(&study_metric.name)),
     };
-    let name = with_preferred_names(&study_metric.name);
+    let name = &study_metric.name;
     let preference = direction_hint(study_metric.better);
     let findings: Vec<_> = study.table.for_metric(metric).collect();
     if let Some(value) = constant_value(&findings) {
@@ -279,7 +275,7 @@ fn write_findings(
     let paths = plan.varied();
     let columns = [
         "variation",
-        "rules",
+        "policy",
         "metric",
         "unit",
         "replications",
@@ -326,7 +322,7 @@ fn write_findings(
     Ok(out.flush()?)
 }
 
-const DIFFERENCES_HEADER: &str = "variation,rules,metric,unit,baseline_variation,difference,difference_low,difference_high,verdict";
+const DIFFERENCES_HEADER: &str = "variation,policy,metric,unit,baseline_variation,difference,difference_low,difference_high,verdict";
 
 /// Writes the paired differences between variations as CSV.
 pub(crate) fn differences_csv(study: &RankedStudy<'_>, out: impl io::Write) -> csv::Result<()> {
@@ -378,7 +374,7 @@ impl<W: io::Write> RunsWriter<W> {
 
     fn with_columns(varied: &[&str], out: W) -> csv::Result<Self> {
         let mut out = csv::Writer::from_writer(out);
-        let columns = ["variation", "rules", "replication", "metric", "value"];
+        let columns = ["variation", "policy", "replication", "metric", "value"];
         out.write_record(columns.iter().chain(varied))?;
         Ok(Self { out, varied_columns: varied.len() })
     }

@@ -39,7 +39,7 @@ pub(super) enum Figures {
 /// Names and values.
 impl RankedStudy<'_> {
     pub(super) fn policy_name(&self, member: Alternative) -> String {
-        format::policy_name(self.table.plan.policy(member.variation, member.policy)).into_owned()
+        self.table.plan.policy(member.variation, member.policy).to_owned()
     }
 
     pub(crate) fn variation_name(&self, variation: usize) -> &str {

@@ -32,7 +32,7 @@ pub(crate) fn servers_with_values(
     let names: Vec<_> =
         metrics::all().filter_map(|metric| metric.name.strip_prefix("SERVER.")).collect();
     let mut out = Writer::from_writer(out);
-    out.write_record(["server", "lines", "storage"].iter().chain(&names))?;
+    out.write_record(["server", "lines", "disk"].iter().chain(&names))?;
     for server in &record.servers {
         let fixed_cells =
             [server.name.clone(), server.lines.to_string(), server.disk.get().to_string()];
@@ -99,7 +99,7 @@ pub(crate) fn time_series(series: &TimeSeries, out: impl Write) -> Result<()> {
             (to_floats(&server.handed_over), to_floats(&server.helped));
         let metrics: [(&str, &[f64]); 5] = [
             ("lines_busy", &server.lines_busy),
-            ("storage", &server.stored),
+            ("disk", &server.stored),
             ("waiting", &server.waiting),
             ("handed_over", &handed_over),
             ("helped", &helped),
@@ -156,7 +156,6 @@ pub(crate) struct JobRow<'a> {
     /// `outgoing`, `incoming` or `internal`.
     pub direction: &'a str,
     /// The name of the job's client.
-    #[serde(rename = "terminal")]
     pub client: &'a str,
     /// The job's home server, which deals with its client.
     pub server: &'a str,
@@ -192,7 +191,7 @@ pub(crate) struct JobCauses<'a> {
 
 /// The columns of [`JobRow`] and [`JobCauses`].
 pub(crate) const JOB_COLUMNS: [&str; 9] =
-    ["job", "direction", "terminal", "server", "pages", "arrived_s", "ended_s", "outcome", "dials"];
+    ["job", "direction", "client", "server", "pages", "arrived_s", "ended_s", "outcome", "dials"];
 pub(crate) const CAUSE_COLUMNS: [&str; 6] =
     ["due_s", "stored_s", "reason", "failed_part", "outage_delay_s", "delayed_by"];
 /// The last column, with the name of the traffic source.
@@ -269,10 +268,10 @@ mod tests {
         assert_eq!(
             rows,
             [
-                "server,lines,storage,sent,received,pages,not_answered,asked,unhelped,handed_over,\
+                "server,lines,disk,sent,received,pages,not_answered,asked,unhelped,handed_over,\
                  helped,lines_busy.mean,lines_busy.max,lines_busy.variance,lines_busy.none,\
-                 lines_busy.all,carried_share,waiting.mean,lines_busy.share,storage.mean,storage.max,\
-                 storage.share,running,storage.short,storage.time_to_short,imaging_busy,calls.made,\
+                 lines_busy.all,carried_share,waiting.mean,lines_busy.share,disk.mean,disk.max,\
+                 disk.share,running,disk.short,disk.time_to_short,imaging_busy,calls.made,\
                  calls.busy,calls.busy.busiest_hour,calls.incoming.made,calls.incoming.busy,\
                  calls.incoming.busy.busiest_hour,calls.engaged",
                 "\"a, b\",4,1048576,3,0,7,1,2,1,1,0,0.5,2,0.75,0.5,0,1,0.125,0.125,1024,2048,0.0009765625,\

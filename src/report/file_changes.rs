@@ -63,7 +63,6 @@ impl FileChanges {
             .map(|value| abbreviate(value, MAX_LENGTH).replace(char::is_control, " "));
         let key = match change.path.split_once('.') {
             Some((_, rest)) if rest.contains('.') => rest,
-            _ if change.path == "rules" => "policy",
             _ => &change.path,
         };
         let others = if self.keys.len() > 1 {

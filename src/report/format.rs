@@ -1,15 +1,11 @@
 //! Formats numbers and text for display: "1 min 32 s", "3.40 MiB", "12.3 %". Values are rounded for
 //! readability; data files get the exact values.
 
-use std::borrow::Cow;
-use std::cell::Cell;
 use std::fmt;
 use std::path::Path;
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::record::service::is_unrecovered;
-use crate::scenario::display_policy_name;
 use crate::units::{Date, Span, Time};
 use crate::words::format_count;
 
@@ -61,39 +57,6 @@ pub(crate) fn set_node_options(words: Vec<String>) {
 pub(crate) fn command(subcommand: &str) -> String {
     let options = node_options().iter().flat_map(|word| [" ".to_owned(), shell_quote(word)]);
     format!("{} {subcommand}{}", program_name(), options.collect::<String>())
-}
-
-/// Whether reports call the patent's policy `patent` in text for people. That policy's other name
-/// is `seed`, which is unrelated to the random seed. Data files always use `seed`.
-static USE_PATENT_NAME: AtomicBool = AtomicBool::new(false);
-
-thread_local! {
-/// Overrides [`USE_PATENT_NAME`] on one thread.
-static PREFERS_PATENT_NAME: Cell<bool> = const { Cell::new(false) };
-}
-
-/// Calls the patent's policy `patent` in the text that `work` writes, as commands do by default.
-pub(crate) fn with_patent_name<T>(work: impl FnOnce() -> T) -> T {
-    let before = PREFERS_PATENT_NAME.replace(true);
-    let result = work();
-    PREFERS_PATENT_NAME.set(before);
-    result
-}
-
-/// Chooses whether text for people calls the patent's policy `patent` or `seed`. The command-line
-/// program passes `false` if the user wrote `seed`.
-pub(crate) fn set_use_patent_name(use_patent_name: bool) {
-    USE_PATENT_NAME.store(use_patent_name, Ordering::Relaxed);
-}
-
-/// Returns the display name of a policy. If `name` includes a strategy for selecting peers, as in
-/// `hardened/nearest`, that suffix is kept. Not for CSV, JSON or file names.
-pub(crate) fn policy_name(name: &str) -> Cow<'_, str> {
-    if USE_PATENT_NAME.load(Ordering::Relaxed) || PREFERS_PATENT_NAME.get() {
-        display_policy_name(name)
-    } else {
-        name.into()
-    }
 }
 
 /// Formats `path` as a command-line argument, with `./` prepended if it would otherwise look like
@@ -484,7 +447,7 @@ mod tests {
             ("office.toml", "office.toml", "office.toml"),
             ("", "\"\"", "\"\""),
             ("my office.toml", "\"my office.toml\"", "\"my office.toml\""),
-            ("refused < 40", "\"refused < 40\"", "\"refused < 40\""),
+            ("rejected < 40", "\"rejected < 40\"", "\"rejected < 40\""),
             ("it's mine", "\"it's mine\"", "\"it's mine\""),
             (r"C:\sites\a.toml", r"'C:\sites\a.toml'", r"C:\sites\a.toml"),
             (r"my sites\", r"'my sites\'", r#""my sites\\""#),

@@ -154,7 +154,7 @@ mod tests {
     #[test]
     fn folders_are_packages_and_files_are_classes() {
         for (file, expected) in [
-            ("scenarios/seed/claim-4.toml", "scenarios.seed.claim-4"),
+            ("scenarios/patent/claim-4.toml", "scenarios.patent.claim-4"),
             ("./v1.2/office.2026.toml", "v1_2.office_2026"),
             ("../office.toml", "office"),
             ("/srv/office", "srv.office"),

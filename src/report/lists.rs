@@ -12,9 +12,8 @@ use crate::scenario::CallEstimates;
 /// Renders the name, unit and definition of each metric. Definitions are wrapped to fit a line of
 /// `width` characters.
 pub(crate) fn metrics(metrics: impl Iterator<Item = Metric>, width: Option<u16>) -> String {
-    let rows = metrics.map(|metric| {
-        [&metric.preferred_name(), metric.unit, metric.definition].map(str::to_owned).to_vec()
-    });
+    let rows = metrics
+        .map(|metric| [&metric.name, metric.unit, metric.definition].map(str::to_owned).to_vec());
     render_table(
         ["Metric", "unit", "definition"],
         |_| false,

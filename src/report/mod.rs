@@ -76,7 +76,7 @@ fn sample_server() -> crate::record::ServerRecord {
 }
 
 /// Returns the results of a made-up run for tests: two hours with one server and three outgoing
-/// faxes, under the patent's policy (named `seed`).
+/// faxes, under the patent's policy.
 #[cfg(test)]
 fn sample_record() -> crate::record::Record {
     use crate::record::metrics::DEFAULT_LIMITS;
@@ -89,7 +89,7 @@ fn sample_record() -> crate::record::Record {
     let times = TimeStats { count: 2, mean: 50.0, sd, min, p50: 40.0, p95: 60.0, p99: 60.0, max };
     Record {
         title: "Sample".to_owned(),
-        policy: "seed".to_owned(),
+        policy: "patent".to_owned(),
         seed: 1,
         length: Span::from_secs(7_200),
         warm_up: Span::from_secs(60),

@@ -9,6 +9,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::format::{node_options, program_name, shell_quote};
+use crate::migrate;
 use crate::record::Record;
 use crate::record::revision::REVISION;
 
@@ -98,7 +99,6 @@ struct RunIdentity {
     /// The title of the scenario.
     title: String,
     /// The policy that the servers followed.
-    #[serde(rename = "rules")]
     policy: String,
     /// The random seed.
     seed: u64,
@@ -150,7 +150,8 @@ impl Origin {
     /// Parses the contents of `origin.json`. Returns `None` if they are malformed or were not
     /// written by faxsim.
     pub(crate) fn from_json(text: &str) -> Option<Self> {
-        serde_json::from_str(text).ok().filter(|origin: &Self| origin.program == PROGRAM)
+        let document = migrate::study::upgrade_origin(serde_json::from_str(text).ok()?);
+        serde_json::from_value(document).ok().filter(|origin: &Self| origin.program == PROGRAM)
     }
 }
 

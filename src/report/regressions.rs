@@ -4,7 +4,6 @@ use super::conclusion::advise_runs;
 use super::metric_labels::metric_title;
 use crate::ordering::StableSort as _;
 use crate::record::alternatives::Alternative;
-use crate::record::metrics::with_preferred_names;
 use crate::record::ranking::{Aspect, Judgement, RankedStudy, Ranking, Standing};
 use crate::words::{join_with_and, pluralise};
 
@@ -138,7 +137,7 @@ fn describe(study: &RankedStudy<'_>, ranking: &Ranking, judgement: &Judgement) -
         study.name(group, member),
         study.name(group, group.baseline),
         study.condition(group),
-        with_preferred_names(&study.table.plan.metrics[metric].name),
+        &study.table.plan.metrics[metric].name,
         if is_of_coverage(judgement) {
             format!("its time covers {values} of the faxes")
         } else {
@@ -154,9 +153,9 @@ pub(crate) fn describe_pass(study: &RankedStudy<'_>) -> String {
     let mut left_out = Vec::new();
     for (index, metric) in study.table.plan.metrics.iter().enumerate() {
         if judgements.iter().any(|(_, judgement)| judgement.metric == index) {
-            judged.push(with_preferred_names(&metric.name));
+            judged.push(metric.name.as_str());
         } else if !study.table.has_default_metrics() {
-            left_out.push(with_preferred_names(&metric.name));
+            left_out.push(metric.name.as_str());
         }
     }
     let (Ranking { group, replications, .. }, _) = judgements[0];

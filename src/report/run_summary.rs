@@ -21,7 +21,7 @@ pub(crate) fn summary(results: &Results) -> Summary {
     let (mut details, _) = headline::describe_findings(results, MAX_FINDINGS);
     details.extend(takeovers::describe(results, takeovers::MAX_SENTENCES));
     let mut parts = metrics.part_table(results);
-    if let Some(index) = metrics.get("jain.line_utilisation")
+    if let Some(index) = metrics.get("load_balance")
         && record.servers.iter().filter(|server| server.lines > 0).count() > 1
     {
         let separator = if parts.note.is_empty() { "" } else { "; " };
@@ -29,9 +29,7 @@ pub(crate) fn summary(results: &Results) -> Summary {
     }
     let run = format!(
         "This is one run of {} under {}, with seed {}. `faxsim plan` makes many, and sizes the site.",
-        record.length,
-        format::policy_name(&record.policy),
-        record.seed
+        record.length, &record.policy, record.seed
     );
     let mut directions = metrics.direction_table();
     directions.note = describe_followed(record).unwrap_or_default();
@@ -113,7 +111,7 @@ impl Metrics {
         let [part, size, refused] = if record.trunks.is_empty() {
             ["server", "lines", "calls not answered"]
         } else {
-            ["part", "lines or channels", "calls refused"]
+            ["part", "lines or channels", "calls rejected"]
         };
         let mut table = Table::new([part, size, "utilisation", "sent", "received", refused]);
         for (name, size, [share, counts @ ..]) in rows {

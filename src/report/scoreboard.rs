@@ -300,7 +300,7 @@ impl BoardBuilder<'_> {
             _ if quantity.is_coverage() => "by that time",
             _ if has_peak_hour => "worst hour",
             _ if target.is_some() => "",
-            _ if metric.name.starts_with("jain.") => "1 is even",
+            _ if metrics::is_fairness_index(&metric.name) => "1 is even",
             _ if metrics::is_count(&metric.name) => "per run",
             Some(Better::Less) => "lower is better",
             Some(Better::More) => "higher is better",

@@ -102,7 +102,7 @@ impl RankedStudy<'_> {
             shell_quote(&self.policy_name(member))
         );
         let options = variation.set.iter().skip(usize::from(variation.file().is_some()));
-        for option in options.filter(|option| !option.starts_with("rules=")) {
+        for option in options.filter(|option| !option.starts_with("policy=")) {
             command = format!("{command} --set {}", shell_quote(option));
         }
         Some(format!(

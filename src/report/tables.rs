@@ -15,7 +15,6 @@ use crate::ids::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::metrics::MetricValue;
 use crate::record::service::is_unrecovered;
-use crate::record::synonyms::WordKind;
 use crate::record::{
     BridgeRecord, LanRecord, Record, Results, ServerRecord, TrafficRecord, TrunkRecord,
 };
@@ -118,7 +117,6 @@ fn render_header(record: &Record) -> String {
 
 fn describe_run(record: &Record) -> String {
     let Record { policy, seed, length, warm_up, .. } = record;
-    let policy = format::policy_name(policy);
     let mut text = format!("policy {policy}, random seed {seed}, duration {length}");
     if *warm_up > Span::ZERO {
         let _ = write!(text, ", including a warm-up of {warm_up}");
@@ -222,13 +220,13 @@ impl MetricTables {
         let direction_columns: [(&str, &str, FormatFn); 6] = [
             ("offered", "offered", format::count),
             ("delivered", "delivered", format::count),
-            ("rejected", "refused", format::count),
-            ("failed", "abandoned", format::count),
+            ("rejected", "rejected", format::count),
+            ("failed", "failed", format::count),
             ("lost", "lost", format::count),
             ("in flight", "in_flight", format::count),
         ];
         let mut total_columns = direction_columns.to_vec();
-        total_columns.push(("duplicates", "doubled", format::count));
+        total_columns.push(("duplicates", "duplicates", format::count));
         total_columns.push(("late", "late", format::count));
         let mut rows: Vec<_> = self
             .directions()
@@ -347,15 +345,15 @@ impl MetricTables {
     /// Renders the disk usage of each server, and how often it asked for help or helped a peer.
     fn disk_table(&self, record: &Record) -> String {
         let columns: [(&str, &str, FormatFn); 7] = [
-            ("used\nmean", "storage.mean", format::bytes),
-            ("used\nmax", "storage.max", format::bytes),
-            ("mean\nutil.", "storage.share", format::percentage),
+            ("used\nmean", "disk.mean", format::bytes),
+            ("used\nmax", "disk.max", format::bytes),
+            ("mean\nutil.", "disk.share", format::percentage),
             ("asked\npeers", "asked", format::count),
             ("no peer\nfree", "unhelped", format::count),
             ("handed\nover", "handed_over", format::count),
             ("took\nover", "helped", format::count),
         ];
-        let utilisation = |server: &ServerRecord| self.value(&server.name, "storage.share");
+        let utilisation = |server: &ServerRecord| self.value(&server.name, "disk.share");
         let (servers, note) = self.select_rows(&record.servers, utilisation, "the fullest");
         let disk_size = |it: &ServerRecord| format::bytes(it.disk.get() as f64);
         let elements = servers.into_iter().map(|it| (&it.name, disk_size(it)));
@@ -365,9 +363,9 @@ impl MetricTables {
     fn load_balance_line(&self) -> String {
         format!(
             "Load balance (Jain's index, 1 is even): line utilisation {}, pages {}, disk {}\n",
-            self.format_metric("jain.line_utilisation", format::index),
+            self.format_metric("load_balance", format::index),
             self.format_metric("jain.pages", format::index),
-            self.format_metric("jain.storage", format::index),
+            self.format_metric("jain.disk", format::index),
         )
     }
 
@@ -460,15 +458,9 @@ impl MetricTables {
         let max_rows = if allows_long_table { MAX_TAKEOVER_ROWS } else { TRUNCATED_ROWS };
         let rows = combinations.iter().take(max_rows).map(|combination| {
             let count = combination.count.to_string();
-            [
-                &combination.asker,
-                WordKind::Part.preferred(combination.cause),
-                &combination.helper,
-                combination.way,
-                &count,
-            ]
-            .map(str::to_owned)
-            .to_vec()
+            [&combination.asker, combination.cause, &combination.helper, combination.way, &count]
+                .map(str::to_owned)
+                .to_vec()
         });
         let headings = ["Takeovers from", "reason", "to", "via", "count"];
         let mut text = render_table(headings, |column| column == 4, rows, None);
@@ -485,9 +477,9 @@ impl MetricTables {
             text,
             "total {}: disk {}, line {}, modem {}, imaging {}{cost_note}; via LAN {}, via PSTN {}",
             format_count("takeovers"),
-            format_count("takeovers.storage"),
+            format_count("takeovers.disk"),
             format_count("takeovers.line"),
-            format_count("takeovers.unit"),
+            format_count("takeovers.modem"),
             format_count("takeovers.imaging"),
             format_count("takeovers.lan"),
             format_count("takeovers.pstn"),
@@ -671,7 +663,7 @@ mod tests {
         );
         let narrow = anstream::adapter::strip_str(&metrics(all(), Some(72))).to_string();
         assert!(narrow.lines().all(|line| line.chars().count() <= 72), "{narrow}");
-        assert!(all().all(|metric| narrow.contains(&metric.preferred_name())), "{narrow}");
+        assert!(all().all(|metric| narrow.contains(&metric.name)), "{narrow}");
     }
 
     #[test]
@@ -679,7 +671,7 @@ mod tests {
         // A mutant is a deliberately faulty variant of the protocol. Its row starts with its name
         // and description.
         let description = "A call that broke counts as one in which every page has been confirmed.";
-        let row = ["broken-call-counts", description, "no job is lost", "4", "16", "18", "0.0 s"];
+        let row = ["broken-call-counts", description, "no fax is lost", "4", "16", "18", "0.0 s"];
         let table = mutants([row.map(str::to_owned).to_vec()], Some(80));
         let table = anstream::adapter::strip_str(&table).to_string();
         assert!(table.lines().all(|line| line.chars().count() <= 80), "{table}");

@@ -59,9 +59,8 @@ impl<W: Write> LogWriter<W> {
         call: &CallRecord<'_>,
         open_call: Option<u32>,
     ) -> Result<u32> {
-        let &CallRecord {
-            date, sent, server, line, job, client, facsimile, params, pages, ..
-        } = call;
+        let &CallRecord { date, sent, server, line, job, client, facsimile, params, pages, .. } =
+            call;
         let &CallRecord { job_time, connection_time, reason, dcs, .. } = call;
         self.row_count += 1;
         // The number of a call's first row serves as HylaFAX's communication ID.

@@ -142,7 +142,7 @@ section! {
         /// Fax modem failures, rendering failures, congestion and drains.
         failures: u32 = integer(0, u32::MAX), default "0";
         /// Disk failures.
-        storages: u32 = integer(0, u32::MAX), default "0";
+        disks: u32 = integer(0, u32::MAX), default "0";
     }
 }
 
@@ -169,7 +169,7 @@ fn resolve_header(
     else {
         let message =
             format!("`{name}` has a single dispatcher that never fails; choose another policy");
-        return Err(reader.error_at_keys(table, &["rules"], &message));
+        return Err(reader.error_at_keys(table, &["policy"], &message));
     };
     Ok(LogHeader { policy, servers, lines, room, dials, jobs, tidied, budget })
 }
@@ -226,13 +226,18 @@ impl ActionLog {
         let lines = lines.filter_map(|(number, offset, line)| {
             let action = line.split(COMMENT_CHAR).next().unwrap_or_default();
             let offset = offset + (action.len() - action.trim_start().len());
-            let text = action.trim().to_owned();
+            let text = migrate::words::upgrade_action(action.trim());
             (!text.is_empty()).then_some(LogLine { number, text, offset })
         });
         let lines = lines.collect();
         let mut header = tree::parse(&source_for(&text[..header_end]))?;
         let source = source_for(text);
-        spelling::use_older_keys(&mut header, &super::DESCRIPTION, &source)?;
+        for description in [HeaderKeys::description(), NetworkHeader::description()] {
+            spelling::upgrade_keys(&mut header, &description, &source)?;
+        }
+        if let Some(budget) = header.existing_table_mut("budget") {
+            spelling::upgrade_keys(budget, &LogBudget::description(), &source)?;
+        }
         migrate::scenario::drop_removed_setting(&mut header, &[]);
         let revision = take_revision(&mut header, &source)?;
         Ok(Self { source, header, revision, lines })
@@ -335,7 +340,7 @@ impl fmt::Display for LogHeader {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { policy, servers, lines, room, dials, jobs, tidied, budget } = self;
         let (name, settings) = format_policy(policy);
-        writeln!(f, "rules = \"{name}\"")?;
+        writeln!(f, "policy = \"{name}\"")?;
         settings.iter().try_for_each(|setting| writeln!(f, "{setting}"))?;
         writeln!(f, "servers = {servers}\nlines = {lines}\nroom = {room}\ndials = {dials}")?;
         match &jobs[..] {
@@ -349,14 +354,14 @@ impl fmt::Display for LogHeader {
         if *tidied {
             writeln!(f, "tidied = true")?;
         }
-        let LogBudget { losses, doubles, stops, deaths, failures, storages } = budget;
+        let LogBudget { losses, doubles, stops, deaths, failures, disks } = budget;
         let limits = [
             ("losses", losses),
             ("doubles", doubles),
             ("stops", stops),
             ("deaths", deaths),
             ("failures", failures),
-            ("storages", storages),
+            ("disks", disks),
         ];
         let entries = limits.iter().filter(|(_, count)| **count > 0);
         let entries: Vec<_> = entries.map(|(key, count)| format!("{key} = {count}")).collect();
@@ -400,14 +405,14 @@ fn format_policy(policy: &systems::Policy) -> (String, Vec<String>) {
 mod tests {
     use super::*;
     use crate::protocol::{
-        Delivery, HardenedSettings, Mutant, PatentSettings, RankedSettings, Policy, WaitsAt,
+        Delivery, HardenedSettings, Mutant, PatentSettings, Policy, RankedSettings, WaitsAt,
         WhenCongested,
     };
     use crate::systems::SharedQueueSettings;
 
     const LOG: &str = "\
 # What was found.
-rules = \"hardened/d-peers\"
+policy = \"hardened/d-peers\"
 settings.choose.d = 1
 settings.hardened.misses = 1
 servers = 3
@@ -465,10 +470,11 @@ call job 1   # the first
             accept_one_copy: true,
             fencing: crate::protocol::Fencing::Strict,
         });
-        let patent = |choose| Policy::Patent(PatentSettings { choose, ..PatentSettings::default() });
+        let patent =
+            |choose| Policy::Patent(PatentSettings { choose, ..PatentSettings::default() });
         let (tell_every, call_time) = (span, span);
         let ranked = RankedSettings { tell_every, call_time, hand_over_time: span };
-        let budget = LogBudget { losses: 1, storages: 2, ..parsed.budget.clone() };
+        let budget = LogBudget { losses: 1, disks: 2, ..parsed.budget.clone() };
         let queue = SharedQueueSettings { heartbeat: span, misses: 7, retry_after: span };
         let server_policies = [
             hardened,
@@ -501,7 +507,7 @@ call job 1   # the first
                         policies.other.highest = 'lines'";
         let parsed =
             parse_header(&LOG.replace("\"hardened/d-peers\"", policies_and_strategies)).unwrap();
-        let expected = "rules = \"hardened/mine\"\nsettings.hardened.misses = 1\n\
+        let expected = "policy = \"hardened/mine\"\nsettings.hardened.misses = 1\n\
                         policies.mine.lowest = \"load * 2\"\npolicies.mine.ties = \"first\"\nservers";
         assert!(parsed.to_string().starts_with(expected), "{parsed}");
         assert_eq!(parse_header(&parsed.to_string()), Ok(parsed));
@@ -514,8 +520,7 @@ call job 1   # the first
             jobs: vec!["1 page from t0".to_owned()],
             ..parse_header(LOG).unwrap()
         };
-        // `seed` is the name of the patent's policy.
-        let expected = "rules = \"seed\"\nservers = 3\nlines = 1\nroom = 4\ndials = 1\n\
+        let expected = "policy = \"patent\"\nservers = 3\nlines = 1\nroom = 4\ndials = 1\n\
                         jobs = [\"1 page from t0\"]\n";
         assert_eq!(header.to_string(), format!("{expected}revision = {REVISION}\n---\n"));
     }
@@ -529,11 +534,13 @@ call job 1   # the first
              servers = 2\n  |            ^"
         );
         assert_eq!(
-            error_for("rules = \"ideal-pool\"\nservers = 2\nroom = 1\njobs = [\"none\"]\n---\n"),
-            "a.log:1:9: `ideal-pool` has a single dispatcher that never fails; choose another \
-             policy\n1 | rules = \"ideal-pool\"\n  |         ^^^^^^^^^^^^"
+            error_for("policy = \"ideal-pool\"\nservers = 2\nroom = 1\njobs = [\"none\"]\n---\n"),
+            "a.log:1:10: `ideal-pool` has a single dispatcher that never fails; choose another \
+             policy\n1 | policy = \"ideal-pool\"\n  |          ^^^^^^^^^^^^"
         );
-        assert!(error_for("rule = 1\n---\n").contains("unknown key `rule`; did you mean `rules`?"));
-        assert!(error_for("---\n").contains("`rules` is missing"));
+        assert!(
+            error_for("polcy = 1\n---\n").contains("unknown key `polcy`; did you mean `policy`?")
+        );
+        assert!(error_for("---\n").contains("`policy` is missing"));
     }
 }

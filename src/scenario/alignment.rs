@@ -11,7 +11,7 @@ use super::changes::{plain_text, section};
 use crate::ordering::{CompactMap, StableSort as _};
 
 /// The keys of a traffic source that can name clients.
-const CLIENT_KEYS: [&str; 3] = ["from", "to", "terminals"];
+const CLIENT_KEYS: [&str; 3] = ["from", "to", "clients"];
 
 struct TrafficSource {
     name: String,
@@ -27,7 +27,7 @@ impl TrafficSource {
     /// Returns whether the parties in the key with this index take turns, instead of being drawn.
     fn is_ordered(&self, key: usize) -> bool {
         let service = self.settings.get("service").and_then(Value::as_str);
-        matches!((CLIENT_KEYS[key], service), ("terminals", _) | ("to", Some("circulation")))
+        matches!((CLIENT_KEYS[key], service), ("clients", _) | ("to", Some("circulation")))
     }
 }
 
@@ -42,7 +42,7 @@ struct FileTraffic<'a> {
 impl<'a> FileTraffic<'a> {
     fn new(loaded: &'a LoadedScenario) -> Self {
         let values = loaded.effective_values();
-        let (groups, traffic) = (section(&values, "terminals"), section(&values, "traffic"));
+        let (groups, traffic) = (section(&values, "clients"), section(&values, "traffic"));
         let mut file = Self { loaded, clients: Vec::new(), sources: Vec::new() };
         for group in groups.keys() {
             let mut settings = section(&groups, group);

@@ -4,14 +4,14 @@ use toml::{Table, Value};
 
 use super::alignment::TrafficAlignment;
 use super::syntax::explain;
-use super::{Arrivals, DESCRIPTION, LoadedScenario, display_policy_name};
+use super::{Arrivals, DESCRIPTION, LoadedScenario};
 use crate::record::file_changes::{Condition, FileChanges, KeyChange};
 
 /// The top-level keys that do not affect a comparison.
 const IGNORED_KEYS: [&str; 6] = ["title", "seed", "study", "design", "expect", "full"];
 const TABLE_ARRAYS: [&str; 4] = ["traffic", "faults", "drains", "disturbances"];
 /// The sections whose order affects a run.
-const ORDERED_SECTIONS: [&str; 5] = ["servers", "trunks", "terminals", "facsimiles", "documents"];
+const ORDERED_SECTIONS: [&str; 5] = ["servers", "trunks", "clients", "facsimiles", "documents"];
 
 impl LoadedScenario {
     /// Returns every key's value. Arrays of tables become tables, by name or else by position.
@@ -19,10 +19,7 @@ impl LoadedScenario {
         let text = explain::explain(self.root(), &DESCRIPTION, &self.source);
         let mut root: Table = text.parse().expect("an explained scenario is valid TOML");
         root.retain(|key, _| !IGNORED_KEYS.contains(&key));
-        root.insert(
-            "rules".to_owned(),
-            display_policy_name(self.scenario.policy).into_owned().into(),
-        );
+        root.insert("policy".to_owned(), self.scenario.policy.into());
         for key in TABLE_ARRAYS {
             let Some(Value::Array(items)) = root.remove(key) else { continue };
             let mut named = Table::new();
@@ -95,9 +92,9 @@ impl LoadedScenario {
     /// `values` are the file's [`Self::effective_values`].
     fn is_implied(&self, path: &str, values: &Table) -> bool {
         match path.split('.').collect::<Vec<_>>()[..] {
-            ["terminals", ..] => !self.declares_clients(),
+            ["clients", ..] => !self.declares_clients(),
             ["traffic", source, key @ ("from" | "to")] => {
-                let clients = section(values, "terminals");
+                let clients = section(values, "clients");
                 let end = section(&section(values, "traffic"), source).remove(key);
                 let names = match end {
                     Some(Value::Array(names)) => names,

@@ -152,7 +152,8 @@ pub(super) fn check_network(
         .chain(trunks.iter().map(|it| ("trunks", &*it.name, it.channels.into())));
     check_total(LINES, &mut lines)?;
     check_total(LANS, &mut scenario.lans.iter().map(|it| ("lans", &*it.name, 1)))?;
-    let peer_limit = match scenario.policy_named(scenario.policy).map(|policy| policy.assumptions()) {
+    let peer_limit = match scenario.policy_named(scenario.policy).map(|policy| policy.assumptions())
+    {
         Some(assumptions) if assumptions.watches_peers => MONITORED_PEERS,
         Some(assumptions) if assumptions.knows_peers => PEERS,
         _ => return Ok(()),

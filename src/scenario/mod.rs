@@ -57,16 +57,14 @@ pub(crate) use sections::page_files::{CallEstimates, estimate_calls};
 pub(crate) use sections::phone_numbers::PhoneNumber;
 pub(crate) use sections::phone_numbers::dialled_number_index;
 pub(crate) use sections::policy_names::policy_names;
-pub(crate) use sections::policy_names::{
-    canonical_policy_name, display_policy_name, is_protocol_name, with_node_hint,
-};
+pub(crate) use sections::policy_names::{canonical_policy_name, is_protocol_name, with_node_hint};
 pub(crate) use sections::protocol_checks::{FuzzCampaign, SearchBounds};
 pub use sections::root::Scenario;
 pub(crate) use sections::server_behaviour::{CrashRecovery, ServerBehaviour};
-pub(crate) use sections::study::{Axis, Combine, Constraint, Study, unquote};
+pub(crate) use sections::study::{Axis, Combine, Constraint, Study, position_of_path, unquote};
 pub use sections::topology::ServerSpec;
 pub(crate) use sections::topology::{
-    BridgeSpec, FacsimileSpec, LanSpec, RetryIntervals, ClientSpec,
+    BridgeSpec, ClientSpec, FacsimileSpec, LanSpec, RetryIntervals,
 };
 pub use sections::traffic::Traffic;
 pub(crate) use sections::traffic::{
@@ -96,8 +94,8 @@ use logs::inline_logs;
 use sections::page_files::PageSizeTables;
 pub(crate) use sections::settings::ACCEPT_ONE_COPY;
 use sections::{
-    custom_strategies, defaults, era, expect, lan_load, page_files, policy_names, queues,
-    server_behaviour, shorthands, turnaround, v34, working_day,
+    custom_strategies, defaults, era, expect, lan_load, page_files, queues, server_behaviour,
+    shorthands, turnaround, v34, working_day,
 };
 use syntax::error::ScenarioSource;
 use syntax::reader::ScenarioReader;
@@ -213,7 +211,7 @@ impl LoadedScenario {
 
     /// Returns whether the file or an override chooses the policy.
     pub(crate) fn names_policy(&self) -> bool {
-        self.root.get("rules").is_some()
+        self.root.get("policy").is_some()
     }
 }
 
@@ -269,8 +267,7 @@ fn read_tree(
     source: ScenarioSource,
     mut root: Table,
 ) -> Result<LoadedScenario, ScenarioError> {
-    spelling::use_older_keys(&mut root, &DESCRIPTION, &source)?;
-    policy_names::rename_patent_settings_to_seed(&mut root, &source)?;
+    spelling::upgrade_keys(&mut root, &DESCRIPTION, &source)?;
     names::assign_default_names(&mut root);
     queues::add_default_queue(&mut root);
     defaults::add_missing_entities(&mut root);
@@ -346,9 +343,6 @@ fn build_reader<'a>(
 /// Returns the JSON Schema (draft 2020-12) of scenario files, for editors.
 pub(crate) fn schema() -> Json {
     let mut schema = Scenario::description().schema();
-    let settings = &mut schema["properties"]["settings"]["properties"];
-    // `seed` is the older name of the policy `patent`; both are accepted.
-    settings[policy_names::PATENT] = settings["seed"].clone();
     schema["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
     schema["title"] = json!("faxsim scenario");
     schema

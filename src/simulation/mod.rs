@@ -77,7 +77,7 @@ pub use observer::{
 
 use self::faxes::client_outages;
 use crate::engine::{Digest, DigestLevel, RandomStreams};
-use crate::ids::{FacsimileId, JobId, LanId, ServerId, ClientId, TrunkId};
+use crate::ids::{ClientId, FacsimileId, JobId, LanId, ServerId, TrunkId};
 use crate::network::facsimile::{Coding, negotiate};
 use crate::network::lan::LanEvent;
 use crate::protocol::{ClusterLayout, Input, ServerSetup, Timer};
@@ -799,8 +799,7 @@ pub(crate) fn negotiated_encoding(
 
 /// Builds the protocol nodes of all servers, and of the shared queue if the protocol has one.
 fn build_nodes(scenario: &Scenario, policy: &Policy, setups: &[ServerSetup]) -> Vec<DynNode> {
-    let home_servers: Vec<_> =
-        scenario.clients.iter().map(|client| client.servers[0]).collect();
+    let home_servers: Vec<_> = scenario.clients.iter().map(|client| client.servers[0]).collect();
     let domains = scenario.disks_by_domain();
     let destination_lines: Vec<_> =
         scenario.facsimiles.iter().map(|facsimile| facsimile.lines).collect();

@@ -22,7 +22,7 @@ use super::detection::Detection;
 use super::reactions::Reactions;
 use super::server_choice::SeenState;
 use super::servers::site;
-use crate::ids::{LanId, Part, ServerId, ClientId, TrunkId};
+use crate::ids::{ClientId, LanId, Part, ServerId, TrunkId};
 use crate::network::call_timing::ANSWER_TIMEOUT;
 use crate::network::facsimile::t30::longest_hold;
 use crate::network::lan::PathTable;

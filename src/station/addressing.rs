@@ -2,7 +2,7 @@
 //! The simulator and the model checker track a fax by its job, so they would otherwise count one that
 //! went to the wrong place as delivered.
 
-use crate::ids::{FacsimileId, JobId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId};
 use crate::protocol::{DiagnosisReason, Node, Output, Timer};
 
 /// A job's addresses, as far as the driver knows them.

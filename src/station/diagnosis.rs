@@ -159,8 +159,7 @@ impl<W: Environment> EventContext<'_, W> {
         };
         let status = ResourceStatus {
             disk_is_short: space_level != SpaceLevel::Plenty,
-            fits: fits_shared_store
-                && (!parts.has(Part::Disk) || space_level != SpaceLevel::None),
+            fits: fits_shared_store && (!parts.has(Part::Disk) || space_level != SpaceLevel::None),
             modem_works: *modem_works,
             imaging_works,
             idle_lines,

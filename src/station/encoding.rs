@@ -61,8 +61,7 @@ impl<W: Environment> EventContext<'_, W> {
         let shares_encoding = is_shared && is_outgoing;
         if !self.env.imaging_works() {
             self.notify_node(Input::CodingFailed(job));
-        } else if shares_encoding
-            && is_encoded.unwrap_or_else(|| self.state.disk.is_encoded(image))
+        } else if shares_encoding && is_encoded.unwrap_or_else(|| self.state.disk.is_encoded(image))
         {
             self.notify_node(Input::Coded(job));
         } else if !shares_encoding

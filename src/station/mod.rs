@@ -40,7 +40,7 @@ mod volatile;
 
 use std::ops::Deref;
 
-pub(crate) use crate::disk::{IncomingKey, SpaceLevel, Disk};
+pub(crate) use crate::disk::{Disk, IncomingKey, SpaceLevel};
 pub(crate) use addressing::{JobAddresses, find_wrong_address};
 pub(crate) use destinations::DestinationQueues;
 pub(crate) use encoding::PendingEncodings;

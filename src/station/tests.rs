@@ -4,7 +4,7 @@
 //! In the protocol's names, `Code` and `Coded` refer to encoding a document, and
 
 use super::*;
-use crate::ids::{FacsimileId, ClientId};
+use crate::ids::{ClientId, FacsimileId};
 use crate::protocol::{
     self, CallResult, ClusterLayout, DiagnosisReason, Header, Medium, Message, Node, Part, Parts,
     Request, RequestTopic, RetryPolicy, ServerSetup,

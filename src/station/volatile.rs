@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{IncomingKey, Reservation, Reservations, Disk};
+use super::{Disk, IncomingKey, Reservation, Reservations};
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{Mutant, RequestTopic, Timer};
 use crate::units::Bytes;
@@ -94,12 +94,7 @@ impl<K> VolatileState<K> {
 
     /// Records that another `bytes` of `document` have arrived. The data uses up the document's
     /// reserved space first.
-    pub(crate) fn receive_chunk(
-        &mut self,
-        disk: &mut Disk,
-        document: IncomingKey,
-        bytes: Bytes,
-    ) {
+    pub(crate) fn receive_chunk(&mut self, disk: &mut Disk, document: IncomingKey, bytes: Bytes) {
         disk.append_incoming(document, bytes);
         self.sync_reserved_space(disk, document);
     }

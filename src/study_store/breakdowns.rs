@@ -162,7 +162,7 @@ pub(super) fn write_csv<P>(
     out: impl Write,
 ) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
-    out.write_record(["variation", "rules", "cause", quantity])?;
+    out.write_record(["variation", "policy", "cause", quantity])?;
     for (&member, values) in breakdown {
         let keys = key_cells(plan, member);
         for (segment, value) in segments.iter().zip(values) {

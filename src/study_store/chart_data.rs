@@ -29,7 +29,8 @@ pub(super) fn read_percentiles(
     let members = &study.detailed(study.subject).group.members;
     let Some(metric) = study.table.delivery_time() else { return Ok(None) };
     let Some(family) = percentile_family(&plan.metrics[metric].name) else { return Ok(None) };
-    if study.x_axis.is_some() || plan.variations.len() * plan.policies.len() > MAX_WITH_PERCENTILES {
+    if study.x_axis.is_some() || plan.variations.len() * plan.policies.len() > MAX_WITH_PERCENTILES
+    {
         return Ok(None);
     }
     let names = PERCENTILES.map(|percent| Some(format!("{family}.p{percent}")));
@@ -66,7 +67,7 @@ pub(super) fn write_percentiles(
     out: impl Write,
 ) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
-    out.write_record(["variation", "rules", "percentile", "mean_s", "mean_low_s", "mean_high_s"])?;
+    out.write_record(["variation", "policy", "percentile", "mean_s", "mean_low_s", "mean_high_s"])?;
     for (member, means) in &percentiles.means {
         for (percent, mean) in PERCENTILES.iter().zip(means) {
             let mut cells = key_cells(plan, *member).to_vec();
@@ -87,7 +88,7 @@ pub(super) fn write_first_runs(
     out: impl Write,
 ) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
-    out.write_record(["variation", "rules", "from_s", "backlog"])?;
+    out.write_record(["variation", "policy", "from_s", "backlog"])?;
     for FirstRun { alternative, measured, backlog, .. } in runs {
         let keys = key_cells(plan, *alternative);
         let step = measured.length().as_secs_f64() / backlog.len() as f64;
@@ -109,7 +110,7 @@ pub(super) fn write_ranges(
     let mut out = csv::Writer::from_writer(out);
     out.write_record([
         "variation",
-        "rules",
+        "policy",
         "best",
         "targets",
         "metric",

@@ -76,7 +76,7 @@ fn write_row(out: &mut dyn fmt::Write, row: &LogRow) -> fmt::Result {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{FacsimileId, ClientId};
+    use crate::ids::{ClientId, FacsimileId};
     use crate::units::{Span, Time};
 
     #[test]

@@ -9,7 +9,7 @@ use crate::record::alternatives::Alternative;
 use crate::record::load_balance::{AlternativeLoad, ServerLoad};
 use crate::record::study::StudyPlan;
 
-const HEADER: &str = "variation,rules,server,line_utilisation,faxes,for_peers";
+const HEADER: &str = "variation,policy,server,line_utilisation,faxes,for_peers";
 
 const CARRIED_SHARE: &str = ".carried_share";
 const SERVER_METRICS: [&str; 6] =
@@ -17,7 +17,7 @@ const SERVER_METRICS: [&str; 6] =
 
 /// All takeovers, and then those after which the helper sends the fax.
 const TAKEOVER_METRICS: [&str; 4] =
-    ["takeovers", "takeovers.line", "takeovers.unit", "takeovers.cost"];
+    ["takeovers", "takeovers.line", "takeovers.modem", "takeovers.cost"];
 
 /// The load is not split if less than this fraction of the takeovers can have led to a call: the others
 /// were for disk space, or their helper refused them or could not send.

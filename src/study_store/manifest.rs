@@ -63,7 +63,6 @@ pub(crate) struct StudyManifest {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) sites: Vec<String>,
     /// The names of the policies that the study compares.
-    #[serde(rename = "rules")]
     policies: Vec<String>,
     /// The name of the policy that the others are compared with.
     baseline: String,
@@ -124,7 +123,8 @@ struct NodeEntry {
 impl NodeEntry {
     /// Returns the entry for the policy `name`, if a program currently implements it.
     fn current(name: &str) -> Option<Self> {
-        let program = systems::entries().find(|it| it.name() == name)?.default_policy().program()?;
+        let program =
+            systems::entries().find(|it| it.name() == name)?.default_policy().program()?;
         program.mark_as_used();
         let (command, fingerprint) = (program.command.clone(), program.fingerprint.clone());
         Some(Self { name: name.to_owned(), command, fingerprint })
@@ -399,12 +399,6 @@ impl StudyManifest {
         headers.map(|header| header.revision).find(|revision| *revision != REVISION)
     }
 
-    /// Returns the value of `--policy` in the command that started the study.
-    pub(crate) fn policy_option(&self) -> Option<&str> {
-        let words = self.command.iter().flat_map(|command| command.split(' '));
-        words.skip_while(|word| *word != "--policy").nth(1)
-    }
-
     /// Returns whether `faxsim plan` wrote the study. Its search makes only the runs that it needs.
     pub(crate) fn is_search(&self) -> bool {
         self.command.as_ref().is_some_and(|command| command.split(' ').nth(1) == Some("plan"))
@@ -413,11 +407,6 @@ impl StudyManifest {
     /// Returns whether the command that started the study has only options that still exist.
     pub(crate) fn is_repeatable(&self) -> bool {
         self.command.as_deref().is_none_or(migrate::commands::is_repeatable)
-    }
-
-    /// The text of the study's copy of its scenario, if it can be read.
-    pub(crate) fn scenario_copy(&self, folder: &Path) -> Option<String> {
-        fs::read_to_string(folder.join(&self.scenario)).ok()
     }
 
     /// Returns the provenance shown in the report. `completed` holds the number of finished

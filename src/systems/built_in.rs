@@ -10,16 +10,13 @@ pub struct PolicyInfo {
 }
 
 /// The built-in policies. [`entries`](super::entries) also includes those that downstream code registers.
-///
-/// "The patent" is the fax server patent that this crate simulates. Its invention is the policy
-/// named `seed`, or `patent`; the name has nothing to do with random seeds.
 pub const BUILT_IN_POLICIES: [PolicyInfo; 8] = [
     PolicyInfo {
         name: "conventional",
         about: "standalone servers with no load sharing (figures 6 and 7 of the patent)",
     },
     PolicyInfo {
-        name: "seed",
+        name: "patent",
         about: "the patent as written: servers ask their peers to take over faxes",
     },
     PolicyInfo {

@@ -9,11 +9,12 @@ use serde_json::{Value as Json, json};
 
 use super::node::DynNode;
 use super::registered::RegisteredProtocol;
-use super::{BUILT_IN_POLICIES, PolicyInfo, Policy, SharedQueueSettings};
+use super::{BUILT_IN_POLICIES, Policy, PolicyInfo, SharedQueueSettings};
+use crate::migrate::words::Spelling;
 use crate::ordering::CompactSet;
 use crate::protocol::{
-    ClusterLayout, HardenedSettings, PatentSettings, Protocol, RankedSettings,
-    Policy as ServerPolicy, SelectionStrategy, hardened, ideal_pool, intern, patent, shared_queue,
+    ClusterLayout, HardenedSettings, PatentSettings, Policy as ServerPolicy, Protocol,
+    RankedSettings, SelectionStrategy, hardened, ideal_pool, intern, patent, shared_queue,
 };
 
 /// A protocol in the registry: its name, its description, and a function that builds it from its
@@ -152,9 +153,8 @@ pub(crate) fn added() -> &'static [Entry] {
 ///
 /// Panics if the registry has already been used, or if two protocols have the same name.
 pub fn register(entries: &[Entry]) {
-    // `patent` is taken too: scenarios may use it as an alias of the policy named `seed`.
-    let built_in_names = || BUILT_IN.iter().map(Entry::name).chain(["patent"]);
-    let names = || built_in_names().chain(entries.iter().map(Entry::name));
+    // Scenarios may still name a built-in policy by its older word.
+    let names = || BUILT_IN.iter().chain(entries).map(|entry| Spelling::Today.policy(entry.name()));
     for (index, name) in names().enumerate() {
         assert!(
             !names().take(index).any(|other| other == name),
@@ -271,7 +271,9 @@ impl Policy {
         let policy = entry.map_or(Ok(*self), |entry| entry.policy(&merged))?;
         // The JSON settings omit the selection strategy, so copy it from `self`.
         Ok(match (policy, self.choose()) {
-            (Self::Servers(policy), Some(strategy)) => Self::Servers(policy.with_strategy(strategy)),
+            (Self::Servers(policy), Some(strategy)) => {
+                Self::Servers(policy.with_strategy(strategy))
+            }
             (policy, _) => policy,
         })
     }

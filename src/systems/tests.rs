@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::registered::RegisteredProtocol;
 use super::{BUILT_IN_POLICIES, DispatcherAction, DynNode, Policy, SharedQueueSettings, entries};
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::{
     CallEnd, CallResult, ClusterLayout, DiagnosisReason, DiagnosisResult, FreeCapacity,
     HandoverSide, Header, Input, Message, Node, Outbox, Output, Part, Parts, Request, RetryPolicy,
@@ -63,8 +63,7 @@ fn any_node() -> impl Strategy<Value = ServerId> {
 
 fn any_message() -> impl Strategy<Value = Message> {
     let result = prop::sample::select(vec![CallResult::Sent, CallResult::Busy, CallResult::Broken]);
-    let request =
-        prop::sample::select(vec![Request::Send(FacsimileId(0)), Request::Keep(CLIENT)]);
+    let request = prop::sample::select(vec![Request::Send(FacsimileId(0)), Request::Keep(CLIENT)]);
     let side = prop::sample::select(vec![HandoverSide::Giver, HandoverSide::Taker]);
     prop_oneof![
         4 => (any_job(), request, 0..4_u32).prop_map(|(job, request, round)| Message::Image {

@@ -7,7 +7,7 @@ use crate::protocol::{
     Protocol, Term, ideal_pool, shared_queue,
 };
 
-use super::{RegisteredProtocol, Policy};
+use super::{Policy, RegisteredProtocol};
 
 /// A node that delegates every method to a node of protocol `P`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -10,6 +10,7 @@ use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, Scenario
 use super::protocol_cases::ProtocolCase;
 use super::runs::runs_of;
 use super::sampling::Sampling;
+use crate::migrate::words::Spelling;
 use crate::ordering::CompactSet;
 use crate::record::metrics;
 use crate::record::verdict::{belongs_to_file, full_name};
@@ -175,7 +176,7 @@ impl TestSuite {
         for &policy in if policies.is_empty() { &[None] } else { &policies[..] } {
             let overrides = expectation.set.iter().cloned();
             let overrides: Vec<_> =
-                overrides.chain(policy.map(|policy| format!("rules={policy}"))).collect();
+                overrides.chain(policy.map(|policy| format!("policy={policy}"))).collect();
             let overrides_text: String = expectation.set.iter().flat_map(|it| [", ", it]).collect();
             let policy_text = policy.map_or(String::new(), |policy| format!(", under {policy}"));
             if !expectation.messages.is_empty() {
@@ -305,9 +306,9 @@ impl TestSuite {
         };
         let length = full.then(|| format!("length={}", scenario.length));
         // If the variant sets a policy, omit any policy set on the command line.
-        let sets_policy = set.iter().any(|option| option.starts_with("rules="));
+        let sets_policy = set.iter().any(|option| option.starts_with("policy="));
         let from_command_line =
-            self.overrides.iter().filter(|it| !(sets_policy && it.starts_with("rules=")));
+            self.overrides.iter().filter(|it| !(sets_policy && it.starts_with("policy=")));
         from_command_line.chain(set).cloned().chain(length).collect()
     }
 }
@@ -336,7 +337,7 @@ pub(crate) fn filter_checks(
             let name = full_name(file, &case.name);
             let has_failed = failed.is_none_or(|failed| failed.contains(&name));
             let mut is_match = filter.is_none_or(|text| {
-                name.contains(text) || name.contains(&metrics::with_older_names(text))
+                name.contains(text) || name.contains(&Spelling::Today.claim(text))
             });
             match case.kind {
                 // The checks of a file that cannot be loaded are unknown, so `filter` must not

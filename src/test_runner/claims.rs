@@ -7,7 +7,7 @@ use super::fax_account::FaxAccount;
 use super::runs::{RunOutput, RunOutputs, seeds};
 use super::sampling::{RUN_COUNTS, Sampling};
 use super::{Host, TestError, violations};
-use crate::record::metrics::{UNTRIGGERED_FAULTS, with_preferred_names};
+use crate::record::metrics::UNTRIGGERED_FAULTS;
 use crate::record::verdict::{CheckVerdict, ExactComparison};
 use crate::report::busy_calls::CallMetricNames;
 use crate::report::format;
@@ -206,11 +206,9 @@ impl ClaimCheck<'_> {
     ) -> String {
         let Self { suite, claim, .. } = *self;
         let options = suite.options(self.spec.variant);
-        let policy = options.iter().find_map(|option| option.strip_prefix("rules="));
-        let policy_text = policy
-            .map_or(String::new(), |policy| format!(", under {}", format::policy_name(policy)));
-        let (condition, runs_text) =
-            (with_preferred_names(&claim.to_string()), self.sampling.describe(count));
+        let policy = options.iter().find_map(|option| option.strip_prefix("policy="));
+        let policy_text = policy.map_or(String::new(), |policy| format!(", under {}", policy));
+        let (condition, runs_text) = (&claim.to_string(), self.sampling.describe(count));
         let mut lines = vec![
             format!("expected  {condition}{runs_text}{policy_text}"),
             format!("seen      {summary}"),

@@ -229,8 +229,8 @@ pub(super) fn replay_command(file: &str, seed: Option<u64>, options: &[String]) 
 /// Formats the command-line arguments that identify a run: file, seed and `--set` options.
 pub(super) fn run_arguments(file: &str, seed: Option<u64>, options: &[String]) -> String {
     let seed = seed.map_or(String::new(), |seed| format!(" --seed {seed}"));
-    let display_option = |option: &String| match option.strip_prefix("rules=") {
-        Some(policy) => format!("rules={}", format::policy_name(policy)),
+    let display_option = |option: &String| match option.strip_prefix("policy=") {
+        Some(policy) => format!("policy={}", policy),
         None => option.clone(),
     };
     let options =
@@ -246,8 +246,8 @@ mod tests {
     fn replay_command_is_quoted_for_the_shell() {
         assert_eq!(replay_command("a/b.toml", Some(7), &[]), "faxsim run a/b.toml --seed 7");
         assert_eq!(
-            replay_command("a b.toml", None, &["rules=seed".to_owned()]),
-            "faxsim run \"a b.toml\" --set rules=seed"
+            replay_command("a b.toml", None, &["policy=patent".to_owned()]),
+            "faxsim run \"a b.toml\" --set policy=patent"
         );
     }
 }

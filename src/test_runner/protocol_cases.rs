@@ -9,7 +9,6 @@ use super::find::logs_in;
 use super::runs::{runs_of, seeds};
 use crate::ordering::{CompactMap, CompactSet};
 use crate::protocol::PropertyKind;
-use crate::report::format;
 use crate::scenario::{FaultClass, FuzzCampaign, LoadedScenario, ScenarioError, SearchBounds};
 use crate::systems::Policy;
 use crate::verify::check::{ExtraFaults, Reductions, SearchSpace, System, TimerOrder};
@@ -90,7 +89,8 @@ impl TestSuite {
             }
         };
         let scenario = if variant.is_some() { self.scenario(variant) } else { &loaded.scenario };
-        let (policy, suffix) = (scenario.configured_policy(), self.name_suffix(variant, scenario.policy));
+        let (policy, suffix) =
+            (scenario.configured_policy(), self.name_suffix(variant, scenario.policy));
         let mut cases = Vec::new();
         if checks.invariants == Some(true) {
             let replications = loaded.scenario.expect[index].replications;
@@ -189,8 +189,8 @@ impl TestSuite {
     /// Returns the end of a check's name, which tells the variants apart and names the `policy`.
     fn name_suffix(&self, variant: Option<usize>, policy: &str) -> String {
         let mut options = self.options(variant);
-        options.retain(|option| !option.starts_with("rules=") && !self.overrides.contains(option));
-        options.push(format!("under {}", format::policy_name(policy)));
+        options.retain(|option| !option.starts_with("policy=") && !self.overrides.contains(option));
+        options.push(format!("under {}", policy));
         format!(", {}", options.join(", "))
     }
 

@@ -76,7 +76,8 @@ impl<'h> ProtocolChecker<'h> {
                 return Ok(self.evidence.entry(policy).or_default().judge(situation));
             }
         };
-        let evidence = self.evidence.entry(suite.scenario(variant).configured_policy().name()).or_default();
+        let evidence =
+            self.evidence.entry(suite.scenario(variant).configured_policy().name()).or_default();
         evidence.marks.add(&marks);
         evidence.has_searched |= !matches!(case, ProtocolCase::Invariants { .. });
         let mut trials = runs.iter().filter_map(|(_, output)| output.checked.as_ref());
@@ -214,9 +215,9 @@ fn fuzz(
 ) -> Result<(CaseResult, OwnMarks), TestError> {
     let mut options = suite.options(variant);
     let scenario = suite.scenario(variant);
-    if !options.iter().any(|option| option.starts_with("rules=")) {
+    if !options.iter().any(|option| option.starts_with("policy=")) {
         // The log must keep its policy if the file gets another.
-        options.push(format!("rules={}", scenario.policy));
+        options.push(format!("policy={}", scenario.policy));
     }
     let loaded = host.load(&suite.path, &Overrides { seed: None, set: options.clone() })?;
     let mut network = BaseNetwork::new(&suite.file.replace(path::MAIN_SEPARATOR, "/"), &loaded);
@@ -238,7 +239,11 @@ fn fuzz(
         }
         None => {
             let excused = outcome.marks.exemptions.explain("faxes").unwrap_or_default();
-            passed(pluralise(outcome.runs, "run", "runs") + &excused, &marks, &scenario.configured_policy())
+            passed(
+                pluralise(outcome.runs, "run", "runs") + &excused,
+                &marks,
+                &scenario.configured_policy(),
+            )
         }
     };
     if should_continue() { Ok((result, marks)) } else { Err(RunError::Interrupted.into()) }

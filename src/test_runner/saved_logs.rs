@@ -6,7 +6,6 @@ use std::path::Path;
 use super::evaluate::CaseResult;
 use super::{Host, TestError, protocol_checks, violations};
 use crate::record::verdict::CheckVerdict;
-use crate::report::format;
 use crate::scenario::ActionLog;
 use crate::trace::checked_run::CheckedRun;
 use crate::trace::{RunError, counterexample};
@@ -41,8 +40,7 @@ fn check_search_log(
         let events = violations::search_events(&start.setting, &story);
         return Ok(violations::in_saved_log(path, &policy, violation, events));
     }
-    let (name, steps) =
-        (format::policy_name(policy.name()), pluralise(lines.len() as u64, "step", "steps"));
+    let (name, steps) = (policy.name(), pluralise(lines.len() as u64, "step", "steps"));
     if outcome.skipped.is_empty() {
         return Ok(CaseResult::passed(format!("{steps} replayed under {name}")));
     }
@@ -68,7 +66,12 @@ fn check_fuzzing_log(
         let story =
             counterexample::story_of_run(&CheckedRun::new(&scenario, &replayed), violation)?;
         let events = counterexample::shortened_events(&story);
-        return Ok(violations::in_saved_log(path, &scenario.configured_policy(), violation, events));
+        return Ok(violations::in_saved_log(
+            path,
+            &scenario.configured_policy(),
+            violation,
+            events,
+        ));
     }
     if let Some(skipped) = saved.skipped.first() {
         let advice = format!("correct that line, which does not fit {}", saved.network.name);
@@ -79,7 +82,7 @@ fn check_fuzzing_log(
         ));
     }
     let actions = pluralise(saved.plan.actions.len() as u64, "action", "actions");
-    let summary = format!("{actions} replayed under {}", format::policy_name(scenario.policy));
+    let summary = format!("{actions} replayed under {}", scenario.policy);
     let mut plans = retiming::retimed_plans(&saved.plan, &scenario, replayed.end, RETIMED_RUNS);
     plans.retain(|plan| saved.network.apply_plan(plan).is_ok());
     let runs = pluralise(plans.len() as u64, "run", "runs");

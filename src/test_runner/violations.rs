@@ -27,10 +27,7 @@ fn failure(
     events: Vec<String>,
     closing: String,
 ) -> CaseResult {
-    let mut lines = vec![
-        format!("expected  {}", invariants::display_name(invariant)),
-        format!("seen      {what}"),
-    ];
+    let mut lines = vec![format!("expected  {}", invariant), format!("seen      {what}")];
     lines.extend(details.into_iter().chain(["events".to_owned()]).chain(events).chain([closing]));
     let summary = format!("violated: {}", invariants::format_violation(invariant, what));
     CaseResult::new(CheckVerdict::Failed, summary, lines.join("\n") + "\n")
@@ -125,6 +122,6 @@ pub(super) fn in_saved_log(
     violation: &Violation,
     events: Vec<String>,
 ) -> CaseResult {
-    let name = format!("policy    {}", format::policy_name(policy.name()));
+    let name = format!("policy    {}", policy.name());
     failure(violation, vec![name], events, replay_line(path, policy))
 }

@@ -16,7 +16,6 @@ use crate::report::animation::{
 };
 use crate::report::diagram::Diagram;
 use crate::report::film::FilmRun;
-use crate::report::format;
 use crate::report::page::animation::FilmPage;
 use crate::report::story::{JobEnd, JobEvent, MessageKind, NetworkEvent, Sentence};
 use crate::scenario::Scenario;
@@ -51,7 +50,7 @@ pub(crate) fn html_page(
     let recording = if has_messages { record(run, job)? } else { None };
     let scenario = run.scenario;
     let film_run = FilmRun {
-        name: format::policy_name(scenario.policy).into_owned(),
+        name: scenario.policy.to_owned(),
         summary: systems::summary_of(scenario.policy).unwrap_or_default(),
         history: &history,
         messages: recording.as_ref(),
@@ -423,9 +422,9 @@ fn caption_kind(sentence: &Sentence<'_>) -> CaptionKind {
         Sentence::Job(_, event) => match event {
             JobEvent::TakenOver(_) | JobEvent::Moved(..) => CaptionKind::Takeover,
             JobEvent::Settled(JobEnd::Rejected | JobEnd::Failed, _) => CaptionKind::Refusal,
-            JobEvent::Settled(JobEnd::Lost, _) | JobEvent::Duplicated | JobEvent::DuplicateResult => {
-                CaptionKind::Loss
-            }
+            JobEvent::Settled(JobEnd::Lost, _)
+            | JobEvent::Duplicated
+            | JobEvent::DuplicateResult => CaptionKind::Loss,
             JobEvent::PageConfirmed(..) | JobEvent::SetAside(..) | JobEvent::FreeAgain(..) => {
                 CaptionKind::Detail
             }

@@ -148,7 +148,7 @@ impl<W: Write> EventWriter<'_, W> {
         let outcome = match call.end {
             CallEnd::Complete => "complete",
             CallEnd::NotDialled => "not dialled",
-            CallEnd::ModemFailed => "unit failed",
+            CallEnd::ModemFailed => "modem failed",
             CallEnd::Busy => "busy",
             CallEnd::NoAnswer => "no answer",
             CallEnd::Broken => "broken",
@@ -160,7 +160,7 @@ impl<W: Write> EventWriter<'_, W> {
             "ts": micros(call.dialled), "dur": duration_micros, "name": format!("job {}", call.job.0),
             "args": {
                 "facsimile": self.scenario.facsimiles[call.facsimile.index()].name,
-                "terminal": self.scenario.clients[call.client.index()].name,
+                "client": self.scenario.clients[call.client.index()].name,
                 "pages": call.pages,
                 "end": outcome,
             },

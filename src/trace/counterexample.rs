@@ -194,7 +194,7 @@ pub(crate) fn of_fuzzed_run(
 fn regression_expectation(invariant: &str, scenario: &Scenario) -> String {
     let metric = match invariant {
         NO_JOB_LOST => Some("lost"),
-        DELIVERED_ONCE | REPORTED_ONCE => Some("doubled"),
+        DELIVERED_ONCE | REPORTED_ONCE => Some("duplicates"),
         EVERY_JOB_COMPLETES => Some("in_flight"),
         _ => None,
     };

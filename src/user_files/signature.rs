@@ -1,7 +1,7 @@
 //! Recognises faxsim's files by their contents, where no manifest has their hashes. The headers are
 //! spelled out, because they must go on matching the files of every release.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{self, BufRead as _, BufReader, Read as _};
 use std::path::Path;
@@ -9,6 +9,7 @@ use std::path::Path;
 use serde::de::IgnoredAny;
 
 use super::hashes::{self, XML_MARK, has_valid_checksum};
+use crate::migrate::words::upgrade_column;
 
 /// The resolution of PNG figures.
 pub(crate) const PNG_DPI: f32 = 300.0;
@@ -77,26 +78,26 @@ impl Signature {
     /// Returns the signature of the result `name` in a study's folder.
     pub(crate) fn in_study(name: &str) -> Self {
         match name.rsplit_once('.').unwrap_or_default() {
-            ("runs", "csv") => Self::table("variation,rules,replication,metric,value"),
+            ("runs", "csv") => Self::table("variation,policy,replication,metric,value"),
             ("summary", "csv") => Self::table(
-                "variation,rules,metric,unit,replications,mean,mean_low,mean_high,baseline,\
+                "variation,policy,metric,unit,replications,mean,mean_low,mean_high,baseline,\
                  difference,difference_low,difference_high,verdict,correlation,exact",
             ),
             ("differences", "csv") => Self::table(
-                "variation,rules,metric,unit,baseline_variation,difference,difference_low,\
+                "variation,policy,metric,unit,baseline_variation,difference,difference_low,\
                  difference_high,verdict",
             ),
             ("load-balance", "csv") => Self::Table {
-                header: "variation,rules,server,line_utilisation,faxes",
+                header: "variation,policy,server,line_utilisation,faxes",
                 added: "for_peers",
                 last: None,
             },
             ("delivery-percentiles", "csv") => {
-                Self::table("variation,rules,percentile,mean_s,mean_low_s,mean_high_s")
+                Self::table("variation,policy,percentile,mean_s,mean_low_s,mean_high_s")
             }
-            ("first-run-backlog", "csv") => Self::table("variation,rules,from_s,backlog"),
+            ("first-run-backlog", "csv") => Self::table("variation,policy,from_s,backlog"),
             ("failures", "csv") => Self::table(
-                "rules,part,single_point,missed,missed_low,missed_high,late,late_low,late_high,lost,\
+                "policy,part,single_point,missed,missed_low,missed_high,late,late_low,late_high,lost,\
                  lost_low,lost_high,duplicated,duplicated_low,duplicated_high,unfinished,\
                  unfinished_low,unfinished_high,downtime_s,peak_backlog,recovery_s,verdict,\
                  outage_from_s",
@@ -107,7 +108,7 @@ impl Signature {
                 optional: "revision,variation_differences,warnings",
             },
             ("failover", "json") => Self::Object {
-                required: "revision,verdict,outage_s,outages_s,end_s,replications,runs,rules,\
+                required: "revision,verdict,outage_s,outages_s,end_s,replications,runs,policy,\
                            single_points,failures,baseline",
                 optional: "assumed_redundant,policies,year,proposal,comparisons,batch_advice,warnings",
             },
@@ -126,16 +127,16 @@ impl Signature {
             ("causes", "csv") => Self::table("change,undelivered,late,duplicated,helps"),
             ("takeovers", "csv") => Self::table("asker,helper,cause,way,count"),
             ("jobs", "csv") => Self::Table {
-                header: "job,direction,terminal,server,pages,arrived_s,ended_s,outcome,dials",
+                header: "job,direction,client,server,pages,arrived_s,ended_s,outcome,dials",
                 added: "due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by",
                 last: Some("source"),
             },
             ("servers", "csv") => Self::Table {
-                header: "server,lines,storage,sent,received,pages,not_answered,asked,unhelped,\
+                header: "server,lines,disk,sent,received,pages,not_answered,asked,unhelped,\
                          handed_over,helped,lines_busy.mean,lines_busy.max,lines_busy.variance,\
                          lines_busy.none,lines_busy.all,carried_share,waiting.mean,lines_busy.share,\
-                         storage.mean,storage.max,storage.share,running,storage.short,\
-                         storage.time_to_short,imaging_busy",
+                         disk.mean,disk.max,disk.share,running,disk.short,\
+                         disk.time_to_short,imaging_busy",
                 added: "calls.made,calls.busy,calls.busy.busiest_hour,calls.incoming.made,\
                         calls.incoming.busy,calls.incoming.busy.busiest_hour,calls.engaged",
                 last: None,
@@ -179,8 +180,8 @@ impl Signature {
 /// Fails if the rows differ in length.
 fn is_table(path: &Path, header: &str, added: &str, last: Option<&str>) -> csv::Result<bool> {
     let mut reader = csv::Reader::from_path(path)?;
-    let headings = reader.headers()?.clone();
-    let headings: Vec<_> = headings.iter().collect();
+    let headings: Vec<_> = reader.headers()?.iter().map(upgrade_column).collect();
+    let headings: Vec<_> = headings.iter().map(String::as_str).collect();
     let header: Vec<_> = header.split(',').collect();
     let added: Vec<_> = added.split_terminator(',').collect();
     let Some(further) = headings.strip_prefix(&header[..]) else { return Ok(false) };
@@ -203,11 +204,12 @@ fn varies(variation: &str, key: &str) -> bool {
 
 #[expect(clippy::zero_sized_map_values, reason = "only a map can be read from a JSON object")]
 fn is_object(path: &Path, required: &str, optional: &str) -> io::Result<bool> {
-    let mut object: BTreeMap<String, IgnoredAny> = serde_json::from_slice(&fs::read(path)?)?;
+    let object: BTreeMap<String, IgnoredAny> = serde_json::from_slice(&fs::read(path)?)?;
+    let mut keys: BTreeSet<_> = object.keys().map(|key| upgrade_column(key)).collect();
     for key in optional.split(',') {
-        object.remove(key);
+        keys.remove(key);
     }
-    Ok(required.split(',').all(|key| object.remove(key).is_some()) && object.is_empty())
+    Ok(required.split(',').all(|key| keys.remove(key)) && keys.is_empty())
 }
 
 /// Returns whether the PNG file at `path` was made by `--figure-format png`. Such a file names no

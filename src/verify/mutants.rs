@@ -150,7 +150,7 @@ impl fmt::Display for MutantSetup {
 /// Returns the `--set` options that a scenario needs for fuzzing to detect `mutant`.
 pub(crate) fn scenario_overrides(mutant: Mutant) -> Vec<String> {
     let setup = MutantSetup::for_mutant(mutant);
-    let mut overrides = vec!["rules=hardened".to_owned()];
+    let mut overrides = vec!["policy=hardened".to_owned()];
     overrides.push(format!("settings.hardened.mutant={}", mutant.name()));
     if setup.copies > 1 {
         overrides.push(format!("settings.hardened.copies={}", setup.copies));

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::protocol::{Message, NodeState, PropertyKind, Timer};
-use crate::systems::{DynNode, RegisteredProtocol, Policy};
+use crate::systems::{DynNode, Policy, RegisteredProtocol};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum MarkKind {

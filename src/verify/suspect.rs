@@ -61,10 +61,10 @@ impl Criterion {
         let name = metric.split(['.', '(']).next()?;
         Some(match (name, is_too_high) {
             ("lost", true) => Self::FirstSettlement(|it| it.outcome == Some(Lost)),
-            ("refused", true) | ("accessibility", false) => {
+            ("rejected", true) | ("accessibility", false) => {
                 Self::FirstSettlement(|it| it.outcome == Some(Rejected))
             }
-            ("abandoned", true) => Self::FirstSettlement(|it| it.outcome == Some(Failed)),
+            ("failed", true) => Self::FirstSettlement(|it| it.outcome == Some(Failed)),
             ("undelivered", true) => {
                 Self::FirstSettlement(|job| matches!(job.outcome, Some(Lost | Rejected | Failed)))
             }
@@ -80,7 +80,7 @@ impl Criterion {
                 TraceEvent::Dialled(dial) if dial.finds.is_busy() => Some(dial.job),
                 _ => None,
             }),
-            ("doubled", true) => Self::FirstEvent(|it| match it {
+            ("duplicates", true) => Self::FirstEvent(|it| match it {
                 TraceEvent::Duplicated(job) => Some(*job),
                 _ => None,
             }),

@@ -171,7 +171,7 @@ const MAX_ACTIONS_PER_ROUND: usize = 2_000;
 /// The fault budget while running to quiescence. It allows only losses, because dropping a stalled
 /// call counts as a loss.
 pub(super) const SETTLE_BUDGET: Budget =
-    Budget { losses: u32::MAX, doubles: 0, stops: 0, deaths: 0, failures: 0, storages: 0 };
+    Budget { losses: u32::MAX, doubles: 0, stops: 0, deaths: 0, failures: 0, disks: 0 };
 
 /// Runs `world` to quiescence: repairs every fault, applies all pending progress actions and, when
 /// none is left, fires every timer in turn. Draining servers must become empty first, and are then

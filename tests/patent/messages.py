@@ -4,7 +4,7 @@
     tests/patent/messages.py target/release/faxsim examples/patent.py
     tests/patent/messages.py target/release/faxsim examples/patent.py --generated 20
 
-On the patent's examples in scenarios/seed, all messages must agree in sender, receiver, letter,
+On the patent's examples in scenarios/patent, all messages must agree in sender, receiver, letter,
 medium and order.
 
 On generated sites, the same must hold for the messages of each fax, which include its takeovers,
@@ -29,7 +29,7 @@ from itertools import groupby
 from pathlib import Path
 from typing import Any
 
-EXAMPLES_DIR = Path(__file__).resolve().parents[2] / "scenarios" / "seed"
+EXAMPLES_DIR = Path(__file__).resolve().parents[2] / "scenarios" / "patent"
 BUILT_IN_POLICY = "patent"
 NODE_POLICY = "candidate"
 

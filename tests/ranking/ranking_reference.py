@@ -25,7 +25,7 @@ GATE_CONFIDENCE = 0.99
 TOLERATED_THRESHOLDS = 3
 ROUNDING = 1e-12
 
-BALANCE = "jain.line_utilisation"
+BALANCE = "load_balance"
 PAGE_BALANCE = "jain.pages"
 UNITS = {"": 1, "%": 0.01, "s": 1, "min": 60, "h": 3600}
 
@@ -253,7 +253,7 @@ def gate_exit_code(gaps: list[Gap], *, lacks_value: bool) -> int:
     code = PASSED
     for gap in gated_gaps(gaps):
         criterion = gap.criterion
-        matters = criterion.is_worse(gap.own, gap.other) or criterion.metric in ("lost", "doubled")
+        matters = criterion.is_worse(gap.own, gap.other) or criterion.metric in ("lost", "duplicates")
         if matters and gap.is_significant_setback():
             return WORSE
         most = gap.own_at_worst()
@@ -279,13 +279,13 @@ def is_time(metric: str) -> bool:
 
 
 def is_more_better(metric: str) -> bool:
-    return bool(re.search(r"within\(|answered$|delivered\.share$|jain\.", metric))
+    return bool(re.search(r"within\(|answered$|delivered\.share$|jain\.|^load_balance", metric))
 
 
 def make_criterion(metric: str, limit: float | None = None) -> Criterion:
     if is_time(metric):
         return Criterion(metric, 0.1, 0.01, limit)
-    if metric.split(".")[-1] in ("undelivered", "lost", "doubled", "late"):
+    if metric.split(".")[-1] in ("undelivered", "lost", "duplicates", "late"):
         return Criterion(metric, 1, 0.05, limit)
     return Criterion(metric, 0.02 if metric == BALANCE else 0.01, 0, limit)
 
@@ -300,8 +300,8 @@ def read_criteria(folder: Path, study: dict[str, Any]) -> list[Criterion]:
     times = [metric["name"] for metric in study["metrics"] if "_time." in metric["name"]]
     criteria = [make_criterion(name) for name in ("delivered.share", "undelivered", "lost")]
     criteria += [make_criterion(name, limit) for name, limit in limits.items()]
-    criteria += [make_criterion(name) for name in ("doubled", "late", times[-1])]
-    if len(study["rules"]) > 1:
+    criteria += [make_criterion(name) for name in ("duplicates", "late", times[-1])]
+    if len(study["policies"]) > 1:
         criteria.append(make_criterion(BALANCE))
     return criteria
 
@@ -320,7 +320,7 @@ def read_runs(folder: Path, study: dict[str, Any], metrics: set[str], first_run:
     header, *lines = csv.reader((folder / "journal-0-of-1.csv").read_text().splitlines())
     names = header[header.index("metrics") + 1 :]
     columns = [name for name in names if re.sub(r"^peak\d+:", "", name) in metrics]
-    policies = study["rules"]
+    policies = study["policies"]
     runs: dict[str, Runs] = {}
     lines = [line for line in lines if line[0] != "build" and int(line[1]) >= first_run]
     for variation, _, *cells in sorted(lines, key=lambda line: int(line[1])):

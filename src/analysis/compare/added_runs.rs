@@ -51,7 +51,8 @@ impl AddedRuns {
                     enough_for_outages = enough_for_outages.max(MIN_OUTAGES / outages_per_run);
                 }
             }
-            let factor = if scenario.configured_policy().program().is_some() { NODE_FACTOR } else { 1.0 };
+            let factor =
+                if scenario.configured_policy().program().is_some() { NODE_FACTOR } else { 1.0 };
             faxes_per_replication += factor * scenario.simulated_faxes();
         }
         let budget = match question {

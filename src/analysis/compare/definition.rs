@@ -15,15 +15,13 @@ use crate::record::conclusion::DEFAULT_METRICS;
 use crate::record::metrics::canonical_name;
 use crate::record::study::FILE_PREFIX;
 use crate::record::study::{StudyPlan, Variation};
-use crate::record::synonyms::position_of_path;
-use crate::report::format;
 use crate::scenario::alignment::TrafficAlignment;
+use crate::scenario::position_of_path;
 use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Scenario, Study};
 use crate::systems::{self, Entry};
 use crate::units::Span;
 
-/// `seed` is the internal name of the `patent` policy, not a random seed.
-const DEFAULT_POLICIES: [&str; 4] = ["conventional", "seed", "hardened", "ideal-pool"];
+const DEFAULT_POLICIES: [&str; 4] = ["conventional", "patent", "hardened", "ideal-pool"];
 
 const DEFAULT_REPLICATIONS: u32 = 20;
 
@@ -79,7 +77,7 @@ impl CompareRequest {
         {
             return Err(invalid(format!(
                 "the policy `{}` is listed twice",
-                format::policy_name(policies[duplicate_index])
+                policies[duplicate_index]
             )));
         }
         let baseline = match &self.baseline {
@@ -88,7 +86,7 @@ impl CompareRequest {
         };
         let baseline_index =
             policies.iter().position(|policy| *policy == baseline).ok_or_else(|| {
-                let baseline = format::policy_name(baseline);
+                let baseline = baseline;
                 invalid(format!(
                     "the baseline `{baseline}` is not among the policies; add it to --policy"
                 ))
@@ -103,7 +101,7 @@ impl CompareRequest {
         if files.len() > 1 {
             variations = self.for_each_file(analysis, &variations);
         }
-        if loaded.overrides().iter().any(|option| path_of(option) == "rules") {
+        if loaded.overrides().iter().any(|option| path_of(option) == "policy") {
             return Err(invalid(
                 "choose the policies to compare with --policy, not with --set".to_owned(),
             ));
@@ -253,7 +251,7 @@ impl CompareRequest {
                 let mut own = alignment.overrides_after(&variation.set);
                 own.retain(|option| saved.as_ref().is_none_or(|study| study.has_override(option)));
                 own.extend(
-                    self.policies.is_empty().then(|| format!("rules={}", loaded.scenario.policy)),
+                    self.policies.is_empty().then(|| format!("policy={}", loaded.scenario.policy)),
                 );
                 let name = if self.vary.is_empty() {
                     choice.clone()

@@ -28,7 +28,6 @@ use crate::experiment::run_source::ShouldContinue;
 use crate::experiment::stopping::StoppingRule;
 use crate::record::metrics::{canonical_name, is_about_availability};
 use crate::record::study::{Finding, ReplicationValues, StudyPlan};
-use crate::report::format::with_patent_name;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{Scenario, canonical_policy_name};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
@@ -162,13 +161,11 @@ pub(crate) struct Study {
 impl Analysis {
     /// Runs the policies and variations of `request` with the same traffic, and ranks them.
     pub fn compare(&self, request: &CompareRequest) -> Result<Comparison, AnalysisError> {
-        with_patent_name(|| {
-            let study = self.define_study(request)?;
-            let mut runs = self.open_study(&study)?;
-            let results = study.run(&mut runs)?;
-            let json = results.to_json(&results.rank(&mut runs.journal)?);
-            Ok(Comparison { plan: runs.plan, findings: results.findings, json })
-        })
+        let study = self.define_study(request)?;
+        let mut runs = self.open_study(&study)?;
+        let results = study.run(&mut runs)?;
+        let json = results.to_json(&results.rank(&mut runs.journal)?);
+        Ok(Comparison { plan: runs.plan, findings: results.findings, json })
     }
 
     pub(crate) fn define_study(&self, request: &CompareRequest) -> Result<Study, AnalysisError> {
@@ -260,7 +257,7 @@ impl Analysis {
         manifest.request = Some(self.request_key(command));
         let varied = plan.variations[0].varied().skip(1);
         let mut set: Vec<_> = varied.map(|(path, value)| format!("{path}={value}")).collect();
-        set.extend((!request.policies.is_empty()).then(|| format!("rules={}", plan.policies[0])));
+        set.extend((!request.policies.is_empty()).then(|| format!("policy={}", plan.policies[0])));
         for file in &self.files[1..] {
             manifest.add_file(&file.loaded, file.changes_from(first, &set));
         }

@@ -8,7 +8,7 @@ use crate::record::ranking::RankedStudy;
 use crate::record::study::{Finding, StudyPlan};
 use crate::record::study_context::StudyContext;
 use crate::report::screen::Summary;
-use crate::report::{comparison, format, json};
+use crate::report::{comparison, json};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::StoreError;
 use crate::study_store::breakdowns::BreakdownReader;
@@ -151,7 +151,7 @@ fn describe_study(title: &str, plan: &StudyPlan, runs: &str) -> String {
         title => format!("{title}: "),
     };
     let policies = match &plan.policies()[..] {
-        [policy] => format!("policy {}", format::policy_name(policy)),
+        [policy] => format!("policy {}", policy),
         _ if plan.policies.len() == 1 => "each under its own policy".to_owned(),
         several => format!("{} policies", several.len()),
     };

@@ -9,7 +9,6 @@ use crate::experiment::saved_version::{POLICY_CHOICE, SavedVersion, simulated_po
 use crate::record::revision::REVISION;
 use crate::record::study::StudyPlan;
 use crate::record::study_targets::StudyTarget;
-use crate::report::format;
 use crate::study_store::journal::{Journal, JournalSource};
 use crate::study_store::manifest::StudyManifest;
 
@@ -145,8 +144,8 @@ impl SavedBaseline {
     }
 
     fn mismatch(&self, policy: &str) -> AnalysisError {
-        let policy = format::policy_name(policy);
-        if self.policies().iter().all(|saved| format::policy_name(saved) != policy) {
+        let policy = policy;
+        if self.policies().iter().all(|saved| saved != policy) {
             return refusal(
                 &self.folder,
                 format_args!(

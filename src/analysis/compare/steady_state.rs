@@ -40,7 +40,8 @@ pub(super) fn uneven_batches_warning(design: &Design) -> Option<String> {
     let plan = &design.plan;
     let has_percentile =
         plan.metrics.iter().any(|metric| metrics::percentile_family(&metric.name).is_some());
-    let scenarios: Vec<_> = design.all_scenarios().into_iter().step_by(plan.policies.len()).collect();
+    let scenarios: Vec<_> =
+        design.all_scenarios().into_iter().step_by(plan.policies.len()).collect();
     if !has_percentile || are_batches_alike(&scenarios, plan.batches) {
         return None;
     }

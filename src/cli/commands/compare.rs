@@ -25,7 +25,7 @@ use crate::record::revision::REVISION;
 use crate::record::study::StudyPlan;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::FILE;
-use crate::report::{self, comparison, format, json};
+use crate::report::{self, comparison, json};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::shard::Shard;
 use crate::systems;
@@ -387,7 +387,7 @@ impl Compare {
             let _ = writeln!(text, "{:>6}  {}", index + 1, variation.name);
         }
         let metrics: Vec<_> = plan.metrics.iter().map(|metric| metric.name.as_str()).collect();
-        let policies: Vec<_> = plan.policies().into_iter().map(format::policy_name).collect();
+        let policies = plan.policies();
         let variation_count = plan.variations.len();
         let runs = variation_count as u64 * plan.policies.len() as u64 * u64::from(stopping.most);
         let (at_most, until) = match &self.precision {
@@ -403,7 +403,7 @@ impl Compare {
             "variations  {variation_count}\npolicies    {}\nbaseline    {}\nmetrics     {}\n\
              replications of each  {at_most}{}{in_batches}{until}\nruns        {at_most}{runs}\n",
             policies.join(", "),
-            format::policy_name(plan.baseline()),
+            plan.baseline(),
             metrics.join(", "),
             stopping.most,
         );

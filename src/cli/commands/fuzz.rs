@@ -118,7 +118,7 @@ impl Fuzz {
         if !policy.has_setting("mutant") && (self.require_marks || self.mutant.is_some()) {
             let message = format_args!(
                 "--require-marks and --mutant apply only to `hardened`, not to `{}`",
-                format::policy_name(loaded.scenario.policy)
+                loaded.scenario.policy
             );
             return Err(Failure::new(Exit::Usage, message));
         }
@@ -169,8 +169,11 @@ impl Fuzz {
         let paths = written_paths.as_deref().unwrap_or_default();
         let mut text = String::new();
         if self.json {
-            let start =
-                checker_findings::protocol_json((loaded.scenario.policy, &policy), &marks, &verdict);
+            let start = checker_findings::protocol_json(
+                (loaded.scenario.policy, &policy),
+                &marks,
+                &verdict,
+            );
             text = self.format_json(start, &campaign_result, &counterexamples, paths);
         } else {
             for (index, counterexample) in counterexamples.iter().enumerate() {
@@ -193,7 +196,7 @@ impl Fuzz {
         let mut overrides = Overrides { seed: None, set: self.overrides_with_mutant() };
         let mut loaded = load(&self.file, &overrides)?;
         if let Some(node) = external::only_policy().filter(|_| !loaded.names_policy()) {
-            overrides.set.insert(0, format!("rules={node}"));
+            overrides.set.insert(0, format!("policy={node}"));
             loaded = load(&self.file, &overrides)?;
         }
         Ok((loaded, overrides.set))
@@ -314,7 +317,8 @@ impl Fuzz {
         let (title, diagram) = (&scenario.title, report_writer.add_diagram(scenario)?);
         let &CampaignResult { runs, twice: repeated_runs, ref marks, broken: ref failures } =
             campaign_result;
-        let own_marks = MarkKind::ALL.map(|kind| own_marks.counts(kind, &scenario.configured_policy()));
+        let own_marks =
+            MarkKind::ALL.map(|kind| own_marks.counts(kind, &scenario.configured_policy()));
         let marks = marks.counts().chain(own_marks.into_iter().flatten()).collect();
         let stopped = self.time.is_some() || runner::is_interrupted();
         let (seed, failed_runs) = (self.seed, failures.len());
@@ -383,23 +387,20 @@ impl Fuzz {
                 broken.len()
             ),
         };
-        let missing: Vec<_> = marks
-            .counts()
-            .filter(|(_, runs)| *runs == 0)
-            .map(|(name, _)| invariants::coverage_point_name(name))
-            .collect();
+        let missing: Vec<_> =
+            marks.counts().filter(|(_, runs)| *runs == 0).map(|(name, _)| name).collect();
         let total = marks.counts().count();
         let _ = writeln!(text, "{} of {total} coverage marks reached", total - missing.len());
         if !missing.is_empty() {
             let _ = writeln!(text, "not reached: {}", missing.join("; "));
         }
-        let _ = writeln!(text, "Policy {}.", format::policy_name(policy));
+        let _ = writeln!(text, "Policy {}.", policy);
         text.extend(self.omitted_kinds().map(|kinds| format!("Left out: {kinds}.\n")));
         let fixed: Vec<_> = self
             .set
             .iter()
             .map(String::as_str)
-            .filter(|option| !option.starts_with("rules="))
+            .filter(|option| !option.starts_with("policy="))
             .collect();
         if !fixed.is_empty() {
             let _ = writeln!(text, "The same in every run: {}.", fixed.join(", "));

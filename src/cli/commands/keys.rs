@@ -61,14 +61,12 @@ impl Keys {
         let qualified_name =
             |key: &ScenarioKey| format!("{}.{}", key.table.trim_matches(['[', ']']), key.name);
         let both_names = |key: &ScenarioKey| {
-            let names =
-                format!("{} {}", qualified_name(&key.in_preferred_words()), qualified_name(key));
-            format!("{names} {}", names.replace(".NAME", ""))
+            let name = qualified_name(key);
+            format!("{name} {}", name.replace(".NAME", ""))
         };
         let keys = self.search.filter(scenario::keys(), both_names, |key| key.about.clone())?;
         if stdout().is_terminal() {
             let row = |key: &ScenarioKey| {
-                let key = key.in_preferred_words();
                 let meaning = format!("{} Value: {}.", key.about, key.value);
                 [key.table.clone(), key.name.clone(), key.default_label().to_owned(), meaning]
             };

@@ -447,8 +447,8 @@ fn check_supported(scenario: &Scenario) -> Result<(), Failure> {
     if policy.is_some_and(|policy| policy.assumptions().one_dispatcher) {
         let message = format_args!(
             "`{}` cannot run live, because its central dispatcher moves faxes instantly; choose another policy \
-             with --set rules=...",
-            format::policy_name(scenario.policy)
+             with --set policy=...",
+            scenario.policy
         );
         return Err(Failure::new(Exit::Usage, message));
     }

@@ -15,7 +15,6 @@ use crate::analysis::store::folder::StudyDir;
 use crate::analysis::store::study::{StudyRuns, check_replications, units_between};
 use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::help_footer;
-use crate::cli::options::spelling;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::console::Console;
@@ -83,7 +82,6 @@ impl Merge {
                 "holds a study with --precision, which has no shards; continue it with `faxsim compare`",
             ));
         }
-        spelling::adopt_from_study(&manifest, folder);
         let plan = manifest
             .plan()
             .ok_or_else(|| self.refusal("holds a study of another version of faxsim"))?;
@@ -176,7 +174,6 @@ impl Merge {
                 "needs further runs of a program; to allow that, add --node {node}"
             )));
         }
-        spelling::adopt_from_study(manifest, folder);
         let files = (folder, manifest.scenario_path(folder));
         Failover::merge(files, entry, self.report, &self.figures, self.format, self.jobs)
     }

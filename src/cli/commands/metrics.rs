@@ -28,7 +28,7 @@ pub(in crate::cli) struct Metrics {
 
 impl Metrics {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
-        let name = |metric: &Metric| format!("{} {}", metric.preferred_name(), metric.name);
+        let name = |metric: &Metric| metric.name.to_owned();
         let metrics = self.search.filter(all(), name, |metric| metric.definition.to_owned())?;
         if stdout().is_terminal() {
             return screen::print(&tables::metrics(metrics.into_iter(), screen::width()));

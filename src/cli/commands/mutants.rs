@@ -15,7 +15,7 @@ use crate::cli::{help_footer, option_args, runner};
 use crate::protocol::hardened::Mutant;
 use crate::report::origin::Command;
 use crate::report::page::mutants::{self as page, MutantResult};
-use crate::report::{invariants, tables};
+use crate::report::tables;
 use crate::simulation::RunStopped;
 use crate::verify::mutants;
 
@@ -125,11 +125,10 @@ fn test_mutant(
     Ok((result, started.elapsed()))
 }
 
-/// Returns a mutant's table row. The violated invariant (`invariant`) is shown by its display name on a
-/// terminal, and by its identifier in tab-separated output.
+/// Returns a mutant's table row.
 fn table_row(result: &MutantResult, elapsed: Duration, is_terminal: bool) -> Vec<String> {
     let invariant = if is_terminal {
-        result.invariant.map_or("none: not detected", invariants::display_name)
+        result.invariant.unwrap_or("none: not detected")
     } else {
         result.invariant.unwrap_or("none: it is not found")
     };

@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use super::spelling;
 use crate::cli::output::scenario_notes;
 use crate::report::origin::{self, file_name, option_args};
 use crate::scenario::{self, LoadedScenario, Overrides, ScenarioError};
@@ -46,8 +45,7 @@ impl ScenarioArguments {
     }
 }
 
-/// Loads a scenario, and names the bad rows of its logs. One policy has two names, `patent` and
-/// `seed`. From here on, output uses whichever of them the scenario file uses.
+/// Loads a scenario, and names the bad rows of its logs.
 pub(in crate::cli) fn load(
     path: &Path,
     overrides: &Overrides,
@@ -64,7 +62,6 @@ pub(in crate::cli) fn load_for_study(
 }
 
 fn announce(loaded: &LoadedScenario) {
-    spelling::adopt_from_scenario(loaded.text());
     scenario_notes::print_new(loaded.page_notes());
     scenario_notes::print_new(&loaded.log_notes);
 }

@@ -14,7 +14,10 @@ use crate::systems;
 pub(in crate::cli) fn check_new_name(name: &str) -> Result<(), Failure> {
     let problem = if !scenario::is_protocol_name(name) {
         "not a valid protocol name; use lower-case letters, digits and hyphens, such as my-ring"
-    } else if name == "patent" || systems::BUILT_IN_POLICIES.iter().any(|it| it.name == name) {
+    } else if systems::BUILT_IN_POLICIES
+        .iter()
+        .any(|it| it.name == scenario::canonical_policy_name(name))
+    {
         "the name of a built-in policy; choose another name"
     } else if name == "choose" || systems::entries().any(|entry| entry.name() == name) {
         // `[settings.choose]` configures the selection strategies.
@@ -44,8 +47,6 @@ impl TypedValueParser for PolicyNameParser {
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
         let names = scenario::policy_names().into_iter().filter(|name| *name != "ideal-pool");
-        Some(Box::new(
-            names.map(|name| PossibleValue::new(scenario::display_policy_name(name).into_owned())),
-        ))
+        Some(Box::new(names.map(PossibleValue::new)))
     }
 }

@@ -1,4 +1,4 @@
-//! The option `--policy` of the commands that run one policy. It stands for `--set rules=POLICY`.
+//! The option `--policy` of the commands that run one policy. It stands for `--set policy=POLICY`.
 
 use clap::{Arg, ArgMatches};
 
@@ -41,13 +41,13 @@ pub(in crate::cli) fn run(mut command: Command, matches: &ArgMatches) -> Result<
     else {
         return command.run();
     };
-    if set.iter().any(|option| path_of(option) == "rules") {
+    if set.iter().any(|option| path_of(option) == "policy") {
         return Err(usage("--policy and --set policy=... both choose the policy; remove one"));
     }
     if policy.contains(',') {
         return Err(usage("--policy takes one policy here; `faxsim compare` compares several"));
     }
-    set.insert(0, format!("rules={policy}"));
-    let names = [format!("--set rules={policy}:"), format!("--policy {policy}:")];
+    set.insert(0, format!("policy={policy}"));
+    let names = [format!("--set policy={policy}:"), format!("--policy {policy}:")];
     command.run().map_err(|failure| failure.with_option_name(&names[0], &names[1]))
 }

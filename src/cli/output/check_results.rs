@@ -9,7 +9,6 @@ use std::time::Duration;
 use super::output_file::OutputFile;
 use super::{github, screen};
 use crate::cli::exit::{Exit, Failure};
-use crate::record::metrics::with_preferred_names;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::junit;
 use crate::user_files::{Signature, hashes};
@@ -65,11 +64,7 @@ pub(in crate::cli) fn add(mut check: CheckRecord, duration: Duration) {
     check.report = screen::with_program_name(&check.report).into_owned();
     let CheckRecord { verdict, file, name, seen, .. } = &check;
     // If the output is unwritable, printing the totals will say so.
-    let _ = screen::print(&format!(
-        "{:<4}  {file}: {}: {seen}\n",
-        verdict.word(),
-        with_preferred_names(name)
-    ));
+    let _ = screen::print(&format!("{:<4}  {file}: {}: {seen}\n", verdict.word(), name));
     results.checks.push(check);
     results.durations.push(duration);
 }
@@ -139,11 +134,7 @@ fn format_details(checks: &[CheckRecord]) -> String {
     for check in checks.iter().filter(|check| check.verdict != CheckVerdict::Passed) {
         let CheckRecord { file, line, name, verdict, report, .. } = check;
         let line_suffix = line.map_or(String::new(), |number| format!(":{number}"));
-        lines.push(format!(
-            "\n{} {file}{line_suffix}: {}",
-            verdict.word(),
-            with_preferred_names(name)
-        ));
+        lines.push(format!("\n{} {file}{line_suffix}: {}", verdict.word(), name));
         // A crash fails every check of its run.
         if std::mem::replace(&mut previous_report, report) == report
             && *verdict == CheckVerdict::Failed

@@ -72,8 +72,8 @@ pub(in crate::cli) fn job_row<'s>(
         ended_s: settlement.outcome.map(|_| now.as_secs_f64()),
         outcome: match settlement.outcome {
             Some(Outcome::Delivered) => "delivered",
-            Some(Outcome::Rejected) => "refused",
-            Some(Outcome::Failed) => "abandoned",
+            Some(Outcome::Rejected) => "rejected",
+            Some(Outcome::Failed) => "failed",
             Some(Outcome::Lost) => "lost",
             None => "in_flight",
         },

@@ -17,7 +17,7 @@ use crate::units::Time;
 use crate::user_files::Signature;
 
 /// The columns that identify a run, as in `runs.csv`.
-const RUN_COLUMNS: [&str; 3] = ["variation", "rules", "replication"];
+const RUN_COLUMNS: [&str; 3] = ["variation", "policy", "replication"];
 
 /// The rows of this many runs for each thread are kept in memory.
 const RUNS_PER_THREAD: usize = 8;

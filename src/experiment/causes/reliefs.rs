@@ -1,6 +1,6 @@
 //! Removes a possible cause from a scenario.
 
-use crate::experiment::offered::{UNLIMITED_LINES, UNLIMITED_DISK};
+use crate::experiment::offered::{UNLIMITED_DISK, UNLIMITED_LINES};
 use crate::ids::{Part, ServerId, TrunkId};
 use crate::record::reruns::{Relief, ReliefKind};
 use crate::scenario::Scenario;

@@ -164,9 +164,7 @@ impl NodeInput {
                 return None;
             }
             Input::Diagnosed { subject, findings } => Self::from_diagnosis(subject, findings),
-            Input::Ringing { job, client } => {
-                Self::IncomingCall { job: job.0, client: client.0 }
-            }
+            Input::Ringing { job, client } => Self::IncomingCall { job: job.0, client: client.0 },
             Input::Page { job, last } => Self::PageReceived { job: job.0, last },
             Input::CallEnded { job, end } => Self::CallEnded { job: job.0, outcome: end.into() },
             Input::Coded(JobId(job)) => Self::Rendered { job },

@@ -6,7 +6,7 @@ use serde::Deserialize;
 use serde_json::Value as Json;
 
 use super::values::{DIAL_TIMER, EXPIRY_TIMER, Fax, NamedValue, Part, Purpose};
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::{
     self, CallResult, DiagnosisReason, Medium, Message, Node, Output, RequestTopic, Timer,
 };
@@ -335,9 +335,7 @@ impl NodeOutput {
             Self::NotifyReceived { job, client } => {
                 Output::notify_received(ClientId(client), job.id())
             }
-            Self::DeliverImage { job, client } => {
-                Output::deliver_image(ClientId(client), job.id())
-            }
+            Self::DeliverImage { job, client } => Output::deliver_image(ClientId(client), job.id()),
             Self::Delete { job } => Output::Discard(job.id()),
             Self::RecordExpired { job } => Output::Expired(job.id()),
             Self::Transfer { job, to, fax, rendered, transfer, purpose, via, .. } => {

@@ -6,7 +6,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
-use crate::ids::{FacsimileId, JobId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId};
 use crate::protocol::{
     self, CustomValue, HandoverPurpose, Header, JobOptions, Message, Parts, Request,
 };

@@ -8,7 +8,7 @@
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::interface::Medium;
 use crate::protocol::job_table::{JobEntry, first_violation};
 use crate::protocol::message::{
@@ -437,9 +437,7 @@ impl Job {
         let Header { client, handling, term, .. } = header;
         let mut job = match request {
             Request::Send(to) => Self::outbound(id, client, handling, (to, encoded), phase),
-            Request::Keep(client) => {
-                Self::inbound(id, client, handling, ReceptionState::Complete)
-            }
+            Request::Keep(client) => Self::inbound(id, client, handling, ReceptionState::Complete),
         };
         if let Some(outbound) = job.as_outbound() {
             outbound.in_doubt = term.number & IN_DOUBT_FLAG != 0;

@@ -99,7 +99,7 @@ mutants! {
     /// A restarted server deletes the second copies that it holds for peers.
     CopiesDroppedAtRestart = "copies-dropped-at-restart",
     /// A server whose disk has failed continues as if it still had its faxes.
-    DiskLossIgnored = "storage-loss-ignored",
+    DiskLossIgnored = "disk-loss-ignored",
     /// Missed heartbeats from a peer are ignored.
     SilenceIgnored = "silence-ignored",
     /// A peer that misses heartbeats is declared dead without a probe call.

@@ -19,7 +19,7 @@ use crate::ids::{JobId, ServerId};
 use crate::protocol::interface::{DiagnosisResult, Medium, Node, Outbox, Output};
 use crate::protocol::message::{CallResult, StateReport};
 use crate::protocol::parts::{Part, Parts};
-use crate::protocol::policy::{RankedSettings, Policy};
+use crate::protocol::policy::{Policy, RankedSettings};
 use crate::protocol::selection;
 use crate::protocol::spooler::FaxLocation;
 use crate::units::Span;

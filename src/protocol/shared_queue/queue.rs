@@ -15,7 +15,7 @@ use smallvec::SmallVec;
 use super::SharedQueueSettings;
 use super::history::JobHistory;
 use super::index::{CachedIndex, QueueIndex, QueuePlace};
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::retries::priority_after_failure;
 use crate::protocol::setup::total_waiting_room;
 use crate::protocol::{

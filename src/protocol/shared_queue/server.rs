@@ -12,7 +12,7 @@ use std::ops::Deref;
 use serde::{Deserialize, Serialize};
 
 use super::{HEARTBEAT, SharedQueueSettings};
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::{
     CallEnd, CallResult, DiagnosisReason, DiagnosisResult, HandoverId, HandoverPurpose,
     HandoverSide, Header, Input, JobOptions, Medium, Message, Node, NodeView, Outbox, Output, Part,
@@ -346,13 +346,8 @@ impl<O: Outbox> WorkerStep<'_, O> {
                 Some(WorkerJob::Uploading { .. }) | None => {
                     let Header { client, handling: options, .. } = header;
                     let may_be_queued = header.is_resubmission();
-                    let info = UploadInfo {
-                        client,
-                        options,
-                        request,
-                        is_submitted: true,
-                        may_be_queued,
-                    };
+                    let info =
+                        UploadInfo { client, options, request, is_submitted: true, may_be_queued };
                     if options.expires {
                         self.out.put(Output::Await(Timer::Expiry(job)));
                     }

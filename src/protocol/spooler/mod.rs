@@ -34,7 +34,7 @@ use super::line_queue::LineQueue;
 use super::message::{CallResult, HandoverId, Header, JobOptions, Message, Request};
 use super::parts::{Part, Parts};
 use super::retries::{FailedAttempts, RetryPolicy};
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::units::Span;
 
 /// The interval at which an unacknowledged notification is resent to a client.

@@ -3,7 +3,7 @@
 //! here. Bold letters, as in "message **e**", are the one-letter codes of the message types.
 
 use super::{FaxLocation, FaxPhase, NotifyPolicy, SharingState, SpooledFax, SpoolerStep};
-use crate::ids::{JobId, ClientId};
+use crate::ids::{ClientId, JobId};
 use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output, Timer};
 use crate::protocol::message::{Header, Message};
 use crate::protocol::parts::Part;
@@ -110,8 +110,7 @@ impl<H: SharingState, O: Outbox> SpoolerStep<'_, H, O> {
     /// received faxes.
     pub(in crate::protocol) fn on_search(&mut self, client: ClientId) {
         self.for_each_fax(|step, id| {
-            if step.fax(id).is_some_and(|fax| fax.client == client && fax.is_ready_for_pickup())
-            {
+            if step.fax(id).is_some_and(|fax| fax.client == client && fax.is_ready_for_pickup()) {
                 step.out.put(Output::notify_received(client, id));
             }
         });

@@ -3,7 +3,7 @@
 
 use proptest::prelude::*;
 
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::*;
 use crate::units::Bytes;
 

@@ -1,6 +1,6 @@
 //! Tests of `FaxSpooler`, the building block for custom protocols.
 
-use crate::ids::{FacsimileId, JobId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId};
 use crate::protocol::*;
 
 const JOB: JobId = JobId(1);

@@ -1,7 +1,7 @@
 //! Generates possible responses to a server's outputs, including ones that no correct peer would
 //! send. Such responses take a test deeper into a message exchange than arbitrary inputs do.
 
-use crate::ids::{FacsimileId, ClientId};
+use crate::ids::{ClientId, FacsimileId};
 use crate::protocol::*;
 use crate::units::Bytes;
 
@@ -55,7 +55,7 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
         Output::Code(job) => inputs.extend([Input::Coded(job), Input::CodingFailed(job)]),
         Output::Relay { job, .. } => inputs.push(Input::Relayed(job)),
         Output::Dial { job, .. } => {
-            use CallEnd::{Broken, Busy, Complete, NotDialled, Unconfirmed, ModemFailed};
+            use CallEnd::{Broken, Busy, Complete, ModemFailed, NotDialled, Unconfirmed};
             let ends = [Complete, NotDialled, ModemFailed, Busy, Broken, Unconfirmed];
             inputs.extend(ends.map(|end| Input::CallEnded { job, end }));
         }

@@ -6,7 +6,7 @@ use std::fmt::Debug;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::*;
 use crate::units::{Bytes, Span};
 

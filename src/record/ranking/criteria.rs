@@ -18,7 +18,7 @@ const OTHER_AMOUNT: Threshold = Threshold { absolute: 1e-9, relative: 0.01 };
 
 /// The default metrics that precede the targets, and those that follow them.
 const BEFORE_TARGETS: [&str; 3] = [DELIVERED_SHARE, "undelivered", "lost"];
-const AFTER_TARGETS: [&str; 3] = ["doubled", "late", "late_results"];
+const AFTER_TARGETS: [&str; 3] = ["duplicates", "late", "late_results"];
 
 /// These metrics rank nothing, since a better policy may need more messages. A new version of the
 /// same policy should not.
@@ -111,7 +111,7 @@ impl StudyCriterion {
 
 /// Returns whether any significant rise in the metric `name` is a regression, however small.
 pub(super) fn tolerates_no_rise(name: &str) -> bool {
-    matches!(name.rsplit('.').next(), Some("lost" | "doubled"))
+    matches!(name.rsplit('.').next(), Some("lost" | "duplicates"))
 }
 
 /// The criteria of one dimension of a study.

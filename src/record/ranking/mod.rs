@@ -79,7 +79,8 @@ impl<'a> RankedStudy<'a> {
         let grouping = Grouping::new(plan, focus);
         let of_policies = RankedDimension::new(table, &grouping, Dimension::Policy, read_runs);
         let of_variations = RankedDimension::new(table, &grouping, Dimension::Variation, read_runs);
-        let own_policy = plan.policies.iter().position(|policy| Some(policy) == focus.policy.as_ref());
+        let own_policy =
+            plan.policies.iter().position(|policy| Some(policy) == focus.policy.as_ref());
         let is_about_variations = plan.variations.len() > 1
             && (plan.policies.len() == 1 || own_policy.is_some() || plan.compares_files());
         let mut indecisive = CompactSet::new();

@@ -154,12 +154,7 @@ impl Animator<'_> {
     /// Returns the width of `server`'s bar for busy lines, or for disk usage if `is_disk` is
     /// set. Also returns the child element that animates the bar, if any. `full_width` is the width
     /// at full utilisation.
-    pub(super) fn usage_bar(
-        &self,
-        server: usize,
-        is_disk: bool,
-        full_width: i32,
-    ) -> (i32, String) {
+    pub(super) fn usage_bar(&self, server: usize, is_disk: bool, full_width: i32) -> (i32, String) {
         let config = &self.recording.network.servers[server];
         let capacity = if is_disk { config.disk } else { config.lines.into() };
         let steps = self.recording.server_states[server].iter().map(|state| {

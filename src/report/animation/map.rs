@@ -117,8 +117,7 @@ impl MapLayout {
         for lan in 0..network.lans.len() {
             let is_on_lan = |it: &usize| network.servers[*it].lan == lan;
             let servers: Vec<_> = (0..network.servers.len()).filter(is_on_lan).collect();
-            let clients =
-                (0..network.clients.len()).filter(|it| network.clients[*it].1 == lan);
+            let clients = (0..network.clients.len()).filter(|it| network.clients[*it].1 == lan);
             let clients: Vec<_> = clients.map(|it| network.client_node(it)).collect();
             if servers.is_empty() && clients.is_empty() {
                 continue;

@@ -57,7 +57,7 @@ fn generate_site(seed: u64) -> Scenario {
             .map_or_else(String::new, |it| format!(", number = '{it}'"));
         let _ = writeln!(
             text,
-            "terminals.at-{server} = {{ count = {count}, lan = '{client_lan}', server = '{server}'{number} }}"
+            "clients.at-{server} = {{ count = {count}, lan = '{client_lan}', server = '{server}'{number} }}"
         );
     }
     for trunk in &trunks {
@@ -70,7 +70,7 @@ fn generate_site(seed: u64) -> Scenario {
     for number in &numbers {
         let _ = writeln!(
             text,
-            "hunt-groups.{number} = {{ routing = 'random', servers = {} }}",
+            "load-balancers.{number} = {{ routing = 'random', servers = {} }}",
             some_of(&servers, random)
         );
     }
@@ -207,7 +207,7 @@ fn wiring_mistakes_are_visible() {
         (&["main.servers=['north', 'south1']"], ">no caller dials it<"),
         (&["clinics.lan=south-lan"], ">cut off if dc-south"),
         (&["lans.island={}"], ">no bridge<"),
-        (&["rules=hardened", "wards.server=['south1', 'north2']"], ">falls back to north2<"),
+        (&["policy=hardened", "wards.server=['south1', 'north2']"], ">falls back to north2<"),
         (&["wards.server=north1"], ">sends via north1<"),
         (&["failure-domains.dc-north.parts=['north', 'sip-south']"], ">in dc-north<"),
     ] {

@@ -20,7 +20,7 @@ pub(crate) fn render(results: &Results) -> String {
         results.values().into_iter().map(|it| (it.name, json!(it.value.map(round_portably))));
     let document = json!({
         "revision": REVISION,
-        "rules": record.policy,
+        "policy": record.policy,
         "seed": record.seed,
         "faxes": {
             "offered": faxes.offered,

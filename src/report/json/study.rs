@@ -39,7 +39,7 @@ fn with_variation_differences(revision: u32, study: &RankedStudy<'_>, warnings: 
 }
 
 fn alternative_json(plan: &StudyPlan, Alternative { variation, policy }: Alternative) -> Json {
-    json!({ "variation": plan.variations[variation].name, "rules": plan.policy(variation, policy) })
+    json!({ "variation": plan.variations[variation].name, "policy": plan.policy(variation, policy) })
 }
 
 fn gap_json(plan: &StudyPlan, gap: &Gap) -> Json {
@@ -127,7 +127,7 @@ pub(crate) fn render_with_conclusion(
     let finding_json = |&at @ [variation, policy, metric]: &FindingIndex| {
         json!({
             "variation": plan.variations[variation].name,
-            "rules": plan.policy(variation, policy),
+            "policy": plan.policy(variation, policy),
             "metric": plan.metrics[metric].name,
             "mean": table.get(at).mean.map(|mean| round_portably(mean.value)),
         })
@@ -180,7 +180,7 @@ fn build_document(
             let difference = difference.map(|difference| difference_json(difference, better(at)));
             let mut row = json!({
                 "variation": plan.variations[variation].name,
-                "rules": plan.policy(variation, policy),
+                "policy": plan.policy(variation, policy),
                 "metric": name,
                 "unit": unit,
                 "estimator": estimator_name(name),

@@ -9,7 +9,6 @@ use super::violation::{self, ViolationReport};
 use super::{collapsible, page_header, provenance, render_figure, status_icon};
 use crate::report::diagram::Diagram;
 use crate::report::figure::{Figure, bars};
-use crate::report::invariants;
 use crate::report::origin::Command;
 use crate::words::{by_count, format_thousands, pluralise};
 
@@ -47,10 +46,8 @@ pub(crate) fn write_coverage_csv(campaign: &Campaign<'_>, out: impl Write) -> cs
 
 /// Returns a list with one figure, a bar chart of the coverage.
 pub(crate) fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
-    let bar = |&(name, runs): &(&'static str, u32)| bars::Bar {
-        name: invariants::coverage_point_name(name),
-        count: Some(runs.into()),
-    };
+    let bar =
+        |&(name, runs): &(&'static str, u32)| bars::Bar { name: name, count: Some(runs.into()) };
     vec![Figure {
         name: "marks".to_owned(),
         title: "Coverage".to_owned(),

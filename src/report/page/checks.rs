@@ -9,7 +9,6 @@ use super::{
     collapsible, page_header, provenance, render_figure, render_page, sequence_chart, status_icon,
 };
 use crate::ordering::StableSort as _;
-use crate::record::metrics::with_preferred_names;
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
 use crate::report::csv::text_cell;
 use crate::report::figure::{Figure, deviations};
@@ -115,7 +114,7 @@ pub(crate) fn html(
         @for check in expanded { section { (render_failure(check, chart_of(check))) } }
         section {
             @for check in collapsed {
-                (collapsible(&format!("{} {}: {}", check.verdict.word(), check.file, with_preferred_names(&check.name)), &check.seen, &render_failure(check, chart_of(check))))
+                (collapsible(&format!("{} {}: {}", check.verdict.word(), check.file, &check.name), &check.seen, &render_failure(check, chart_of(check))))
             }
         }
         @for figure in figures { (render_figure(figure)) }
@@ -151,12 +150,7 @@ fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
     };
     [
         headline,
-        format!(
-            "{}: {}. Observed: {}.",
-            first.file,
-            with_preferred_names(&first.name),
-            first.seen.trim_end_matches('.')
-        ),
+        format!("{}: {}. Observed: {}.", first.file, &first.name, first.seen.trim_end_matches('.')),
     ]
 }
 
@@ -164,7 +158,7 @@ fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
 fn render_failure(check: &CheckRecord, chart: Option<&FailureChart>) -> Markup {
     let line_suffix = check.line.map_or_else(String::new, |line| format!(":{line}"));
     let caption = format!("{}{line_suffix}. Observed: {}.", check.file, check.seen);
-    let heading = format!("{} {}", check.verdict.word(), with_preferred_names(&check.name));
+    let heading = format!("{} {}", check.verdict.word(), &check.name);
     html! {
         @match chart {
             Some(FailureChart { svg, file, .. }) => (sequence_chart(svg, &heading, &caption, &[file])),
@@ -183,7 +177,7 @@ fn render_scenario_checks(checks: &[CheckRecord]) -> Markup {
             div.wide { table {
                 thead { tr { th { "check" } th { "verdict" } th { "observed" } } }
                 tbody { @for check in checks { tr {
-                    td { (with_preferred_names(&check.name)) }
+                    td { (&check.name) }
                     td class=[(check.verdict != CheckVerdict::Passed).then_some("sign bad")] { (check.verdict.word()) }
                     td { (check.seen) }
                 } } }

@@ -9,7 +9,6 @@ use super::{collapsible, page_header, provenance, render_figure, render_page, st
 use crate::ordering::StableSort as _;
 use crate::report::chart::svg::css_percent;
 use crate::report::figure::{Figure, bars};
-use crate::report::invariants;
 use crate::report::origin::Command;
 use crate::words::format_thousands;
 
@@ -43,7 +42,7 @@ impl MutantResult {
 /// Writes `results` as CSV.
 pub(crate) fn csv(results: &[MutantResult], out: impl Write) -> csv::Result<()> {
     let mut out = csv::Writer::from_writer(out);
-    out.write_record(["mutant", "fault", "law", "steps", "states", "runs"])?;
+    out.write_record(["mutant", "fault", "invariant", "steps", "states", "runs"])?;
     let cell = |value: Option<u64>| value.map_or(String::new(), |value| value.to_string());
     for &MutantResult { mutant, fault, invariant, steps, states, runs } in results {
         let (steps, states) = (cell(steps.map(|it| it as u64)), states.to_string());
@@ -138,7 +137,7 @@ pub(crate) fn html(
             } }
             tbody { @for result in sorted { tr {
                 th scope="row" { (result.mutant) " " span.pale { (result.fault) } }
-                td { @if let (Some(invariant), Some(steps)) = (result.invariant, result.steps) { (invariants::display_name(invariant)) ", " (steps) } @else { "-" } }
+                td { @if let (Some(invariant), Some(steps)) = (result.invariant, result.steps) { (invariant) ", " (steps) } @else { "-" } }
                 (bar_cell(result.invariant.map(|_| result.states.into()), max_states)) (bar_cell(result.runs, max_runs))
             } } }
         } } }

@@ -83,7 +83,7 @@ pub(crate) fn figures(run: RunData<'_>) -> Vec<Figure> {
     let disk_panels: Vec<_> =
         fullest_servers.iter().map(|&server| disk_panel(run, server)).collect();
     add_figure(
-        "storage",
+        "disk",
         "Disk usage",
         "Averages over short intervals, all on the same scale. A dashed line marks the disk's capacity if it is in range. Hatching: \
          the server was down or drained, or its disk had failed.",
@@ -109,7 +109,7 @@ pub(crate) fn diagram(scenario: &Scenario, record: &Record, timeline: &RunTimeli
 }
 
 fn alt_text(subject: &str, record: &Record) -> String {
-    format!("{subject}. {}, policy {}.", record.title, format::policy_name(&record.policy))
+    format!("{subject}. {}, policy {}.", record.title, &record.policy)
 }
 
 fn sum(values: &[f64]) -> f64 {
@@ -146,7 +146,7 @@ fn disk_panel(run: RunData<'_>, server: usize) -> over_time::Panel<'_> {
         most: Some(run.record.servers[server].disk.get() as f64),
         top: disk_axis_max(run),
         words: format::bytes,
-        broken: outage_intervals(run.course, &server_series.name, &["server", "storage", "drain"]),
+        broken: outage_intervals(run.course, &server_series.name, &["server", "disk", "drain"]),
     }
 }
 
@@ -270,11 +270,8 @@ impl RunReport<'_> {
             return None;
         }
         let chart = load_balance::chart(&servers, SERVERS_FILE);
-        let fairness = record
-            .values()
-            .into_iter()
-            .find(|metric| metric.name == "jain.line_utilisation")?
-            .value?;
+        let fairness =
+            record.values().into_iter().find(|metric| metric.name == "load_balance")?.value?;
         let caption =
             format!("Fairness of line utilisation: {}, where 1 is even.", format::index(fairness));
         Some((chart.clone(), chart.title, caption))
@@ -402,7 +399,7 @@ fn run_context(record: &Record, files: &[&str]) -> Markup {
             }
             @if warm_up > 0.0 { ", excluding a warm-up of " (format::short_span(warm_up)) }
         }
-        span { "policy " (format::policy_name(&record.policy)) }
+        span { "policy " (&record.policy) }
         (animation::link(files))
         (what_if_link(files))
     }
@@ -513,8 +510,8 @@ fn rows_by_cause(counts: &CompactMap<(&str, &str), u64>) -> Vec<Vec<String>> {
     causes.dedup();
     let count = |cause, medium| counts.get(&(cause, medium)).copied().unwrap_or(0).to_string();
     let reason = |cause| match cause {
-        "storage" => "disk space",
-        "unit" => "fax modem",
+        "disk" => "disk space",
+        "modem" => "fax modem",
         "imaging" => "rendering",
         other => other,
     };
@@ -522,14 +519,6 @@ fn rows_by_cause(counts: &CompactMap<(&str, &str), u64>) -> Vec<Vec<String>> {
         .into_iter()
         .map(|cause| vec![reason(cause).to_owned(), count(cause, "lan"), count(cause, "pstn")])
         .collect()
-}
-
-fn outcome_label(outcome: &str) -> &str {
-    match outcome {
-        "refused" => "rejected",
-        "abandoned" => "failed",
-        other => other,
-    }
 }
 
 /// Renders each job with its event log. `start` is the run's start as an offset from Monday 00:00,
@@ -540,7 +529,7 @@ fn notable_jobs(jobs: &[NotableJob], start: Option<Span>) -> Markup {
         @for job in jobs {
             details {
                 summary {
-                    "job " (job.job) ", " b { (outcome_label(job.outcome)) } " after " (format::span(job.took))
+                    "job " (job.job) ", " b { (job.outcome) } " after " (format::span(job.took))
                     ", offered "
                     @match start {
                         Some(start) => (format::time_in_run(start, job.arrived)),

@@ -5,7 +5,6 @@ use maud::html;
 
 use super::{animation, collapsible, page_header, provenance, render_page};
 use crate::report::diagram::Diagram;
-use crate::report::format;
 use crate::report::headline::Headline;
 use crate::report::origin::Command;
 
@@ -57,7 +56,7 @@ pub(crate) fn html_with_headline(
     let title = if title.is_empty() { "Simulation run" } else { title };
     let context_line = html! {
         b { (title) }
-        span { "policy " (format::policy_name(policy)) @if let Some(job) = job { ", job " (job) " only" } }
+        span { "policy " (policy) @if let Some(job) = job { ", job " (job) " only" } }
         (animation::link(files))
     };
     let mut caption =
@@ -94,7 +93,7 @@ mod tests {
     fn expected_sequence_is_shown_only_if_the_run_differs() {
         let report = SequenceReport {
             title: "Two",
-            policy: "seed",
+            policy: "patent",
             job: Some(7),
             chart: "<svg>run</svg>",
             described: None,

@@ -557,9 +557,9 @@ fn outage_label(kind: &'static str) -> &'static str {
     match kind {
         "server" => "server down",
         "trunk" => "trunk down",
-        "unit" => "modem down",
+        "modem" => "modem down",
         "imaging" => "rendering down",
-        "storage" => "disk failed",
+        "disk" => "disk failed",
         "line" => "line down",
         "drain" => "drained",
         "slow imaging" => "rendering slow",

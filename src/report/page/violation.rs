@@ -11,7 +11,7 @@ use crate::words::capitalise;
 /// An invariant violation and its counterexample, prepared for display.
 #[derive(Clone, Debug)]
 pub struct ViolationReport {
-    /// The violated invariant, identified by a fixed sentence such as "no job is lost".
+    /// The violated invariant, identified by a fixed sentence such as "no fax is lost".
     pub invariant: &'static str,
     /// A description of the violation.
     pub what: String,
@@ -30,16 +30,16 @@ pub struct ViolationReport {
 /// Invariants and the consequences of violating them, most severe first. Each invariant is
 /// identified by a fixed sentence.
 const CONSEQUENCES: [(&str, &str); 10] = [
-    ("no job is lost", "a fax can get lost"),
-    ("no document is doubled without a doubt", "a fax can be delivered twice"),
-    ("every job comes to an end", "a fax can get stuck"),
+    ("no fax is lost", "a fax can get lost"),
+    ("no undetected duplicates", "a fax can be delivered twice"),
+    ("every job completes", "a fax can get stuck"),
     ("no result is false", "a client can get a false result"),
-    ("nobody is told twice", "a client can get two results for one fax"),
+    ("at most one result per fax", "a client can get two results for one fax"),
     ("every wait has a timer", "a server can wait for ever"),
-    ("servers ask only for what can be", "a server can request an invalid operation"),
-    ("nothing is left behind", "a server can leak state"),
-    ("the same plan gives the same run", "the same seed can give different results"),
-    ("nothing panics", "the program can crash"),
+    ("servers request only valid operations", "a server can request an invalid operation"),
+    ("no leaked state", "a server can leak state"),
+    ("runs are deterministic", "the same seed can give different results"),
+    ("no panic, exception or endless loop", "the program can crash"),
 ];
 
 /// Returns the severity rank of violating `invariant` (0 is the most severe) and a description of
@@ -47,12 +47,7 @@ const CONSEQUENCES: [(&str, &str); 10] = [
 fn consequence(invariant: &str) -> (usize, String) {
     let rank = CONSEQUENCES.iter().position(|(name, _)| *name == invariant);
     rank.map_or_else(
-        || {
-            (
-                CONSEQUENCES.len(),
-                format!("an invariant can be violated: {}", invariants::display_name(invariant)),
-            )
-        },
+        || (CONSEQUENCES.len(), format!("an invariant can be violated: {}", invariant)),
         |rank| (rank, CONSEQUENCES[rank].1.to_owned()),
     )
 }
@@ -103,11 +98,7 @@ pub(super) fn render_violations(violations: &[ViolationReport]) -> Markup {
 fn render_counterexample(violation: &ViolationReport) -> Markup {
     let files: Vec<_> = violation.files.iter().map(|(file, _)| file.as_str()).collect();
     let notes: Vec<_> = violation.told.iter().map(|line| capitalise(line)).collect();
-    let caption = format!(
-        "Violated: {}. {}.",
-        invariants::display_name(violation.invariant),
-        notes.join(". ")
-    );
+    let caption = format!("Violated: {}. {}.", violation.invariant, notes.join(". "));
     let heading = invariants::capitalise_description(&violation.what);
     html! {
         @match &violation.chart {

@@ -229,11 +229,7 @@ fn sentence_for_message<'s>(
         }
         Message::Search(client) => {
             let client_name = scenario.name_of(Node::Client(client));
-            return Some(Sentence::Network(NetworkEvent::Searches(
-                sender,
-                receiver,
-                client_name,
-            )));
+            return Some(Sentence::Network(NetworkEvent::Searches(sender, receiver, client_name)));
         }
         Message::QueueRuns => {
             return Some(Sentence::Network(NetworkEvent::AsksWhat(sender, receiver)));
@@ -277,9 +273,7 @@ fn message_kind<'s>(
             (_, _, Request::Send(facsimile)) => {
                 MessageKind::Submission(name_of(Node::Facsimile(facsimile)))
             }
-            (_, _, Request::Keep(client)) => {
-                MessageKind::Reception(name_of(Node::Client(client)))
-            }
+            (_, _, Request::Keep(client)) => MessageKind::Reception(name_of(Node::Client(client))),
         },
         Message::CodedData { header, .. } => match to {
             Node::Server(_) => MessageKind::HandOver(header.purpose),

@@ -74,7 +74,10 @@ impl<'a> Sentence<'a> {
 
     /// Creates the sentence for a fax that is delivered again, or whose result is reported again.
     pub(crate) const fn duplicate(job: u32, is_result_only: bool) -> Self {
-        Self::Job(job, if is_result_only { JobEvent::DuplicateResult } else { JobEvent::Duplicated })
+        Self::Job(
+            job,
+            if is_result_only { JobEvent::DuplicateResult } else { JobEvent::Duplicated },
+        )
     }
 
     /// Creates the sentence for a timer that fires at `server`.

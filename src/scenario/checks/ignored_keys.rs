@@ -6,7 +6,6 @@ use self::Family::{
 };
 use crate::protocol::{self, RetryPolicy, SelectionStrategy};
 use crate::scenario::sections::load_balancers::Routing;
-use crate::scenario::sections::policy_names::display_policy_name;
 use crate::scenario::sections::redundancy::CheckDepth;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::server_behaviour::{Profile, ServerBehaviour};
@@ -223,7 +222,7 @@ impl Scenario {
             let mut policies = Vec::new();
             for (scenario, family) in variations.iter().zip(&families) {
                 if (key.ignored_by.contains(family) || !is_used) && (key.is_stated)(scenario) {
-                    let policy = display_policy_name(scenario.policy).into_owned();
+                    let policy = scenario.policy.to_owned();
                     if !policies.contains(&policy) {
                         policies.push(policy);
                     }

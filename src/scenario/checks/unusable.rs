@@ -4,7 +4,7 @@
 //! faults, because `faxsim failover` and `faxsim plan` add their own: a trunk or standby that is
 //! needed only after some failure counts as usable.
 
-use crate::ids::{ServerId, ClientId};
+use crate::ids::{ClientId, ServerId};
 use crate::ordering::CompactSet;
 use crate::scenario::FaxNumber;
 use crate::scenario::sections::phone_numbers::{LoadBalancerSpec, PhoneNumber};
@@ -160,10 +160,7 @@ impl<'s> Usage<'s> {
             Arrivals::Log(replay) => {
                 for row in &replay.rows {
                     let is_inbound = row.direction == Direction::Incoming;
-                    self.add_to_clients(
-                        &[row.client],
-                        if is_inbound { inbound } else { outbound },
-                    );
+                    self.add_to_clients(&[row.client], if is_inbound { inbound } else { outbound });
                 }
                 return replay.rows.iter().any(|row| row.direction == Direction::Incoming);
             }

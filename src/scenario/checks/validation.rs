@@ -165,7 +165,7 @@ fn check_queue(
     let policy = scenario.policy_named(scenario.policy);
     if policy.is_some_and(|policy| policy.have_queue()) && scenario.queues.is_empty() {
         let message = "this policy needs a queue; add a table [queues.NAME]";
-        return Err(reader.error_at_keys(table, &["rules"], message));
+        return Err(reader.error_at_keys(table, &["policy"], message));
     }
     Ok(())
 }
@@ -212,7 +212,7 @@ fn check_connectivity(
         .map(|server| ("servers", &server.name, server.lan.id(), first_server));
     let client_routes = scenario.clients.iter().map(|client| {
         let server = &scenario.servers[client.servers[0].index()];
-        ("terminals", &client.name, client.lan.id(), server)
+        ("clients", &client.name, client.lan.id(), server)
     });
     let queue_routes = scenario.queues.iter().filter_map(|queue| {
         let lan = queue.lan.as_ref()?;
@@ -221,7 +221,7 @@ fn check_connectivity(
     let mut place_routes = Vec::new();
     let trunks = scenario.trunks.iter().map(|trunk| ("trunks", &trunk.name));
     for (section, name) in
-        trunks.chain(scenario.load_balancers.iter().map(|group| ("hunt-groups", &group.name)))
+        trunks.chain(scenario.load_balancers.iter().map(|group| ("load-balancers", &group.name)))
     {
         place_routes
             .extend(scenario.place_of(name).iter().map(|&lan| (section, name, lan, first_server)));

@@ -13,9 +13,9 @@ use std::sync::Arc;
 pub(crate) use self::site::{SimulatedSite, SiteWithoutProtocol};
 use super::calendar::{Clock, Moment};
 use super::{
-    Arrivals, Direction, DocumentSpec, Endpoint, FailedCall, Fault, FaultSchedule, LogRow,
-    LoggedCalls, MessageFault, Named, PhoneNumber, RateStage, Replay, RetryIntervals, Route,
-    Scenario, Service, ClientSpec, Traffic, TrafficMix, WhenFull,
+    Arrivals, ClientSpec, Direction, DocumentSpec, Endpoint, FailedCall, Fault, FaultSchedule,
+    LogRow, LoggedCalls, MessageFault, Named, PhoneNumber, RateStage, Replay, RetryIntervals,
+    Route, Scenario, Service, Traffic, TrafficMix, WhenFull,
 };
 use crate::engine::Distribution;
 use crate::ordering::CompactMap;
@@ -159,7 +159,7 @@ has_content!(variants of Direction {
 });
 has_content!(variants of MessageFault {
     "Lost" => Lost,
-    "Doubled" => Duplicated,
+    "Duplicated" => Duplicated,
     "Late" => Late,
 });
 has_content!(variants of WhenFull {
@@ -168,7 +168,7 @@ has_content!(variants of WhenFull {
     "NoAnswer" => NoAnswer,
 });
 has_content!(variants of Endpoint {
-    "Terminal" => Client(id),
+    "Client" => Client(id),
     "Facsimile" => Facsimile(id),
 });
 has_content!(variants of Moment {
@@ -178,8 +178,8 @@ has_content!(variants of Moment {
 });
 has_content!(variants of Route {
     "ToFacsimile" => ToFacsimile(from, to),
-    "ToTerminal" => ToClient(from, to),
-    "BetweenTerminals" => BetweenClients(from, to),
+    "ToClient" => ToClient(from, to),
+    "BetweenClients" => BetweenClients(from, to),
     "ToAll" => ToAll(service, from, to),
 });
 has_content!(variants of Arrivals {

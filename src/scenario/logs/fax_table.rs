@@ -19,7 +19,7 @@ use crate::call_logs::{
     Candidate, DELIMITERS, LogText, ParsedDate, Splitter, field_start_column, find_candidates,
     is_phone_number, parse_duration,
 };
-use crate::ids::{FacsimileId, ClientId};
+use crate::ids::{ClientId, FacsimileId};
 use crate::ordering::StableSort as _;
 use crate::scenario::calendar::{Clock, Moment};
 use crate::scenario::sections::traffic::{Direction, LogRow};
@@ -272,7 +272,7 @@ impl FaxTable {
         stand_ins: &StandIns,
         reader: &ScenarioReader,
     ) -> Result<Vec<LogRow>, ScenarioError> {
-        let mut clients = EndpointMapper::new(&stand_ins.clients, "terminals", reader);
+        let mut clients = EndpointMapper::new(&stand_ins.clients, "clients", reader);
         let mut facsimiles = EndpointMapper::new(&stand_ins.facsimiles, "facsimiles", reader);
         let rows = self.rows.iter().map(|row| {
             let resolved = row.resolve(reader, &mut clients, &mut facsimiles);

@@ -99,7 +99,7 @@ mod tests {
                 "at,from,to,document,faxsim-calls\n0 s,fax,pc,letter,{first}\n9 s,fax,pc,letter,{second}\n"
             );
             let text = format!(
-                "[servers.s]\n[terminals.pc]\n[facsimiles.fax]\n[documents.letter]\npages = ['itu1']\n\
+                "[servers.s]\n[clients.pc]\n[facsimiles.fax]\n[documents.letter]\npages = ['itu1']\n\
                  [[traffic]]\nlog = '''\n{rows}'''"
             );
             let error = parse("a.toml", &text, &Overrides::default()).unwrap_err().to_string();

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use super::logged_calls::{CallsByRow, FailedCall, LoggedCalls, ReplayDetails, link_to_preceding};
 use super::stand_ins::{self, EndpointMapper};
 use crate::call_logs::{Call, CallLog, CallOutcome, CallParty, LogServers, LoggedFax};
-use crate::ids::{FacsimileId, ClientId};
+use crate::ids::{ClientId, FacsimileId};
 use crate::ordering::StableSort as _;
 use crate::protocol::CallResult;
 use crate::scenario::sections::traffic::{Direction, LogRow, Replay};
@@ -41,7 +41,7 @@ pub(in crate::scenario) fn build_replay(
     reader: &ScenarioReader,
 ) -> Result<Replay, ScenarioError> {
     let run_start = reader.start_date.expect("a log with calls has a first date");
-    let mut clients = EndpointMapper::new(&stand_ins.clients, "terminals", reader);
+    let mut clients = EndpointMapper::new(&stand_ins.clients, "clients", reader);
     let mut facsimiles = EndpointMapper::new(&stand_ins.facsimiles, "facsimiles", reader);
     let servers = LogServers::new(log);
     let faxes = log.faxes();

@@ -24,8 +24,7 @@ pub(super) fn find_server(name: &str, reader: &ScenarioReader) -> Option<ServerI
 
 /// Returns the primary server of the client called `client`.
 fn primary_server(client: &str, reader: &ScenarioReader) -> Option<ServerId> {
-    let configured =
-        reader.root.table(EntityKind::Client.key())?.table(client)?.get("server")?;
+    let configured = reader.root.table(EntityKind::Client.key())?.table(client)?.get("server")?;
     let first = match &configured.value {
         Value::List(servers) => servers.first()?,
         _ => configured,

@@ -30,7 +30,7 @@ const ARRIVAL_KEYS: [&str; 7] =
 const MIX_KEYS: [&str; 3] = ["from", "to", "documents"];
 /// The keys that apply only to traffic replayed from a log.
 pub(in crate::scenario) const LOG_ONLY_KEYS: [&str; 10] = [
-    "terminals",
+    "clients",
     "facsimiles",
     "logged-call-times",
     "mapping",

@@ -4,7 +4,7 @@
 use super::phone_numbers::FaxNumberParser;
 use super::root::Scenario;
 use super::traffic::{Arrivals, Direction, Route};
-use crate::ids::{LanId, Part, ServerId, ClientId, TrunkId};
+use crate::ids::{ClientId, LanId, Part, ServerId, TrunkId};
 use crate::ordering::CompactSet;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::entity_tables::named_tables;
@@ -231,8 +231,7 @@ impl Scenario {
                         .filter(|row| row.direction == Direction::Incoming)
                         .map(|row| row.client),
                 );
-            } else if let Some(Route::ToClient(_, clients)) = traffic.mix().map(|mix| &mix.route)
-            {
+            } else if let Some(Route::ToClient(_, clients)) = traffic.mix().map(|mix| &mix.route) {
                 called.extend(clients.iter().copied());
             }
             numbers.extend(self.numbers_of_traffic(source));

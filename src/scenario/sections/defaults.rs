@@ -333,10 +333,8 @@ fn infer_client_keys(root: &mut Table) {
         root.table(EntityKind::Server.key()).map_or_else(Vec::new, |it| it.entries.clone());
     // A default client for a group of servers becomes a group of the same size.
     let default_clients = default_clients(root);
-    for entry in root
-        .existing_table_mut(EntityKind::Client.key())
-        .into_iter()
-        .flat_map(|it| &mut it.entries)
+    for entry in
+        root.existing_table_mut(EntityKind::Client.key()).into_iter().flat_map(|it| &mut it.entries)
     {
         if let Value::Table(client) = &mut entry.node.value
             && (client.location == SourceLocation::Default

@@ -2,7 +2,7 @@
 
 use super::design_sizes::{SizeList, SizesParser, check_sizes};
 use super::policy_names::PolicyNameParser;
-use crate::record::synonyms::WordKind;
+use crate::migrate::words;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::groups::{self, COUNT_KEY};
 use crate::scenario::syntax::hints::hint;
@@ -83,7 +83,7 @@ impl LoadedScenario {
     /// Returns whether `[design]` permits the `--set` option, or any change to a bare path.
     pub(crate) fn permits(&self, option: &str) -> bool {
         let (path, value) = option.split_once('=').unwrap_or((option, ""));
-        if path == "rules" && !value.is_empty() {
+        if path == "policy" && !value.is_empty() {
             let policy = canonical_policy_name(value);
             if !self.scenario.design.policies.iter().flatten().any(|listed| *listed == policy) {
                 return false;
@@ -132,13 +132,13 @@ pub(super) fn overlap(kept: &[String], changed: &[String]) -> bool {
 /// Returns the paths from the root that `path` stands for, or none if it names nothing. A group
 /// stands for each of its members.
 pub(super) fn full_paths(root: &Table, path: &str) -> Vec<Vec<String>> {
-    // Only the first and the last word can be synonyms, and the name of a part wins over them.
-    let mut words: Vec<_> = path.split('.').collect();
+    // Only the first and the last word can be an older word, and the name of a part wins over them.
+    let mut segments: Vec<_> = path.split('.').collect();
     let mut paths = literal_paths(root, path);
-    for index in [words.len() - 1, 0] {
+    for index in [segments.len() - 1, 0] {
         if paths.is_empty() {
-            words[index] = WordKind::Key.older(words[index]);
-            paths = literal_paths(root, &words.join("."));
+            segments[index] = words::KEYS.today(segments[index]);
+            paths = literal_paths(root, &segments.join("."));
         }
     }
     paths

@@ -24,7 +24,7 @@ section! {
         name: String = text(), filled;
         /// Whether it is enabled.
         active: bool = boolean(), default "true";
-        /// Effect on the messages: `lost`, `doubled` (a duplicate arrives later) or `late`
+        /// Effect on the messages: `lost`, `duplicated` (a duplicate arrives later) or `late`
         /// (others overtake them). Fax transfers between servers and to clients can only be lost,
         /// which breaks their session. Submissions from clients always arrive.
         effect: MessageFault = choice(&EFFECTS), default r#""lost""#;
@@ -46,7 +46,7 @@ section! {
 /// The values of the `effect` key.
 const EFFECTS: [(&str, MessageFault); 3] = [
     ("lost", MessageFault::Lost),
-    ("doubled", MessageFault::Duplicated),
+    ("duplicated", MessageFault::Duplicated),
     ("late", MessageFault::Late),
 ];
 

@@ -23,7 +23,7 @@ const PARTS_OF_1993: [(EntityKind, &[(&str, &str)]); 5] = [
     (
         EntityKind::Server,
         &[
-            ("storage", r#""20 MiB""#),
+            ("disk", r#""20 MiB""#),
             ("imaging-rate", r#""2 Mbit/s""#),
             ("turnaround-before-dial", r#""0 s""#),
             ("turnaround-after-receiving", r#""0 s""#),

@@ -10,7 +10,6 @@ use super::policy_names::PolicyNameParser;
 use super::protocol_checks::ProtocolChecks;
 use super::sequence::MessageParser;
 use crate::record::metrics;
-use crate::record::synonyms::{self, WordKind};
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
 use crate::scenario::syntax::hints::{hint, quoted_list};
 use crate::scenario::syntax::kind::EntityKind;
@@ -99,7 +98,7 @@ fn check_expectation(
         );
     }
     if !uses_policy && (policy.is_some() || !set.is_empty()) {
-        let key = if policy.is_some() { "rules" } else { "set" };
+        let key = if policy.is_some() { "policy" } else { "set" };
         return error_at(
             key,
             "a counterexample names its own policy and settings; remove this key",
@@ -111,7 +110,7 @@ fn check_expectation(
             "comparing a mean with an exact value needs several runs; add `replications = 20`",
         );
     }
-    if policy.is_some() && set.iter().any(|option| option.trim_start().starts_with("rules=")) {
+    if policy.is_some() && set.iter().any(|option| option.trim_start().starts_with("policy=")) {
         return error_at(
             "set",
             "`policy` already sets the policy of this expectation; remove it from `set`",
@@ -321,12 +320,6 @@ fn metric_names(reader: &ScenarioReader) -> Vec<String> {
             None => names.push(name),
         }
     }
-    for index in 0..names.len() {
-        let synonym = synonyms::respell_metric(&names[index], WordKind::preferred);
-        if synonym != names[index] {
-            names.push(synonym);
-        }
-    }
     names
 }
 
@@ -346,7 +339,7 @@ fn parse_claim<'t>(text: &'t str, reader: &ScenarioReader) -> Result<MetricClaim
         return Err(error(text, message.to_owned()));
     };
     let unit = metric_unit(metric, reader).map_err(|message| error(metric, message))?;
-    if unit == "1" && limit.ends_with('%') && metrics::is_count(&metrics::older_name(metric)) {
+    if unit == "1" && limit.ends_with('%') && metrics::is_count(&metrics::canonical_name(metric)) {
         return Err(error(limit, percentage_limit_message(metric, limit, reader)));
     }
     let value = parse_limit(unit, limit).map_err(|message| error(limit, message))?;
@@ -368,8 +361,9 @@ fn parse_claim<'t>(text: &'t str, reader: &ScenarioReader) -> Result<MetricClaim
 /// Returns the error message for a percentage limit on a metric that is a count. The message
 /// suggests a related metric that is a percentage.
 fn percentage_limit_message(metric: &str, limit: &str, reader: &ScenarioReader) -> String {
-    let (prefix, suffix) = metric.rsplit_once('.').unwrap_or(("", metric));
-    let suggestion = match (prefix, WordKind::Metric.older(suffix)) {
+    let name = metrics::canonical_name(metric);
+    let (prefix, suffix) = name.rsplit_once('.').unwrap_or(("", &name));
+    let suggestion = match (prefix, suffix) {
         ("", "late") => {
             // `late-after` defaults to 30 minutes.
             let late_after = reader.root.get("late-after").and_then(|node| match &node.value {
@@ -378,7 +372,7 @@ fn percentage_limit_message(metric: &str, limit: &str, reader: &ScenarioReader) 
             });
             format!("within({}) >= 95 %", late_after.unwrap_or(Span::from_secs(30 * 60)))
         }
-        ("", "refused") => "accessibility >= 99 %".to_owned(),
+        ("", "rejected") => "accessibility >= 99 %".to_owned(),
         ("outgoing" | "incoming" | "internal", _) => format!("{prefix}.within(1 h) >= 95 %"),
         ("takeovers", _) | ("", "takeovers") => "takeovers.share < 5 %".to_owned(),
         ("asked", _) => "asked.share < 5 %".to_owned(),
@@ -407,7 +401,7 @@ pub(super) fn metric_unit(
             parse_quantity::<Span>(span.trim())?;
             format!("{prefix}(SPAN)")
         }
-        None => metrics::older_name(metric_name),
+        None => metrics::canonical_name(metric_name),
     };
     let (prefix, rest) = pattern.split_once('.').unwrap_or((&pattern, ""));
     let entity_pattern = reader.names.find(prefix).and_then(|(kind, _)| {
@@ -468,7 +462,7 @@ fn suggest_by_title(words: &str) -> String {
     let mut specs = metrics::specs().filter(|spec| spec.placeholder().is_none());
     match specs.find(|spec| format!(" {} ", spec.title).contains(&format!(" {words} "))) {
         Some(spec) => {
-            format!("did you mean `{}`, the {}?", spec.metric.preferred_name(), spec.title)
+            format!("did you mean `{}`, the {}?", spec.metric.name, spec.title)
         }
         None => "`faxsim metrics` lists all metrics".to_owned(),
     }
@@ -537,7 +531,7 @@ mod tests {
         let cases = [
             ("lost == 0", "lost", Comparison::Equal, 0.0),
             ("delivery_time.p95<2 min", "delivery_time.p95", Comparison::Less, 120.0),
-            (" server14.storage.max  <=  20 MiB ", "server14.storage.max", Comparison::AtMost, {
+            (" server14.disk.max  <=  20 MiB ", "server14.disk.max", Comparison::AtMost, {
                 f64::from(20 << 20)
             }),
             (
@@ -558,13 +552,12 @@ mod tests {
             assert!((value - limit).abs() < 1e-9, "{text}: {value}");
             assert_eq!((parsed[0].replications, &parsed[0].policy), (None, &None));
         }
-        // `seed` is the name of the patent's policy.
         let parsed =
-            parse_expectations("that = \"late < 1\"\nreplications = 20\nrules = \"seed\"\n")
+            parse_expectations("that = \"late < 1\"\nreplications = 20\npolicy = \"patent\"\n")
                 .unwrap();
         assert_eq!(
             (parsed[0].replications, parsed[0].policy.as_deref()),
-            (Some(20), Some(&["seed"][..]))
+            (Some(20), Some(&["patent"][..]))
         );
         assert_eq!(parsed[0].that[0].to_string(), "late < 1");
     }
@@ -679,7 +672,7 @@ mod tests {
     #[test]
     fn policy_in_both_rules_and_set_is_rejected() {
         let policy_set_twice =
-            "that = \"lost == 0\"\nrules = \"seed\"\nset = [\"rules=hardened\"]\n";
+            "that = \"lost == 0\"\npolicy = \"patent\"\nset = [\"policy=hardened\"]\n";
         let error = parse_expectations(policy_set_twice).unwrap_err();
         assert!(error.starts_with("a.toml:8:7: `policy` already sets the policy"), "{error}");
     }

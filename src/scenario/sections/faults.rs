@@ -4,9 +4,9 @@ use serde_json::{Value as Json, json};
 
 use super::failure_domains;
 use crate::ids::{Part, ServerId};
+use crate::migrate::words;
 use crate::ordering::CompactSet;
 use crate::record::findings::Component;
-use crate::record::synonyms::WordKind;
 use crate::scenario::Scenario;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::{hint, quoted_list};
@@ -164,28 +164,26 @@ impl FaultSchedule {
     }
 }
 
-/// The parts of a server that can fail, by their names in scenario files. `unit` is the fax modem,
-/// `hook` a line that stays off-hook after its call, and `imaging` the rendering of pages.
+/// The parts of a server that can fail, by their names in scenario files. `hook` is
+/// a line that stays off-hook after its call, and `imaging` the rendering of pages.
 const SERVER_PARTS: [(&str, PartConstructor); 5] = [
-    ("unit", Part::Modem),
+    ("modem", Part::Modem),
     ("line", Part::Line),
     ("hook", Part::Hook),
-    ("storage", Part::Disk),
+    ("disk", Part::Disk),
     ("imaging", Part::Imaging),
 ];
 
 type PartConstructor = fn(ServerId) -> Part;
 
-/// Parses a component name such as `server14.unit`.
+/// Parses a component name such as `server14.modem`.
 pub(in crate::scenario) struct ComponentParser;
 
 impl ValueParser for ComponentParser {
     type Output = Part;
 
     fn schema(&self) -> Json {
-        let mut names =
-            SERVER_PARTS.map(|(name, _)| [WordKind::Part.preferred(name), name]).concat();
-        names.dedup();
+        let names = SERVER_PARTS.map(|(name, _)| name);
         let pattern = format!(r"^[A-Za-z][A-Za-z0-9_-]*(\.({}))?$", names.join("|"));
         json!({ "type": "string", "pattern": pattern })
     }
@@ -264,17 +262,17 @@ fn resolve_part(text: &str, reader: &ScenarioReader) -> Result<Part, String> {
         });
     };
     let (kind, index) = reader.names.resolve(server, &[EntityKind::Server, EntityKind::Queue])?;
-    let older_word = WordKind::Part.older(part);
+    let word = words::PARTS.today(part);
     if kind == EntityKind::Queue {
-        return match older_word {
-            "storage" => Ok(Part::Disk(reader.queue_id())),
+        return match word {
+            "disk" => Ok(Part::Disk(reader.queue_id())),
             _ => Err(format!("a queue has no component `{part}`; its only component is `disk`")),
         };
     }
-    if let Some((_, constructor)) = SERVER_PARTS.iter().find(|(name, _)| *name == older_word) {
+    if let Some((_, constructor)) = SERVER_PARTS.iter().find(|(name, _)| *name == word) {
         return Ok(constructor(index.into()));
     }
-    let names = SERVER_PARTS.map(|(name, _)| WordKind::Part.preferred(name));
+    let names = SERVER_PARTS.map(|(name, _)| name);
     let fallback = || format!("the components of a server are {}", quoted_list(&names));
     Err(format!("a server has no component `{part}`; {}", hint(part, &names, fallback)))
 }

@@ -5,7 +5,7 @@ use super::call_paths::FaxNumber;
 use super::phone_numbers::PhoneNumber;
 use super::redundancy::CheckDepth;
 use super::root::Scenario;
-use crate::ids::{ServerId, ClientId};
+use crate::ids::{ClientId, ServerId};
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;

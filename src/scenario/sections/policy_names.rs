@@ -1,9 +1,6 @@
 //! Policy names: the values of the `policy` key. A name consists of a protocol and, for protocols
 //! that ask peers for help, an optional selection strategy after a slash, as in
 //! `hardened/most-free`.
-//!
-//! The patent's protocol has two names: `patent`, and the older `seed`, which is unrelated to the
-//! random seed.
 
 use std::borrow::Cow;
 use std::sync::Mutex;
@@ -12,16 +9,17 @@ use serde_json::{Value as Json, json};
 
 use super::root::Scenario;
 use super::strategy_names::STRATEGIES;
+use crate::migrate::words::Spelling;
 use crate::ordering::CompactSet;
 use crate::protocol::{self, SelectionStrategy};
-use crate::scenario::syntax::error::{ScenarioError, ScenarioSource};
+use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::{hint, quoted_list};
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::names::{NAME_PATTERN, declared_names};
 use crate::scenario::syntax::parsers::{ValueParser, integer, quantity};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
-use crate::scenario::syntax::tree::{Node, Table, Value};
+use crate::scenario::syntax::tree::{Node, Value};
 use crate::systems::{self, Entry};
 use crate::units::Span;
 
@@ -38,38 +36,19 @@ section! {
 }
 
 /// Returns the built-in and registered policy names, as accepted by the `policy` key: each protocol
-/// alone, and `seed` and `hardened` with each built-in selection strategy.
+/// alone, and `patent` and `hardened` with each built-in selection strategy.
 pub fn policy_names() -> Vec<&'static str> {
     let protocols = systems::entries().map(Entry::name);
-    // List all `seed/` names (index 0), then all `hardened/` names (index 1).
+    // List all `patent/` names (index 0), then all `hardened/` names (index 1).
     let with_strategy = [0, 1]
         .into_iter()
         .flat_map(|protocol_index| STRATEGIES.iter().map(move |it| it.1[protocol_index]));
     protocols.chain(with_strategy).collect()
 }
 
-/// The user-facing alias of the policy `seed`, which implements the patent. Machine-readable output
-/// uses `seed`.
-pub(in crate::scenario) const PATENT: &str = "patent";
-
-/// Returns the canonical form of a policy name, with `seed` for `patent`.
+/// Returns the name of the policy that a user calls `name`.
 pub(crate) fn canonical_policy_name(name: &str) -> Cow<'_, str> {
-    match name.strip_prefix(PATENT) {
-        Some(suffix) if suffix.is_empty() || suffix.starts_with('/') => {
-            format!("seed{suffix}").into()
-        }
-        _ => name.into(),
-    }
-}
-
-/// Returns a policy name as shown in messages, with `patent` for `seed`.
-pub(crate) fn display_policy_name(name: &str) -> Cow<'_, str> {
-    match name.strip_prefix("seed") {
-        Some(suffix) if suffix.is_empty() || suffix.starts_with(['/', ' ']) => {
-            format!("{PATENT}{suffix}").into()
-        }
-        _ => name.into(),
-    }
+    Spelling::Today.policy(name)
 }
 
 /// Returns whether a protocol can have this name.
@@ -98,27 +77,6 @@ pub(crate) fn with_node_hint(message: String, name: &str) -> String {
     )
 }
 
-/// Renames `settings.patent` to `settings.seed`. Fails if the file has both.
-pub(in crate::scenario) fn rename_patent_settings_to_seed(
-    root: &mut Table,
-    source: &ScenarioSource,
-) -> Result<(), ScenarioError> {
-    let Some(settings) = root.existing_table_mut("settings") else { return Ok(()) };
-    let has_seed_key = settings.get("seed").is_some();
-    match settings.entries.iter_mut().find(|entry| entry.key == PATENT) {
-        Some(entry) if has_seed_key => {
-            let message = "`settings.patent` and `settings.seed` configure the same policy; merge them \
-                 into `settings.patent`";
-            Err(source.error_at(&entry.location, message))
-        }
-        Some(entry) => {
-            "seed".clone_into(&mut entry.key);
-            Ok(())
-        }
-        None => Ok(()),
-    }
-}
-
 /// Returns the valid policy names, including those that use one of `custom_strategies`.
 fn policy_names_with<'p>(
     custom_strategies: impl IntoIterator<Item = &'p str>,
@@ -126,7 +84,7 @@ fn policy_names_with<'p>(
     // Policy names are `&'static str`, so the names built at run time are interned.
     static INTERNED: Mutex<CompactSet<&str>> = Mutex::new(CompactSet::new());
     let full_names =
-        |strategy| ["seed", "hardened"].map(|protocol| format!("{protocol}/{strategy}"));
+        |strategy| ["patent", "hardened"].map(|protocol| format!("{protocol}/{strategy}"));
     let custom = custom_strategies.into_iter().flat_map(full_names);
     let custom = custom.map(|name| protocol::intern(&INTERNED, name.into_boxed_str()));
     policy_names().into_iter().chain(custom).collect()
@@ -190,14 +148,13 @@ impl ValueParser for PolicyNameParser {
 
     fn schema(&self) -> Json {
         let with_strategy_pattern =
-            format!("^(seed|{PATENT}|hardened)/{}", NAME_PATTERN.trim_start_matches('^'));
-        let names: Vec<_> = policy_names().into_iter().chain([PATENT]).collect();
+            format!("^(patent|hardened)/{}", NAME_PATTERN.trim_start_matches('^'));
+        let names = policy_names();
         json!({ "anyOf": [{ "enum": names }, { "type": "string", "pattern": with_strategy_pattern }] })
     }
 
     fn expected(&self) -> String {
-        let protocols: Vec<_> =
-            systems::entries().map(|entry| display_policy_name(entry.name())).collect();
+        let protocols: Vec<_> = systems::entries().map(Entry::name).collect();
         let strategies: Vec<_> = STRATEGIES.iter().map(|(name, _)| *name).collect();
         format!(
             "one of {}; `patent/` or `hardened/` can be followed by a selection strategy: {}, or \
@@ -217,10 +174,7 @@ impl ValueParser for PolicyNameParser {
         if let Some(name) = names.iter().find(|name| **name == canonical) {
             return Ok(name);
         }
-        let display_names = names.iter().map(|name| display_policy_name(name));
-        let accepted_spellings: Vec<_> =
-            display_names.chain(names.iter().map(|&name| name.into())).collect();
-        let hint = hint(text, &accepted_spellings, || format!("expected {}", self.expected()));
+        let hint = hint(text, &names, || format!("expected {}", self.expected()));
         Err(reader.error_at(
             &node.location,
             with_node_hint(format!("unknown policy `{text}`; {hint}"), text),

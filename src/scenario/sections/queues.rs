@@ -103,13 +103,11 @@ impl Scenario {
         let spec = ServerSpec {
             lan: queue.lan.as_ref().unwrap_or(&first_server.lan).clone(),
             lines: 0,
-            disk: queue
-                .disk
-                .unwrap_or_else(|| self.servers.iter().map(|server| server.disk).sum()),
+            disk: queue.disk.unwrap_or_else(|| self.servers.iter().map(|server| server.disk).sum()),
             low_water: Bytes::ZERO,
             imaging_rate: queue.imaging_rate.unwrap_or_else(|| BitRate::new(total_imaging_rate())),
             diagnosis_time: Span::ZERO,
-            storage_rate: None,
+            disk_rate: None,
             clock: 1.0,
             line_use: LineUse::PLAIN,
             behaviour: ServerBehaviour::PLAIN,

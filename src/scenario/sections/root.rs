@@ -16,7 +16,7 @@ use super::redundancy::{ASSUME_REDUNDANT_KEY, AssumedParts, FailoverKeys};
 use super::settings::Settings;
 use super::study::Study;
 use super::targets::TargetParser;
-use super::topology::{BridgeSpec, FacsimileSpec, LanSpec, ServerSpec, ClientKeys, ClientSpec};
+use super::topology::{BridgeSpec, ClientKeys, ClientSpec, FacsimileSpec, LanSpec, ServerSpec};
 use super::traffic::{Arrivals, Traffic, TrafficKeys};
 use super::trunks::TrunkSpec;
 use crate::ids::{Part, ServerId};
@@ -36,7 +36,10 @@ use crate::scenario::syntax::section::{keys_of, section};
 use crate::units::{Date, Span, Time};
 
 /// Unlike the other top-level keys, these are also valid names for parts.
-pub(in crate::scenario) const UNRESERVED_KEYS: [&str; 7] = [
+pub(in crate::scenario) const UNRESERVED_KEYS: [&str; 10] = [
+    "policy",
+    "clients",
+    "load-balancers",
     EQUIPMENT_KEY,
     "targets",
     "failover-time",
@@ -53,8 +56,7 @@ section! {
         /// The title shown in reports.
         pub title: String = text(), default r#""""#;
         /// The policy that the servers follow, optionally with a selection strategy for load
-        /// balancing after a slash. `seed` is the older name of `patent`, still used in CSV and
-        /// JSON.
+        /// balancing after a slash.
         pub policy: &'static str = PolicyNameParser, default r#""conventional""#;
         /// The equipment that the defaults describe: that of a real site today, or with "1993" the
         /// patent's office, which has small disks, slow LANs and machines, and no line turnaround.

@@ -1,9 +1,8 @@
 //! The `[settings]` section, and the resolution of a policy name to a configured policy. Here,
-//! `seed` is the older name of the policy `patent`, not the random seed.
 
 use std::sync::LazyLock;
 
-use super::policy_names::{PATENT, SelectionSettings, with_node_hint};
+use super::policy_names::{SelectionSettings, with_node_hint};
 use super::protocol_settings;
 use super::root::Scenario;
 use crate::protocol::{self, HardenedSettings, PatentSettings, RankedSettings, SelectionStrategy};
@@ -61,8 +60,8 @@ section! {
     pub(crate) struct BuiltinSettings {
         /// The policy `conventional` has no settings.
         conventional: ConventionalSettings = table::<ConventionalSettings>(), default "{}";
-        /// Settings of the policy `patent` (older name: `seed`).
-        seed: PatentSettings = table::<PatentSettings>(), default "{}";
+        /// Settings of the policy `patent`.
+        patent: PatentSettings = table::<PatentSettings>(), default "{}";
         /// Settings of the selection strategies.
         choose: SelectionSettings = table::<SelectionSettings>(), default "{}";
         /// Settings of the policy `hardened`.
@@ -96,7 +95,7 @@ impl Settings {
     ) -> Option<Policy> {
         let builtin = &self.builtin;
         let (protocol_name, strategy) = match name.split_once('/') {
-            Some((protocol_name @ ("seed" | PATENT | "hardened"), strategy_name)) => (
+            Some((protocol_name @ ("patent" | "hardened"), strategy_name)) => (
                 protocol_name,
                 Some(
                     builtin
@@ -110,10 +109,10 @@ impl Settings {
         };
         match protocol_name {
             "conventional" => Some(protocol::Policy::Conventional.into()),
-            "seed" | PATENT => {
+            "patent" => {
                 // A strategy in the policy name overrides `choose`, the strategy in the settings.
-                let choose = strategy.unwrap_or(builtin.seed.choose);
-                Some(protocol::Policy::Patent(PatentSettings { choose, ..builtin.seed }).into())
+                let choose = strategy.unwrap_or(builtin.patent.choose);
+                Some(protocol::Policy::Patent(PatentSettings { choose, ..builtin.patent }).into())
             }
             "hardened" => {
                 let choose = strategy.unwrap_or(builtin.hardened.choose);

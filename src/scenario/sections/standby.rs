@@ -139,12 +139,12 @@ fn problem(scenario: &Scenario, server: ServerId, role: &Standby) -> Option<Stri
 /// Describes an entity that sends work to `server` by name.
 fn user_of(scenario: &Scenario, server: ServerId) -> Option<String> {
     let is_server = |name: &Name<ServerId>| name.id() == server;
-    if let Some(group) = scenario.load_balancers.iter().find(|it| it.servers.iter().any(is_server)) {
+    if let Some(group) = scenario.load_balancers.iter().find(|it| it.servers.iter().any(is_server))
+    {
         return Some(format!("the load balancer `{}` lists it", group.name));
     }
     let mut clients = scenario.clients.iter();
-    if let Some(it) = clients.find(|it| it.servers[0] == server || it.number.servers == [server])
-    {
+    if let Some(it) = clients.find(|it| it.servers[0] == server || it.number.servers == [server]) {
         return Some(format!("the client `{}` has it as its `server` or `number`", it.name));
     }
     let mut traffic = scenario.traffic.iter();

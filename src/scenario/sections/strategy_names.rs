@@ -3,12 +3,12 @@
 /// Pairs each strategy name with the full names of the two policies that can use it.
 macro_rules! with_policy_names {
     ($($strategy:literal),*) => {
-        [$(($strategy, [concat!("seed/", $strategy), concat!("hardened/", $strategy)])),*]
+        [$(($strategy, [concat!("patent/", $strategy), concat!("hardened/", $strategy)])),*]
     };
 }
 
 /// The built-in strategies for selecting a helper (the peer that takes over a fax), each with its
-/// `seed/` and `hardened/` policy name. `seed` is the older name of the policy `patent`.
+/// `patent/` and `hardened/` policy name.
 pub(super) const STRATEGIES: [(&str, [&str; 2]); 10] = with_policy_names![
     "first-offer",
     "nearest",

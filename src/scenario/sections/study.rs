@@ -8,8 +8,8 @@ use serde_json::{Value as Json, json};
 
 use super::expect::metric_unit;
 use super::policy_names::PolicyNameParser;
+use crate::migrate::words;
 use crate::record::metrics::canonical_name;
-use crate::record::synonyms::position_of_path;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::hint;
 use crate::scenario::syntax::parsers::{
@@ -106,6 +106,12 @@ impl Axis {
             && split_number_and_unit(end.trim())?.0 > split_number_and_unit(last)?.0 + 1e-9;
         falls_short.then_some(last)
     }
+}
+
+/// Returns the position among the varied `paths` of `path`, or else of the same path in other words.
+pub(crate) fn position_of_path(paths: &[&str], path: &str) -> Option<usize> {
+    let exact = paths.iter().position(|known| *known == path);
+    exact.or_else(|| paths.iter().position(|known| words::is_same_path(known, path)))
 }
 
 impl Constraint {

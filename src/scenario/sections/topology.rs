@@ -117,7 +117,7 @@ section! {
         /// Duration of a self-diagnosis.
         pub(crate) diagnosis_time: Span = quantity("0 s", "1 h"), default r#""1 ms""#;
         /// Disk write speed for faxes received over the LANs. Default: unlimited.
-        pub(crate) storage_rate: Option<BitRate> = quantity("1 kbit/s", "1000 Gbit/s"), optional;
+        pub(crate) disk_rate: Option<BitRate> = quantity("1 kbit/s", "1000 Gbit/s"), optional;
         /// Speed of its clock; 1 is exact. It scales all its timeouts, but not times of day such as
         /// `send-at`.
         #[doc(hidden)]
@@ -340,7 +340,7 @@ fn check_server(
     }
     let message =
         format!("`low-water` ({}) must not exceed `disk` ({})", server.low_water, server.disk);
-    Err(reader.error_at_keys(table, &["low-water", "storage"], &message))
+    Err(reader.error_at_keys(table, &["low-water", "disk"], &message))
 }
 
 /// Builds a client from its keys. The `server` key holds a list, with the primary server first.

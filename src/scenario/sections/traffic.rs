@@ -7,7 +7,7 @@ use super::day_variation::MAX_DAY_VARIATION;
 use super::phone_numbers::{PhoneNumber, phone_number};
 pub use crate::call_logs::Direction;
 use crate::engine::Distribution;
-use crate::ids::{FacsimileId, ClientId};
+use crate::ids::{ClientId, FacsimileId};
 use crate::scenario::calendar::Moment;
 use crate::scenario::hours::{WeeklyHours, hours};
 use crate::scenario::logs::cache::LogPathParser;

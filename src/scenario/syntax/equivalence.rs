@@ -1,44 +1,29 @@
-//! Compares the texts of scenario files, and finds the policies that they name. Both work on the
-//! plain TOML, without validating it as a scenario.
+//! Compares the texts of scenario files as plain TOML, without validating them as scenarios.
 
 use toml::{Table, Value};
 
 use super::error::ScenarioSource;
 use super::{spelling, tree};
 use crate::scenario::DESCRIPTION;
-use crate::scenario::sections::policy_names::canonical_policy_name;
-
-/// The scenario keys and command-line options whose values are policy names.
-pub(crate) const POLICY_KEYS: [&str; 3] = ["policy", "rules", "baseline"];
 
 /// Returns whether two scenario files differ only in comments, layout, title and
-/// [synonyms](crate::record::synonyms), including `seed` for the policy `patent`. The order of tables
+/// [older words](crate::migrate::words). The order of tables
 /// matters, because it determines the server IDs. Invalid TOML is equivalent to nothing, not even to
 /// itself.
 pub(crate) fn are_equivalent(left: &str, right: &str) -> bool {
     normalised(left).is_some_and(|left| Some(left) == normalised(right))
 }
 
-/// Returns a text that equivalent files have in common.
+/// Returns a text that equivalent files have in common. It has the older words, because the keys of saved
+/// answers are hashed from it.
 pub(crate) fn normalised(text: &str) -> Option<String> {
-    let mut table = parse_in_older_words(text)?;
-    table.retain(|key, _| key != "title");
-    for_each_policy(&mut table, &mut |name| *name = canonical_policy_name(name).into_owned());
-    if let Some(Value::Table(settings)) = table.get_mut("settings") {
-        let renamed =
-            |(name, value): (String, _)| (canonical_policy_name(&name).into_owned(), value);
-        *settings = std::mem::take(settings).into_iter().map(renamed).collect();
-    }
-    Some(table.to_string())
-}
-
-fn parse_in_older_words(text: &str) -> Option<Table> {
     let source =
         ScenarioSource { name: String::new(), text: text.to_owned(), set_options: Vec::new() };
     let mut root = tree::parse(&source).ok()?;
-    spelling::use_older_keys(&mut root, &DESCRIPTION, &source).ok()?;
-    spelling::use_older_values(&mut root, &DESCRIPTION);
-    plain_table(&root)
+    spelling::upgrade_keys(&mut root, &DESCRIPTION, &source).ok()?;
+    spelling::use_older_words(&mut root, &DESCRIPTION);
+    root.entries.retain(|entry| entry.key != "title");
+    plain_table(&root).map(|table| table.to_string())
 }
 
 fn plain_table(table: &tree::Table) -> Option<Table> {
@@ -55,33 +40,10 @@ fn plain_value(node: &tree::Node) -> Option<Value> {
     }
 }
 
-/// Calls `visit` on each policy name in a scenario: at the top level, in its study and in its
-/// expectations.
-pub(crate) fn for_each_policy(scenario: &mut Table, visit: &mut dyn FnMut(&mut String)) {
-    fn items(value: &mut Value) -> &mut [Value] {
-        match value {
-            Value::Array(items) => items,
-            single => std::slice::from_mut(single),
-        }
-    }
-    for (key, value) in scenario {
-        for item in items(value) {
-            match item {
-                Value::String(name) if POLICY_KEYS.contains(&key.as_str()) => visit(name),
-                Value::Table(table) if key == "study" || key == "expect" => {
-                    for_each_policy(table, visit);
-                }
-                _ => {}
-            }
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// `seed` is the patent's policy, and `seed/random` is that policy with random peer selection.
     const SCENARIO: &str = "rules = 'seed/random'\n[settings.seed]\nx = 1\n[servers.a]\n[servers.b]\n\
                         [study]\nrules = ['seed', 'hardened']\n[[expect]]\nrules = 'seed'\n";
 

@@ -28,7 +28,7 @@ const LIST_KEYS: [(EntityKind, &[&str]); 7] = [
     (EntityKind::FailureDomain, &["parts"]),
     (EntityKind::LoadBalancer, &["servers", "lan"]),
     (EntityKind::Trunk, &["servers", "lan", "numbers"]),
-    (EntityKind::Traffic, &["from", "to", "terminals", "facsimiles", "other-numbers"]),
+    (EntityKind::Traffic, &["from", "to", "clients", "facsimiles", "other-numbers"]),
     (EntityKind::Disturbance, &["from", "to"]),
 ];
 /// The keys that name the target of a fault (`part`, the component that fails) or of a drain
@@ -242,7 +242,7 @@ fn expand_table_references(table: &mut Table, keys: &[&str], own_name: &str, gro
     {
         let expand_name = |node: &Node| {
             let Value::Text(text) = &node.value else { return vec![node.clone()] };
-            // A failure domain may list a component of each server, as in `server.unit`.
+            // A failure domain may list a component of each server, as in `server.modem`.
             let (name, suffix) = text.split_at(text.find('.').unwrap_or(text.len()));
             let Some(group) = groups.get(name) else { return vec![node.clone()] };
             let names = (1..=group.count).map(|number| member_name(name, number) + suffix);

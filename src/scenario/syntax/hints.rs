@@ -3,7 +3,6 @@
 
 use super::section::SectionDescription;
 use crate::ordering::StableSort as _;
-use crate::record::synonyms::WordKind;
 use crate::words::join_with_or;
 
 /// The maximum number of items that [`quoted_list`] prints.
@@ -62,7 +61,7 @@ pub(super) fn suggest_by_meaning(unknown: &str, section: &SectionDescription) ->
     let term = search_term(unknown);
     let mut matches = Vec::new();
     for key in &section.keys {
-        let name = WordKind::Key.preferred(&key.name);
+        let name = &key.name;
         let text =
             format!("{name} {}", key.doc.split(". ").next().unwrap_or_default()).to_lowercase();
         let words: Vec<_> = text.split(|c: char| !c.is_alphanumeric()).collect();
@@ -98,8 +97,7 @@ fn closest_match<'a, S: AsRef<str>>(word: &str, candidates: &'a [S]) -> Option<&
 
 /// Converts a Rust field name to its kebab-case key, dropping the `r#` of a raw identifier.
 pub(in crate::scenario) fn key_for_field(field: &str) -> String {
-    let key = field.strip_prefix("r#").unwrap_or(field).replace('_', "-");
-    WordKind::Key.older(&key).to_owned()
+    field.strip_prefix("r#").unwrap_or(field).replace('_', "-")
 }
 
 #[cfg(test)]

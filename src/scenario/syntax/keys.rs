@@ -2,7 +2,6 @@
 //! section descriptions.
 
 use super::section::{KeyContent, Presence, Section as _, SectionDescription};
-use crate::record::synonyms::WordKind;
 use crate::scenario::sections::root::Scenario;
 
 /// A key of a scenario file, as the reference documents it.
@@ -25,23 +24,6 @@ pub struct ScenarioKey {
 }
 
 impl ScenarioKey {
-    /// Returns the key with the preferred words for its table and its name.
-    #[must_use]
-    pub fn in_preferred_words(&self) -> Self {
-        let section = self.table.trim_matches(['[', ']']).split('.').next().unwrap_or_default();
-        Self {
-            table: self
-                .table
-                .replacen(section, WordKind::Key.preferred(section), 1)
-                .replace(".seed]", ".patent]"),
-            default: self
-                .default
-                .map(|value| if value == "\"seed\"" { "\"patent\"" } else { value }),
-            name: WordKind::Key.preferred(&self.name).to_owned(),
-            ..self.clone()
-        }
-    }
-
     /// Returns the text for the "default" column: the word `required` for a required key, and
     /// otherwise the default as TOML, or an empty string if there is no fixed default.
     pub(crate) fn default_label(&self) -> &'static str {

@@ -2,7 +2,7 @@
 //!
 //! - `file` reads text in the common encodings, and `tree` holds it as TOML values with their
 //!   source locations. `overrides` applies the command line to the tree, and `groups` expands each
-//!   table with a `count` into its members. `spelling` resolves the synonyms of keys.
+//!   table with a `count` into its members. `spelling` applies the older words of `migrate` to the tree.
 //! - `section` declares a table's keys. `parsers` reads single values, with the context in `reader`
 //!   and `names`. `error`, `hints` and `shorten` describe mistakes, and `mistakes` finds all of a file.
 //! - `writer` writes a commented file, and `source_edits` changes values in an existing one, and `relocation` its paths.

@@ -9,11 +9,10 @@ use super::groups::{self, Group, Groups};
 use super::hints::{hint, quoted_list};
 use super::kind::EntityKind;
 use super::tree::{Node, Table, Value};
-use crate::ids::{BridgeId, FacsimileId, LanId, ServerId, ClientId, TrunkId};
+use crate::ids::{BridgeId, ClientId, FacsimileId, LanId, ServerId, TrunkId};
 use crate::network::page::charts;
 use crate::ordering::CompactMap;
 use crate::record::metrics;
-use crate::record::synonyms::WordKind;
 use crate::scenario::sections::strategy_names::is_builtin_strategy;
 use crate::words::join_with_or;
 
@@ -218,10 +217,7 @@ impl NameTable {
             None => {
                 let known = self.of_kinds(kinds);
                 let fallback = || match known.len() {
-                    0 => format!(
-                        "add a table [{}.NAME] for it",
-                        WordKind::Key.preferred(kinds[0].key())
-                    ),
+                    0 => format!("add a table [{}.NAME] for it", kinds[0].key()),
                     _ => format!("the scenario has {}", quoted_list(&known)),
                 };
                 Err(format!("unknown {nouns} `{name}`; {}", hint(name, &known, fallback)))

@@ -8,11 +8,9 @@ use super::hints::{hint, quoted_list, suggest_by_meaning};
 use super::kind::EntityKind;
 use super::names::declared_names;
 use super::section::{KeyContent, KeyDescription, SectionDescription};
-use super::spelling::use_older_keys;
+use super::spelling::upgrade_keys;
 use super::tree::{Node, Table, Value};
 use crate::migrate;
-use crate::record::synonyms::WordKind;
-use crate::scenario::sections::policy_names::PATENT;
 use crate::scenario::sections::root::UNRESERVED_KEYS;
 
 /// Command-line overrides of values in a scenario file.
@@ -41,7 +39,7 @@ pub(in crate::scenario) fn apply(
         apply_set_option(root, description, option, &location)
             .map_err(|message| source.error_at(&location, message))?;
         // The value may be a table with keys of its own.
-        use_older_keys(root, description, source)?;
+        upgrade_keys(root, description, source)?;
     }
     if let Some(seed) = overrides.seed {
         root.set(
@@ -94,13 +92,7 @@ fn apply_set_option(
     let Some((path, text)) = option.split_once('=') else {
         return Err("`=` is missing; expected path=value, such as server1.lines=6".to_owned());
     };
-    let mut path: Vec<_> = path.trim().split('.').collect();
-    // The settings of the policy `patent` are stored under its older name, `seed`.
-    if let ["settings", policy, ..] = path.as_mut_slice()
-        && *policy == PATENT
-    {
-        *policy = "seed";
-    }
+    let path: Vec<_> = path.trim().split('.').collect();
     let value = parse_value(text.trim(), location)?;
     let (first, rest) = (path[0], &path[1..]);
     let may_name_part = UNRESERVED_KEYS.contains(&first)
@@ -108,8 +100,7 @@ fn apply_set_option(
     if description.key(first).is_some() && !may_name_part {
         return set_in_section(root, description, &path, value);
     }
-    let is_synonym =
-        description.key(first).is_none() && description.key_in_any_spelling(first).is_some();
+    let is_key = description.key_in_any_spelling(first).is_some();
     // The path may start with the name of an entity. Find its section, such as `servers`.
     let section_key_if_declared = |kind: &EntityKind| {
         let position = declared_names(root, *kind).iter().position(|(name, _)| *name == first);
@@ -122,13 +113,12 @@ fn apply_set_option(
         let in_part = [&[key], &path[..]].concat();
         let result = set_in_section(root, description, &in_part, value.clone());
         // The default clients are called `clients`, but the path may mean their whole section.
-        if result.is_err() && is_synonym && set_in_section(root, description, &path, value).is_ok()
-        {
+        if result.is_err() && is_key && set_in_section(root, description, &path, value).is_ok() {
             return Ok(());
         }
         return result;
     }
-    if may_name_part || is_synonym {
+    if is_key {
         return set_in_section(root, description, &path, value);
     }
     let entity_names = EntityKind::ALL.iter().flat_map(|kind| declared_names(root, *kind));
@@ -254,13 +244,12 @@ fn set_under_key(
 }
 
 fn key_names(description: &SectionDescription) -> Vec<&str> {
-    description.keys.iter().map(|key| WordKind::Key.preferred(&key.name)).collect()
+    description.keys.iter().map(|key| key.name.as_str()).collect()
 }
 
 /// Returns the index in `names` of the first segment of the path `rest`. `key` is the section that
 /// holds the names, for error messages.
 fn find_named_index(names: &[String], rest: &[&str], key: &str) -> Result<usize, String> {
-    let key = WordKind::Key.preferred(key);
     let list_names = || match names {
         [] => format!("the file has nothing under `{key}`"),
         _ => format!("continue the path with one of {}", quoted_list(names)),

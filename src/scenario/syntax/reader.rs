@@ -11,7 +11,6 @@ use super::parsers::ValueParser;
 use super::section::KeyContent;
 use super::tree::{Node, Table, Value};
 use crate::ids::ServerId;
-use crate::record::synonyms::WordKind;
 use crate::scenario::DESCRIPTION;
 use crate::scenario::calendar::Clock;
 use crate::scenario::logs::cache::LogCache;
@@ -125,15 +124,13 @@ impl ScenarioReader<'_> {
 
     /// Says what may be meant by the `unknown` key of `table`, which may have these `keys`.
     fn hint_for_key(&self, unknown: &str, table: &Table, keys: &[String]) -> String {
-        let words: Vec<_> = keys.iter().map(|key| WordKind::Key.preferred(key)).collect();
-        let both: Vec<_> = words.iter().copied().chain(keys.iter().map(String::as_str)).collect();
         let fallback = || {
             let section = DESCRIPTION.section_with_keys(keys);
             let suggestion = section.and_then(|section| suggest_by_meaning(unknown, section));
-            suggestion.unwrap_or_else(|| format!("valid keys are {}", quoted_list(&words)))
+            suggestion.unwrap_or_else(|| format!("valid keys are {}", quoted_list(keys)))
         };
         let hint =
-            key_advice(unknown, keys).map_or_else(|| hint(unknown, &both, fallback), str::to_owned);
+            key_advice(unknown, keys).map_or_else(|| hint(unknown, keys, fallback), str::to_owned);
         let is_top_level = DESCRIPTION
             .key_in_any_spelling(unknown)
             .is_some_and(|key| matches!(key.content, KeyContent::Value));

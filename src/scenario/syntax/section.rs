@@ -13,7 +13,7 @@ use super::names::NAME_PATTERN;
 use super::parsers::ValueParser;
 use super::reader::ScenarioReader;
 use super::tree::{Node, Table};
-use crate::record::synonyms::WordKind;
+use crate::migrate::words;
 
 /// A TOML table with a fixed set of keys.
 pub(in crate::scenario) trait Section: Sized {
@@ -148,9 +148,9 @@ impl SectionDescription {
         self.keys.iter().find(|key| key.name == name)
     }
 
-    /// Like [`Self::key`], but also accepts the key's synonym.
+    /// Like [`Self::key`], but also accepts the key's older word.
     pub(in crate::scenario) fn key_in_any_spelling(&self, word: &str) -> Option<&KeyDescription> {
-        self.key(word).or_else(|| self.key(WordKind::Key.older(word)))
+        self.key(word).or_else(|| self.key(words::KEYS.today(word)))
     }
 
     /// Returns this section or a nested one, whichever has exactly these `keys`.
@@ -170,10 +170,6 @@ impl SectionDescription {
     pub(in crate::scenario) fn schema(&self) -> Json {
         let mut properties = serde_json::Map::new();
         for key in &self.keys {
-            let synonym = WordKind::Key.preferred(&key.name);
-            if self.key(synonym).is_none() {
-                properties.insert(synonym.to_owned(), key.full_schema());
-            }
             properties.insert(key.name.clone(), key.full_schema());
         }
         let required_keys: Vec<_> =

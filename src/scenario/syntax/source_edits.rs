@@ -11,7 +11,6 @@ use super::relocation::Relocation;
 use super::spelling::use_spelling_of_file;
 use super::tree::{Entry, Node, Table, Value};
 use crate::scenario::sections::defaults::without_derived_values;
-use crate::scenario::sections::policy_names::PATENT;
 use crate::scenario::{DESCRIPTION, LoadedScenario, Overrides, parse};
 
 impl LoadedScenario {
@@ -107,7 +106,6 @@ fn write_overrides(parent: &mut Item, changed: &Table) {
     let mut has_new_key = false;
     for Entry { key, node, .. } in changed.entries.iter().filter(|entry| has_override(&entry.node))
     {
-        let key = if key == "seed" && table.contains_key(PATENT) { PATENT } else { key };
         match (table.get_mut(key), &node.value) {
             (Some(item), Value::Table(inner)) if !is_override(node) => write_overrides(item, inner),
             (Some(item), Value::List(nodes)) if !is_override(node) => {
@@ -208,10 +206,8 @@ mod tests {
 
     #[test]
     fn new_keys_are_inserted_into_their_tables() {
-        let text = apply(
-            OFFICE,
-            &["load=1.5", "fax.storage=4 MiB", "in.redials=1", "other.storage=8 MiB"],
-        );
+        let text =
+            apply(OFFICE, &["load=1.5", "fax.disk=4 MiB", "in.redials=1", "other.disk=8 MiB"]);
         for line in [
             "\"1 h\" # short\nload = 1.5\n",
             "[servers.fax] # one\nlines = 4\ndisk = \"4 MiB\"\n",
@@ -231,7 +227,7 @@ mod tests {
             "fax-clients.number=other",
             "fax.count=2",
             "settings.hardened.copies=2",
-            "assume-redundant=['other.storage']",
+            "assume-redundant=['other.disk']",
             "faults=[{part='other',at='1 s'}]",
         ];
         for chosen in 0..1_u32 << OPTIONS.len() {

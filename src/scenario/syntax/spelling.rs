@@ -1,21 +1,22 @@
-//! Converts the keys of a tree between their [two spellings](crate::record::synonyms). The names of
-//! parts are never converted, because a section's description tells them from keys.
+//! Converts a tree between today's words and the [older ones](crate::migrate::words). The names of parts are
+//! never converted, because a section's description tells them from keys.
 
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 use super::section::{KeyContent, SectionDescription};
 use super::tree::{Entry, Node, Table, Value};
+use crate::migrate::words::{self, Spelling};
 use crate::ordering::StableSort as _;
-use crate::record::metrics;
-use crate::record::synonyms::{self, WordKind};
 
 /// The keys whose values name parts of servers.
 const PART_KEYS: [&str; 3] = ["part", "parts", "assume-redundant"];
 /// The keys whose values name metrics.
 const METRIC_KEYS: [&str; 3] = ["metrics", "targets", "that"];
+/// The keys whose values name policies.
+const POLICY_KEYS: [&str; 2] = ["policy", "baseline"];
 
-/// Gives each key the name that `description` has for it. Parts may be declared under both spellings
-/// of their section, but a value may be set under only one.
-pub(in crate::scenario) fn use_older_keys(
+/// Gives today's words to the keys that `description` has, and to their values. Parts may be declared under both
+/// spellings of their section, but a value may be set under only one.
+pub(in crate::scenario) fn upgrade_keys(
     table: &mut Table,
     description: &SectionDescription,
     source: &ScenarioSource,
@@ -27,36 +28,57 @@ pub(in crate::scenario) fn use_older_keys(
         };
         entry.key.clone_from(&key.name);
         for (inner, description) in nested_sections(&mut entry.node, &key.content) {
-            use_older_keys(inner, description, source)?;
+            upgrade_keys(inner, description, source)?;
         }
-        if key.name == "set" {
-            respell_texts(&mut entry.node, synonyms::older_option);
-        }
+        respell_value(&mut entry, Spelling::Today);
         match table.entries.iter_mut().find(|earlier| earlier.key == entry.key) {
-            Some(earlier) => merge(earlier, entry, source)?,
+            Some(earlier) => merge(earlier, entry, &key.content, source)?,
             None => table.entries.push(entry),
         }
     }
     Ok(())
 }
 
-/// Gives the parts of servers and the metrics in values their older names.
-pub(super) fn use_older_values(root: &mut Table, description: &SectionDescription) {
+/// Gives the older words to the keys and values of an [upgraded](upgrade_keys) tree.
+pub(super) fn use_older_words(root: &mut Table, description: &SectionDescription) {
     for_each_key(root, description, &mut |entry| {
-        if PART_KEYS.contains(&entry.key.as_str()) {
-            respell_texts(&mut entry.node, synonyms::older_part);
-        } else if METRIC_KEYS.contains(&entry.key.as_str()) {
-            respell_texts(&mut entry.node, metrics::with_older_names);
-        }
+        respell_value(entry, Spelling::Older);
+        entry.key = words::KEYS.older(&entry.key).to_owned();
     });
 }
 
+fn respell_value(entry: &mut Entry, spelling: Spelling) {
+    let respell: fn(Spelling, &str) -> String = match entry.key.as_str() {
+        "set" => Spelling::option,
+        key if PART_KEYS.contains(&key) => Spelling::part,
+        key if METRIC_KEYS.contains(&key) => Spelling::claim,
+        key if POLICY_KEYS.contains(&key) => |spelling, name| spelling.policy(name).into_owned(),
+        key if words::VALUE_KEYS.contains(&key) => Spelling::value,
+        _ => return,
+    };
+    let nodes = match &mut entry.node.value {
+        Value::List(items) => &mut items[..],
+        _ => std::slice::from_mut(&mut entry.node),
+    };
+    for node in nodes {
+        if let Value::Text(text) = &mut node.value {
+            *text = respell(spelling, text);
+        }
+    }
+}
+
 /// Keeps the parts in the order of the file, which determines their IDs.
-fn merge(earlier: &mut Entry, later: Entry, source: &ScenarioSource) -> Result<(), ScenarioError> {
-    let (Value::Table(parts), Value::Table(more)) = (&mut earlier.node.value, later.node.value)
+fn merge(
+    earlier: &mut Entry,
+    later: Entry,
+    content: &KeyContent,
+    source: &ScenarioSource,
+) -> Result<(), ScenarioError> {
+    let (KeyContent::NamedTables(_), Value::Table(parts), Value::Table(more)) =
+        (content, &mut earlier.node.value, later.node.value)
     else {
-        let word = WordKind::Key.preferred(&later.key);
-        let message = format!("`{word}` and `{}` are the same key; keep only `{word}`", later.key);
+        let (word, older) = (&later.key, words::KEYS.older(&later.key));
+        let message = format!("`{word}` and `{older}` are the same key; keep only `{word}`");
         return Err(source.error_at(&later.location, message));
     };
     parts.entries.extend(more.entries);
@@ -64,27 +86,14 @@ fn merge(earlier: &mut Entry, later: Entry, source: &ScenarioSource) -> Result<(
     Ok(())
 }
 
-/// Spells each key as the file does. Added keys and parts get the preferred words, unless the file has
-/// an older key.
+/// Spells each key that the file has as the file does, so that an edit finds it.
 pub(super) fn use_spelling_of_file(root: &mut Table, description: &SectionDescription, text: &str) {
-    let mut has_older_key = false;
     for_each_key(root, description, &mut |entry| {
-        let word = WordKind::Key.preferred(&entry.key);
-        if let (SourceLocation::File(span), true) = (&entry.location, word != entry.key) {
-            if text.get(span.clone()).is_some_and(|written| written.contains(word)) {
-                entry.key = word.to_owned();
-            } else {
-                has_older_key = true;
-            }
-        }
-    });
-    if has_older_key {
-        return;
-    }
-    for_each_key(root, description, &mut |entry| {
-        entry.key = WordKind::Key.preferred(&entry.key).to_owned();
-        if PART_KEYS.contains(&entry.key.as_str()) {
-            respell_texts(&mut entry.node, synonyms::preferred_part);
+        let older = words::KEYS.older(&entry.key);
+        if let SourceLocation::File(span) = &entry.location
+            && text.get(span.clone()).is_some_and(|written| written.contains(older))
+        {
+            entry.key = older.to_owned();
         }
     });
 }
@@ -124,12 +133,4 @@ fn nested_sections<'t, 'd>(
         }
     }
     sections
-}
-
-fn respell_texts(node: &mut Node, respell: fn(&str) -> String) {
-    match &mut node.value {
-        Value::Text(text) => *text = respell(text),
-        Value::List(items) => items.iter_mut().for_each(|item| respell_texts(item, respell)),
-        _ => {}
-    }
 }

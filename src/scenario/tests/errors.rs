@@ -2,7 +2,7 @@
 //! the loader accepts. Most messages are stored as snapshots.
 
 use super::{FULL_SCENARIO, parse_text, with_placeholder, with_unix_wording};
-use crate::ids::{FacsimileId, ClientId};
+use crate::ids::{ClientId, FacsimileId};
 use crate::scenario::{
     Arrivals, Direction, LogRow, Overrides, Replay, Scenario, load, parse, template,
 };
@@ -16,7 +16,7 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("lines = 4", "colour = \"red\""),
     ("low-water", "low_water"),
     ("[settings.conventional]", "[settings.conventional]\nx = 1"),
-    ("[settings.seed]", "[settings.sede]"),
+    ("[settings.patent]", "[settings.patnt]"),
     ("load = 0.3", "lod = 0.3"),
     ("lines = 4", "lines = \"four\""),
     ("lines = 4", "lines = 4.5"),
@@ -66,7 +66,7 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("that = \"delivery_time.p95 < 2 min\"", "that = 120"),
     ("that = \"delivery_time.p95 < 2 min\"\n", ""),
     ("replications = 20", "replications = 0"),
-    ("rules = [\"seed\", \"hardened\"]", "rules = [\"sede\"]"),
+    ("policy = [\"patent\", \"hardened\"]", "policy = [\"patnt\"]"),
     // Constraints between keys.
     ("ecm = true\ncoding", "ecm = false\ncoding"),
     ("low-water = \"512 KiB\"", "low-water = \"30 GiB\""),
@@ -74,8 +74,8 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("peers = [\"server15\"]", "peers = [\"server15\", \"server14\"]"),
     ("peers = [\"server15\"]", "peers = []"),
     ("proxy = \"server15\"", "proxy = \"server14\""),
-    ("rules = \"seed\"", "rules = \"seed/nearst\""),
-    ("rules = \"seed\"", "rules = \"conventional/random\""),
+    ("policy = \"patent\"", "policy = \"patent/nearst\""),
+    ("policy = \"patent\"", "policy = \"conventional/random\""),
     ("probes = 4", "probes = 0"),
     ("clear-above = 0.1", "clear-above = 0.02"),
     ("clear-above = 0.1", "congested-below = 0.5"),
@@ -83,8 +83,8 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("mh = \"20 kB\"", "mh = \"2 MB\""),
     ("at = \"Tue 08:00\", load = 0", "at = \"08:00\", load = 0"),
     // Choices.
-    ("rules = \"seed\"", "rules = \"sed\""),
-    ("rules = \"seed\"", "rules = \"round-robin\""),
+    ("policy = \"patent\"", "policy = \"sed\""),
+    ("policy = \"patent\"", "policy = \"round-robin\""),
     ("coding = \"MMR\"", "coding = \"mmr\""),
     ("modem = \"12000 V.17\"", "modem = \"14400 V.34\""),
     ("when-congested = \"image\"", "when-congested = \"images\""),
@@ -111,7 +111,7 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("servers = [\"server14\", \"server15\"]", "servers = [\"server14\", \"server14\"]"),
     ("servers = [\"server14\", \"server15\"]", "servers = [\"pc52\"]"),
     ("servers = [\"server14\", \"server15\"]", ""),
-    ("[hunt-groups.ward]\nservers = [\"server14\", \"server15\"]", "[hunt-groups]\nward = 5"),
+    ("[load-balancers.ward]\nservers = [\"server14\", \"server15\"]", "[load-balancers]\nward = 5"),
     ("channels = 30", ""),
     (
         "servers = [\"server14\"]",
@@ -126,13 +126,13 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("servers = [\"server14\"]", "servers = [\"server14\", \"server14\"]"),
     ("other-numbers = [\"server14\", \"ward\"]", "other-numbers = \"ward\""),
     ("other-numbers = [\"server14\", \"ward\"]", "other-numbers = [\"lan11\"]"),
-    ("[terminals.pc52]", "[terminals.ward]"),
+    ("[clients.pc52]", "[clients.ward]"),
     ("[lans.lan12]", "[lans.server14]"),
     ("name = \"morning\"", "name = \"server14\""),
     ("name = \"morning\"", "name = \"incoming\""),
-    ("[terminals.pc52]", "[terminals.lans]"),
-    ("[terminals.pc52]", "[terminals.\"pc 52\"]"),
-    ("[terminals.pc52]", "[terminals.52]"),
+    ("[clients.pc52]", "[clients.lans]"),
+    ("[clients.pc52]", "[clients.\"pc 52\"]"),
+    ("[clients.pc52]", "[clients.52]"),
     ("[pages.form]", "[pages.itu3]"),
     ("pages = [\"form\"]", "pages = [\"from\"]"),
     ("pages = [\"form\"]", "pages = [\"itu9\"]"),
@@ -201,11 +201,11 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("morning.offered ~ 300", "morning.offerd ~ 300"),
     ("length = \"20 d\"", "length = \"30 min\""),
     // Faults.
-    ("server14.unit", "server14.unti"),
-    ("server14.unit", "server14.colour"),
-    ("server14.unit", "server41.unit"),
-    ("server14.unit", "lan11.unit"),
-    ("part = \"store.storage\"", "part = \"store.line\""),
+    ("server14.modem", "server14.unti"),
+    ("server14.modem", "server14.colour"),
+    ("server14.modem", "server41.modem"),
+    ("server14.modem", "lan11.modem"),
+    ("part = \"store.disk\"", "part = \"store.line\""),
     ("[queues.store]", "[queues.other]\n[queues.store]"),
     ("[queues.store]\nlan = \"lan12\"", "[queues.store]\nlan = \"lan13\""),
     ("part = \"lan12\"", "part = \"letter\""),
@@ -261,11 +261,11 @@ const INVALID_EDITS: &[(&str, &str)] = &[
     ("{ lognormal = { mean = \"5 min\", cv = 0.5 } }", "{ exponential = \"1 s\", mean = \"1 s\" }"),
     // TOML.
     ("lines = 4", "lines = 4\nlines = 5"),
-    ("[terminals.pc53]", "[terminals.pc52]"),
+    ("[clients.pc53]", "[clients.pc52]"),
     ("lines = 4", "lines = "),
     ("lines = 4", "lines : 4"),
     ("title = \"Everything at once\"", "title = \"Everything"),
-    ("[terminals.pc52]", "[terminals.pc52"),
+    ("[clients.pc52]", "[clients.pc52"),
     // Disturbances: LAN messages that are lost, duplicated or delayed.
     ("from = [\"server14\", \"store\"]", "from = [\"server14\", \"fax57\"]"),
     ("from = [\"server14\", \"store\"]", "from = \"server41\""),

@@ -1,7 +1,7 @@
 //! Tests of groups (tables with a `count`): their expansion into members, and their errors.
 
 use super::options::assert_explain_round_trips;
-use crate::ids::{LanId, Part, ServerId, ClientId};
+use crate::ids::{ClientId, LanId, Part, ServerId};
 use crate::protocol::Node;
 use crate::scenario::{
     Arrivals, LoadedScenario, Name, Named, Overrides, Route, Scenario, ScenarioError, parse,
@@ -33,10 +33,10 @@ lines = 2
 [servers.s2]
 lines = 5
 
-[hunt-groups.all]
+[load-balancers.all]
 servers = ["s", "centre"]
 
-[terminals.pc]
+[clients.pc]
 count = 7
 lan = "branch"
 server = ["s", "centre"]
@@ -54,7 +54,7 @@ documents = "letter"
 rate = "60 /h"
 
 [[faults]]
-part = "s.unit"
+part = "s.modem"
 mean-time-to-failure = "10 h"
 mean-time-to-repair = "1 h"
 
@@ -139,7 +139,7 @@ fn group_reference_expands_according_to_its_key() {
         panic!("expected Poisson arrivals")
     };
     let Route::BetweenClients(_, to) = &mix.route else {
-        panic!("expected a route between terminals")
+        panic!("expected a route between clients")
     };
     assert_eq!(*to, [1, 4].map(ClientId));
 }
@@ -241,8 +241,8 @@ const INVALID_EDITS: &[(&str, &str, &str)] = &[
         "office.toml:16:10: `s` is already the name of a remote fax machine; give this server another name",
     ),
     (
-        "[terminals.pc]\ncount = 7\n",
-        "[terminals.pc]\n",
+        "[clients.pc]\ncount = 7\n",
+        "[clients.pc]\n",
         "office.toml:28:7: `branch` is a group of 3; name a single LAN, such as `branch1`",
     ),
     (
@@ -252,8 +252,8 @@ const INVALID_EDITS: &[(&str, &str, &str)] = &[
          `s1.lines_busy.mean`?",
     ),
     (
-        "part = \"s.unit\"",
-        "part = \"s4.unit\"",
+        "part = \"s.modem\"",
+        "part = \"s4.modem\"",
         "office.toml:45:8: unknown server or queue `s4`; did you mean `s1`?",
     ),
     (

@@ -2,7 +2,7 @@
 
 use super::options::assert_explain_round_trips;
 use super::parse_text;
-use crate::ids::{FacsimileId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, ServerId};
 use crate::scenario::{Arrivals, LoadedScenario, Overrides, Route, Scenario, parse, schema};
 
 /// The smallest scenario with any traffic.
@@ -107,7 +107,7 @@ fn ambiguous_keys_are_reported_as_missing() {
 fn schema_allows_minimal_scenarios() {
     let schema = schema();
     assert_eq!(schema.get("required"), None);
-    for key in ["servers", "terminals", "traffic"] {
+    for key in ["servers", "clients", "traffic"] {
         let section = &schema["properties"][key];
         // The keys of named tables are under `additionalProperties`, and those of an array of
         // tables are under `items`.

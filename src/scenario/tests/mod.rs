@@ -1,8 +1,7 @@
 //! Black-box tests of scenario loading. This file checks the values that valid scenarios are parsed
 //! into.
 //!
-//! The `policy` key selects the policy. As a policy name, `seed` is the patent as written; it has
-//! nothing to do with the random seed.
+//! The `policy` key selects the policy.
 
 mod errors;
 mod groups;
@@ -17,7 +16,7 @@ use std::path::{MAIN_SEPARATOR, Path};
 
 use super::*;
 use crate::engine::Distribution;
-use crate::ids::{BridgeId, FacsimileId, LanId, Part, ServerId, ClientId};
+use crate::ids::{BridgeId, ClientId, FacsimileId, LanId, Part, ServerId};
 use crate::network::facsimile::{Coding, Modem};
 use crate::network::page::{Resolution, charts};
 use crate::protocol::{
@@ -62,14 +61,17 @@ fn hours_after_start(hours: u64) -> Time {
 fn full_scenario_is_parsed() {
     let scenario = parse_text(FULL_SCENARIO).unwrap_or_else(|error| panic!("{error}")).scenario;
     assert_eq!(scenario.title, "Everything at once");
-    assert_eq!((scenario.policy, scenario.seed), ("seed", 42));
+    assert_eq!((scenario.policy, scenario.seed), ("patent", 42));
     assert_eq!(scenario.start.to_string(), "Mon 08:00");
     assert_eq!(scenario.length, Span::from_secs(2 * 86_400));
-    let settings = &scenario.settings.builtin.seed;
+    let settings = &scenario.settings.builtin.patent;
     assert_eq!(settings.answer_time, Span::from_secs(5));
     assert_eq!(settings.when_congested, WhenCongested::Image);
     assert_eq!((settings.waits_at, settings.waiting_threshold), (WaitsAt::ShortestQueue, 2));
-    assert_eq!(scenario.policy_named("seed"), Some(systems::Policy::Servers(Policy::Patent(*settings))));
+    assert_eq!(
+        scenario.policy_named("patent"),
+        Some(systems::Policy::Servers(Policy::Patent(*settings)))
+    );
     assert_eq!(
         scenario.policy_named("conventional"),
         Some(systems::Policy::Servers(Policy::Conventional))
@@ -95,7 +97,7 @@ fn full_scenario_is_parsed() {
     let gossip =
         HardenedSettings { choose: SelectionStrategy::Gossip(Span::from_secs(60)), ..hardened };
     assert_eq!(scenario.policy_named("hardened/gossip").unwrap().hardened(), Some(&gossip));
-    for unknown in ["none", "seed/none", "conventional/random", "seed/"] {
+    for unknown in ["none", "patent/none", "conventional/random", "patent/"] {
         assert_eq!(scenario.policy_named(unknown), None, "{unknown}");
     }
 
@@ -143,7 +145,7 @@ fn full_scenario_is_parsed() {
 #[test]
 fn shared_queue_policy_gets_a_default_queue() {
     let text = template();
-    let overrides = Overrides { seed: None, set: vec!["rules=shared-queue".to_owned()] };
+    let overrides = Overrides { seed: None, set: vec!["policy=shared-queue".to_owned()] };
     let scenario = parse("office.toml", text, &overrides).unwrap().scenario;
     let sites = scenario.sites();
     let (queue, servers) = sites.split_last().unwrap();
@@ -161,7 +163,7 @@ fn shared_queue_policy_gets_a_default_queue() {
 #[test]
 fn keeping_two_copies_requires_a_second_server() {
     let single_server =
-        "length = \"1 h\"\nrules = \"hardened\"\n[lans.lan]\n[servers.server]\nlan = \"lan\"\n";
+        "length = \"1 h\"\npolicy = \"hardened\"\n[lans.lan]\n[servers.server]\nlan = \"lan\"\n";
     assert!(parse_text(single_server).is_ok());
     let with_two_copies = format!("{single_server}[settings.hardened]\ncopies = 2\n");
     assert_eq!(
@@ -175,8 +177,8 @@ fn keeping_two_copies_requires_a_second_server() {
         with_two_copies.replace("[servers.server]\nlan = \"lan\"\n", peerless_servers);
     let error = parse_text(&without_peers).unwrap_err().to_string();
     assert!(error.contains("no peer to hold the second copy"), "{error}");
-    // The policy `seed` ignores the settings of `hardened`.
-    assert!(parse_text(&with_two_copies.replace("hardened\"", "seed\"")).is_ok());
+    // `patent` ignores the settings of `hardened`.
+    assert!(parse_text(&with_two_copies.replace("hardened\"", "patent\"")).is_ok());
 }
 
 #[test]

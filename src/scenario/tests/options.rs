@@ -28,15 +28,12 @@ fn scenario_with(option: &str) -> Scenario {
 fn set_overrides_top_level_keys_and_named_entities() {
     assert_eq!(scenario_with("server14.lines=6").servers[0].lines, 6);
     assert_eq!(scenario_with("servers.server14.lines = 6").servers[0].lines, 6);
-    assert_eq!(scenario_with("server15.storage=30 MiB").servers[1].disk, Bytes::new(30 << 20));
-    assert_eq!(
-        scenario_with("server15.storage=\"30 MiB\"").servers[1].disk,
-        Bytes::new(30 << 20)
-    );
+    assert_eq!(scenario_with("server15.disk=30 MiB").servers[1].disk, Bytes::new(30 << 20));
+    assert_eq!(scenario_with("server15.disk=\"30 MiB\"").servers[1].disk, Bytes::new(30 << 20));
     assert_eq!(scenario_with("server15.lan=lan11").servers[1].lan.id(), LanId(1));
-    assert_eq!(scenario_with("rules=conventional").policy, "conventional");
-    let settings = scenario_with("settings.seed.answer-time=7 s").settings;
-    assert_eq!(settings.builtin.seed.answer_time, Span::from_secs(7));
+    assert_eq!(scenario_with("policy=conventional").policy, "conventional");
+    let settings = scenario_with("settings.patent.answer-time=7 s").settings;
+    assert_eq!(settings.builtin.patent.answer_time, Span::from_secs(7));
     assert_eq!(scenario_with("start=Mon 07:00").start.to_string(), "Mon 07:00");
     // `morning` and `once` are traffic sources, `slow` is a fault, `holiday` is a drain and `ward`
     // is a load balancer. In paths, positions count from 1.
@@ -61,19 +58,14 @@ fn set_overrides_top_level_keys_and_named_entities() {
     assert_eq!(set_twice.scenario.servers[0].lines, 7, "the last option wins");
 }
 
-/// `patent` and `seed` name the same policy, and `seed` is the canonical name. The top-level key
-/// `seed` is unrelated: it is the random seed.
 #[test]
-fn patent_is_an_alias_of_the_seed_policy() {
-    assert_eq!(scenario_with("rules=patent").policy, "seed");
-    assert_eq!(scenario_with("rules=patent/most-free").policy, "seed/most-free");
-    let error = load_with(&["rules=patent/most-fre"]).unwrap_err().to_string();
+fn seed_is_the_older_name_of_the_policy_patent() {
+    assert_eq!(scenario_with("rules=seed").policy, "patent");
+    assert_eq!(scenario_with("policy=patent/most-free").policy, "patent/most-free");
+    let error = load_with(&["policy=patent/most-fre"]).unwrap_err().to_string();
     assert!(error.contains("did you mean `patent/most-free`?"), "{error}");
     let settings = scenario_with("settings.patent.answer-time=7 s").settings;
-    assert_eq!(settings.builtin.seed.answer_time, Span::from_secs(7));
-    let scenario = scenario_with("seed=1");
-    assert_eq!(scenario.policy_named("patent/random"), scenario.policy_named("seed/random"));
-    assert!(scenario.policy_named("patent").is_some());
+    assert_eq!(settings.builtin.patent.answer_time, Span::from_secs(7));
 
     let read = |text: &str| parse("office.toml", text, &Overrides::default());
     let with_seed_key = format!("{}[settings.seed]\nanswer-time = \"7 s\"\n", template());
@@ -82,7 +74,7 @@ fn patent_is_an_alias_of_the_seed_policy() {
     assert_eq!(loaded.scenario, read(&with_seed_key).unwrap().scenario);
     assert_eq!(read(&loaded.explain()).unwrap().scenario, loaded.scenario);
     let error = read(&(with_patent_key + "[settings.seed]\n")).unwrap_err().to_string();
-    assert!(error.contains("`settings.seed` configure the same policy"), "{error}");
+    assert!(error.contains("`patent` and `seed` are the same key"), "{error}");
 }
 
 #[test]
@@ -148,9 +140,10 @@ fn set_creates_missing_tables() {
     let end = FULL_SCENARIO.find("[lans.lan12]").unwrap();
     let mut text = FULL_SCENARIO.to_owned();
     text.replace_range(start..end, "");
-    let overrides = Overrides { seed: None, set: vec!["settings.seed.answer-time=7 s".to_owned()] };
+    let overrides =
+        Overrides { seed: None, set: vec!["settings.patent.answer-time=7 s".to_owned()] };
     let loaded = parse("office.toml", &text, &overrides).unwrap();
-    assert_eq!(loaded.scenario.settings.builtin.seed.answer_time, Span::from_secs(7));
+    assert_eq!(loaded.scenario.settings.builtin.patent.answer_time, Span::from_secs(7));
 }
 
 #[test]
@@ -168,8 +161,8 @@ fn errors_quote_the_invalid_option() {
         "traffic.7.redials=1",
         "traffic.0.redials=1",
         "traffic.evening.redials=1",
-        "settings.sed.answer-time=1 s",
-        "settings.seed=1",
+        "settings.patnt.answer-time=1 s",
+        "settings.patent=1",
         "lenght=1 h",
         "length=5",
         "length=",

@@ -143,14 +143,14 @@ fn schema_agrees_with_the_loader_on_edge_cases() {
     // Puts a `disk` snippet into the server's table, and any other at the top level.
     let scenario_with = |snippet: &str| {
         let [top_level_keys, server_keys] =
-            if snippet.starts_with("storage") { ["", snippet] } else { [snippet, ""] };
+            if snippet.starts_with("disk") { ["", snippet] } else { [snippet, ""] };
         format!("{top_level_keys}\n[servers.s]\n{server_keys}\n[[traffic]]\nrate = \"10 /h\"\n")
     };
     for snippet in [
         "length = \"3\u{a0}h\"",
         "length = \"1\u{202f}h 30\u{a0}min\"",
         "start = \"Mon\u{a0}08:00\"",
-        "storage = \"20\u{2009}MiB\"",
+        "disk = \"20\u{2009}MiB\"",
         "expect = [{ that = \"late < .5\" }]",
         "expect = [{ that = \"within(5\u{a0}min) >= 95\u{a0}%\" }]",
         "lans.l.count = 2\nbridges.line.joins = [\"l\"]\nservers.a.lan = \"l1\"\nservers.b.lan = \"l2\"",
@@ -164,8 +164,7 @@ fn schema_agrees_with_the_loader_on_edge_cases() {
         assert_eq!(parse_text(&text).map(drop), Ok(()), "{text}");
         assert_eq!(find_violation_in_toml(&schema, &text), None, "{text}");
     }
-    for snippet in ["length = \"3 months\"", "length = 3", "start = \"Monday\"", "storage = \"20\""]
-    {
+    for snippet in ["length = \"3 months\"", "length = 3", "start = \"Monday\"", "disk = \"20\""] {
         let text = scenario_with(snippet);
         assert!(
             parse_text(&text).is_err() && find_violation_in_toml(&schema, &text).is_some(),

@@ -2,7 +2,7 @@
 //! errors.
 
 use super::{with_placeholder, with_unix_wording};
-use crate::ids::{FacsimileId, ClientId};
+use crate::ids::{ClientId, FacsimileId};
 use crate::scenario::{Arrivals, Direction, LoadedScenario, Overrides, Replay, parse};
 use crate::units::{Span, Time};
 
@@ -16,10 +16,10 @@ length = "1 d"
 [lans.lan11]
 [servers.server14]
 lan = "lan11"
-[terminals.pc52]
+[clients.pc52]
 lan = "lan11"
 server = "server14"
-[terminals.pc53]
+[clients.pc53]
 lan = "lan11"
 server = "server14"
 [facsimiles.fax57]
@@ -30,7 +30,7 @@ pages = ["itu1", "itu4"]
 
 /// A traffic source that replays the log file `first`. The listed clients and facsimiles stand in
 /// for logged names that match nothing in the scenario.
-const LOG_TRAFFIC: &str = "[[traffic]]\nxferfaxlog = \"first\"\nterminals = [\"pc52\", \"pc53\"]\n\
+const LOG_TRAFFIC: &str = "[[traffic]]\nxferfaxlog = \"first\"\nclients = [\"pc52\", \"pc53\"]\n\
                        facsimiles = [\"fax57\", \"fax58\"]\ndocuments = \"letter\"\n";
 
 /// Loads [`NETWORK`] with the given top-level keys and traffic. The `logs` are written to files

@@ -1,6 +1,6 @@
 //! The traffic that is not offered, or is offered later, because its clients are down.
 
-use crate::ids::{Part, ClientId};
+use crate::ids::{ClientId, Part};
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Direction, FaultSchedule, Route, Scenario, Traffic};
 use crate::units::{Span, Time};
@@ -18,9 +18,9 @@ impl Scenario {
         let mut scenario = self.clone();
         for traffic in &mut scenario.traffic {
             if let Arrivals::Log(replay) = &mut traffic.arrivals {
-                replay.rows.retain(|row| {
-                    row.direction == Direction::Incoming || is_present(&row.client)
-                });
+                replay
+                    .rows
+                    .retain(|row| row.direction == Direction::Incoming || is_present(&row.client));
             } else if let Some(senders) = senders_of(traffic) {
                 traffic.active &=
                     senders.iter().any(is_present) || self.has_deferred_faxes(traffic, window);

@@ -2,7 +2,7 @@
 
 use super::profile::Load;
 use crate::engine::Distribution;
-use crate::ids::{FacsimileId, ClientId};
+use crate::ids::{ClientId, FacsimileId};
 use crate::network::call_timing::CallTiming;
 use crate::network::facsimile::t30::CallTimes;
 use crate::network::facsimile::{Capabilities, Coding, negotiate};

@@ -2,7 +2,7 @@
 //! simulation. Also lists the scenario's scheduled outages.
 
 use super::busy_hour::step_times;
-use crate::ids::{Part, ClientId};
+use crate::ids::{ClientId, Part};
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::sections::faults::FaultSchedule;

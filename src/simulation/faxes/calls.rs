@@ -161,15 +161,7 @@ impl Faxes {
     ) -> DialAttempt {
         let job = self.get(id);
         let (direction, flow, client) = (job.direction, job.flow, job.client);
-        DialAttempt {
-            job: id,
-            direction,
-            flow,
-            client,
-            number: job.dials,
-            server,
-            finds: outcome,
-        }
+        DialAttempt { job: id, direction, flow, client, number: job.dials, server, finds: outcome }
     }
 
     /// Returns the result to report for `job`, which has expired. If a retry rule let it expire, that

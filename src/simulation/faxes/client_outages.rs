@@ -6,7 +6,7 @@
 use super::jobs::{Circulation, Direction, SubmissionState};
 use super::multi_recipient::due_and_expiry;
 use super::references::JobRef;
-use crate::ids::{JobId, Part, ClientId};
+use crate::ids::{ClientId, JobId, Part};
 use crate::ordering::StableSort as _;
 use crate::protocol::Node;
 use crate::record::causes::Cause;

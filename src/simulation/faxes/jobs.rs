@@ -14,7 +14,7 @@ use super::attribution::Attribution;
 use super::causes::initial_cause;
 use super::references::{JobRef, JobRefCounts};
 use crate::engine::EventKey;
-use crate::ids::{FacsimileId, JobId, Part as FailingPart, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, Part as FailingPart, ServerId};
 use crate::network::facsimile::Coding;
 use crate::network::page::PageSizes;
 use crate::protocol::{CallResult, HandoverPurpose, Header, JobOptions, Medium, Message, Part};

@@ -34,7 +34,7 @@ use std::collections::BTreeSet;
 use std::ops::{Deref, DerefMut};
 
 use crate::engine::{KeyedStreams, RandomStream, RandomStreams};
-use crate::ids::{JobId, ServerId, ClientId};
+use crate::ids::{ClientId, JobId, ServerId};
 use crate::scenario::Scenario;
 use crate::units::Time;
 use jobs::JobTable;

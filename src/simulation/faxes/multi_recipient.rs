@@ -5,7 +5,7 @@
 //! forwards the document to the next. The servers are unaware of these services.
 
 use super::jobs::{Circulation, Direction, ImageGroup, Outcome, ReadState, SubmissionState};
-use crate::ids::{JobId, ServerId, ClientId};
+use crate::ids::{ClientId, JobId, ServerId};
 use crate::protocol::{Message, Node};
 use crate::record::causes::FailureReason;
 use crate::scenario::{Endpoint, Scenario, Service};
@@ -69,12 +69,7 @@ impl Core<'_, '_> {
     /// recipient. Called once the job has been delivered or has failed. If `was_delivered`, also
     /// notifies the originator, the document's first sender.
     #[inline]
-    pub(crate) fn advance_circulation(
-        &mut self,
-        id: JobId,
-        holder: ClientId,
-        was_delivered: bool,
-    ) {
+    pub(crate) fn advance_circulation(&mut self, id: JobId, holder: ClientId, was_delivered: bool) {
         let circulation =
             std::mem::replace(&mut self.faxes.get_mut(id).circulation, Circulation::Inactive);
         let Circulation::Forward { next, originator } = circulation else { return };

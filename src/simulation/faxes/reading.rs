@@ -7,7 +7,7 @@
 use super::Faxes;
 use super::client_outages;
 use super::jobs::ReadState;
-use crate::ids::{JobId, ServerId, ClientId};
+use crate::ids::{ClientId, JobId, ServerId};
 use crate::protocol::{Input, Message, Node};
 use crate::record::causes::Cause;
 use crate::record::events::Direction;

@@ -7,7 +7,7 @@ use super::jobs::{Direction, NewJob};
 use super::multi_recipient::{due_and_expiry, requested_send_time};
 use super::replay::ReplayState;
 use crate::engine::{Distribution, RandomStream, RandomStreams, choose_weighted};
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::{JobOptions, Output};
 use crate::scenario::{
     Arrivals, DocumentSpec, Endpoint, RateStage, Route, Service, Traffic, TrafficMix,

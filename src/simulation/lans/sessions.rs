@@ -13,7 +13,7 @@ use std::collections::hash_map::Entry;
 use smallvec::SmallVec;
 
 use crate::engine::{EventKey, FastMap};
-use crate::ids::{JobId, ServerId, ClientId};
+use crate::ids::{ClientId, JobId, ServerId};
 use crate::network::transport::{Direction, Transport};
 use crate::ordering::StableSort as _;
 use crate::protocol::{JobOptions, Message, Node};

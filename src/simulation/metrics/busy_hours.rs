@@ -107,9 +107,8 @@ impl BusyHourFinder {
                         .iter()
                         .map(|at| traffic.expected_due_until(scenario, *at));
                     let profile = profile.collect();
-                    let calling_endpoint = |it: &ClientId| {
-                        endpoints.calling(scenario.clients[it.index()].servers[0])
-                    };
+                    let calling_endpoint =
+                        |it: &ClientId| endpoints.calling(scenario.clients[it.index()].servers[0]);
                     let traffic_endpoints: Vec<_> = match &mix.route {
                         Route::ToFacsimile(from, _) | Route::ToAll(_, from, _) => {
                             from.iter().map(calling_endpoint).collect()

@@ -59,7 +59,7 @@ impl<O: Observer> Simulation<'_, O> {
     /// behind them.
     pub(crate) fn has_fast_disk(&self, server: ServerId) -> bool {
         self.state.servers[server]
-            .storage_rate
+            .disk_rate
             .is_none_or(|rate| rate.time_for(TYPICAL_PAGE_SIZE) < SLOW_WRITE)
     }
 

@@ -606,9 +606,9 @@ fn empty_traffic_record(name: &str) -> record::TrafficRecord {
 
 const fn takeover_cause_label(part: Option<Part>) -> &'static str {
     match part {
-        Some(Part::Disk) => "storage",
+        Some(Part::Disk) => "disk",
         Some(Part::Line) => "line",
-        Some(Part::Modem) => "unit",
+        Some(Part::Modem) => "modem",
         Some(Part::Imaging) => "imaging",
         None => "lower cost",
     }

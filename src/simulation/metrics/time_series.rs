@@ -130,8 +130,8 @@ impl<'s> TimeSeriesRecorder<'s> {
     fn on_settled(&mut self, now: Time, settlement: &Settlement) {
         let outcome = match settlement.outcome {
             Some(Outcome::Delivered) => "delivered",
-            Some(Outcome::Rejected) => "refused",
-            Some(Outcome::Failed) => "abandoned",
+            Some(Outcome::Rejected) => "rejected",
+            Some(Outcome::Failed) => "failed",
             Some(Outcome::Lost) => "lost",
             None => "in flight",
         };

@@ -174,8 +174,7 @@ impl<'r, 's> WaitFacts<'r, 's> {
     /// Returns the servers among which the client of `job` may choose.
     pub(crate) fn permitted_servers(&self, job: JobId) -> Vec<ServerId> {
         let (context, servers) = (&self.0.context, &self.0.servers);
-        let listed =
-            &context.scenario.clients[self.0.faxes.get(job).submitted_for.index()].servers;
+        let listed = &context.scenario.clients[self.0.faxes.get(job).submitted_for.index()].servers;
         let mut permitted: Vec<_> =
             listed.iter().map(|&server| servers.acting_server(server)).collect();
         if context.assumptions.one_dispatcher {

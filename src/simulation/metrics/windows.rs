@@ -450,8 +450,8 @@ mod tests {
                 format!("[[traffic]]\nfrom = '{client}'\nat = [{}]\n", times.join(", "))
             };
             let text = [
-                "rules = 'conventional'\nlength = '3 h'\nservers = { east.lines = 9, west.lines = 9 }\n\
-                 terminals = { a.server = 'east', b.server = 'west' }\n\
+                "policy = 'conventional'\nlength = '3 h'\nservers = { east.lines = 9, west.lines = 9 }\n\
+                 clients = { a.server = 'east', b.server = 'west' }\n\
                  documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
                  faults = [{ part = 'east', at = '1800 s', repair-after = '1 h' }]\n"
                     .to_owned(),
@@ -480,15 +480,15 @@ mod tests {
 
     /// Small disks, a lossy trunk and failing servers, so that the rarer counts are above zero.
     const TROUBLED_SITE: &str = r#"
-        rules = "hardened"
+        policy = "hardened"
         length = "8 h"
         warm-up = "10 min"
         failover = true
         settings.hardened = { copies = 2, accept-one-copy = true }
         servers.fax = { count = 2, lines = 4 }
-        servers.small = { lines = 2, storage = "1 MiB" }
-        terminals.a = { server = "small", read-after = "1 h" }
-        terminals.b.server = "fax1"
+        servers.small = { lines = 2, disk = "1 MiB" }
+        clients.a = { server = "small", read-after = "1 h" }
+        clients.b.server = "fax1"
         trunks.sip = { channels = 8, transport = "g711", packet-loss = 0.01 }
         facsimiles.remote = { lines = 100, busy = 0.1 }
         documents.letter = { pages = ["itu1"], count = { geometric = 2 } }

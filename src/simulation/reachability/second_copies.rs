@@ -4,7 +4,7 @@ use super::{NetworkState, copy_calls};
 use crate::ids::{Part, ServerId};
 use crate::protocol::Assumptions;
 use crate::record::events::Direction;
-use crate::scenario::{Named, ClientSpec};
+use crate::scenario::{ClientSpec, Named};
 
 impl NetworkState<'_, '_> {
     /// Whether a fax that `server` has stored gets the copies that the policy demands.

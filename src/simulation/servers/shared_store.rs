@@ -72,8 +72,7 @@ impl Servers<'_> {
     /// any. Otherwise registers `server` as waiting for space and returns `false`.
     #[inline]
     fn check_store_space(&mut self, context: &Context<'_>, server: ServerId, bytes: Bytes) -> bool {
-        let fits =
-            context.shared_store_of(server).is_none_or(|store| self.disk(store).fits(bytes));
+        let fits = context.shared_store_of(server).is_none_or(|store| self.disk(store).fits(bytes));
         if !fits {
             self.wait_for_store_space(context.scenario, server);
         }

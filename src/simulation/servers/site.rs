@@ -8,12 +8,12 @@ use slab::Slab;
 
 use crate::engine::{EventKey, FastMap};
 use crate::ids::{FacsimileId, JobId, LanId, ServerId};
+use crate::network::disk::Occupancy;
 use crate::network::facsimile::{Capabilities, Coding};
 use crate::network::gauge::TimeWeighted;
 use crate::network::imaging::ImageProcessor;
 use crate::network::lan::{BridgeConfig, LanConfig};
 use crate::network::pstn::TrunkGroup;
-use crate::network::disk::Occupancy;
 use crate::protocol::{Assumptions, Mutant, PeersTried, RetryPolicy, ServerSetup};
 use crate::scenario::{
     BridgeSpec, FacsimileSpec, LanSpec, Name, PeerTopology, Scenario, ServerBehaviour, ServerSpec,
@@ -26,7 +26,7 @@ use crate::simulation::pauses::Pause;
 use crate::simulation::telephony::channel_waits::DialPreparations;
 use crate::simulation::telephony::dial_order::LineWaiters;
 use crate::simulation::telephony::line_assignment::LineReviews;
-use crate::station::{Station, Disk};
+use crate::station::{Disk, Station};
 use crate::systems::{DynNode, Policy};
 use crate::units::{BitRate, Bytes, Span, Time};
 
@@ -63,7 +63,7 @@ pub(crate) struct Site {
     /// How long the server takes to check the state of its own resources.
     pub(crate) diagnosis_time: Span,
     /// The disk's write rate for documents received over the LAN, if limited.
-    pub(crate) storage_rate: Option<BitRate>,
+    pub(crate) disk_rate: Option<BitRate>,
     /// The speed of the server's clock relative to simulated time.
     pub(crate) clock_rate: f64,
     /// The number of idle lines that the server keeps for its own clients instead of offering them
@@ -142,7 +142,7 @@ impl Site {
             dial_preparations: DialPreparations::default(),
             capabilities: server_capabilities(spec),
             diagnosis_time: spec.diagnosis_time,
-            storage_rate: spec.storage_rate,
+            disk_rate: spec.disk_rate,
             clock_rate: spec.clock,
             own_lines: spec.own_lines,
             only_receives: false,
@@ -257,7 +257,8 @@ pub(crate) fn node_setups(
     policy: &Policy,
     peers: &PeerTopology<'_>,
 ) -> Vec<ServerSetup> {
-    let (ids, assumptions) = ((0..scenario.servers.len()).map(ServerId::from), policy.assumptions());
+    let (ids, assumptions) =
+        ((0..scenario.servers.len()).map(ServerId::from), policy.assumptions());
     ids.map(|id| node_setup(id, known_peers(id, scenario, &assumptions, peers), scenario)).collect()
 }
 

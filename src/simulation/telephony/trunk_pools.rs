@@ -36,7 +36,8 @@ impl TrunkPools {
         trunks_by_server: &[Vec<TrunkId>],
         max_channels_per_call: u32,
     ) -> Self {
-        let has_queue = scenario.policy_named(scenario.policy).is_some_and(|policy| policy.have_queue());
+        let has_queue =
+            scenario.policy_named(scenario.policy).is_some_and(|policy| policy.have_queue());
         let mut pools = Self { by_trunk: vec![None; scenario.trunks.len()], ..Self::default() };
         let first_linked = first_linked_trunks(scenario.trunks.len(), trunks_by_server);
         for (index, trunks) in trunks_by_server.iter().enumerate() {

@@ -14,7 +14,7 @@ fn assert_near(actual: f64, expected: f64) {
 #[test]
 fn batches_add_up_to_the_run() {
     let traffic = format!("{OUTGOING}rate = \"200 /h\"\n");
-    let scenario = office_scenario(&traffic, &["length=10 h", "warm-up=50 min", "rules=seed"]);
+    let scenario = office_scenario(&traffic, &["length=10 h", "warm-up=50 min", "policy=patent"]);
     let full_run = crate::simulation::results_without_following(&scenario).unwrap().record;
     let batches = results_in_batches(&scenario, BATCHES, &mut |_| true).unwrap();
     let batches: Vec<_> = batches.into_iter().map(|results| results.record).collect();

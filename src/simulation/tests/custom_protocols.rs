@@ -28,8 +28,8 @@ fn built_in_protocol_runs_the_same_when_registered_as_custom() {
     let length = quick_or_full("length=2h", "length=1d");
     for policy_name in ["shared-queue", "ideal-pool"] {
         for scenario in [
-            network(&[&format!("rules={policy_name}"), length]),
-            network_with(&[&format!("rules={policy_name}"), length], SERVER_FAULT),
+            network(&[&format!("policy={policy_name}"), length]),
+            network_with(&[&format!("policy={policy_name}"), length], SERVER_FAULT),
         ] {
             let built_in = scenario.policy_named(policy_name).unwrap();
             assert_eq!(

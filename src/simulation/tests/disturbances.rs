@@ -70,7 +70,7 @@ fn disturbance_stops_at_its_message_limit() {
 
 #[test]
 fn duplicated_message_arrives_again_later() {
-    let scenario = disturbed_network("effect = \"doubled\"\nby = \"1 h\"\nmessages = 1");
+    let scenario = disturbed_network("effect = \"duplicated\"\nby = \"1 h\"\nmessages = 1");
     let mut script = script_at(&scenario, 35);
     send_message(&mut script, S15, 1);
     script.run_until(60);
@@ -130,7 +130,7 @@ fn lost_heartbeat_does_not_block_the_next() {
 
 #[test]
 fn slow_disk_delays_transfer_completion() {
-    let scenario = network_with(&["server15.storage-rate=1 kbit/s"], "");
+    let scenario = network_with(&["server15.disk-rate=1 kbit/s"], "");
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(0);
     script.run_until(300);
@@ -145,7 +145,7 @@ fn slow_disk_delays_transfer_completion() {
 
 #[test]
 fn transfer_can_be_aborted_while_being_written() {
-    let scenario = network_with(&["server15.storage-rate=1 kbit/s"], "");
+    let scenario = network_with(&["server15.disk-rate=1 kbit/s"], "");
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(0);
     script.run_until(300);

@@ -119,9 +119,9 @@ fn document_lost_in_a_disk_failure_is_not_sent() {
 #[test]
 fn oversized_document_is_refused_and_others_wait_for_space() {
     let scenario = network(&[
-        "server15.storage=16 KiB",
+        "server15.disk=16 KiB",
         "server15.low-water=1 KiB",
-        "server16.storage=64 KiB",
+        "server16.disk=64 KiB",
         "server16.low-water=1 KiB",
     ]);
     let mut script = script_with_document(&scenario);
@@ -177,11 +177,10 @@ fn peer_document_is_admitted_before_a_client_submission() {
     // Size the disk of server 16 to hold just one submitted document. A second client submits
     // `JobId(3)` to that server at 400 s.
     let capacity_kib = script.stored_bytes(S14, OUTGOING_JOB) / 1024 + 1;
-    let second_client_toml = "[terminals.pc53]\nlan = \"lan12\"\nserver = \"server16\"\n\
+    let second_client_toml = "[clients.pc53]\nlan = \"lan12\"\nserver = \"server16\"\n\
                     [[traffic]]\nfrom = \"pc53\"\nto = \"fax57\"\ndocuments = \"letter\"\nat = \"400 s\"";
-    let disk_override = format!("server16.storage={capacity_kib} KiB");
-    let scenario =
-        network_with(&[&disk_override, "server16.low-water=1 KiB"], second_client_toml);
+    let disk_override = format!("server16.disk={capacity_kib} KiB");
+    let scenario = network_with(&[&disk_override, "server16.low-water=1 KiB"], second_client_toml);
     let mut script = script_with_document(&scenario);
     // Reserve 16 KiB, which keeps the submission out.
     script.reserve(S16, S15, OUTGOING_JOB, RequestTopic::Trouble(Part::Disk), 1 << 14);

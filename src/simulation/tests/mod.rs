@@ -17,10 +17,10 @@ mod time_series;
 use super::observer::{Observer, TraceEvent};
 use super::{FollowUp, Simulation};
 use crate::ids;
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::{
     DiagnosisReason, HandoverId, HandoverPurpose, HandoverSide, HardenedSettings, Header, Input,
-    Medium, Message, Node, Output, Part, Parts, Request, RequestTopic, Policy, Timer,
+    Medium, Message, Node, Output, Part, Parts, Policy, Request, RequestTopic, Timer,
 };
 use crate::scenario::{self, Overrides, Scenario};
 use crate::units::{Bytes, Span, Time};
@@ -31,11 +31,10 @@ fn simulation_is_send() {
     assert_send::<Simulation<'static, ()>>();
 }
 
-/// Three servers with two lines each, on two LANs, a client and a facsimile (a
-/// remote fax machine). Job 1 is an incoming fax and job 2 an outgoing one, each of three pages.
-/// Both go to server 14. The policy `seed` is the patent's protocol.
+/// Three servers with two lines each, on two LANs, a client and a facsimile (a remote fax machine).
+/// Job 1 is an incoming fax and job 2 an outgoing one, each of three pages. Both go to server 14.
 const NETWORK: &str = r#"
-rules = "seed"
+policy = "patent"
 equipment = "1993"
 length = "1 d"
 
@@ -56,7 +55,7 @@ lines = 2
 lan = "lan12"
 lines = 2
 
-[terminals.pc52]
+[clients.pc52]
 lan = "lan11"
 server = "server14"
 

@@ -24,7 +24,7 @@ const LINE_SHORTAGE: RequestTopic = RequestTopic::Trouble(Part::Line);
 #[test]
 fn reserved_resources_are_unavailable_to_other_jobs() {
     let scenario =
-        network(&["server15.lines=1", "server15.storage=1 MiB", "server15.low-water=1 KiB"]);
+        network(&["server15.lines=1", "server15.disk=1 MiB", "server15.low-water=1 KiB"]);
     let mut script = ScriptedRun::new(&scenario);
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
     let first = take_diagnosis_result(&mut script);
@@ -50,7 +50,7 @@ fn reserved_resources_are_unavailable_to_other_jobs() {
 
 #[test]
 fn reservation_is_all_or_nothing() {
-    let scenario = network(&["server15.storage=1 MiB"]);
+    let scenario = network(&["server15.disk=1 MiB"]);
     let mut script = ScriptedRun::new(&scenario);
     script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 2_000_000);
     assert_eq!(take_diagnosis_result(&mut script).unusable, Parts::of(&[Part::Disk]));
@@ -60,7 +60,7 @@ fn reservation_is_all_or_nothing() {
 #[test]
 fn new_reservation_replaces_the_previous_one() {
     let scenario =
-        network(&["server15.lines=1", "server15.storage=1 MiB", "server15.low-water=1 KiB"]);
+        network(&["server15.lines=1", "server15.disk=1 MiB", "server15.low-water=1 KiB"]);
     let mut script = ScriptedRun::new(&scenario);
     for _ in 0..2 {
         script.reserve(S15, S14, OUTGOING_JOB, LINE_SHORTAGE, 700_000);
@@ -146,7 +146,7 @@ fn handover_call_uses_its_reserved_line() {
 
 #[test]
 fn document_uses_its_reserved_space() {
-    let scenario = network(&["server15.storage=600 KiB", "server15.low-water=1 KiB"]);
+    let scenario = network(&["server15.disk=600 KiB", "server15.low-water=1 KiB"]);
     let mut script = ScriptedRun::new(&scenario);
     script.receive_all_but(0);
     script.run_until(300);

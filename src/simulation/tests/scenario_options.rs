@@ -1,7 +1,7 @@
 //! Tests of scenario options, mostly those that exist for comparison with queueing theory: holding
 //! times, ideal LANs, arrival processes, queue limits, repair crews and lines kept for a server's
-//! own clients. These are full runs with real protocols. In the overrides, `rules=seed` selects the
-//! patent's protocol, and `rules=conventional` servers without load sharing.
+//! own clients. These are full runs with real protocols. In the overrides, `policy=patent` selects the
+//! patent's protocol, and `policy=conventional` servers without load sharing.
 
 use super::super::observer::{Observer, TraceEvent};
 use crate::record::Record;
@@ -24,7 +24,7 @@ diagnosis-time = "0 s"
 lan = "lan"
 imaging-rate = "1000 Gbit/s"
 diagnosis-time = "0 s"
-[terminals.pc]
+[clients.pc]
 lan = "lan"
 server = "s0"
 read-after = "0 s"
@@ -138,7 +138,7 @@ fn arrivals_follow_interval_batch_size_and_limit() {
 #[test]
 fn each_finite_source_has_one_document_in_flight() {
     // Two senders and one line: the second document waits for the first call.
-    let overrides = ["length=200 s", "rules=conventional"];
+    let overrides = ["length=200 s", "policy=conventional"];
     let arrivals = arrival_times("sources = 2\nthink-time = \"30 s\"\n", &overrides);
     assert_eq!(arrivals, [30, 30, 120, 180]);
 }
@@ -179,7 +179,7 @@ fn server_keeps_lines_for_its_own_clients() {
     // lines that it does not keep for its own clients.
     let traffic = format!("{OUTGOING}at = [\"10 s\", \"11 s\", \"12 s\"]\n");
     let overrides = |own_lines| {
-        ["rules=seed".to_owned(), "s1.lines=2".to_owned(), format!("s1.own-lines={own_lines}")]
+        ["policy=patent".to_owned(), "s1.lines=2".to_owned(), format!("s1.own-lines={own_lines}")]
     };
     let faxes_taken_by_peer = |own_lines: u32| {
         let overrides = overrides(own_lines);
@@ -194,7 +194,7 @@ fn full_queue_overflows_to_a_peer_and_then_blocks() {
     // In order, the five faxes get: the line of their own server, the peer's line, the queue slot
     // of their own server, and the peer's queue slot. The fifth is blocked.
     let traffic = format!("{OUTGOING}at = [\"1 s\", \"2 s\", \"3 s\", \"4 s\", \"5 s\"]\n");
-    let overrides = ["rules=seed", "s0.waiting-room=1", "s1.waiting-room=1"];
+    let overrides = ["policy=patent", "s0.waiting-room=1", "s1.waiting-room=1"];
     let record = run_office(&traffic, &overrides);
     assert_eq!((record.blocked, record.servers[1].helped, record.waited), (1, 2, 2));
     assert_eq!(record.servers.iter().map(|it| it.sent).collect::<Vec<_>>(), [2, 2]);
@@ -206,8 +206,8 @@ fn full_queue_overflows_to_a_peer_and_then_blocks() {
 fn documents_join_the_shortest_queue() {
     let traffic = format!("{OUTGOING}at = [\"1 s\", \"2 s\", \"3 s\", \"4 s\"]\n");
     let faxes_taken_by_peer = |queue_choice: &str| {
-        let queue_override = format!("settings.seed.waits-at={queue_choice}");
-        run_office(&traffic, &["rules=seed", &queue_override]).servers[1].helped
+        let queue_override = format!("settings.patent.waits-at={queue_choice}");
+        run_office(&traffic, &["policy=patent", &queue_override]).servers[1].helped
     };
     assert_eq!((faxes_taken_by_peer("home"), faxes_taken_by_peer("shortest-queue")), (1, 2));
 }
@@ -215,7 +215,7 @@ fn documents_join_the_shortest_queue() {
 #[test]
 fn crash_is_detected_by_missed_heartbeats() {
     let fault = "[[faults]]\npart = \"s1\"\nat = \"601 s\"\nrepair-after = \"5 min\"\n";
-    let record = run_office(fault, &["rules=hardened"]);
+    let record = run_office(fault, &["policy=hardened"]);
     assert_eq!(record.detection_time.count, 1);
     // The last heartbeat arrives at 600 s and the crash follows at 601 s. Detection takes three
     // missed heartbeats, 5 s apart.
@@ -226,8 +226,8 @@ fn crash_is_detected_by_missed_heartbeats() {
 fn first_disk_shortage_is_recorded() {
     let traffic = format!("{OUTGOING}at = \"10 min\"\nbatch = 2\n");
     // The low-water mark is only 576 KiB below the disk's capacity.
-    let overrides = ["s0.storage=1 GiB", "s0.low-water=1048000 KiB"];
+    let overrides = ["s0.disk=1 GiB", "s0.low-water=1048000 KiB"];
     let record = run_office(&traffic, &overrides);
     assert_near(record.servers[0].disk_first_short.expect("the disk ran low"), 600.0);
-    assert!(run_office(&traffic, &["s0.storage=1 GiB"]).servers[0].disk_first_short.is_none());
+    assert!(run_office(&traffic, &["s0.disk=1 GiB"]).servers[0].disk_first_short.is_none());
 }

@@ -8,7 +8,7 @@ use crate::record::time_series::TimeSeries;
 /// and returns the time series.
 fn run_time_series(tables: &str) -> TimeSeries {
     let scenario =
-        office_scenario(&format!("{OUTGOING}rate = \"400 /h\"\n{tables}"), &["rules=hardened"]);
+        office_scenario(&format!("{OUTGOING}rate = \"400 /h\"\n{tables}"), &["policy=hardened"]);
     results_with_time_series(&scenario, &mut (), &mut |_| true)
         .expect("the run was not cancelled")
         .1

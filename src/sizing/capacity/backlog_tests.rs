@@ -12,7 +12,7 @@ const INBOUND_TARGET: &str = "calls.incoming.answered.busiest_hour >= 99 %";
 /// Returns a site whose inbound calls peak from 10:00 to 11:00. `tables` describes the rest.
 fn site(tables: &str) -> String {
     format!(
-        "rules = 'conventional'\nlength = '14 h'\nstart = 'Mon 00:00'\n[documents.letter]\n\
+        "policy = 'conventional'\nlength = '14 h'\nstart = 'Mon 00:00'\n[documents.letter]\n\
          pages = ['itu1']\nholding-time = '2 min'\n[[traffic]]\nfrom = 'remote'\nto = 'office'\n\
          redials = 0\nstages = [{{ at = '00:00', rate = '20 /h' }}, {{ at = '10:00', rate = '60 /h' }}, \
          {{ at = '11:00', rate = '20 /h' }}]\n{tables}"
@@ -56,7 +56,7 @@ fn assert_agrees_with_full_runs(text: &str, target: &str) {
 
 #[test]
 fn backlog_that_reaches_the_busy_hour_on_some_days_is_not_missed() {
-    let server = "[servers.fax]\nlines = 8\n[terminals.office]\n";
+    let server = "[servers.fax]\nlines = 8\n[clients.office]\n";
     let random_batch = "at = '08:30'\nbatch = { geometric = 140 }";
     let early_rush =
         "stages = [{ at = '07:00', rate = '400 /h' }, { at = '08:00', rate = '0 /h' }]";
@@ -72,13 +72,13 @@ fn outbound_calls_of_a_backlog_count_in_the_fraction_of_all_calls() {
     let tables = "[[traffic]]\nfrom = 'billing'\nexpires-after = '20 h'\n\
         stages = [{ at = '00:00', rate = '35 /h' }, { at = '09:00', rate = '0 /h' }]\n\
         [[faults]]\npart = 'tx'\nat = '00:10'\nrepair-after = '590 min'\n[servers.rx]\nlines = 8\n\
-        [servers.tx]\nlines = 8\n[terminals.office]\nserver = 'rx'\n[terminals.billing]\nserver = 'tx'";
+        [servers.tx]\nlines = 8\n[clients.office]\nserver = 'rx'\n[clients.billing]\nserver = 'tx'";
     assert_agrees_with_full_runs(&site(tables), "calls.busy.busiest_hour <= 1 %");
 }
 
 #[test]
 fn headroom_is_found_where_days_differ() {
-    let text = site("day-variation = 0.3\n[servers.fax]\nlines = 14\n[terminals.office]");
+    let text = site("day-variation = 0.3\n[servers.fax]\nlines = 14\n[clients.office]");
     let request = build_request(&text, &[INBOUND_TARGET], &[]);
     let plan = solve(&CapacityRequest {
         limit: RunLimit::fixed(quick_or_full(40, 200)),

@@ -216,7 +216,7 @@ fn counts_failures(metric: &str, direction: Direction) -> bool {
     let name = metrics::split_argument(metric).map_or(metric, |(name, _)| name);
     let suffix = metrics::without_busy_hour(name).rsplit('.').next().unwrap_or(name);
     let direction_specific: &[&str] = match direction {
-        Direction::Incoming => &["answered", "blocked", "refused", "accessibility"],
+        Direction::Incoming => &["answered", "blocked", "rejected", "accessibility"],
         Direction::Outgoing | Direction::Internal => &["late_results", "too_long"],
     };
     let counts_all_failures =

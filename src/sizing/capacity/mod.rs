@@ -241,13 +241,13 @@ pub(crate) mod tests {
 
     #[test]
     fn only_identical_outages_share_their_runs() {
-        let site = "rules = 'conventional'\nlength = '2 h'\nservers.fax = { count = 3, lines = 4 }\n\
+        let site = "policy = 'conventional'\nlength = '2 h'\nservers.fax = { count = 3, lines = 4 }\n\
                     traffic = [{ from = 'remote', rate = '60 /h' }]\n";
-        let load_balancer = "hunt-groups.main.servers = ['fax']\nterminals.pc = { count = 3, server = 'fax', number = 'main' }";
+        let load_balancer = "load-balancers.main.servers = ['fax']\nclients.pc = { count = 3, server = 'fax', number = 'main' }";
         for (difference, target, cases) in [
             ("", "calls.busy <= 2 %", 1),
             ("", "fax2.lines_busy.share <= 90 %", 3),
-            ("servers.fax3.storage = '1 MiB'", "calls.busy <= 2 %", 2),
+            ("servers.fax3.disk = '1 MiB'", "calls.busy <= 2 %", 2),
             ("faults = [{ part = 'fax2', at = '1 h' }]", "calls.busy <= 2 %", 3),
             (load_balancer, "calls.busy <= 2 %", 3),
         ] {

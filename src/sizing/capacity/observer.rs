@@ -350,9 +350,7 @@ fn find_earlier_obstacle(
         _ => find_obstacle(job, breakdown, deadline)?,
     };
     match obstacle {
-        Obstacle::Outage(part @ (Part::Server(_) | Part::Disk(_))) => {
-            Some(Obstacle::HeldBy(part))
-        }
+        Obstacle::Outage(part @ (Part::Server(_) | Part::Disk(_))) => Some(Obstacle::HeldBy(part)),
         // Such a fax counts only for what the outage does to it.
         Obstacle::Other(_) | Obstacle::Destination => None,
         _ => Some(obstacle),
@@ -421,9 +419,7 @@ fn find_obstacle(
         (Cause::Down, Some(outage)) => Obstacle::Outage(outage.part),
         // If the fax also waited for a line or channel, that shortage is what filled the disk, so
         // the disk is not the obstacle.
-        (Cause::Disk, _) if spent.on(Cause::Line) >= MIN_NOTICEABLE_DELAY => {
-            Obstacle::Lines(None)
-        }
+        (Cause::Disk, _) if spent.on(Cause::Line) >= MIN_NOTICEABLE_DELAY => Obstacle::Lines(None),
         (Cause::Disk, _) if spent.on(Cause::Channel) >= MIN_NOTICEABLE_DELAY => {
             Obstacle::Channels(None)
         }

@@ -91,7 +91,7 @@ fn loss_system(rng: &mut ChaCha8Rng) -> TestSite {
     let capacity = (exact_required + rng.random_range(0..=4)).saturating_sub(2).max(1);
     let lines = if layout == "trunk" { 60 } else { capacity };
     let mut text = format!(
-        "start = \"Mon 08:00\"\nrules = \"conventional\"\nfailover = true\nlength = \"6 h\"\nwarm-up = \"20 min\"\n\
+        "start = \"Mon 08:00\"\npolicy = \"conventional\"\nfailover = true\nlength = \"6 h\"\nwarm-up = \"20 min\"\n\
          setup-time = \"0 s\"\n[servers.fax]\ncount = {servers}\nlines = {lines}\n[documents.letter]\npages = [\"itu1\"]\n\
          holding-time = {holding_time}\n[[traffic]]\nfrom = \"remote\"\nredials = 0\n"
     );
@@ -108,7 +108,7 @@ fn loss_system(rng: &mut ChaCha8Rng) -> TestSite {
         writeln!(text, "rate = \"{per_hour} /h\"").unwrap();
     }
     if layout != "separate" && servers > 1 {
-        text += "[hunt-groups.main]\nservers = [\"fax\"]\n[terminals.office]\nserver = \"fax1\"\nnumber = \"main\"\n";
+        text += "[load-balancers.main]\nservers = [\"fax\"]\n[clients.office]\nserver = \"fax1\"\nnumber = \"main\"\n";
     }
     if layout == "trunk" {
         writeln!(text, "[trunks.sip]\nchannels = {capacity}").unwrap();
@@ -138,7 +138,7 @@ fn delay_system(rng: &mut ChaCha8Rng) -> TestSite {
     let capacity =
         (1..100).find(|lines| exact(*lines) <= allowed).unwrap() + rng.random_range(0..=2) - 1;
     let text = format!(
-        "rules = \"conventional\"\nlength = \"6 h\"\nwarm-up = \"1 h\"\nsetup-time = \"0 s\"\nacceptable-wait = \"10 ms\"\n\
+        "policy = \"conventional\"\nlength = \"6 h\"\nwarm-up = \"1 h\"\nsetup-time = \"0 s\"\nacceptable-wait = \"10 ms\"\n\
          [lans.lan]\nideal = true\n[servers.fax]\nlines = {capacity}\nimaging-rate = \"1000 Gbit/s\"\ndiagnosis-time = \"0 s\"\n\
          [facsimiles.far]\nlines = 500\n[pages.dot]\nraw = \"1 B\"\nmh = \"1 B\"\nmr = \"1 B\"\nmmr = \"1 B\"\n[documents.call]\n\
          pages = [\"dot\"]\nholding-time = {{ exponential = \"1 min\" }}\n[[traffic]]\nto = \"far\"\nrate = \"{per_hour} /h\"\n"
@@ -271,8 +271,7 @@ fn verdicts_and_capacities_agree_with_erlang_on_many_sites() {
 /// that no capacity is enough, and that the bottleneck is a single point of failure.
 fn assert_total_outage_misses_targets(seed: u64) {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
-    // "seed" is the name of the patent's policy, and is unrelated to the random seed.
-    let policy = *["conventional", "seed", "hardened", "shared-queue", "ideal-pool"]
+    let policy = *["conventional", "patent", "hardened", "shared-queue", "ideal-pool"]
         .choose(&mut rng)
         .unwrap();
     let fails_trunk = rng.random_bool(0.5);
@@ -283,7 +282,7 @@ fn assert_total_outage_misses_targets(seed: u64) {
     let stages = stages.collect::<Vec<_>>().join(", ");
     let (lines, redials) = (rng.random_range(6..=12), rng.random_range(0..=3));
     let mut text = format!(
-        "start = \"Mon 08:00\"\nrules = \"{policy}\"\nfailover = {}\nlength = \"4 h\"\n[servers.fax]\ncount = {servers}\n\
+        "start = \"Mon 08:00\"\npolicy = \"{policy}\"\nfailover = {}\nlength = \"4 h\"\n[servers.fax]\ncount = {servers}\n\
          lines = {lines}\n[documents.letter]\npages = [\"itu1\"]\nholding-time = \"1 min\"\n[[traffic]]\nfrom = \"remote\"\n\
          stages = [{stages}]\nredials = {redials}\n",
         rng.random_bool(0.5),

@@ -217,8 +217,8 @@ fn affects_metric(subject: Affected, metric: &str) -> bool {
         "wait.",
         "late",
         "blocked",
-        "refused",
-        "abandoned",
+        "rejected",
+        "failed",
         "delivered",
         "accessibility",
     ];

@@ -68,7 +68,8 @@ fn add_named(
         return Err(CaseError::EmptyDomain(name.to_owned()));
     }
     let components: Vec<_> = parts.into_iter().map(|part| scenario.component(part)).collect();
-    let has_queue = scenario.policy_named(scenario.policy).is_some_and(|it| it.assumptions().has_queue);
+    let has_queue =
+        scenario.policy_named(scenario.policy).is_some_and(|it| it.assumptions().has_queue);
     if !has_queue && components.iter().all(|component| component.is_queue) {
         return Err(CaseError::NoSharedQueue(name.to_owned()));
     }

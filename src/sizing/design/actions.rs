@@ -5,7 +5,7 @@ use super::{new_parts, reservations};
 use crate::experiment::batches::lower_priorities;
 use crate::ids::{Part, ServerId};
 use crate::protocol::Assumptions;
-use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Name, Scenario, display_policy_name};
+use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Name, Scenario};
 use crate::sizing::capacity::formula::traffic_directions;
 use crate::sizing::results::failover::TWO_COPIES;
 use crate::sizing::results::proposal::{ChangeKind, Delay, Item, NewPart, PriceList};
@@ -205,7 +205,7 @@ impl Action {
                     scenario.policy_named(to)?.assumptions();
                 (
                     ChangeKind::Policy { from: scenario.policy, to, has_queue, is_own_design },
-                    vec![format!("rules={}", display_policy_name(to))],
+                    vec![format!("policy={}", to)],
                 )
             }
             Self::ActiveStandby(server) => return activate_standby(site, server),
@@ -256,7 +256,7 @@ impl Action {
             {
                 (
                     ChangeKind::Overflow { load_balancer: name.clone() },
-                    vec![format!("hunt-groups.{name}.overflow=true")],
+                    vec![format!("load-balancers.{name}.overflow=true")],
                 )
             }
             Self::ServiceCheck if has_peers && !scenario.has_service_check() => {
@@ -296,8 +296,12 @@ fn shorten(scenario: &Scenario, delay: &Delay, to: Span) -> Option<Edit> {
             scenario.standby(server_id(scenario, standby)?)?.switchover_time,
         ),
         Delay::HealthCheck { load_balancer } => {
-            let (_, balancer) = scenario.load_balancers().find(|(name, _)| *name == load_balancer)?;
-            (format!("hunt-groups.{load_balancer}.health-check-delay"), balancer.health_check_delay)
+            let (_, balancer) =
+                scenario.load_balancers().find(|(name, _)| *name == load_balancer)?;
+            (
+                format!("load-balancers.{load_balancer}.health-check-delay"),
+                balancer.health_check_delay,
+            )
         }
         Delay::TrunkCheck { trunk } => {
             let index = scenario.trunks.iter().position(|other| other.name == *trunk)?;
@@ -339,9 +343,9 @@ fn retry_on_next_trunk(site: &LoadedScenario) -> Option<Edit> {
 fn enlarge_disks(site: &LoadedScenario, from: Bytes) -> Option<Edit> {
     let small = site.scenario.servers.iter().filter(|server| server.disk == from);
     let mut servers: Vec<_> = small.map(|server| server.name.clone()).collect();
-    servers.retain(|server| site.permits(&format!("servers.{server}.storage")));
+    servers.retain(|server| site.permits(&format!("servers.{server}.disk")));
     let tables = site.tables_for("servers", &servers);
-    let set = tables.iter().map(|table| format!("servers.{table}.storage={LARGE_DISK}")).collect();
+    let set = tables.iter().map(|table| format!("servers.{table}.disk={LARGE_DISK}")).collect();
     (!tables.is_empty())
         .then_some(Edit { kind: ChangeKind::LargerDisks { servers, from, to: LARGE_DISK }, set })
 }
@@ -350,7 +354,10 @@ fn activate_standby(site: &LoadedScenario, server: &str) -> Option<Edit> {
     let role = site.scenario.standby(server_id(&site.scenario, server)?)?;
     let mut set = vec![format!("servers.{server}.standby-for=[]")];
     let load_balancers = join_load_balancers(site, server, &role.primaries, &mut set);
-    Some(Edit { kind: ChangeKind::ActiveStandby { server: server.to_owned(), load_balancers }, set })
+    Some(Edit {
+        kind: ChangeKind::ActiveStandby { server: server.to_owned(), load_balancers },
+        set,
+    })
 }
 
 /// Adds the options with which `server` joins the load balancers of `others`, and returns their names.
@@ -375,12 +382,12 @@ pub(super) fn join_load_balancers(
 
 /// New members get the lowest of any weights.
 fn extend_load_balancer(site: &LoadedScenario, group: &str, servers: &[String]) -> Vec<String> {
-    let mut set = vec![site.append_option(&format!("hunt-groups.{group}.servers"), servers)];
+    let mut set = vec![site.append_option(&format!("load-balancers.{group}.servers"), servers)];
     let balancer = site.scenario.load_balancers().find(|(name, _)| *name == group);
     if let Some(mut weights) = balancer.and_then(|(_, balancer)| balancer.weights.clone()) {
         let lowest = weights.iter().copied().min().unwrap_or(1);
         weights.resize(weights.len() + servers.len(), lowest);
-        set.push(format!("hunt-groups.{group}.weights={weights:?}"));
+        set.push(format!("load-balancers.{group}.weights={weights:?}"));
     }
     set
 }
@@ -414,7 +421,7 @@ fn share_number(site: &LoadedScenario) -> Option<Edit> {
         }
     }
     let mut clients: Vec<_> = direct.iter().map(|client| client.name.clone()).collect();
-    clients.retain(|client| site.permits(&format!("terminals.{client}.number")));
+    clients.retain(|client| site.permits(&format!("clients.{client}.number")));
     let is_new = load_balancers.is_empty() && !clients.is_empty();
     if is_new && scenario.has_listed_numbers() {
         // No trunk would deliver it.
@@ -422,11 +429,11 @@ fn share_number(site: &LoadedScenario) -> Option<Edit> {
     }
     if is_new {
         let name = site.unused_name("shared-number");
-        set.push(format!("hunt-groups.{name}={{servers={}}}", name_list(&servers)));
+        set.push(format!("load-balancers.{name}={{servers={}}}", name_list(&servers)));
         load_balancers.push(name);
     }
-    for table in site.tables_for("terminals", &clients) {
-        set.push(format!("terminals.{table}.number='{}'", load_balancers[0]));
+    for table in site.tables_for("clients", &clients) {
+        set.push(format!("clients.{table}.number='{}'", load_balancers[0]));
     }
     (!set.is_empty()).then_some(Edit {
         kind: ChangeKind::SharedNumber { load_balancers, is_new, servers, clients },
@@ -492,7 +499,7 @@ fn spread_clients(site: &LoadedScenario) -> Option<Edit> {
     unused.retain(|server| counts[server.index()] == 0);
     for client in scenario.clients.iter().rev() {
         let to = unused.iter().copied().min_by_key(|server| counts[server.index()])?;
-        let option = format!("terminals.{}.server='{}'", client.name, scenario.server_name(to));
+        let option = format!("clients.{}.server='{}'", client.name, scenario.server_name(to));
         if let [from] = client.servers[..]
             && counts[from.index()] > counts[to.index()] + 1
             && site.permits(&option)
@@ -502,7 +509,7 @@ fn spread_clients(site: &LoadedScenario) -> Option<Edit> {
             set.push(option);
             if scenario.servers[to.index()].lan.id() != client.lan.id() {
                 // By default, a client is on the LAN of its server.
-                set.push(format!("terminals.{}.lan='{}'", client.name, client.lan));
+                set.push(format!("clients.{}.lan='{}'", client.name, client.lan));
             }
             moves.insert(
                 0,

@@ -159,7 +159,7 @@ pub(super) fn pair_balancer(
     let index = site.scenario.load_balancers.iter().position(|group| group.name == name)?;
     let domains = domains_of(&site.scenario, Part::Balancer(index as u32));
     let mut set = Vec::from_iter(
-        lan.map(|lan| site.append_option(&format!("hunt-groups.{name}.lan"), &[lan])),
+        lan.map(|lan| site.append_option(&format!("load-balancers.{name}.lan"), &[lan])),
     );
     let mut trunks = Vec::new();
     for domain in
@@ -187,7 +187,7 @@ pub(super) fn pair_balancer(
     }
     let kind =
         ChangeKind::PairedBalancer { name: name.to_owned(), lan: lan.cloned(), domains, trunks };
-    (!set.is_empty() && site.permits(&format!("hunt-groups.{name}.lan")))
+    (!set.is_empty() && site.permits(&format!("load-balancers.{name}.lan")))
         .then_some(Edit { kind, set })
 }
 
@@ -442,7 +442,7 @@ fn add_server(site: &LoadedScenario, part: &mut NewPart) -> Option<Vec<String>> 
     // The default for a client's server is the only one.
     let only = site.server_group(&part.model).map_or(&*part.model, |(group, _)| group);
     for client in site.clients_with_default_server() {
-        set.push(format!("terminals.{client}.server='{only}'"));
+        set.push(format!("clients.{client}.server='{only}'"));
     }
     Some(set)
 }

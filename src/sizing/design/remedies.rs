@@ -47,7 +47,7 @@ impl RemedyList {
             }
         }
         let policy = Vec::from_iter(
-            (site.permits("rules=hardened") && !scenario.is_hardened()).then_some(HARDENED),
+            (site.permits("policy=hardened") && !scenario.is_hardened()).then_some(HARDENED),
         );
         if scenario.servers.len() > 1 {
             remedies.extend(self.remedy(site, &policy, &failover));

@@ -42,7 +42,7 @@ impl Search<'_, '_> {
         free.extend(reservations::alternatives(&site.scenario).pop().unwrap_or_default());
         let mut structures = vec![Structure::new(&self.site, free.clone())];
         for &policy in site.scenario.design.policies.iter().flatten() {
-            if policy != self.findings.policy && site.permits("rules") {
+            if policy != self.findings.policy && site.permits("policy") {
                 let actions = [&free[..], &[Action::Policy(policy)]].concat();
                 structures.push(Structure::new(&self.site, actions));
             }
@@ -351,9 +351,8 @@ impl Search<'_, '_> {
                 let mut parts = failure.parts.iter();
                 if failure.kind != DOMAIN_KIND
                     && !failure.is_of_redundant_part(&structure.loaded.scenario)
-                    && parts.all(|part| {
-                        matches!(part, Part::Lan(_) | Part::Disk(_)) || *part == queue
-                    })
+                    && parts
+                        .all(|part| matches!(part, Part::Lan(_) | Part::Disk(_)) || *part == queue)
                 {
                     self.incurable.insert(failure.names[0].clone(), case.miss(unmet[0].1.clone()));
                     assumptions

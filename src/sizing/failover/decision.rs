@@ -6,7 +6,7 @@ use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::store::RunStore;
 use crate::experiment::outage::Outage;
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::{LoadedScenario, display_policy_name};
+use crate::scenario::LoadedScenario;
 use crate::sizing::capacity::Situation;
 use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::cases::{RelaxedBatches, Requirements};
@@ -95,7 +95,7 @@ pub(super) fn drop_remedies_that_harm_voice(
     findings: &mut FailoverFindings,
     mut store: &RunStore,
 ) -> Result<(), AnalysisError> {
-    let policy = format!("rules={}", display_policy_name(findings.main().policy));
+    let policy = format!("policy={}", findings.main().policy);
     let site = site.with_overrides(&[policy])?;
     let Some(guard) = VoiceGuard::of(&site) else { return Ok(()) };
     for failure in &mut findings.policies[0].failures {
@@ -116,6 +116,6 @@ fn without_incidents(
     findings: &FailoverFindings,
 ) -> Result<LoadedScenario, AnalysisError> {
     let mut set = Outage::of_nothing(findings.measured).replacing_options(&site.scenario);
-    set.push(format!("rules={}", display_policy_name(findings.main().policy)));
+    set.push(format!("policy={}", findings.main().policy));
     Ok(site.with_overrides(&set)?)
 }

@@ -12,7 +12,6 @@ use crate::analysis::error::AnalysisError;
 use crate::analysis::store::with_resume_hint;
 use crate::record::file_changes::FileChanges;
 use crate::record::sizing::TargetVerdict;
-use crate::report::format::with_patent_name;
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
 use crate::sizing::failures::year;
@@ -65,7 +64,7 @@ impl Failover {
 
     /// Returns what `faxsim failover --json` prints, with the harm of each failure and any warnings.
     pub fn to_json(&self) -> String {
-        with_patent_name(|| self.render_json())
+        self.render_json()
     }
 
     pub(crate) fn render_json(&self) -> String {
@@ -89,8 +88,7 @@ impl Analysis {
     pub fn failover(&self, request: &FailoverRequest) -> Result<Failover, AnalysisError> {
         let mut request = request.clone();
         request.options.set = self.site().overrides().to_vec();
-        let result =
-            with_patent_name(|| self.judge_failures(&request, self.failure_studies(&request)?))?;
+        let result = self.judge_failures(&request, self.failure_studies(&request)?)?;
         self.check_finished(&result).map(|()| result)
     }
 
@@ -139,8 +137,9 @@ impl Analysis {
         }
         studies[last].runs.dir.write_pending_manifest()?;
         self.store.note_saved_runs();
-        let set =
-            Vec::from_iter(request.options.policies.first().map(|policy| format!("rules={policy}")));
+        let set = Vec::from_iter(
+            request.options.policies.first().map(|policy| format!("policy={policy}")),
+        );
         Ok(Failover {
             by_file,
             baselines: studies.iter().map(|study| study.design.baseline().into_owned()).collect(),

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::policies::{expand_all, resolve};
+use crate::migrate::words::Spelling;
 use crate::record::conclusion::IDEAL_POLICY;
-use crate::record::synonyms::older_part;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{LoadedScenario, ScenarioFile};
 use crate::sizing::cases::Requirements;
@@ -35,7 +35,6 @@ pub(crate) struct CaseOptions {
     pub(crate) duration: Option<String>,
     pub(crate) parts: Vec<String>,
     pub(crate) pairs: bool,
-    #[serde(rename = "rules")]
     pub(crate) policies: Vec<String>,
     pub(crate) targets: Vec<String>,
     pub(crate) set: Vec<String>,
@@ -53,7 +52,7 @@ impl FailoverRequest {
     /// Adds a part to fail, named as in `[[faults]]`. Without any, all are tried.
     #[must_use]
     pub fn part(mut self, name: &str) -> Self {
-        self.options.parts.push(older_part(name));
+        self.options.parts.push(Spelling::Today.part(name));
         self
     }
 

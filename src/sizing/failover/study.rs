@@ -44,7 +44,7 @@ impl Analysis {
     ) -> Result<Vec<FailureStudy<'_>>, AnalysisError> {
         check_least_replications(request.replications)?;
         let policies: Vec<_> =
-            request.options.policies.iter().map(|name| vec![format!("rules={name}")]).collect();
+            request.options.policies.iter().map(|name| vec![format!("policy={name}")]).collect();
         let mut subfolders: Vec<_> =
             (1..self.files.len()).map(|number| format!("file-{number}")).collect();
         let mut planned = Vec::new();

@@ -21,9 +21,7 @@ use crate::record::study::{StudyMetric, StudyPlan, Variation};
 use crate::record::window::Window;
 use crate::scenario::calendar::Moment;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
-use crate::scenario::{
-    LoadedScenario, MetricClaim, Scenario, ScenarioError, ScenarioFile, display_policy_name,
-};
+use crate::scenario::{LoadedScenario, MetricClaim, Scenario, ScenarioError, ScenarioFile};
 use crate::simulation::RunStopped;
 use crate::sizing::cases::CaseError;
 use crate::sizing::cases::criteria::{Criteria, Targets};
@@ -218,9 +216,8 @@ impl<'a> FailoverDesign<'a> {
             windows.extend(peaks.iter().filter_map(|peak| peak.intersection(measured)));
             common.extend(times::length_option(scenario, &windows).filter(is_valid));
         }
-        let mut policy_options: Vec<_> = (request.policies.iter())
-            .map(|policy| vec![format!("rules={}", display_policy_name(policy))])
-            .collect();
+        let mut policy_options: Vec<_> =
+            (request.policies.iter()).map(|policy| vec![format!("policy={}", policy)]).collect();
         if policy_options.is_empty() {
             policy_options.push(Vec::new());
         }
@@ -248,7 +245,7 @@ impl<'a> FailoverDesign<'a> {
         }
         let failure_case_count = list.cases.len();
         let mut remedy_cases = |failure: &Failure, mut remedy: Remedy| {
-            if !remedy.set.iter().any(|option| option.starts_with("rules=")) {
+            if !remedy.set.iter().any(|option| option.starts_with("policy=")) {
                 remedy.set.splice(0..0, policy_options[0].iter().cloned());
             }
             let [baseline, failed] =

@@ -26,7 +26,7 @@ impl Failure {
             [part] if scenario.component(part).path() == name => match part {
                 Part::Server(id) if id == scenario.queue_id() => "shared queue",
                 Part::Disk(_) => "disk",
-                Part::Modem(_) => "fax unit",
+                Part::Modem(_) => "modem",
                 _ => part.noun(),
             },
             _ => DOMAIN_KIND,
@@ -60,8 +60,7 @@ impl Failure {
     /// Returns whether one server with a disk is left, which accepts no fax without a second copy.
     pub(super) fn lacks_second_copy(&self, scenario: &Scenario) -> bool {
         let has_disk = |&server: &ServerId| {
-            !self.parts.contains(&Part::Server(server))
-                && !self.parts.contains(&Part::Disk(server))
+            !self.parts.contains(&Part::Server(server)) && !self.parts.contains(&Part::Disk(server))
         };
         let servers = (0..scenario.servers.len()).map(ServerId::from);
         scenario.requires_second_copy() && servers.filter(has_disk).count() == 1

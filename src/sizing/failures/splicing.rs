@@ -85,8 +85,9 @@ impl Replication<'_> {
         {
             return Vec::new();
         }
-        let heartbeat =
-            scenario.policy_named(scenario.policy).and_then(|policy| policy.assumptions().heartbeat);
+        let heartbeat = scenario
+            .policy_named(scenario.policy)
+            .and_then(|policy| policy.assumptions().heartbeat);
         let detection =
             heartbeat.map_or(Span::ZERO, |(interval, misses)| interval * u64::from(misses + 1));
         let returns = scenario.load_balancers().map(|(_, balancer)| balancer.return_delay);
@@ -314,18 +315,18 @@ mod tests {
         "ideal-pool",
     ];
     const PARTS: [&str; 8] =
-        ["fax1", "fax2.unit", "fax1.storage", "fax2.line", "fax1.imaging", "sip", "lan", "fax"];
+        ["fax1", "fax2.modem", "fax1.disk", "fax2.line", "fax1.imaging", "sip", "lan", "fax"];
     const FEATURES: [&str; 9] = [
         "",
         "warm-up = '30 min'",
         "settings.hardened.copies = 2",
         "servers.spare = { lines = 2, standby-for = 'fax1', switchover-time = '5 min' }",
-        "hunt-groups.main = { servers = ['fax'], routing = 'round-robin', return-delay = '40 min' }\n\
-         terminals.pc = { count = 2, server = 'fax', number = 'main' }",
+        "load-balancers.main = { servers = ['fax'], routing = 'round-robin', return-delay = '40 min' }\n\
+         clients.pc = { count = 2, server = 'fax', number = 'main' }",
         "trunks.sip.other-traffic = '2 erlang'",
         "facsimiles.remote = { lines = 50, busy = 0.2, fails-in-page = 0.05 }",
         "facsimiles.remote = { lines = 50, in-directory = false }",
-        "terminals.pc = { count = 2, server = 'fax', read-after = '40 min' }",
+        "clients.pc = { count = 2, server = 'fax', read-after = '40 min' }",
     ];
 
     fn generate_site(random: &mut ChaCha8Rng) -> String {
@@ -336,8 +337,8 @@ mod tests {
         let batch = [1, 15].choose(random).unwrap();
         let deferral = ["", ", send-at = '04:00'", ", hours = '02:30-10:00'"][rate as usize % 3];
         format!(
-            "rules = '{policy}'\nlength = '12 h'\nfailover = {}\nlans.lan.rate = '100 Mbit/s'\n{feature}\n\
-             servers.fax = {{ count = 2, lines = {lines}, storage = '{disk}' }}\ntrunks.sip.channels = {channels}\n\
+            "policy = '{policy}'\nlength = '12 h'\nfailover = {}\nlans.lan.rate = '100 Mbit/s'\n{feature}\n\
+             servers.fax = {{ count = 2, lines = {lines}, disk = '{disk}' }}\ntrunks.sip.channels = {channels}\n\
              traffic = [{{ rate = '{rate} /h' }}, {{ from = 'remote', rate = '{rate} /h' }}, \
              {{ at = ['1 h', '9 h'], batch = {batch}, deadline = '2 h'{deferral} }}]\n",
             random.random_bool(0.5)

@@ -3,7 +3,6 @@
 use serde_json::Value as Json;
 
 use super::search::KeySearch;
-use crate::report::format::with_patent_name;
 use crate::report::screen::Summary;
 use crate::report::{format, json};
 use crate::scenario::LoadedScenario;
@@ -56,7 +55,7 @@ impl Plan {
 
     /// Returns what `faxsim plan --json` prints, with the inconclusive sizes and any warnings.
     pub fn to_json(&self) -> String {
-        with_patent_name(|| self.render_json())
+        self.render_json()
     }
 
     pub(crate) fn render_json(&self) -> String {

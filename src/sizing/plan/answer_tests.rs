@@ -256,7 +256,7 @@ fn notes_report_failures_that_more_lines_cannot_prevent() {
         "{expiry_note}"
     );
     let small_disk = outgoing_scenario(9, 0.0, CONSTANT_RATE)
-        .replace("count = 2", "count = 2\nlow-water = \"10 KiB\"\nstorage = \"30 KiB\"");
+        .replace("count = 2", "count = 2\nlow-water = \"10 KiB\"\ndisk = \"30 KiB\"");
     let [too_large_note] = &notes_for(&small_disk, in_time)[..] else {
         panic!("expected exactly one note")
     };

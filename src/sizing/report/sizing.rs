@@ -4,7 +4,6 @@ use std::fmt::Write as _;
 
 use anstyle::Style;
 
-use crate::record::metrics::with_preferred_names;
 use crate::record::sizing::{AnalyticEstimates, POOLED_SUFFIX, Sizing, SizingTrial, TargetVerdict};
 use crate::report::comparison::format_estimate;
 use crate::report::format;
@@ -15,7 +14,7 @@ use crate::words::{by_count, join_with_and};
 /// Renders the result, a table of the values tried, and any estimates from formulas and rules of
 /// thumb. The `warnings` go directly below the result, and the `notes` above the table.
 pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> String {
-    let target = with_preferred_names(&sizing.target);
+    let target = &sizing.target;
     let mut text = describe_minimum(sizing, &target, Style::new().bold()) + warnings;
     // `tried` has one entry (a trial) for each value tried and each target.
     let is_single_target = sizing.tried.iter().all(|trial| trial.target == sizing.target);
@@ -55,12 +54,8 @@ pub(super) fn name_minimum(too_small: &str, enough: &str) -> &'static str {
 /// Returns the result in plain sentences. Several targets are left to a table.
 pub(super) fn minimum_sentences(sizing: &Sizing) -> Vec<String> {
     let is_single_target = sizing.tried.iter().all(|trial| trial.target == sizing.target);
-    let target = if is_single_target {
-        with_preferred_names(&sizing.target)
-    } else {
-        "the targets".to_owned()
-    };
-    describe_minimum(sizing, &target, Style::new()).lines().map(str::to_owned).collect()
+    let target = if is_single_target { &sizing.target } else { "the targets" };
+    describe_minimum(sizing, target, Style::new()).lines().map(str::to_owned).collect()
 }
 
 /// Describes the minimum value that meets `target`, as far as the runs determine it. `bold` marks it.
@@ -108,11 +103,7 @@ fn describe_limiting_targets(
     let mut text = String::new();
     for SizingTrial { value, target, met: verdict, .. } in tried {
         if Some(value) == max_insufficient.as_ref() && *verdict == TargetVerdict::No {
-            let _ = writeln!(
-                text,
-                "Limiting target: {}, missed with {path} = {value}.",
-                with_preferred_names(target)
-            );
+            let _ = writeln!(text, "Limiting target: {}, missed with {path} = {value}.", target);
         }
     }
     text
@@ -148,15 +139,7 @@ fn tried_values_table(Sizing { path, tried, .. }: &Sizing, is_single_target: boo
         if is_single_target {
             vec![value, mean_text, margin, runs, verdict]
         } else {
-            vec![
-                value,
-                with_preferred_names(&trial.target),
-                mean_text,
-                margin,
-                unit.to_owned(),
-                runs,
-                verdict,
-            ]
+            vec![value, trial.target.clone(), mean_text, margin, unit.to_owned(), runs, verdict]
         }
     });
     let (headings, numeric_columns) = if is_single_target {

@@ -7,7 +7,6 @@ use anstyle::Style;
 use crate::record::events::Direction;
 use crate::report::format::{self, availability};
 use crate::report::text_table::render_table;
-use crate::sizing::results::failover::failure_title;
 use crate::sizing::results::year::{Obstacle, PartShare, YEAR, Year, YearlyDowntime, YearlyMissed};
 use crate::words::{format_thousands, join_with_and};
 
@@ -140,7 +139,7 @@ pub(super) fn rows(year: &Year) -> impl Iterator<Item = Vec<String>> {
     };
     year.parts.iter().map(move |part| {
         vec![
-            failure_title(&part.part),
+            part.part.clone(),
             amount(part.failures),
             downtime(part.downtime),
             share(&|it| it.downtime, part),

@@ -6,7 +6,6 @@ use crate::ordering::CompactSet;
 use crate::record::events::Direction;
 use crate::record::lateness::LateLimits;
 use crate::record::sizing::TargetVerdict;
-use crate::record::synonyms::preferred_part;
 use crate::record::window::Window;
 use crate::statistics::interval::MeanEstimate;
 use crate::units::{Span, Time};
@@ -167,10 +166,6 @@ impl FailureFinding {
         failure_name(&self.parts)
     }
 
-    pub(crate) fn title(&self) -> String {
-        failure_title(&self.name())
-    }
-
     pub(crate) const fn is_pair(&self) -> bool {
         self.parts.len() > 1
     }
@@ -184,11 +179,6 @@ impl FailureFinding {
 /// Returns the name of the failure of `parts`, such as "fax1" or "fax1 + trunk".
 pub(crate) fn failure_name(parts: &[String]) -> String {
     parts.join(" + ")
-}
-
-/// Returns the name of a failure as people read it, such as "fax1.disk" for "fax1.storage".
-pub(crate) fn failure_title(name: &str) -> String {
-    failure_name(&name.split(" + ").map(preferred_part).collect::<Vec<_>>())
 }
 
 /// The option of the remedy that keeps a second copy of each fax.

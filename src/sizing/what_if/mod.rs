@@ -85,14 +85,6 @@ impl WhatIfSession {
     }
 
     fn open(&mut self, input: &PageInput) -> Result<Json, String> {
-        if cfg!(target_family = "wasm") {
-            // The patent's policy has two names, `seed` and `patent`, and output uses the name that
-            // the user typed. A browser has no command line, so look for the name in the scenario
-            // text.
-            let mentions_seed = ["\"seed\"", "\"seed/", "'seed'", "'seed/"]
-                .map(|quoted_name| input.text.contains(quoted_name));
-            format::set_use_patent_name(!mentions_seed.contains(&true));
-        }
         let site = Site::new(input)?;
         let choices: Vec<_> = site.controls.iter().map(|control| control.initial).collect();
         let previous = std::mem::take(self);
@@ -271,7 +263,7 @@ mod tests {
     #[test]
     fn scenario_without_targets_can_be_printed() {
         let mut session = WhatIfSession::default();
-        open(&mut session, include_str!("../../../scenarios/seed/embodiment-4.toml"));
+        open(&mut session, include_str!("../../../scenarios/patent/embodiment-4.toml"));
         let printed = send(&mut session, r#"{"do":"print"}"#);
         assert!(printed["printed"].as_str().unwrap().contains("digest "), "{printed}");
     }

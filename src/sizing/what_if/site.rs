@@ -8,7 +8,6 @@ use crate::experiment::outage::Outage;
 use crate::experiment::run_source::KeyedRun as _;
 use crate::ids::Part;
 use crate::ordering::StableSort as _;
-use crate::report::format;
 use crate::scenario::{
     Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, Overrides, Scenario, Traffic, parse,
     unquote,
@@ -254,20 +253,17 @@ impl Site {
             names.insert(0, scenario.policy);
         }
         let is_valid = |name: &&str| {
-            let options = vec![format!("rules={name}")];
+            let options = vec![format!("policy={name}")];
             *name == scenario.policy
                 || parse_scenario(&self.input, &self.input.text, options).is_ok()
         };
         names.retain(is_valid);
         let initial = names.iter().position(|name| *name == scenario.policy).unwrap_or(0);
         let choice = |name: &&str| {
-            (
-                (*name).to_owned(),
-                ScenarioChange::Set(vec![format!("rules={}", format::policy_name(name))]),
-            )
+            ((*name).to_owned(), ScenarioChange::Set(vec![format!("policy={}", name)]))
         };
         self.add_control(
-            "rules",
+            "policy",
             "Policy",
             ControlKind::DropDown,
             initial,

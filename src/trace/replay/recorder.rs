@@ -6,7 +6,7 @@
 use super::fates::FateTracker;
 use super::source::{EntryKind, ReplayEntry};
 use crate::ids;
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::ordering::CompactSet;
 use crate::protocol::{
     CallEnd, HandoverSide, Header, Input, Medium, Message, Node, Output, Part, Parts, Request,

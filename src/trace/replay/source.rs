@@ -55,7 +55,7 @@ pub(crate) fn naming_scenario(
     }
     for index in 0..servers {
         let _ = writeln!(text, "[servers.s{index}]\nlan = \"lan\"");
-        let _ = writeln!(text, "[terminals.t{index}]\nlan = \"lan\"\nserver = \"s{index}\"");
+        let _ = writeln!(text, "[clients.t{index}]\nlan = \"lan\"\nserver = \"s{index}\"");
     }
     let loaded = scenario::parse("names", &text, &Overrides::default());
     let scenario = loaded.expect("the generated scenario is valid").scenario;

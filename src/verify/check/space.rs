@@ -48,8 +48,8 @@ impl SearchSpace {
             extra_faults.stops_within_steps |= Action::parse_stop_within(action).is_some();
         }
         let Setting { policy, servers, room, budget, .. } = start.setting;
-        let Budget { stops, deaths, failures, storages, .. } = budget;
-        let faults = stops.max(deaths).max(failures).max(storages).max(faults);
+        let Budget { stops, deaths, failures, disks, .. } = budget;
+        let faults = stops.max(deaths).max(failures).max(disks).max(faults);
         let losses = budget.losses.max(budget.doubles).max(losses);
         let timer_order = TimerOrder::timed_if(
             lines.iter().any(|line| line.action == Action::StartClock.to_string()),

@@ -13,7 +13,7 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use crate::engine::FingerprintHasher;
-use crate::ids::{JobId, ServerId, ClientId};
+use crate::ids::{ClientId, JobId, ServerId};
 use crate::protocol::{CallEnd, Input, JobOptions, Node, Output, Timer};
 use crate::systems::Policy;
 use crate::verify::invariants;
@@ -290,7 +290,7 @@ impl System {
             stops: faults,
             deaths: faults,
             failures: faults,
-            storages: faults,
+            disks: faults,
         }
     }
 
@@ -327,7 +327,7 @@ impl System {
         state.world.normalize_budget();
         if state.faults == 0 {
             let losses_only =
-                Budget { stops: 0, deaths: 0, failures: 0, storages: 0, ..state.world.budget() };
+                Budget { stops: 0, deaths: 0, failures: 0, disks: 0, ..state.world.budget() };
             state.world.set_budget(losses_only);
         }
         self.reductions.canonicalize(&mut state.world);

@@ -21,7 +21,7 @@ const REPEAT_INTERVAL: u64 = 8;
 const RUNS_PER_THREAD_PER_BATCH: usize = 32;
 
 /// The name of the invariant that runs are deterministic.
-pub const DETERMINISM: &str = "the same plan gives the same run";
+pub const DETERMINISM: &str = "runs are deterministic";
 
 /// The seeds, parallelism and stop condition of a campaign.
 #[derive(Clone, Copy, Debug)]
@@ -96,7 +96,11 @@ pub(crate) fn run_marked(
         let seeds: Vec<u64> = (first_seed..first_seed + count).collect();
         let batch = in_order::map(&seeds, threads, |&own_seed| {
             let is_early = own_seed - seed < REPEAT_INTERVAL;
-            run_and_verify(network, own_seed, is_early && network.scenario.configured_policy().is_custom())
+            run_and_verify(
+                network,
+                own_seed,
+                is_early && network.scenario.configured_policy().is_custom(),
+            )
         });
         for (seed, run_result) in seeds.into_iter().zip(batch) {
             let (trial, repeated) = run_result?;

@@ -31,7 +31,7 @@ pub(super) fn redundancy_actions(scenario: &Scenario) -> Vec<PlanAction> {
         let primary = &servers[client.servers[0].index()];
         let others = servers.iter().filter(|&other| other != primary);
         let list: Vec<String> = std::iter::once(primary).chain(others).cloned().collect();
-        actions.push(PlanAction::set(&["terminals", &client.name, "server"], list));
+        actions.push(PlanAction::set(&["clients", &client.name, "server"], list));
     }
     actions
 }

@@ -288,7 +288,7 @@ impl PlanGenerator<'_> {
 
     fn vary_disk(&mut self, actions: &mut Vec<PlanAction>) {
         for server in names(&self.scenario.servers) {
-            for (key, low, high) in [("storage", 600.0, 16_000.0), ("low-water", 10.0, 500.0)] {
+            for (key, low, high) in [("disk", 600.0, 16_000.0), ("low-water", 10.0, 500.0)] {
                 let kib = self.rng.log_uniform(low, high).round();
                 actions.push(PlanAction::set(&["servers", &server, key], format!("{kib} KiB")));
             }
@@ -300,7 +300,7 @@ impl PlanGenerator<'_> {
         let rate = |rng: &mut Sampler| format!("{} kbit/s", rng.log_uniform(50.0, 5_000.0).round());
         match self.rng.below(3) {
             0 => self.set_on_some(actions, ("servers", &servers), "imaging-rate", rate),
-            1 => self.set_on_some(actions, ("servers", &servers), "storage-rate", rate),
+            1 => self.set_on_some(actions, ("servers", &servers), "disk-rate", rate),
             _ => {
                 let time = |rng: &mut Sampler| format_seconds(rng.log_uniform(0.001, 20.0));
                 self.set_on_some(actions, ("servers", &servers), "diagnosis-time", time);
@@ -384,9 +384,9 @@ impl PlanGenerator<'_> {
     fn set_read_times(&mut self, actions: &mut Vec<PlanAction>) {
         for client in names(&self.scenario.clients) {
             let time = format_seconds(self.rng.log_uniform(1.0, 600.0));
-            actions.push(PlanAction::set(&["terminals", &client, "read-after"], time));
+            actions.push(PlanAction::set(&["clients", &client, "read-after"], time));
             let time = format_seconds(self.rng.log_uniform(20.0, 600.0));
-            actions.push(PlanAction::set(&["terminals", &client, "ask-again-after"], time));
+            actions.push(PlanAction::set(&["clients", &client, "ask-again-after"], time));
         }
     }
 
@@ -479,7 +479,7 @@ impl PlanGenerator<'_> {
     /// Returns the actions that inject one random fault of the given kind.
     fn fault_actions(&mut self, fault_kind: FaultKind) -> Vec<PlanAction> {
         let Scenario { lans, bridges, servers, queues, trunks, facsimiles, .. } = self.scenario;
-        // A fault's `part` key names the component that fails, such as `s1.unit` for the fax modem
+        // A fault's `part` key names the component that fails, such as `s1.modem` for the fax modem
         // of server `s1`.
         let server = self.rng.choose(&names(servers));
         let part = |name: &str| format!("{server}.{name}");
@@ -500,12 +500,12 @@ impl PlanGenerator<'_> {
             FaultKind::QueueCrash => {
                 let queue = names(queues)[0].clone();
                 let is_disk_fault = self.rng.bernoulli(0.2);
-                fault(if is_disk_fault { format!("{queue}.storage") } else { queue })
+                fault(if is_disk_fault { format!("{queue}.disk") } else { queue })
             }
-            FaultKind::ModemFailure => fault(part("unit")),
+            FaultKind::ModemFailure => fault(part("modem")),
             FaultKind::LineFailure => fault(part("line")),
             FaultKind::StuckLine => fault(part("hook")),
-            FaultKind::DiskFailure => fault(part("storage")),
+            FaultKind::DiskFailure => fault(part("disk")),
             FaultKind::ImagingFailure => fault(part("imaging")),
             FaultKind::SlowImaging => {
                 let mut action = fault(part("imaging"));
@@ -601,7 +601,7 @@ impl PlanGenerator<'_> {
         }
         put("messages", i64::from(1 + rng.below(3)).into());
         let effect = match fault_kind {
-            FaultKind::MessageDuplication => "doubled",
+            FaultKind::MessageDuplication => "duplicated",
             FaultKind::MessageDelay => "late",
             // Without an `effect` key, a disturbance drops the messages.
             _ => return PlanAction { kind: PlanActionKind::Disturbance, keys },

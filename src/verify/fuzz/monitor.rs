@@ -23,9 +23,9 @@ use crate::verify::invariants::to_result;
 use crate::verify::invariants::{NO_JOB_LOST, Violation};
 use crate::verify::own_marks::OwnMarks;
 
-const DRAINS_END: &str = "every drain comes to an end";
+const DRAINS_END: &str = "every drain completes";
 const RESTORES_COPIES: &str = "lost copies are restored";
-const SHARES_RESOURCES: &str = "no fax starves beside an idle peer";
+const SHARES_RESOURCES: &str = "no fax starves while a peer is idle";
 
 const SAMPLE_INTERVAL: Span = Span::from_secs(60);
 /// How long a job may wait although a peer could take it. A helper asks for a line again after the

@@ -10,7 +10,7 @@ use crate::protocol::{self, CallEnd, Guarantees, Node};
 use crate::record::events::{Annotation, CallFact};
 use crate::scenario::Scenario;
 use crate::simulation::{Direction, FinishedCall, Observer, Outcome, Simulation, TraceEvent};
-use crate::systems::{RegisteredProtocol, Policy};
+use crate::systems::{Policy, RegisteredProtocol};
 use crate::units::{Span, Time};
 use crate::verify::ledger::CallLedger;
 use crate::verify::own_marks::OwnMarks;

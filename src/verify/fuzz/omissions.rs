@@ -60,7 +60,7 @@ fn classes_of(action: &PlanAction, scenario: &Scenario) -> Vec<FaultClass> {
             changed_paths(action).iter().filter_map(|path| class_of_key(path)).collect()
         }
         PlanActionKind::Disturbance => match action.keys.get("effect").and_then(Value::as_str) {
-            Some("doubled") => vec![FaultClass::MessageDuplication],
+            Some("duplicated") => vec![FaultClass::MessageDuplication],
             Some("late") => vec![FaultClass::MessageDelay],
             _ if action.keys.contains_key("messages") => vec![FaultClass::MessageLoss],
             _ => vec![FaultClass::MessageLoss, FaultClass::Partition],
@@ -73,9 +73,7 @@ fn class_of_key(path: &str) -> Option<FaultClass> {
     Some(match path.split('.').collect::<Vec<_>>()[..] {
         ["servers", STANDBY, _] => FaultClass::AddedServer,
         ["servers", _, "clock"] => FaultClass::ClockSkew,
-        ["servers", _, "imaging-rate" | "storage-rate" | "diagnosis-time"] => {
-            FaultClass::SlowServer
-        }
+        ["servers", _, "imaging-rate" | "disk-rate" | "diagnosis-time"] => FaultClass::SlowServer,
         ["lans", _, "other-traffic"] => FaultClass::Congestion,
         ["trunks", _, "fails-before-page" | "fails-in-page" | "packet-loss" | "max-call-time"] => {
             FaultClass::Trunk

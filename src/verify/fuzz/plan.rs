@@ -95,7 +95,7 @@ impl BaseNetwork {
     pub(crate) fn check_fuzzable(&self) -> Result<(), String> {
         let Scenario { clients, documents, .. } = &self.scenario;
         let missing = match (clients.is_empty(), documents.is_empty()) {
-            (true, _) => "terminals",
+            (true, _) => "clients",
             (_, true) => "documents",
             _ => return Ok(()),
         };
@@ -309,7 +309,7 @@ mod tests {
             PlanAction::set(&["settings", "hardened", "delivery"], "at-most-once"),
             PlanAction::new(
                 PlanActionKind::Fault,
-                [("part", "s1.unit"), ("at", "2 s"), ("repair-after", "1 s")],
+                [("part", "s1.modem"), ("at", "2 s"), ("repair-after", "1 s")],
             ),
             PlanAction::new(
                 PlanActionKind::Drain,
@@ -320,7 +320,7 @@ mod tests {
         let expected = [
             "set servers.s1.lines = 3",
             "set settings.hardened.delivery = \"at-most-once\"",
-            "fault part = \"s1.unit\", at = \"2 s\", repair-after = \"1 s\"",
+            "fault part = \"s1.modem\", at = \"2 s\", repair-after = \"1 s\"",
             "drain server = \"s1\", at = \"2.5 s\", for = \"1 min\"",
         ];
         assert_eq!(lines, expected);

@@ -10,7 +10,7 @@ use crate::engine::RandomStreams;
 use crate::ordering::StableSort as _;
 use crate::scenario::{Routing, Scenario};
 
-const LOAD_BALANCER: &str = "fuzz-hunt-group";
+const LOAD_BALANCER: &str = "fuzz-load-balancer";
 pub(super) const STANDBY: &str = "fuzz-standby";
 pub(super) const OFFICE: &str = "fuzz-office";
 const SBC: &str = "fuzz-sbc";
@@ -97,9 +97,9 @@ impl Generator<'_> {
             .map(|(key, value): (&str, Value)| (key.to_owned(), value)),
         ));
         // A single action sets all keys, so that a plan stays valid when it is shrunk.
-        let mut actions = vec![PlanAction::set(&["hunt-groups", LOAD_BALANCER], keys)];
+        let mut actions = vec![PlanAction::set(&["load-balancers", LOAD_BALANCER], keys)];
         for client in self.rng.choose_subset(&names(&self.scenario.clients)) {
-            actions.push(PlanAction::set(&["terminals", &client, "number"], LOAD_BALANCER));
+            actions.push(PlanAction::set(&["clients", &client, "number"], LOAD_BALANCER));
         }
         actions.push(self.fault(crashed));
         actions
@@ -118,7 +118,7 @@ impl Generator<'_> {
         ));
         let mut actions = vec![PlanAction::set(&["servers", STANDBY], keys)];
         for _ in 0..=self.rng.below(4) {
-            let part = self.rng.choose(&servers) + self.rng.choose(&["", "", ".unit"]);
+            let part = self.rng.choose(&servers) + self.rng.choose(&["", "", ".modem"]);
             actions.push(self.fault(part));
             servers.push(STANDBY.to_owned());
         }
@@ -136,7 +136,7 @@ impl Generator<'_> {
             actions.extend(self.rng.bernoulli(0.5).then(|| PlanAction::set(&[key], value)));
         }
         let mut parts = [names(&self.scenario.lans), names(&self.scenario.bridges)].concat();
-        parts.push(self.rng.choose(self.primaries) + ".unit");
+        parts.push(self.rng.choose(self.primaries) + ".modem");
         for part in self.rng.choose_subset(&parts) {
             actions.push(self.fault(part));
         }
@@ -152,11 +152,11 @@ impl Generator<'_> {
         let (server, clients) = (self.rng.choose(self.primaries), names(&self.scenario.clients));
         let mut actions = vec![
             PlanAction::set(
-                &["hunt-groups", SBC, "servers"],
+                &["load-balancers", SBC, "servers"],
                 self.rng.choose_subset(self.primaries),
             ),
-            PlanAction::set(&["hunt-groups", SBC, "lan"], self.rng.choose_subset(&lans)),
-            PlanAction::set(&["terminals", &self.rng.choose(&clients), "number"], SBC),
+            PlanAction::set(&["load-balancers", SBC, "lan"], self.rng.choose_subset(&lans)),
+            PlanAction::set(&["clients", &self.rng.choose(&clients), "number"], SBC),
             PlanAction::set(&["servers", &server, "lines"], 4),
             PlanAction::set(&["servers", &server, "incoming-only"], self.rng.below(2)),
             PlanAction::set(&["servers", &server, "retry-on-next-trunk"], self.rng.bernoulli(0.5)),
@@ -184,7 +184,7 @@ impl Generator<'_> {
         let Scenario { servers, lans, bridges, trunks, queues, .. } = self.scenario;
         let mut parts = [names(lans), names(bridges), names(trunks), names(queues)].concat();
         for server in names(servers) {
-            parts.push(server + self.rng.choose(&["", "", ".unit", ".imaging"]));
+            parts.push(server + self.rng.choose(&["", "", ".modem", ".imaging"]));
         }
         let parts = self.rng.choose_subset(&parts);
         let domain = PlanAction::set(&["failure-domains", DOMAIN, "parts"], parts);

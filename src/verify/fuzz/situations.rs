@@ -154,7 +154,7 @@ impl SituationGenerator<'_> {
         }
         if self.rng.bernoulli(0.5) {
             let client = self.rng.choose(&names(&self.scenario.clients));
-            self.set(&["terminals", &client, "read-after"], format_seconds(duration));
+            self.set(&["clients", &client, "read-after"], format_seconds(duration));
         }
         for _ in 0..self.rng.below(12) {
             let (at, is_outgoing) = (self.time_before(duration), self.rng.bernoulli(0.7));
@@ -306,7 +306,7 @@ impl SituationGenerator<'_> {
         self.set(&["documents", &document, "pages"], vec![page; pages as usize]);
         for server in self.rng.choose_subset(&self.servers) {
             let kib = (f64::from(pages * PAGE_KIB) * self.rng.log_uniform(1.01, 1.3)).round();
-            self.set(&["servers", &server, "storage"], format!("{kib} KiB"));
+            self.set(&["servers", &server, "disk"], format!("{kib} KiB"));
             self.set(&["servers", &server, "low-water"], "10 KiB");
         }
         for _ in 0..=self.rng.below(4) {
@@ -386,7 +386,7 @@ impl SituationGenerator<'_> {
                     let trunk = self.rng.choose(&self.trunks);
                     self.fault(trunk, duration)
                 }
-                4 | 6 => self.fault(format!("{server}.unit"), duration),
+                4 | 6 => self.fault(format!("{server}.modem"), duration),
                 7 => self.fault(format!("{server}.imaging"), duration),
                 _ => self.fault(server, duration),
             };
@@ -409,8 +409,7 @@ impl SituationGenerator<'_> {
             return;
         }
         self.actions.retain(|action| {
-            let is_disk =
-                string_value(action, "part").is_some_and(|part| part.ends_with(".storage"));
+            let is_disk = string_value(action, "part").is_some_and(|part| part.ends_with(".disk"));
             let loses_copies = is_disk || !action.keys.contains_key("repair-after");
             !(action.kind == PlanActionKind::Fault && loses_copies
                 || action.keys.contains_key("neighbours"))
@@ -480,7 +479,7 @@ impl SituationGenerator<'_> {
     /// Gives one server a very slow disk, which makes it slow to store second copies for its peers.
     fn add_slow_disk(&mut self) {
         let (server, rate) = (self.random_server(), self.rng.log_uniform(5.0, 50.0).round());
-        self.set(&["servers", &server, "storage-rate"], format!("{rate} kbit/s"));
+        self.set(&["servers", &server, "disk-rate"], format!("{rate} kbit/s"));
     }
 
     /// Randomizes scenario keys that no other generator changes, and adds outages of some remote
@@ -516,7 +515,7 @@ impl SituationGenerator<'_> {
         if self.rng.bernoulli(0.3) {
             let (client, duration) =
                 (self.rng.choose(&names(&scenario.clients)), self.rng.log_uniform(60.0, 900.0));
-            self.set(&["terminals", &client, "search-every"], format_seconds(duration));
+            self.set(&["clients", &client, "search-every"], format_seconds(duration));
         }
     }
 }

@@ -147,7 +147,7 @@ impl Transcript {
             naming,
             revision: file.revision,
             digests: GoldenRecord::from_fields(digests, file.lines, every, &checkpoints)?,
-            lines: stored_lines.lines().map(str::to_owned).collect(),
+            lines: stored_lines.lines().map(golden::upgrade_line).collect(),
             metrics: file.measures.lines().map(parse_metric).collect::<Result<_, String>>()?,
         })
     }

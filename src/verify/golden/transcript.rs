@@ -5,7 +5,8 @@ use std::fmt;
 
 use super::{Checkpoints, Divergence, GoldenRecord};
 use crate::engine::{Digest, DigestLevel};
-use crate::migrate::golden::is_redefined;
+use crate::ids::JobId;
+use crate::migrate::golden::{digested_outcome, is_redefined, upgrade_line};
 use crate::ordering::CompactMap;
 use crate::record::Results;
 use crate::record::metrics::MetricValue;
@@ -173,8 +174,13 @@ impl<'s> TranscriptRecorder<'s> {
         self.line_count += 1;
         self.checkpoints.after_event(at, self.line_count, &self.digest);
         if self.lines.len() < MAX_LINES {
-            self.lines.push(line);
+            self.lines.push(if level == DigestLevel::Outcome { upgrade_line(&line) } else { line });
         }
+    }
+
+    fn add_outcome(&mut self, at: Time, job: JobId, outcome: &str) {
+        let word = digested_outcome(outcome);
+        self.add_line(at, DigestLevel::Outcome, format_args!("job {} {word}", job.0));
     }
 }
 
@@ -204,16 +210,14 @@ impl Observer for TranscriptRecorder<'_> {
             TraceEvent::Settled(Settlement { job, outcome, .. }) => {
                 let outcome = match outcome {
                     Some(Outcome::Delivered) => "delivered",
-                    Some(Outcome::Rejected) => "refused",
-                    Some(Outcome::Failed) => "abandoned",
+                    Some(Outcome::Rejected) => "rejected",
+                    Some(Outcome::Failed) => "failed",
                     Some(Outcome::Lost) => "lost",
                     None => "in flight",
                 };
-                self.add_line(at, DigestLevel::Outcome, format_args!("job {} {outcome}", job.0));
+                self.add_outcome(at, *job, outcome);
             }
-            TraceEvent::Duplicated(job) => {
-                self.add_line(at, DigestLevel::Outcome, format_args!("job {} doubled", job.0));
-            }
+            TraceEvent::Duplicated(job) => self.add_outcome(at, *job, "duplicated"),
             _ => {}
         }
     }

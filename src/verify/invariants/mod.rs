@@ -48,27 +48,27 @@ impl Violation {
 
 /// Servers keep an accepted job until it is delivered or abandoned, unless faults destroy all its
 /// copies.
-pub const NO_JOB_LOST: &str = "no job is lost";
+pub const NO_JOB_LOST: &str = "no fax is lost";
 /// A client gets one result for a job, and a different one only if the job is in doubt, that is, a
 /// server could not determine whether it was delivered.
-pub const REPORTED_ONCE: &str = "nobody is told twice";
+pub const REPORTED_ONCE: &str = "at most one result per fax";
 /// A recipient gets a document a second time only if the first delivery is in doubt, that is, a
 /// server could not determine whether it succeeded.
-pub const DELIVERED_ONCE: &str = "no document is doubled without a doubt";
+pub const DELIVERED_ONCE: &str = "no undetected duplicates";
 /// No server sends, relays or confirms a document that it does not have.
-pub const REQUESTS_ARE_VALID: &str = "servers ask only for what can be";
+pub const REQUESTS_ARE_VALID: &str = "servers request only valid operations";
 /// Once faults have ceased, every job is settled and its client knows the result.
-pub const EVERY_JOB_COMPLETES: &str = "every job comes to an end";
+pub const EVERY_JOB_COMPLETES: &str = "every job completes";
 /// Once every job is settled, no server holds any document or reservation.
-pub const NO_RESOURCE_LEAKED: &str = "nothing is left behind";
+pub const NO_RESOURCE_LEAKED: &str = "no leaked state";
 
 /// No step ends in a panic or an exception, and time does not stand still.
-pub(crate) const NO_CRASH: &str = "nothing panics";
+pub(crate) const NO_CRASH: &str = "no panic, exception or endless loop";
 
 /// No fax is dialled before its `send-at` time, or outside its permitted `hours`.
 pub(crate) const SEND_WINDOW_RESPECTED: &str = "no call is made outside the send window";
 /// A server makes no more calls for a fax than the `dials` setting allows.
-pub(crate) const DIAL_LIMIT_RESPECTED: &str = "no server exceeds the dial limit";
+pub(crate) const DIAL_LIMIT_RESPECTED: &str = "no server exceeds the attempt limit";
 
 /// The copies of a fax are in different failure domains, if a peer allows that.
 pub(crate) const COPIES_SPAN_DOMAINS: &str = "no failure domain holds every copy";

@@ -108,11 +108,8 @@ pub(super) fn find_leak(world: &World, uses: &mut ExemptionUses) -> Option<Strin
             let faxes = world.calls().describe_faxes_of(index.into());
             return Some(format!("s{index} still holds a reservation; {faxes}"));
         }
-        if let Some(job) = site
-            .station
-            .disk
-            .jobs()
-            .find(|&job| !uses.excuse(job, leftover_exemption(world, job)))
+        if let Some(job) =
+            site.station.disk.jobs().find(|&job| !uses.excuse(job, leftover_exemption(world, job)))
         {
             let pages = world.pages(index.into(), job);
             return Some(format!(

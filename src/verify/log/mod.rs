@@ -80,8 +80,8 @@ impl LogStart {
             }
         };
         let jobs = jobs.iter().enumerate().map(parse_job).collect::<Result<_, _>>()?;
-        let LogBudget { losses, doubles, stops, deaths, failures, storages } = budget;
-        let budget = Budget { losses, doubles, stops, deaths, failures, storages };
+        let LogBudget { losses, doubles, stops, deaths, failures, disks } = budget;
+        let budget = Budget { losses, doubles, stops, deaths, failures, disks };
         let setting = Setting { policy, servers, lines, room, attempts: dials, jobs, budget };
         Ok(Self { setting, tidied })
     }
@@ -89,8 +89,8 @@ impl LogStart {
     fn header(&self) -> LogHeader {
         let Setting { policy, servers, lines, room, attempts: dials, ref jobs, budget } =
             self.setting;
-        let Budget { losses, doubles, stops, deaths, failures, storages } = budget;
-        let budget = LogBudget { losses, doubles, stops, deaths, failures, storages };
+        let Budget { losses, doubles, stops, deaths, failures, disks } = budget;
+        let budget = LogBudget { losses, doubles, stops, deaths, failures, disks };
         let jobs = jobs.iter().map(ToString::to_string).collect();
         LogHeader { policy, servers, lines, room, dials, jobs, tidied: self.tidied, budget }
     }

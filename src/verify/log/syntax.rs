@@ -85,12 +85,11 @@ impl Token {
             b"NUMBER" => Self::Number,
             b"PURPOSE" => Self::Choice(&["Help", "Mirror", "Adopt"]),
             b"END" => Self::Choice(&["Complete", "Busy", "Broken"]),
-            b"PART" => Self::Choice(&["Storage", "Unit", "Imaging"]),
+            b"PART" => Self::Choice(&["Disk", "Modem", "Imaging"]),
             b"MESSAGE" => Self::Rest(&[], "a message, such as `b (memory none) of job 1 round 1`"),
-            b"DIAGNOSIS" => Self::Rest(
-                &["look", "reserve"],
-                "a diagnosis, such as `look at {Storage} for job 1`",
-            ),
+            b"DIAGNOSIS" => {
+                Self::Rest(&["look", "reserve"], "a diagnosis, such as `look at {Disk} for job 1`")
+            }
             b"TIMER" => Self::Rest(
                 &[
                     "answers",
@@ -269,7 +268,7 @@ mod tests {
             (
                 "fail s0 Line",
                 8..12,
-                "`Line` is not valid here: expected one of `Storage`, `Unit`, `Imaging`",
+                "`Line` is not valid here: expected one of `Disk`, `Modem`, `Imaging`",
             ),
             (
                 "lose s0 > f1 t",

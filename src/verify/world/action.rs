@@ -4,7 +4,7 @@
 use std::fmt;
 
 use super::{Diagnosis, TransferKey};
-use crate::ids::{JobId, ServerId, ClientId};
+use crate::ids::{ClientId, JobId, ServerId};
 use crate::protocol::{
     CallEnd, DiagnosisReason, HandoverPurpose, Message, Node, Part, Parts, Timer,
 };
@@ -233,14 +233,14 @@ fn label(id: ServerId) -> NodeLabel {
 
 const fn part_name(part: Part) -> &'static str {
     match part {
-        Part::Disk => "Storage",
+        Part::Disk => "Disk",
         Part::Line => "Line",
-        Part::Modem => "Unit",
+        Part::Modem => "Modem",
         Part::Imaging => "Imaging",
     }
 }
 
-/// Formats a set of parts, as in `{Line, Unit}`.
+/// Formats a set of parts, as in `{Line, Modem}`.
 fn part_names(parts: Parts) -> String {
     let names: Vec<_> =
         Part::ALL.into_iter().filter(|&part| parts.has(part)).map(part_name).collect();
@@ -430,11 +430,11 @@ mod tests {
 
     #[test]
     fn parts_keep_their_text() {
-        assert_eq!(Action::Fail(SERVER, Part::Disk).to_string(), "fail s0 Storage");
-        assert_eq!(Action::Fail(SERVER, Part::Modem).to_string(), "fail s0 Unit");
+        assert_eq!(Action::Fail(SERVER, Part::Disk).to_string(), "fail s0 Disk");
+        assert_eq!(Action::Fail(SERVER, Part::Modem).to_string(), "fail s0 Modem");
         assert_eq!(Action::Repair(SERVER, Part::Imaging).to_string(), "repair s0 Imaging");
         assert_eq!(part_names(Parts::NONE), "{}");
-        assert_eq!(part_names(Parts::of(&Part::ALL)), "{Storage, Line, Unit, Imaging}");
+        assert_eq!(part_names(Parts::of(&Part::ALL)), "{Disk, Line, Modem, Imaging}");
     }
 
     #[test]

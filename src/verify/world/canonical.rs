@@ -77,7 +77,7 @@ impl World {
             stops: limit,
             deaths: limit,
             failures: limit,
-            storages: limit,
+            disks: limit,
         };
     }
 

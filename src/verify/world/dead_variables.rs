@@ -21,7 +21,7 @@ use crate::protocol::{HandoverId, Message, Node};
 impl World {
     /// Resets state that can no longer affect behaviour.
     pub fn forget_dead_variables(&mut self) {
-        let disks_may_fail = self.budget.storages > 0;
+        let disks_may_fail = self.budget.disks > 0;
         for id in (0..self.sites.len()).map(ServerId::from) {
             let site = self.site(id);
             if site.state == RunState::Down

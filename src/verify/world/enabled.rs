@@ -216,7 +216,7 @@ impl World {
             }
             Action::Fail(id, part) => {
                 let remaining_budget =
-                    if part == Part::Disk { self.budget.storages } else { self.budget.failures };
+                    if part == Part::Disk { self.budget.disks } else { self.budget.failures };
                 let has_part = part == Part::Disk || !self.is_queue(id);
                 remaining_budget > 0 && has_part && self.part_works(id, part) == Some(true)
             }
@@ -326,8 +326,7 @@ impl World {
     /// same image in the same form (encoded or not).
     pub(super) fn space_needed(&self, server: ServerId, id: JobId, is_encoded: bool) -> Bytes {
         let job = self.job(id);
-        let is_stored =
-            self.site(server).station.disk.can_reuse_image(job.image, id, is_encoded);
+        let is_stored = self.site(server).station.disk.can_reuse_image(job.image, id, is_encoded);
         if is_stored { Bytes::ZERO } else { pages_to_bytes(job.pages) }
     }
 

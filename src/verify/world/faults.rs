@@ -123,7 +123,7 @@ impl World {
     }
 
     fn fail_disk(&mut self, id: ServerId) {
-        self.budget.storages -= 1;
+        self.budget.disks -= 1;
         self.fail_submissions(id);
         self.lose_documents(id);
         self.abort_transfers(|key, _| key.from == id || key.to == id);

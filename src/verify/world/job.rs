@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::JobSpec;
-use crate::ids::{JobId, ServerId, ClientId};
+use crate::ids::{ClientId, JobId, ServerId};
 use crate::protocol::{CallResult, JobOptions};
 
 /// The ledger entry for one fax.
@@ -124,17 +124,20 @@ impl Job {
     pub(super) fn new(id: JobId, spec: JobSpec, previous: Option<&Self>) -> Self {
         let job_with_same_image = previous.filter(|previous| match spec {
             JobSpec::Again(client, pages, _) => {
-                previous.sender().is_some()
-                    && (previous.client, previous.pages) == (client, pages)
+                previous.sender().is_some() && (previous.client, previous.pages) == (client, pages)
             }
             _ => false,
         });
         let (client, pages, options, progress) = match spec {
-            JobSpec::Outgoing(client, pages, options)
-            | JobSpec::Again(client, pages, options) => {
+            JobSpec::Outgoing(client, pages, options) | JobSpec::Again(client, pages, options) => {
                 let reports = BTreeSet::new();
                 let state = ClientState::Waits;
-                (client, pages, options, JobProgress::Outgoing { client: state, deliveries: 0, reports })
+                (
+                    client,
+                    pages,
+                    options,
+                    JobProgress::Outgoing { client: state, deliveries: 0, reports },
+                )
             }
             JobSpec::Internal(client, pages, options) => {
                 (client, pages, options, JobProgress::incoming(Some(ClientState::Waits), true))

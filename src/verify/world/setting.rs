@@ -39,7 +39,7 @@ pub struct Budget {
     /// Failures of a fax modem or of image processing. LAN congestion and drains also count.
     pub failures: u32,
     /// Disk failures.
-    pub storages: u32,
+    pub disks: u32,
 }
 
 impl Setting {

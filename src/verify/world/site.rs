@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::{JobId, ServerId};
 use crate::protocol::{DiagnosisReason, Mutant, Parts, RetryPolicy, ServerSetup};
-use crate::station::{Station, Disk};
+use crate::station::{Disk, Station};
 use crate::systems::DynNode;
 use crate::units::{Bytes, Span};
 

@@ -5,7 +5,6 @@
 //! Needs Chromium (Debian's `chromium` package). Without it the tests are skipped, except under CI,
 //! where they fail.
 //!
-//! In paths and options, `seed` stands for the patent's policy, not for a random seed.
 
 pub(crate) mod animation;
 #[cfg(all(feature = "what-if", unix))]
@@ -222,10 +221,10 @@ pub(super) fn assert_printed_sheets(report: &Path, expected: usize) {
 /// - `fuzz`: a single run, and many runs that find no violation.
 /// - `check`: a search that hits its state limit at once, and one on a single server.
 const EXTREME_COMMANDS: [(&str, &str, &[&str]); 13] = [
-    ("run", "scenarios/seed/embodiment-4.toml", &[]),
+    ("run", "scenarios/patent/embodiment-4.toml", &[]),
     ("run", "scenarios/hospital-2026.toml", &["--set", "length=20 d", "--set", "load=0.2"]),
-    ("run", "scenarios/office-1993.toml", &["--set", "load=4", "--set", "rules=shared-queue"]),
-    ("run", "scenarios/office-1993.toml", &["--set", "rules=conventional", "--set", "load=0.02"]),
+    ("run", "scenarios/office-1993.toml", &["--set", "load=4", "--set", "policy=shared-queue"]),
+    ("run", "scenarios/office-1993.toml", &["--set", "policy=conventional", "--set", "load=0.02"]),
     ("run", "tests/fixtures/ten-servers.toml", &[]),
     ("compare", "scenarios/office-1993.toml", &["--set", "study.vary=[]", "--replications", "3"]),
     (
@@ -233,7 +232,7 @@ const EXTREME_COMMANDS: [(&str, &str, &[&str]); 13] = [
         "tests/fixtures/ten-servers.toml",
         &[
             "--policy",
-            "seed,hardened/least-loaded,hardened/most-free",
+            "patent,hardened/least-loaded,hardened/most-free",
             "--replications",
             "2",
             "--vary",
@@ -245,10 +244,10 @@ const EXTREME_COMMANDS: [(&str, &str, &[&str]); 13] = [
         "tests/scenarios/reference/O02-erlang-b-5-lines.toml",
         &["--policy", "conventional", "--vary", "calls.rate=1..6 /min", "--metric", "blocked"],
     ),
-    ("test", "scenarios/seed", &["--full"]),
+    ("test", "scenarios/patent", &["--full"]),
     ("fuzz", "tests/fixtures/ten-servers.toml", &["--runs", "1"]),
-    ("fuzz", "scenarios/office-1993.toml", &["--set", "rules=hardened", "--runs", "100"]),
-    ("check", "--policy=seed", &["--max-states", "5"]),
+    ("fuzz", "scenarios/office-1993.toml", &["--set", "policy=hardened", "--runs", "100"]),
+    ("check", "--policy=patent", &["--max-states", "5"]),
     ("check", "--policy=conventional", &["--servers", "1"]),
 ];
 
@@ -278,12 +277,12 @@ fn reports_of_extreme_runs_are_readable() {
 fn report_of_golden_mismatch_is_readable() {
     let Some(browser) = find_browser() else { return };
     let folder = TempDir::new().unwrap();
-    let patent_scenarios = repository().join("scenarios/seed");
+    let patent_scenarios = repository().join("scenarios/patent");
     let scenario = folder.path().join("office.toml");
     fs::copy(patent_scenarios.join("embodiment-5.toml"), &scenario).unwrap();
     // Use the golden record (the stored expected results) of a different scenario, which cannot
     // match.
-    let other_golden = "tests/golden/scenarios/seed/embodiment-3.golden";
+    let other_golden = "tests/golden/scenarios/patent/embodiment-3.golden";
     fs::copy(repository().join(other_golden), scenario.with_extension("golden")).unwrap();
     let report = folder.path().join("report");
     let mut command = programs::faxsim();

@@ -78,7 +78,7 @@ fn slider_updates_the_answer_and_scenario_text() {
     // Any request from the page would have arrived by now.
     listener.set_nonblocking(true).unwrap();
     assert!(listener.accept().is_err(), "the page made a network request");
-    assert_eq!(observed["refused"], json!(true), "{observed}");
+    assert_eq!(observed["rejected"], json!(true), "{observed}");
 }
 
 #[test]

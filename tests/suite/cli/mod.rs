@@ -44,7 +44,7 @@ equipment = "1993"
 lan = "lan1"
 [servers.server15]
 lan = "lan1"
-[terminals.pc52]
+[clients.pc52]
 lan = "lan1"
 server = "server14"
 read-after = "1 min"

@@ -139,7 +139,7 @@ fn late_counts_arrivals_and_failed_leaves_out_rejections() {
         ["delivered", "late", "rejected", "failed"].map(|name| run["faxes"][name].as_u64());
     assert_eq!(counts, [2, 1, 1, 0].map(Some), "{run}");
     assert_eq!(run["metrics"]["late"], 1.0);
-    assert_eq!(run["metrics"]["abandoned"], 0.0);
+    assert_eq!(run["metrics"]["failed"], 0.0);
 }
 
 #[test]

@@ -11,7 +11,7 @@ fn find_row<'f>(study: &'f Value, [variation, policy, metric]: [&str; 3]) -> &'f
     // In the JSON, `found` holds the result rows and `policy` names a row's policy.
     let rows = study["found"].as_array().expect("`found` is an array");
     let is_match = |row: &&Value| {
-        row["variation"] == variation && row["rules"] == policy && row["metric"] == metric
+        row["variation"] == variation && row["policy"] == policy && row["metric"] == metric
     };
     rows.iter().find(is_match).unwrap_or_else(|| panic!("{policy} at {variation} has no {metric}"))
 }
@@ -39,15 +39,15 @@ fn published_findings_for_the_office() {
     // Returns how many faxes standalone servers (the policy `conventional`) reject, and how many
     // fewer `hardened` rejects. A row's `difference` compares it with standalone servers.
     let format_rejections = |load| {
-        let row = row_for("hardened", load, "refused");
+        let row = row_for("hardened", load, "rejected");
         assert_eq!(row["difference"]["verdict"], "better", "{load}");
-        [row_for("conventional", load, "refused"), &row["difference"]].map(format_estimate)
+        [row_for("conventional", load, "rejected"), &row["difference"]].map(format_estimate)
     };
     let [rejected_standalone, fewer_rejected] = format_rejections("load=1.0");
     let delivery_p95 = row_for("hardened", "load=2.0", "outgoing.delivery_time.p95");
     assert_eq!(delivery_p95["difference"]["verdict"], "better");
-    let ideal = row_for("ideal-pool", "load=2.0", "refused");
-    let hardened = row_for("hardened", "load=2.0", "refused");
+    let ideal = row_for("ideal-pool", "load=2.0", "rejected");
+    let hardened = row_for("hardened", "load=2.0", "rejected");
     assert!(
         ideal["interval"][1].as_f64() < hardened["interval"][0].as_f64(),
         "the ideal pool is a lower bound"

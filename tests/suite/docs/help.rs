@@ -53,7 +53,7 @@ const INPUTS: [(&str, &str); 11] = [
         "27.log",
         "faxsim fuzz scenarios/office-1993.toml --seed 54 --runs 1; mv found/54.log found/27.log",
     ),
-    ("replay live-run", "faxsim live scenarios/seed/embodiment-1.toml --keep live-run"),
+    ("replay live-run", "faxsim live scenarios/patent/embodiment-1.toml --keep live-run"),
     (
         "--rerun-failed",
         "rm scenarios; mkdir scenarios; sed 's/lost ==/offered ==/' office.toml > scenarios/a.toml; faxsim test scenarios",

@@ -54,7 +54,6 @@ fn published_reference_lists_every_key_and_metric() {
     // The columns are: TOML table, key, default, type of value, and meaning.
     let mut keys = list_rows(&["keys"]);
     for (row, key) in keys.iter_mut().zip(faxsim::internals::scenario::keys()) {
-        let key = key.in_preferred_words();
         if let Some(default) = key.default {
             default.clone_into(&mut row[2]);
         }
@@ -86,8 +85,7 @@ fn published_reference_lists_every_key_and_metric() {
     for (row, metric) in
         list_rows(&["metrics"]).iter().zip(faxsim::internals::record::metrics::all())
     {
-        writeln!(text, "| `{}` | {} | {} |", metric.preferred_name(), row[1], escape(&row[2]))
-            .unwrap();
+        writeln!(text, "| `{}` | {} | {} |", metric.name, row[1], escape(&row[2])).unwrap();
     }
     doc_figures::check_section("docs/metrics.md", "metrics", text.trim());
 }

@@ -31,7 +31,7 @@ const WITHOUT_IO: [&str; 7] = [
 ];
 
 /// Each part of `migrate` with the files that may call it, which are the readers of its data.
-const MIGRATE_CALLERS: [(&str, &[&str]); 9] = [
+const MIGRATE_CALLERS: [(&str, &[&str]); 10] = [
     ("commands", &["analysis/mod.rs", "cli/study/answers.rs", "study_store/manifest.rs"]),
     ("failover", &["cli/commands/failover/mod.rs", "cli/commands/failover/saved.rs"]),
     ("golden", &["verify/golden/file.rs", "verify/golden/transcript.rs"]),
@@ -41,7 +41,27 @@ const MIGRATE_CALLERS: [(&str, &[&str]); 9] = [
     ("scenario", &["scenario/action_log.rs", "scenario/mod.rs", "scenario/syntax/overrides.rs"]),
     // The unit tests of `report` check the earlier wording of each sentence.
     ("story", &["test_runner/golden.rs", "report/story/message.rs", "report/story/news/tests.rs"]),
-    ("study", &["study_store/manifest.rs"]),
+    ("study", &["report/origin.rs", "study_store/manifest.rs"]),
+    (
+        "words",
+        &[
+            "analysis/mod.rs",
+            "cli/options/older_words.rs",
+            "experiment/design.rs",
+            "record/metrics.rs",
+            "scenario/action_log.rs",
+            "scenario/sections/design.rs",
+            "scenario/sections/faults.rs",
+            "scenario/sections/policy_names.rs",
+            "scenario/sections/study.rs",
+            "scenario/syntax/section.rs",
+            "scenario/syntax/spelling.rs",
+            "sizing/failover/request.rs",
+            "systems/registry.rs",
+            "test_runner/cases.rs",
+            "user_files/signature.rs",
+        ],
+    ),
 ];
 
 /// Matches code that tells model revisions apart by their numbers.

@@ -1,5 +1,5 @@
 //! Runs the commands that generate the sample reports committed in `reports/`, and checks the
-//! resulting pages in a browser. In paths and options, `seed` stands for the patent's protocol.
+//! resulting pages in a browser.
 
 use std::fs;
 use std::path::PathBuf;
@@ -41,14 +41,14 @@ fn file_stems(folder: &str, is_wanted: fn(&PathBuf) -> bool) -> Vec<String> {
 #[ignore = "compares a published report"]
 fn published_sequences_of_the_patent() {
     let names =
-        file_stems("scenarios/seed", |path| path.extension().is_some_and(|it| it == "toml"));
+        file_stems("scenarios/patent", |path| path.extension().is_some_and(|it| it == "toml"));
     assert!(names.len() >= 8, "the patent's figures and claims have scenarios");
     for name in &names {
-        let scenario = format!("scenarios/seed/{name}.toml");
-        generate_and_publish(&["trace", &scenario], 0, &format!("reports/seed/{name}"));
+        let scenario = format!("scenarios/patent/{name}.toml");
+        generate_and_publish(&["trace", &scenario], 0, &format!("reports/patent/{name}"));
     }
     assert_eq!(
-        file_stems("reports/seed", |_| true),
+        file_stems("reports/patent", |_| true),
         names,
         "there is exactly one report per scenario"
     );
@@ -58,7 +58,7 @@ fn published_sequences_of_the_patent() {
 #[test]
 #[ignore = "compares a published report"]
 fn published_animation_of_a_takeover() {
-    let args = ["trace", "scenarios/seed/embodiment-4.toml", "--format", "animation"];
+    let args = ["trace", "scenarios/patent/embodiment-4.toml", "--format", "animation"];
     let result = faxsim().args(args).assert().success();
     doc_figures::check_image("reports/takeover/embodiment-4.svg", &result.get_output().stdout);
 }
@@ -126,14 +126,14 @@ fn published_study_of_neighbours() {
 #[test]
 #[ignore = "compares a published report"]
 fn published_fuzzing_of_the_patent() {
-    let command = ["fuzz", "scenarios/office-1993.toml", "--set", "rules=seed"];
-    generate_and_publish(&command, 1, "reports/seed-random-runs");
+    let command = ["fuzz", "scenarios/office-1993.toml", "--set", "policy=patent"];
+    generate_and_publish(&command, 1, "reports/patent-random-runs");
 }
 
 #[test]
 #[ignore = "compares a published report"]
 fn published_model_checking_of_the_patent() {
-    generate_and_publish(&["check", "--policy", "seed"], 1, "reports/seed-search");
+    generate_and_publish(&["check", "--policy", "patent"], 1, "reports/patent-search");
 }
 
 /// Runs `faxsim mutants` in full: both the model checker and the fuzzer must find every mutant (a

@@ -13,10 +13,10 @@ use faxsim::internals::report::format;
 use faxsim::internals::statistics::interval::DEFAULT_CONFIDENCE;
 use faxsim::record::study::MeanEstimate;
 
-/// The policies to compare. `seed` is the patent's protocol.
+/// The policies to compare.
 const POLICIES: [&str; 8] = [
     "conventional",
-    "seed",
+    "patent",
     "hardened",
     "static-proxy",
     "ordered-list",
@@ -30,14 +30,14 @@ type FormatFn = fn(f64) -> String;
 
 /// The metric, heading and formatter of each column.
 const COLUMNS: [(&str, &str, FormatFn); 7] = [
-    ("refused", "rejected", format::mean),
+    ("rejected", "rejected", format::mean),
     ("lost", "lost", format::mean),
-    ("doubled", "duplicates", format::mean),
+    ("duplicates", "duplicates", format::mean),
     ("late", "late", format::mean),
     ("takeovers", "takeovers", format::mean),
     ("outgoing.delivery_time.p50", "median outgoing delivery time", format::span),
     // Jain's fairness index of the servers' line utilisation.
-    ("jain.line_utilisation", "fairness", format::index),
+    ("load_balance", "fairness", format::index),
 ];
 
 /// The definition of a table: a scenario, its number of replications, and its variations, each a
@@ -56,7 +56,7 @@ const OFFICE: StudyTable = StudyTable {
         ("server14 with one line", &["server14.lines=1"]),
         (
             "server14 with a tenth of its disk space",
-            &["server14.storage=\"512 KiB\"", "server14.low-water=\"128 KiB\""],
+            &["server14.disk=\"512 KiB\"", "server14.low-water=\"128 KiB\""],
         ),
         (
             "server15 down from 10:00 to 12:00",
@@ -92,14 +92,13 @@ impl StudyTable {
         let headings = COLUMNS.map(|(_, heading, _)| heading).join(" | ");
         let _ = writeln!(markdown, "| variation | policy | {headings} |");
         let _ = writeln!(markdown, "|---|---|{}", "---:|".repeat(COLUMNS.len()));
-        for Row { variation, policy: policy_name, samples } in self.run_study(&text) {
+        for Row { variation, policy, samples } in self.run_study(&text) {
             let cells = samples.iter().zip(COLUMNS);
             let cells: Vec<_> = cells
                 .map(|(sample, (.., format_value))| {
                     format_cell(sample.mean(DEFAULT_CONFIDENCE), format_value)
                 })
                 .collect();
-            let policy = if policy_name == "seed" { "patent" } else { &*policy_name };
             let _ = writeln!(markdown, "| {variation} | `{policy}` | {} |", cells.join(" | "));
         }
         markdown

@@ -77,7 +77,7 @@ fn impossible_threshold_is_reported_at_the_key_that_the_file_states() {
 #[test]
 fn pstn_is_the_faster_way_in_the_patents_examples() {
     for name in ["embodiment-4", "claim-5"] {
-        let path = repository().join(format!("scenarios/seed/{name}.toml"));
+        let path = repository().join(format!("scenarios/patent/{name}.toml"));
         let text = fs::read_to_string(path).unwrap();
         let by_pstn = run(&text, &[]);
         let by_lan = run(&text, &["lan11.congested-below=0", "lan12.congested-below=0"]);

@@ -1,6 +1,6 @@
 //! Measures how many faxes are lost, duplicated, stuck, refused or late in the failure cases that
 //! the patent does not address. Each case in the study scenario is enabled on its own. It runs
-//! under the patent's protocol (the policy named `seed`), under `hardened` with one copy of each
+//! under the patent's protocol (the policy named `patent`), under `hardened` with one copy of each
 //! fax, and under `hardened` with two. `reports/regenerate` writes the results into the tables of
 //! `reports/policies.md`.
 
@@ -68,7 +68,7 @@ const IN_DOUBT: usize = 6;
 /// The metrics' names. `doubled` counts duplicates, and a job that is still `in_flight` when the
 /// run ends counts as stuck.
 const METRICS: [&str; 7] =
-    ["offered", "lost", "doubled", "in_flight", "refused", "late", "in_doubt"];
+    ["offered", "lost", "duplicates", "in_flight", "rejected", "late", "in_doubt"];
 
 /// The results for one failure case.
 struct CaseResults {
@@ -161,7 +161,7 @@ fn run_all_cases() -> Vec<CaseResults> {
             .unwrap_or_else(|error| panic!("{error}"))
             .into_iter()
     };
-    let mut one_copy = run_study(&["seed", "hardened"], &[]);
+    let mut one_copy = run_study(&["patent", "hardened"], &[]);
     let mut two_copies = run_study(&["hardened"], &["settings.hardened.copies=2"]);
     // Rows come case by case, and within a case in the order of the policies.
     let mut next_one_copy_row = || one_copy.next().expect("there is a row per case and policy");
@@ -218,13 +218,13 @@ fn published_cost_of_failure_cases_that_the_patent_leaves_open() {
         let case = result.case;
         match result.impact {
             Harmless => {
-                require(result.lost_duplicated_or_stuck(0) == 0.0, case, "`seed` harms no fax");
+                require(result.lost_duplicated_or_stuck(0) == 0.0, case, "`patent` harms no fax");
             }
             HarmsPatent | DestroysOnlyCopy => {
                 require(
                     result.lost_duplicated_or_stuck(0) > 0.0,
                     case,
-                    "`seed` harms at least one fax",
+                    "`patent` harms at least one fax",
                 );
             }
         }

@@ -88,7 +88,7 @@ fn budget() -> impl Strategy<Value = Budget> {
             stops: crashes,
             deaths,
             failures,
-            storages: disk_failures,
+            disks: disk_failures,
         },
     )
 }
@@ -241,7 +241,8 @@ proptest! {
 /// Runs random walks on the patent's protocol (`Policy::Patent`), and returns the shortest
 /// counterexample to `invariant`.
 fn shortest_patent_violation(invariant: &str) -> Failure {
-    let inputs = (setting(Policy::Patent(PatentSettings::default()), 3), action_weights(), choices());
+    let inputs =
+        (setting(Policy::Patent(PatentSettings::default()), 3), action_weights(), choices());
     let mut runner = TestRunner::deterministic();
     let failures = (0..2_000).filter_map(|_| {
         let (setting, weights, choices) =
@@ -257,7 +258,7 @@ fn shortest_patent_violation(invariant: &str) -> Failure {
 /// received document, or of the result of a sent one.
 #[test]
 fn patent_protocol_leaves_jobs_unfinished() {
-    let failure = shortest_patent_violation("every job comes to an end");
+    let failure = shortest_patent_violation("every job completes");
     println!("{failure}");
     assert!(failure.log.len() <= 10, "{failure}");
 }
@@ -265,7 +266,7 @@ fn patent_protocol_leaves_jobs_unfinished() {
 /// A server that crashes after the recipient has confirmed the last page sends the document again.
 #[test]
 fn patent_protocol_duplicates_documents() {
-    let failure = shortest_patent_violation("no document is doubled without a doubt");
+    let failure = shortest_patent_violation("no undetected duplicates");
     println!("{failure}");
     assert!(failure.log.len() <= 10, "{failure}");
 }

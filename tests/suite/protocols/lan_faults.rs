@@ -76,7 +76,7 @@ fn drained_owner_tells_a_cut_off_mirror_which_faxes_it_has_sent() {
                 "{site}length = '5 h'\ndrains = [{{ server = 's1', at = '{at} s', for = '3 h' }}]"
             );
             let [offered, delivered, duplicates, in_doubt] =
-                measure(&text, &mut (), ["offered", "delivered", "doubled", "faxes_in_doubt"]);
+                measure(&text, &mut (), ["offered", "delivered", "duplicates", "faxes_in_doubt"]);
             assert!(delivered >= offered && duplicates + in_doubt < 1.0, "{text}");
         }
     }
@@ -104,7 +104,7 @@ fn drain_of_a_cut_off_mirror_ends_before_the_repair() {
             "{site}length = '2 h'\ndrains = [{{ server = 's2', at = '{at} s', for = '3 h' }}]"
         );
         let mut drain = DrainWatcher { has_ended: false };
-        let [duplicates] = measure(&text, &mut drain, ["doubled"]);
+        let [duplicates] = measure(&text, &mut drain, ["duplicates"]);
         assert!(drain.has_ended && duplicates < 1.0, "{text}");
     }
 }

@@ -110,7 +110,7 @@ fn batch_takes_its_transmission_time_and_one_delay() {
 fn slow_disk_sets_the_pace_and_holds_the_sender_back() {
     let upload = Upload { faxes: 50, bytes: 100_000, link_rate: 8_000_000, delay_ms: 10 };
     let mut transfers = Transfers::default();
-    let scenario = upload.scenario("conventional", ", storage-rate = '800 kbit/s'");
+    let scenario = upload.scenario("conventional", ", disk-rate = '800 kbit/s'");
     measure(&scenario, &mut transfers, []);
     for (index, &(_, at)) in transfers.accepted.iter().enumerate() {
         // Writing a fax takes a second.
@@ -133,12 +133,13 @@ fn uploads_in_flight_survive_a_crash_a_pause_or_a_failed_link_in_order() {
         };
         let fault =
             ["part = 'fax'", "part = 'fax', hangs = true", "part = 'link'"][seed as usize % 3];
-        let disk = ["", ", storage-rate = '2 Mbit/s'"][random.random_range(0..2)];
+        let disk = ["", ", disk-rate = '2 Mbit/s'"][random.random_range(0..2)];
         let start = 1.0 + f64::from(random.random_range(400..900)) / 1000.0;
         let scenario = upload.scenario("conventional", disk)
             + &format!("faults = [{{ {fault}, at = '{start:.3} s', repair-after = '5 s' }}]\n");
         let mut transfers = Transfers::default();
-        let [delivered, duplicates] = measure(&scenario, &mut transfers, ["delivered", "doubled"]);
+        let [delivered, duplicates] =
+            measure(&scenario, &mut transfers, ["delivered", "duplicates"]);
         assert!(count_in_flight(&transfers.submissions, start, upload.delay()) >= 3, "{scenario}");
         assert_eq!([delivered as u32, duplicates as u32], [upload.faxes, 0], "{scenario}");
         let jobs: Vec<_> = transfers.accepted.iter().map(|(job, _)| job.0).collect();
@@ -173,7 +174,7 @@ fn no_fax_is_lost_if_handovers_in_flight_are_aborted() {
         let scenario = format!(
             "{site}faults = [{{ part = {part}, at = '{start:.6} s', repair-after = '3 s' }}]"
         );
-        let names = ["delivered", "in_flight", "doubled"];
+        let names = ["delivered", "in_flight", "duplicates"];
         let [delivered, stuck, duplicates] = measure(&scenario, &mut (), names);
         assert_eq!((delivered + stuck) as u32, 26, "{scenario}");
         // Under the patent, a server never learns that its helper has crashed, and keeps those faxes.

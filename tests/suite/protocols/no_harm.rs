@@ -43,12 +43,12 @@ const STAGES: [Range<u64>; 3] = [SCREENING_SEEDS, CONFIRMING_SEEDS, DECIDING_SEE
 
 const ALL_CALLERS: f64 = f64::INFINITY;
 
-const CONVENTIONAL: &[&str] = &["rules=conventional"];
-const PATENT: &[&str] = &["rules=patent"];
-const IDEAL_POOL: &[&str] = &["rules=ideal-pool"];
-const ONE_COPY: &[&str] = &["rules=hardened"];
+const CONVENTIONAL: &[&str] = &["policy=conventional"];
+const PATENT: &[&str] = &["policy=patent"];
+const IDEAL_POOL: &[&str] = &["policy=ideal-pool"];
+const ONE_COPY: &[&str] = &["policy=hardened"];
 const TWO_COPIES: &[&str] =
-    &["rules=hardened", "settings.hardened.copies=2", "settings.hardened.accept-one-copy=true"];
+    &["policy=hardened", "settings.hardened.copies=2", "settings.hardened.accept-one-copy=true"];
 
 struct Site {
     text: String,
@@ -103,7 +103,7 @@ impl Site {
             for name in members {
                 let _ = writeln!(
                     self.text,
-                    "servers.{name} = {{ lan = '{room}', lines = {lines}, storage = '20 GiB', \
+                    "servers.{name} = {{ lan = '{room}', lines = {lines}, disk = '20 GiB', \
                      imaging-rate = '400 Mbit/s' }}"
                 );
             }
@@ -111,15 +111,15 @@ impl Site {
         let routing = ["round-robin", "ordered"][random.random_range(0..2)];
         let _ = writeln!(
             self.text,
-            "hunt-groups.main = {{ servers = {names:?}, routing = '{routing}' }}"
+            "load-balancers.main = {{ servers = {names:?}, routing = '{routing}' }}"
         );
         let number = if random.random_bool(0.7) { ", number = 'main'" } else { "" };
         for name in &names {
             let client = format!("{{ lan = 'campus', server = '{name}'{number} }}");
-            let _ = writeln!(self.text, "terminals.pc-{name} = {client}");
+            let _ = writeln!(self.text, "clients.pc-{name} = {client}");
         }
         for server in ["s1", &west[0]] {
-            let kinds = ["", ".unit", ".storage", ".imaging", ".line"];
+            let kinds = ["", ".modem", ".disk", ".imaging", ".line"];
             self.parts.extend(kinds.map(|kind| format!("{server}{kind}")));
         }
     }

@@ -66,8 +66,7 @@ impl Observer for PagesAfterResult {
     fn see(&mut self, _: Time, event: &TraceEvent) {
         match event {
             TraceEvent::Departure(departure)
-                if departure.message.letter() == 'm'
-                    && matches!(departure.to, Node::Client(_)) =>
+                if departure.message.letter() == 'm' && matches!(departure.to, Node::Client(_)) =>
             {
                 self.closed.extend(departure.message.job());
             }
@@ -90,7 +89,7 @@ fn restarted_server_closes_a_fax_only_after_its_own_call() {
                        {{ part = 's1', at = '100 s', repair-after = '1 s' }}]\n"
         );
         let mut pages = PagesAfterResult::default();
-        let [duplicates] = measure(&scenario, &mut pages, ["doubled"]);
+        let [duplicates] = measure(&scenario, &mut pages, ["duplicates"]);
         assert_eq!((duplicates as u32, pages.calls), (1, 2), "{policy}");
         assert_eq!((pages.closed.len(), pages.count), (1, 0), "{policy}");
     }

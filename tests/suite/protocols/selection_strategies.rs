@@ -45,15 +45,14 @@ fn all_policies_differ_pairwise_in_one_scenario() {
     ))
     .expect("the scenario file exists");
     let senders_under = |policy: &str| {
-        let overrides = Overrides { seed: None, set: vec![format!("rules={policy}")] };
+        let overrides = Overrides { seed: None, set: vec![format!("policy={policy}")] };
         let loaded = scenario::parse("all-differ.toml", &text, &overrides);
         record_senders(&loaded.unwrap_or_else(|error| panic!("{error}")).scenario)
     };
-    // Skip the aliases: `seed` (the patent's protocol) is `seed/first-offer`, and `hardened` is
-    // `hardened/most-free`.
+    // Skip the aliases: `patent` is `patent/first-offer`, and `hardened` is `hardened/most-free`.
     let policies = faxsim::internals::scenario::policy_names()
         .into_iter()
-        .filter(|name| !["seed", "hardened"].contains(name));
+        .filter(|name| !["patent", "hardened"].contains(name));
     let results: Vec<_> = policies.map(|policy| (senders_under(policy), policy)).collect();
     assert_eq!(results.len(), 26);
     let mut identical_pairs = Vec::new();
@@ -70,7 +69,7 @@ fn all_policies_differ_pairwise_in_one_scenario() {
 /// Returns the digest (a hash of the whole run, including its random draws) of the scenario `text`
 /// under `policy`.
 fn digest(text: &str, policy: &str) -> String {
-    let overrides = Overrides { seed: None, set: vec![format!("rules={policy}")] };
+    let overrides = Overrides { seed: None, set: vec![format!("policy={policy}")] };
     let loaded = scenario::parse("a.toml", text, &overrides);
     let scenario = loaded.unwrap_or_else(|error| panic!("{error}")).scenario;
     let run = simulation::run(&scenario, &mut (), &mut |_| true).expect("the run is not cancelled");
@@ -101,7 +100,7 @@ fn custom_policies_reproduce_built_in_strategies() {
     assert_eq!(strategies.len(), 7);
     for (index, text) in scenarios.iter().enumerate() {
         let mut digests = BTreeSet::new();
-        for protocol in ["seed", "hardened"] {
+        for protocol in ["patent", "hardened"] {
             for strategy in &strategies {
                 let expected = digest(text, &format!("{protocol}/{strategy}"));
                 let found = digest(text, &format!("{protocol}/like-{strategy}"));
@@ -132,7 +131,7 @@ fn queue_length_policies_matter_only_with_remote_queueing() {
         highest = "waiting"
     "#;
     let mean_wait = |policy: &str, waits_at: &str| {
-        let set = [format!("rules={policy}"), format!("settings.hardened.waits-at={waits_at}")];
+        let set = [format!("policy={policy}"), format!("settings.hardened.waits-at={waits_at}")];
         let loaded = scenario::parse("a.toml", OFFICE, &Overrides { seed: None, set: set.into() });
         let scenario = loaded.unwrap_or_else(|error| panic!("{error}")).scenario;
         let run =

@@ -18,7 +18,7 @@ const OFFICE: &str = include_str!("../../../scenarios/office-1993.toml");
 const VARIATIONS: [&[&str]; 4] = [
     &[],
     &["server14.lines=1"],
-    &["server14.storage=\"512 KiB\"", "server14.low-water=\"128 KiB\""],
+    &["server14.disk=\"512 KiB\"", "server14.low-water=\"128 KiB\""],
     &["restart15.at=\"10:00\"", "restart15.repair-after=\"2 h\""],
 ];
 
@@ -32,7 +32,7 @@ fn run(text: &str, seed: u64, set: &[&str]) -> Record {
 }
 
 fn run_office(policy: &str, seed: u64, set: &[&str]) -> Record {
-    let policy = format!("rules={policy}");
+    let policy = format!("policy={policy}");
     let set: Vec<_> = set.iter().copied().chain([&policy[..]]).collect();
     run(OFFICE, seed, &set)
 }
@@ -77,7 +77,7 @@ fn shared_queue_outage_delays_faxes_but_loses_none() {
         "{OFFICE}\n[[faults]]\nname = \"stop\"\npart = \"queue\"\nat = \"10:00\"\n\
          repair-after = \"1 h\"\n"
     );
-    let run_with_shared_queue = |text: &str| run(text, 1, &["rules=shared-queue"]);
+    let run_with_shared_queue = |text: &str| run(text, 1, &["policy=shared-queue"]);
     let (baseline, outage) = (run_with_shared_queue(OFFICE), run_with_shared_queue(&with_outage));
     for record in [&baseline, &outage] {
         assert_eq!(record.outgoing.lost + record.incoming.lost, 0);
@@ -97,11 +97,11 @@ lines = 1
 low-water = "19 KiB"
 [queues.queue]
 lan = "lan"
-[terminals.pc1]
+[clients.pc1]
 lan = "lan"
 server = "s1"
 read-after = "30 s"
-[terminals.pc2]
+[clients.pc2]
 lan = "lan"
 server = "s2"
 read-after = "30 s"
@@ -133,9 +133,9 @@ fn every_policy_sends_everything_despite_small_disks() {
         [("700 KiB", "700 KiB"), ("2 MiB", "700 KiB"), ("700 KiB", "2 MiB")]
     {
         let disk_sizes = [("servers.s", server_disk), ("queues.queue", queue_disk)]
-            .map(|(table, size)| format!("{table}.storage={size}"));
+            .map(|(table, size)| format!("{table}.disk={size}"));
         for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
-            let policy = format!("rules={}", built_in.name);
+            let policy = format!("policy={}", built_in.name);
             let record = run(SMALL_DISKS, 1, &[&policy, &disk_sizes[0], &disk_sizes[1]]);
             let jobs = record.jobs();
             let sent = record.outgoing.delivered;
@@ -153,12 +153,12 @@ fn every_policy_sends_everything_despite_small_disks() {
 #[test]
 fn queue_faults_do_not_affect_policies_without_a_queue() {
     let faults = "\n[[faults]]\npart = \"queue\"\nat = \"10:00\"\n\
-                  [[faults]]\npart = \"queue.storage\"\nat = \"11:00\"\n";
+                  [[faults]]\npart = \"queue.disk\"\nat = \"11:00\"\n";
     for built_in in faxsim::internals::systems::BUILT_IN_POLICIES
         .iter()
         .filter(|built_in| built_in.name != "shared-queue")
     {
-        let policy = format!("rules={}", built_in.name);
+        let policy = format!("policy={}", built_in.name);
         // Every fault draws from its own random stream, even a fault that has no effect. The hash
         // of the random draws, the last part of `digest`, therefore differs, and is ignored.
         let without_draw_digest = |mut record: Record| {
@@ -179,7 +179,7 @@ fn queue_faults_do_not_affect_policies_without_a_queue() {
 /// Poisson arrivals of equally long calls at a pool of three servers with two lines each, without
 /// retries. The Erlang B formula holds for any holding time distribution.
 const LOSS_SYSTEM: &str = r#"
-rules = "ideal-pool"
+policy = "ideal-pool"
 length = "400 h"
 warm-up = "1 h"
 
@@ -189,7 +189,7 @@ rate = "1 Gbit/s"
 [servers.server14]
 lan = "lan11"
 lines = 2
-storage = "1 GiB"
+disk = "1 GiB"
 imaging-rate = "1 Gbit/s"
 
 [servers.server15]
@@ -200,7 +200,7 @@ lines = 2
 lan = "lan11"
 lines = 2
 
-[terminals.pc52]
+[clients.pc52]
 lan = "lan11"
 server = "server14"
 read-after = "1 s"
@@ -254,7 +254,7 @@ send-at = "2 h"
 #[test]
 fn waiting_time_is_equal_in_shared_and_local_queues() {
     let [local_record, shared_record] = ["conventional", "shared-queue"]
-        .map(|policy| run(ONE_LINE, 1, &[&format!("rules={policy}"), "acceptable-wait=10 min"]));
+        .map(|policy| run(ONE_LINE, 1, &[&format!("policy={policy}"), "acceptable-wait=10 min"]));
     for record in [&local_record, &shared_record] {
         // All four faxes are dialled. Two had to wait, and one of those for more than the
         // acceptable 10 min.
@@ -265,6 +265,6 @@ fn waiting_time_is_equal_in_shared_and_local_queues() {
     }
     // Only two faxes are dialled before this run ends. The third is followed until it is dialled.
     let short_run =
-        run(ONE_LINE, 1, &["rules=shared-queue", "length=15 min", "acceptable-wait=5 min"]);
+        run(ONE_LINE, 1, &["policy=shared-queue", "length=15 min", "acceptable-wait=5 min"]);
     assert_eq!((short_run.wait.count, short_run.waited, short_run.waited_too_long), (3, 2, 2));
 }

@@ -9,23 +9,23 @@ use faxsim::simulation;
 /// the fault `stop14`.
 const NETWORK: &str = r#"
 equipment = "1993"
-rules = "hardened"
+policy = "hardened"
 length = "3 h"
 
 [lans.lan11]
 
 [servers.server14]
 lan = "lan11"
-storage = "64 KiB"
+disk = "64 KiB"
 low-water = "32 KiB"
 
 [servers.server15]
 lan = "lan11"
 
-[hunt-groups.ward]
+[load-balancers.ward]
 servers = ["server14", "server15"]
 
-[terminals.pc52]
+[clients.pc52]
 lan = "lan11"
 server = ["server14", "server15"]
 read-after = "1 min"
@@ -107,7 +107,7 @@ fn fax_is_sent_by_the_server_its_client_failed_over_to() {
     // server can tell whether its recipient got it.
     let counts_with = |repair_option: &str| {
         // These options turn the traffic named `received` into an outgoing fax.
-        let set = ["failover=true", "server14.storage=10 MiB", "received.from=pc52"];
+        let set = ["failover=true", "server14.disk=10 MiB", "received.from=pc52"];
         let record = run_network(
             &network,
             &[&set[..], &["received.to=fax57", "received.at=1 s", repair_option]].concat(),

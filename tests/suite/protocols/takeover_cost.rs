@@ -1,7 +1,7 @@
 //! Counts the messages that servers exchange for one takeover, in which a peer handles a fax for
 //! another server, under each policy. `hardened` is allowed at most one request and one reply more
-//! than the patent's protocol, the policy named `seed`, and one message to free each line that it
-//! does not take. `reports/regenerate` writes the results into the tables of `reports/policies.md`.
+//! than the patent's protocol and one message to free each line that it does not take.
+//! `reports/regenerate` writes the results into the tables of `reports/policies.md`.
 
 use std::fmt::Write;
 
@@ -48,18 +48,18 @@ impl Observer for MessageCounter {
 /// Returns a scenario with one document that server 0 cannot handle. `shortage` names the resource
 /// that the server lacks: `"line"` or `"disk"`.
 fn scenario_text(policy: &str, peers: usize, shortage: &str) -> String {
-    let mut text = format!("rules = \"{policy}\"\nlength = \"30 min\"\n[lans.lan]\n");
+    let mut text = format!("policy = \"{policy}\"\nlength = \"30 min\"\n[lans.lan]\n");
     for server in 0..=peers {
         write!(text, "[servers.s{server}]\nlan = \"lan\"\n").unwrap();
-        if server == 0 && shortage == "storage" {
-            text += "storage = \"128 KiB\"\nlow-water = \"96 KiB\"\n";
+        if server == 0 && shortage == "disk" {
+            text += "disk = \"128 KiB\"\nlow-water = \"96 KiB\"\n";
         }
     }
-    text += "[terminals.pc]\nlan = \"lan\"\nserver = \"s0\"\nread-after = \"3 min\"\n[facsimiles.fax]\n\
+    text += "[clients.pc]\nlan = \"lan\"\nserver = \"s0\"\nread-after = \"3 min\"\n[facsimiles.fax]\n\
              [documents.letter]\npages = [\"itu1\", \"itu1\", \"itu1\"]\n[[traffic]]\n\
              documents = \"letter\"\nat = \"10 s\"\n";
     text += match shortage {
-        "storage" => "from = \"fax\"\nto = \"pc\"\n",
+        "disk" => "from = \"fax\"\nto = \"pc\"\n",
         _ => "from = \"pc\"\nto = \"fax\"\n[[faults]]\npart = \"s0.line\"\nat = \"0 s\"\n",
     };
     text
@@ -86,10 +86,10 @@ fn published_hardened_takeover_costs_at_most_two_extra_messages() {
         "| resource lacking | peers | `patent`: messages | bytes | `hardened`: messages | bytes |\n\
          |---|---|---|---|---|---|\n",
     );
-    for (shortage, label) in [("line", "line"), ("storage", "disk space")] {
+    for (shortage, label) in [("line", "line"), ("disk", "disk space")] {
         for peers in [3, 10, 100] {
             let [patent, hardened] =
-                ["seed", "hardened"].map(|policy| count_messages(policy, peers, shortage));
+                ["patent", "hardened"].map(|policy| count_messages(policy, peers, shortage));
             for counter in [&patent, &hardened] {
                 assert_eq!(
                     counter.documents, 1,
@@ -172,8 +172,8 @@ fn published_cost_of_a_takeover_under_each_policy() {
         let is_strategy = !faxsim::internals::systems::BUILT_IN_POLICIES
             .iter()
             .any(|built_in| built_in.name == name);
-        let policy = if is_strategy { format!("seed/{name}") } else { name.to_owned() };
-        write!(table, "| `{}` |", policy.replace("seed/", "patent/")).unwrap();
+        let policy = if is_strategy { format!("patent/{name}") } else { name.to_owned() };
+        write!(table, "| `{}` |", policy.replace("patent/", "patent/")).unwrap();
         for peers in [3, 10, 100] {
             let MessageCounter { documents, control, .. } = count_messages(&policy, peers, "line");
             write!(table, " {} | {} |", documents + control, control * CONTROL_BYTES).unwrap();

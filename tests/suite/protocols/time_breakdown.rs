@@ -79,7 +79,7 @@ impl Observer for BreakdownCheck {
 #[test]
 fn waits_in_the_patents_examples_are_those_of_their_traces() {
     let mut checked = 0;
-    for entry in fs::read_dir(repository().join("scenarios/seed")).unwrap() {
+    for entry in fs::read_dir(repository().join("scenarios/patent")).unwrap() {
         let path = entry.unwrap().path();
         if path.extension().is_some_and(|extension| extension == "toml") {
             println!("{}", path.display());

@@ -31,7 +31,7 @@ fn metric_values<const N: usize>(results: &Results, names: [&str; N]) -> [Option
 /// One call holds the only line for ten minutes. A second caller dials one minute into that call,
 /// and retries twice, at intervals of four minutes.
 const TWO_CALLERS: &str = r#"
-rules = "conventional"
+policy = "conventional"
 length = "4 h"
 [servers.fax]
 lines = 1
@@ -75,9 +75,9 @@ fn blocking_probability_is_undefined_without_calls() {
 /// channel. The tests set `fax.count=2`, which turns the server `fax` into `fax1` and `fax2`.
 const LOAD_BALANCER_AND_TRUNK: &str = r#"
 [lans.lan]
-[hunt-groups.main]
+[load-balancers.main]
 servers = ["fax"]
-[terminals.office]
+[clients.office]
 lan = "lan"
 number = "main"
 server = "fax1"
@@ -101,7 +101,7 @@ fn load_balancer_call_counts_for_each_server_and_the_trunk() {
 
 #[test]
 fn unanswered_calls_do_not_count_as_busy() {
-    let names = ["calls.made", "calls.busy", "refused"];
+    let names = ["calls.made", "calls.busy", "rejected"];
     // The load balancer has only `fax1`, which is down when the calls arrive. There is no trunk.
     let site = format!(
         "{TWO_CALLERS}{}[[faults]]\npart = \"fax1\"\nat = \"1 h\"\n",
@@ -135,7 +135,7 @@ fn far_end_busy_is_counted_separately() {
 
 /// In the second hour, two of three calls get a busy signal. In the fourth hour, one of two does.
 const TWO_PEAKS: &str = r#"
-rules = "conventional"
+policy = "conventional"
 length = "5 h"
 [servers.fax]
 [documents.letter]
@@ -184,7 +184,7 @@ fn assert_near(results: &Results, name: &str, expected: f64, tolerance: f64) {
 #[test]
 fn blocking_with_retries_matches_extended_erlang_b() {
     const SITE: &str = r#"
-        rules = "conventional"
+        policy = "conventional"
         length = "100 h"
         [servers.fax]
         lines = 10

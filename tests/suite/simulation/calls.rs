@@ -1,7 +1,7 @@
 //! Telephony behaviour: resuming dropped calls, full or failed trunks, send windows, priorities,
 //! and the breakdown of delays by cause.
 //!
-//! In the scenarios, a facsimile is a remote fax machine, and `rules=seed` selects the patent's
+//! In the scenarios, a facsimile is a remote fax machine, and `policy=patent` selects the patent's
 //! policy.
 
 use faxsim::internals::record::causes::{Cause, FailureReason, LatencyBreakdown};
@@ -61,7 +61,7 @@ fn outgoing_jobs(text: &str, overrides: &[&str]) -> JobCounts {
 fn server_resumes_with_remaining_pages_after_dropped_call() {
     const LONG_DOCUMENTS: &str = r#"
 length = "20 d"
-rules = "conventional"
+policy = "conventional"
 [servers.fax]
 lines = 20
 [facsimiles.remote]
@@ -79,7 +79,7 @@ rate = "20 /h"
     // A fax is abandoned at its third dropped call. This is the probability that 20 pages get
     // through with at most two drops, from the negative binomial distribution.
     let expected = 0.905;
-    for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
+    for policy in ["policy=conventional", "policy=patent", "policy=hardened"] {
         let jobs = outgoing_jobs(LONG_DOCUMENTS, &[policy]);
         let fraction = jobs.delivered as f64 / jobs.offered as f64;
         assert!((fraction - expected).abs() < 0.012, "{policy}: {fraction}");
@@ -95,7 +95,7 @@ rate = "20 /h"
 fn resumed_call_takes_only_the_remaining_holding_time() {
     const DROPPED_CALL: &str = r#"
 length = "2 h"
-rules = "conventional"
+policy = "conventional"
 setup-time = "0 s"
 [servers.a]
 [documents.call]
@@ -119,7 +119,7 @@ repair-after = "1 s"
 fn dial_limit_covers_all_attempts_of_a_fax() {
     const UNRELIABLE_RECIPIENT: &str = r#"
 length = "5 d"
-rules = "conventional"
+policy = "conventional"
 [servers.fax]
 lines = 20
 [facsimiles.remote]
@@ -153,7 +153,7 @@ part = "a.line"
 at = "6 min"
 repair-after = "1 s"
 "#;
-    for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
+    for policy in ["policy=conventional", "policy=patent", "policy=hardened"] {
         let minute_stored = |overrides: &[&str]| {
             let (_, settlements) =
                 simulate(DROPPED_INCOMING_CALL, &[&[policy], overrides].concat());
@@ -173,7 +173,7 @@ repair-after = "1 s"
 /// Two servers with ten-minute faxes to send, more than their shared trunk can carry at once.
 const SHARED_TRUNK: &str = r#"
 length = "12 h"
-rules = "conventional"
+policy = "conventional"
 setup-time = "0 s"
 [servers.a]
 lines = 4
@@ -183,9 +183,9 @@ lines = 4
 imaging-rate = "1000 Gbit/s"
 [trunks.sip]
 channels = 4
-[terminals.ta]
+[clients.ta]
 server = "a"
-[terminals.tb]
+[clients.tb]
 server = "b"
 [documents.call]
 pages = ["itu1"]
@@ -244,7 +244,7 @@ fn servers_share_one_queue_for_the_channels_of_a_trunk() {
 const UNDERSIZED_TRUNK: &str = r#"
 equipment = "1993"
 length = "100 h"
-rules = "conventional"
+policy = "conventional"
 [servers.fax]
 lines = 12
 [trunks.sip]
@@ -308,11 +308,7 @@ repair-after = "2 h"
     let causes = &results.record.causes[0];
     // A fax is abandoned after 12 attempts, 5 min apart. Faxes submitted in the first 64 of the
     // outage's 120 min therefore fail before the trunk is repaired.
-    assert!(
-        (85..=130).contains(&results.record.outgoing.failed),
-        "{:?}",
-        results.record.outgoing
-    );
+    assert!((85..=130).contains(&results.record.outgoing.failed), "{:?}", results.record.outgoing);
     assert_eq!(causes.ends.get(&FailureReason::Outage), Some(&results.record.outgoing.failed));
     assert!(outgoing_jobs(TRUNK_OUTAGE, &[]).failed < 10, "one channel carries most faxes");
     assert_eq!(outgoing_jobs(TRUNK_OUTAGE, &["trunks.spare.channels=4"]).failed, 0);
@@ -324,11 +320,11 @@ fn channels_can_be_reserved_by_direction_or_shared_with_voice() {
     // faxes, enough to fill every channel.
     const TWO_WAY_TRUNK: &str = r#"
 length = "100 h"
-rules = "conventional"
+policy = "conventional"
 [servers.fax]
 lines = 40
 imaging-rate = "1000 Gbit/s"
-storage = "1000 GiB"
+disk = "1000 GiB"
 [trunks.sip]
 channels = 10
 [documents.letter]
@@ -377,7 +373,7 @@ fn call_that_needs_two_channels_waits_while_only_one_is_idle() {
     "#;
     let results = |overrides: &[&str]| simulate(ODD_TRUNK, overrides).0;
     for policy in ["patent", "hardened", "ranked", "static-proxy", "ordered-list", "shared-queue"] {
-        let option = format!("rules={policy}");
+        let option = format!("policy={policy}");
         // One call fits at a time, as on a trunk with a single channel and ordinary calls.
         let single = results(&[&option, "sip.channels=1", "traffic.1.channels=1"]);
         let double = results(&[&option]);
@@ -464,7 +460,7 @@ at = ["11:10", "11:30", "11:50", "12:10", "12:30", "12:50", "13:10", "13:30", "1
 #[test]
 fn fax_interrupted_by_crash_waits_for_server_restart() {
     const CRASH_DURING_CALL: &str = r#"
-rules = "hardened"
+policy = "hardened"
 length = "6 h"
 [servers.fax]
 [documents.letter]
@@ -501,15 +497,13 @@ at = "0 s"
     // the time spent in retry intervals.
     assert_eq!((settlement.dials, breakdown.end), (5, Some(FailureReason::Busy)));
     assert_eq!(breakdown.spent.on(Cause::Pause), Span::from_secs((5 + 5 + 15 + 40) * 60));
-    assert!(
-        at.since(Time::ZERO) < Span::from_secs(66 * 60) && results.record.outgoing.failed == 1
-    );
+    assert!(at.since(Time::ZERO) < Span::from_secs(66 * 60) && results.record.outgoing.failed == 1);
 }
 
 #[test]
 fn toll_calls_are_made_only_in_their_send_window() {
     const TOLL_CALLS: &str = r#"
-rules = "conventional"
+policy = "conventional"
 start = "Fri 09:00"
 length = "4 d"
 setup-time = "0 s"
@@ -528,7 +522,7 @@ expires-after = "3 h"
     // Converts a clock time, `days` after Friday, to seconds from the start of the run.
     let run_seconds_at =
         |days: u64, hour: u64, minute: u64| Some(((days * 24 + hour - 9) * 60 + minute) * 60);
-    for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
+    for policy in ["policy=conventional", "policy=patent", "policy=hardened"] {
         // The last fax is still waiting for a line when the send window closes on Monday at 08:30.
         // Its three-hour expiry timer only runs within the window, so the fax is sent in the
         // evening.
@@ -563,7 +557,7 @@ name = "urgent"
 at = "1 min"
 priority = 1
 "#;
-    for policy in ["rules=conventional", "rules=seed", "rules=hardened"] {
+    for policy in ["policy=conventional", "policy=patent", "policy=hardened"] {
         let urgent_delivery_time = *simulate(NEWSLETTER, &[policy])
             .1
             .delivery_times()
@@ -580,7 +574,7 @@ priority = 1
 fn main_cause_of_delay_and_failure_reasons_are_reported() {
     const FLYERS: &str = r#"
 equipment = "1993"
-rules = "conventional"
+policy = "conventional"
 length = "1 h"
 [servers.fax]
 lines = 60
@@ -604,12 +598,12 @@ batch = 1000
     let no_failures = std::collections::BTreeMap::new();
     // With enough disk space, the bottleneck is encoding the pages.
     assert_eq!(
-        bottleneck_and_failures(&["servers.fax.storage=\"10 GiB\""]),
+        bottleneck_and_failures(&["servers.fax.disk=\"10 GiB\""]),
         (Some(Cause::Coding), no_failures.clone())
     );
     let fast_server = [
         "servers.fax.imaging-rate=\"1 Gbit/s\"",
-        "servers.fax.storage=\"10 GiB\"",
+        "servers.fax.disk=\"10 GiB\"",
         "lans.lan.ideal=true",
     ];
     assert_eq!(bottleneck_and_failures(&fast_server), (Some(Cause::Line), no_failures));
@@ -622,7 +616,7 @@ batch = 1000
     let (results, _) = simulate(
         FLYERS,
         &[
-            "servers.fax.storage=\"300 kB\"",
+            "servers.fax.disk=\"300 kB\"",
             "servers.fax.low-water=\"0 B\"",
             "documents.flyer.count=9",
         ],

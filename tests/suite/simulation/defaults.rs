@@ -14,7 +14,7 @@ use super::server_behaviour::{metric, simulate};
 
 /// A generated site has one item of each list. They use the spellings that `explain` prints.
 const FEATURES: [&[&str]; 8] = [
-    &["", "equipment = '1993'", "rules = 'hardened'"],
+    &["", "equipment = '1993'", "policy = 'hardened'"],
     &[
         "servers.a = {}",
         "servers = { a = { modem = '33600 V.34' }, b = {} }",
@@ -29,7 +29,7 @@ const FEATURES: [&[&str]; 8] = [
         "traffic = [{ rate = '300/day' }]",
         "traffic = [{ at = '1 h', batch = 10, deadline = '8 h' }]",
     ],
-    &["", "hunt-groups.main.servers = ['a']"],
+    &["", "load-balancers.main.servers = ['a']"],
 ];
 
 fn load(text: &str, set: &[String]) -> LoadedScenario {

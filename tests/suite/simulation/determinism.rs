@@ -56,7 +56,7 @@ fn office_output_is_byte_identical_across_runs() {
 
 #[test]
 fn patent_scenario_output_is_byte_identical_across_runs() {
-    assert_repeated_runs_write_same_bytes("seed/claim-4.toml");
+    assert_repeated_runs_write_same_bytes("patent/claim-4.toml");
 }
 
 #[test]

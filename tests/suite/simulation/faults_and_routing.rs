@@ -25,10 +25,10 @@ lines = 2
 [servers.server15]
 lan = "lan11"
 
-[hunt-groups.ward]
+[load-balancers.ward]
 servers = ["server14", "server15"]
 
-[terminals.pc52]
+[clients.pc52]
 lan = "lan11"
 server = "server14"
 read-after = "1 min"
@@ -107,7 +107,7 @@ fn run(sections: &[&str], set: &[&str]) -> (Record, EventLog) {
 
 /// A permanent failure of server 14's modem, without which it can neither make nor
 /// answer calls.
-const MODEM_FAULT: &str = "[[faults]]\nname = \"unit\"\npart = \"server14.unit\"\nat = \"0 s\"\n";
+const MODEM_FAULT: &str = "[[faults]]\nname = \"unit\"\npart = \"server14.modem\"\nat = \"0 s\"\n";
 /// Server 14 is down from the start, and never restarts unless a test appends a repair time.
 const CRASH: &str = "[[faults]]\nname = \"stop\"\npart = \"server14\"\nat = \"0 s\"\n";
 /// Server 14 takes no new jobs from minute 5 to minute 25, and shuts down once it has none left.
@@ -197,7 +197,7 @@ fn slowed_imaging_finishes_the_work_in_progress() {
 
 #[test]
 fn random_fault_time_lies_within_its_window() {
-    let fault = "[[faults]]\npart = \"server14.unit\"\nbetween = [\"10 min\", \"50 min\"]\n";
+    let fault = "[[faults]]\npart = \"server14.modem\"\nbetween = [\"10 min\", \"50 min\"]\n";
     // A call comes every minute, so the first unanswered one shows when the fault began.
     let first_unanswered_time = |seed: u64| {
         let seed_option = format!("seed={seed}");
@@ -226,8 +226,8 @@ fn inactive_entries_have_no_effect() {
 
 #[test]
 fn first_available_server_of_a_load_balancer_answers() {
-    // `seed` is the patent's protocol. The option `pc52.number=ward` makes callers dial the load balancer.
-    for policy in ["rules=conventional", "rules=seed"] {
+    // The option `pc52.number=ward` makes callers dial the load balancer.
+    for policy in ["policy=conventional", "policy=patent"] {
         let set = [policy, "received.active=true", "pc52.number=ward"];
         let (record, log) = run(&[], &set);
         assert_eq!(record.incoming, ONE_DELIVERED);
@@ -266,7 +266,7 @@ fn retries_rotate_through_alternative_numbers() {
         run(&[MODEM_FAULT, &MODEM_FAULT.replace("14", "15").replace("\"unit\"", "\"two\"")], &set);
     assert_eq!(record.incoming.rejected, 1);
     let not_answered: Vec<_> = record.servers.iter().map(|server| server.not_answered).collect();
-    assert_eq!(not_answered, [2, 1], "the terminal's number, the other one, the terminal's again");
+    assert_eq!(not_answered, [2, 1], "the client's number, the other one, the client's again");
 }
 
 #[test]
@@ -277,7 +277,7 @@ fn drained_server_stops_when_empty_and_accepts_no_jobs() {
     assert_eq!((record.incoming, record.outgoing), (ONE_DELIVERED, ONE_DELIVERED));
     assert_eq!(log.document_times_to_server(1).len(), 1, "the call goes to the other server");
     let submitted_at = log.document_times_to_server(0)[0];
-    assert_eq!(submitted_at, minutes(25), "the terminal waits for its only server");
+    assert_eq!(submitted_at, minutes(25), "the client waits for its only server");
 }
 
 #[test]
@@ -310,7 +310,7 @@ fn server_restarts_only_after_both_fault_and_drain_end() {
 /// Options that submit one fax at 10 min, from a client that can fail over from server 14 to
 /// server 15.
 const FAILOVER_OPTIONS: [&str; 3] =
-    ["rules=hardened", "sent.active=true", "pc52.server=['server14', 'server15']"];
+    ["policy=hardened", "sent.active=true", "pc52.server=['server14', 'server15']"];
 
 #[test]
 fn client_submits_to_its_first_available_server() {
@@ -321,7 +321,7 @@ fn client_submits_to_its_first_available_server() {
     assert_eq!(submissions_per_server(&[], &[]), [1, 0]);
     assert_eq!(submissions_per_server(&[CRASH], &[]), [0, 1]);
     assert_eq!(submissions_per_server(&[DRAIN], &[]), [0, 1]);
-    assert_eq!(submissions_per_server(&[CRASH], &["rules=seed"]), [0, 1]);
+    assert_eq!(submissions_per_server(&[CRASH], &["policy=patent"]), [0, 1]);
 }
 
 /// Server 14 crashes 200 ms into the submission.

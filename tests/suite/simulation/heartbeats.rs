@@ -46,7 +46,7 @@ fn assert_same_results(batched: &Record, unbatched: &Record, seed: u64) {
 /// Two servers crash within one heartbeat interval, so that the third server detects both failures
 /// at the same time.
 const TWO_CRASHES: &str = r#"
-rules = "hardened"
+policy = "hardened"
 length = "2 min"
 [servers.s]
 count = 3
@@ -79,7 +79,7 @@ fn batching_preserves_the_order_of_simultaneous_failure_detections() {
 
 #[test]
 fn batching_heartbeats_changes_no_metric() {
-    let set = vec!["rules=hardened".to_owned()];
+    let set = vec!["policy=hardened".to_owned()];
     let loaded = scenario::parse("holes.toml", FAULT_SCENARIO, &Overrides { seed: None, set });
     let network = BaseNetwork::new("holes.toml", &loaded.expect("the scenario is valid"));
     // The total events of the batched runs, and of the unbatched runs.
@@ -106,7 +106,7 @@ fn batching_heartbeats_changes_no_metric() {
 
 #[test]
 fn batching_heartbeats_to_a_shared_queue_changes_no_metric() {
-    let set = vec!["rules=shared-queue".to_owned()];
+    let set = vec!["policy=shared-queue".to_owned()];
     let loaded = scenario::parse("holes.toml", FAULT_SCENARIO, &Overrides { seed: None, set });
     let network = BaseNetwork::new("holes.toml", &loaded.expect("the scenario is valid"));
     let mut batched_events = 0;
@@ -160,7 +160,7 @@ fn skipping_idle_periods_does_not_change_the_record() {
     let text = fs::read_to_string(repository().join(file)).expect("the scenario file is readable");
     let fault = "\n[[faults]]\npart = \"server15\"\nbetween = [\"3 h\", \"5 h\"]\nrepair-after = \"31 min\"\n";
     for seed in 1..=3 {
-        let set = ["rules=hardened", "length=3 d", "warm-up=7 h"].map(str::to_owned).to_vec();
+        let set = ["policy=hardened", "length=3 d", "warm-up=7 h"].map(str::to_owned).to_vec();
         let overrides = Overrides { seed: Some(seed), set };
         let scenario = scenario::parse(file, &format!("{text}{fault}"), &overrides)
             .expect("the scenario is valid")
@@ -185,7 +185,7 @@ fn skipping_idle_periods_does_not_change_the_record() {
 /// the number of pairs.
 #[test]
 fn startup_needs_no_event_per_pair_of_servers() {
-    let text = "length = \"1 s\"\nrules = \"hardened\"\nservers.s.count = 100\n[[traffic]]\nat = \"0 s\"\n";
+    let text = "length = \"1 s\"\npolicy = \"hardened\"\nservers.s.count = 100\n[[traffic]]\nat = \"0 s\"\n";
     let loaded =
         scenario::parse("many.toml", text, &Overrides::default()).expect("the scenario is valid");
     let Record { heartbeats, events, .. } = simulate(&loaded.scenario);
@@ -197,7 +197,7 @@ fn startup_needs_no_event_per_pair_of_servers() {
 /// batched like heartbeats.
 #[test]
 fn batching_status_broadcasts_changes_no_metric() {
-    let set = vec!["rules=ranked".to_owned()];
+    let set = vec!["policy=ranked".to_owned()];
     let loaded = scenario::parse("holes.toml", FAULT_SCENARIO, &Overrides { seed: None, set });
     let network = BaseNetwork::new("holes.toml", &loaded.expect("the scenario is valid"));
     // The total events of the batched runs, and of the unbatched runs.

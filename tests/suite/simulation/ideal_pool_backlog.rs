@@ -31,9 +31,9 @@ fn fates(text: &str) -> Fates {
 fn overloaded_pool(seed: u32) -> String {
     let (servers, clients) = (2 + seed % 3, 2 + seed % 5);
     let mut text = format!(
-        "rules = 'ideal-pool'\nequipment = '1993'\nseed = {seed}\nlength = '20 min'\n\
-         [servers.s]\ncount = {servers}\nlines = 2\nstorage = '4 MiB'\n\
-         [terminals.pc]\ncount = {clients}\nserver = 's'\n\
+        "policy = 'ideal-pool'\nequipment = '1993'\nseed = {seed}\nlength = '20 min'\n\
+         [servers.s]\ncount = {servers}\nlines = 2\ndisk = '4 MiB'\n\
+         [clients.pc]\ncount = {clients}\nserver = 's'\n\
          [facsimiles.far]\nlines = 99\n[facsimiles.unused]\n\
          [[traffic]]\nto = 'far'\nrate = '2500 /h'\nexpires-after = '10 min'\n"
     );

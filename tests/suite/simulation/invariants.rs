@@ -25,15 +25,15 @@ struct FaultSpec {
 /// `two`, the bridge between them, and the shared queue. A `unit` is a fax modem, and a `hook`
 /// fault leaves a line stuck off-hook.
 const PARTS: [&str; 19] = [
-    "s1.unit",
+    "s1.modem",
     "s1.line",
     "s1.hook",
-    "s1.storage",
+    "s1.disk",
     "s1.imaging",
     "s1",
-    "s2.unit",
+    "s2.modem",
     "s2.line",
-    "s2.storage",
+    "s2.disk",
     "s2.imaging",
     "s2",
     "s3.line",
@@ -43,7 +43,7 @@ const PARTS: [&str; 19] = [
     "two",
     "bridge",
     "queue",
-    "queue.storage",
+    "queue.disk",
 ];
 
 fn fault() -> impl Strategy<Value = FaultSpec> {
@@ -100,16 +100,16 @@ const SERVICES: [&str; 6] = [
 fn network() -> impl Strategy<Value = NetworkSpec> {
     (
         (
-            // The policy, the number of copies of each fax and the delivery guarantee. `seed` is
-            // the patent's protocol. Repetition sets the weights.
+            // The policy, the number of copies of each fax and the delivery guarantee. Repetition
+            // sets the weights.
             prop::sample::select(vec![
                 ("conventional", 1, "at-least-once"),
-                ("seed", 1, "at-least-once"),
-                ("seed", 1, "at-least-once"),
+                ("patent", 1, "at-least-once"),
+                ("patent", 1, "at-least-once"),
                 ("static-proxy", 1, "at-least-once"),
                 ("ordered-list", 1, "at-least-once"),
                 ("ranked", 1, "at-least-once"),
-                ("seed/gossip", 1, "at-least-once"),
+                ("patent/gossip", 1, "at-least-once"),
                 ("hardened/threshold", 1, "at-least-once"),
                 ("hardened", 1, "at-least-once"),
                 ("hardened", 1, "at-most-once"),
@@ -177,14 +177,14 @@ impl NetworkSpec {
     fn loses_no_disk(&self) -> bool {
         self.faults.iter().all(|fault| match fault.part {
             "s1" | "s2" | "s3" | "queue" => fault.repair_after_s.is_some(),
-            part => !part.ends_with(".storage"),
+            part => !part.ends_with(".disk"),
         })
     }
 
     fn to_toml(&self) -> String {
         let mut text = format!(
             r#"
-rules = "{}"
+policy = "{}"
 seed = {}
 length = "90 min"
 
@@ -193,7 +193,7 @@ copies = {}
 delivery = "{}"
 when-congested = "{}"
 
-[settings.seed]
+[settings.patent]
 when-congested = "{}"
 
 [bridges.bridge]
@@ -227,7 +227,7 @@ rate = "{} /h"
 redials = 2
 {}
 
-[hunt-groups.all]
+[load-balancers.all]
 servers = ["s3", "s1", "s2"]
 "#,
             self.policy,
@@ -256,8 +256,8 @@ servers = ["s3", "s1", "s2"]
             let number = server + 1;
             writeln!(
                 text,
-                "[servers.s{number}]\nlan = \"{lan}\"\nlines = {}\necm = {}\nstorage = \"{} KiB\"\n\
-                 low-water = \"{} KiB\"\n[terminals.pc{number}]\nlan = \"{lan}\"\n\
+                "[servers.s{number}]\nlan = \"{lan}\"\nlines = {}\necm = {}\ndisk = \"{} KiB\"\n\
+                 low-water = \"{} KiB\"\n[clients.pc{number}]\nlan = \"{lan}\"\n\
                  server = [\"s{number}\", \"s{}\"]\nread-after = {{ exponential = \"4 min\" }}",
                 self.lines[server],
                 self.server_ecm[server],
@@ -339,11 +339,11 @@ fn simulate(text: &str) -> Record {
 /// The number of events per fax must not grow with the queue.
 #[test]
 fn queued_faxes_generate_no_extra_events() {
-    for (policy, servers) in [("seed", 1), ("hardened", 1), ("hardened", 3)] {
+    for (policy, servers) in [("patent", 1), ("hardened", 1), ("hardened", 3)] {
         let events_per_fax = |hours: u64| {
             let rate = 120 * servers;
             let text = format!(
-                "rules = \"{policy}\"\nlength = \"{hours} h\"\n[servers.s]\ncount = {servers}\nlines = 1\nstorage = \"9 GiB\"\n[[traffic]]\nrate = \"{rate} /h\"\nexpires-after = \"30 d\"\n"
+                "policy = \"{policy}\"\nlength = \"{hours} h\"\n[servers.s]\ncount = {servers}\nlines = 1\ndisk = \"9 GiB\"\n[[traffic]]\nrate = \"{rate} /h\"\nexpires-after = \"30 d\"\n"
             );
             let record = simulate(&text);
             assert!(record.jobs().in_flight > 10 * hours, "{policy}: {:?}", record.jobs());
@@ -364,7 +364,7 @@ fn long_queue_takes_turns_and_keeps_the_peers_busy() {
     for copies in [1, 2] {
         let events_per_fax = |faxes: u32| {
             let record = simulate(&format!(
-                "rules = 'hardened'\nlength = '2 d'\nsettings.hardened.copies = {copies}\n\
+                "policy = 'hardened'\nlength = '2 d'\nsettings.hardened.copies = {copies}\n\
                  servers.fax = {{ count = 4, lines = 1, disk = '90 GiB' }}\nclients.pc.server = 'fax1'\n\
                  documents.note = {{ pages = ['itu1'], holding-time = '1 min' }}\n\
                  traffic = [{{ at = '0 s', batch = {faxes}, expires-after = '2 d' }}]\n\
@@ -394,7 +394,7 @@ fn long_queue_takes_turns_and_keeps_the_peers_busy() {
 fn short_queue_keeps_the_peers_busy_between_retries() {
     for copies in [1, 2] {
         let record = simulate(&format!(
-            "rules = 'hardened'\nlength = '1 h'\n\
+            "policy = 'hardened'\nlength = '1 h'\n\
              settings.hardened = {{ copies = {copies}, ask-again-after = '1 h' }}\n\
              servers.fax = {{ count = 4, lines = 1 }}\nclients.pc.server = 'fax1'\n\
              documents.note = {{ pages = ['itu1'], holding-time = '1 min' }}\n\

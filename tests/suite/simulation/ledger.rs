@@ -22,7 +22,7 @@ lan = "lan11"
 [servers.server15]
 lan = "lan11"
 
-[terminals.pc52]
+[clients.pc52]
 lan = "lan11"
 server = "server14"
 read-after = "10 min"
@@ -91,13 +91,13 @@ fn unread_incoming_fax_is_in_flight() {
 /// The three pages take about 750 KiB as bitmaps.
 #[test]
 fn bitmap_larger_than_the_disk_is_refused() {
-    let record = run(&[OUTGOING_FAX], &["server14.storage=512 KiB"]);
+    let record = run(&[OUTGOING_FAX], &["server14.disk=512 KiB"]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, rejected: 1, ..JobCounts::default() });
 }
 
 #[test]
 fn unanswered_incoming_fax_is_rejected_after_the_last_retry() {
-    let modem_fault = "[[faults]]\nname = \"unit\"\npart = \"server14.unit\"\nat = \"0 s\"\n";
+    let modem_fault = "[[faults]]\nname = \"unit\"\npart = \"server14.modem\"\nat = \"0 s\"\n";
     let record = run(&[INCOMING_FAX, modem_fault], &["traffic.received.redials=2"]);
     assert_eq!(record.incoming, JobCounts { offered: 1, rejected: 1, ..JobCounts::default() });
     assert_eq!(record.servers[0].not_answered, 3, "the first call and two redials");
@@ -112,7 +112,7 @@ fn fax_to_an_always_busy_number_is_abandoned() {
 
 #[test]
 fn received_fax_is_lost_when_the_disk_fails() {
-    let disk_fault = "[[faults]]\npart = \"server14.storage\"\nat = \"5 min\"\n";
+    let disk_fault = "[[faults]]\npart = \"server14.disk\"\nat = \"5 min\"\n";
     let record = run(&[INCOMING_FAX, disk_fault], &[]);
     assert_eq!(record.incoming, JobCounts { offered: 1, lost: 1, ..JobCounts::default() });
 }
@@ -157,7 +157,7 @@ repair-after = "2 s"
 #[test]
 fn a_conventional_server_sends_twice_after_a_restart() {
     let restart = "[[faults]]\npart = \"server14\"\nat = \"82 s\"\nrepair-after = \"2 s\"\n";
-    let record = run(&[OUTGOING_FAX, restart], &["rules=conventional"]);
+    let record = run(&[OUTGOING_FAX, restart], &["policy=conventional"]);
     assert_eq!(record.outgoing, JobCounts { offered: 1, delivered: 1, ..JobCounts::default() });
     assert_eq!(record.duplicates, 1);
 }
@@ -188,7 +188,7 @@ at = "0 s"
 
 [[faults]]
 name = "unit"
-part = "server14.unit"
+part = "server14.modem"
 at = "60 s"
 repair-after = "10 s"
 "#;
@@ -226,9 +226,9 @@ fn full_disks_stall_the_caller_even_during_a_handover() {
     let overrides = [
         "traffic.received.documents=long",
         "traffic.received.redials=0",
-        "server14.storage=48 KiB",
+        "server14.disk=48 KiB",
         "server14.low-water=16 KiB",
-        "server15.storage=48 KiB",
+        "server15.disk=48 KiB",
         "server15.low-water=16 KiB",
     ];
     let record = run(&[INCOMING_FAX, long_document], &overrides);

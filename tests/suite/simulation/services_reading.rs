@@ -1,7 +1,6 @@
 //! Tests of the services for recipients in patent paragraph \[0007\]: an image is scaled for the
-//! display or printer that requests it, and a client can poll for incoming faxes.
-//! The key `search-every` sets the polling interval. The policy named `seed` is the patent's
-//! protocol.
+//! display or printer that requests it, and a client can poll for incoming faxes. The key
+//! `search-every` sets the polling interval.
 
 use faxsim::ids::ServerId;
 use faxsim::protocol::Node;
@@ -59,7 +58,7 @@ fn simulate(policy: &str, set: &[&str]) -> ClientLog {
 
 /// Like [`simulate`], but runs the scenario `text`. Asserts that the client gets no duplicate.
 fn simulate_text(text: &str, policy: &str, set: &[&str]) -> ClientLog {
-    let policy = format!("rules={policy}");
+    let policy = format!("policy={policy}");
     let set: Vec<_> = [&policy[..]].iter().chain(set).copied().collect();
     let scenario = load_scenario(text, &set);
     let mut log = ClientLog::default();
@@ -69,16 +68,16 @@ fn simulate_text(text: &str, policy: &str, set: &[&str]) -> ClientLog {
 }
 
 /// Gives server 14 enough disk space for the whole document, so that it needs no helper.
-const ENOUGH_SPACE: &str = "server14.storage=256 KiB";
+const ENOUGH_SPACE: &str = "server14.disk=256 KiB";
 
 #[test]
 fn display_is_served_faster_than_printer_under_every_policy() {
     for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
-        for disk in ["server14.storage=64 KiB", ENOUGH_SPACE] {
+        for disk in ["server14.disk=64 KiB", ENOUGH_SPACE] {
             // Only the policies listed here can move an incoming document to another server's disk,
             // so the others need enough space.
             if disk != ENOUGH_SPACE
-                && !["seed", "hardened", "ideal-pool"].contains(&built_in.name)
+                && !["patent", "hardened", "ideal-pool"].contains(&built_in.name)
             {
                 continue;
             }
@@ -117,9 +116,9 @@ fn custom_page_kind_is_scaled_by_document_resolution() {
     let display_time = |extra_options: &[&str]| {
         let set: Vec<_> =
             ["pc52.resolution=300 dpi"].iter().chain(extra_options).copied().collect();
-        simulate_text(&custom, "seed", &set).display_time.expect("the document is displayed")
+        simulate_text(&custom, "patent", &set).display_time.expect("the document is displayed")
     };
-    let itu_chart_time = simulate("seed", &["pc52.resolution=300 dpi"])
+    let itu_chart_time = simulate("patent", &["pc52.resolution=300 dpi"])
         .display_time
         .expect("the document is displayed");
     assert_eq!(display_time(&[]), itu_chart_time);
@@ -151,8 +150,7 @@ fn polling_client_gets_its_document_once_under_every_policy() {
         let notified_at = log.notified_at.unwrap_or_else(|| panic!("{name}"));
         if name == "conventional" {
             let next_poll = log.polls.iter().find(|&&at| at > notified_without_polling);
-            let delay =
-                notified_at.since(*next_poll.expect("the terminal polls after the arrival"));
+            let delay = notified_at.since(*next_poll.expect("the client polls after the arrival"));
             assert!(delay < Span::from_millis(100), "{name}: notified {delay} after the poll");
         } else {
             assert_eq!(notified_at, notified_without_polling, "{name}");
@@ -181,7 +179,7 @@ fn polling_ignores_replicas_helper_copies_and_incomplete_documents() {
         "pc52.read-after=2 min",
     ];
     let copies = "settings.hardened.copies=2";
-    let cases = [("seed", None), ("hardened", None), ("hardened", Some((ENOUGH_SPACE, copies)))];
+    let cases = [("patent", None), ("hardened", None), ("hardened", Some((ENOUGH_SPACE, copies)))];
     for (policy, replication_options) in cases {
         let extra_options =
             replication_options.into_iter().flat_map(|(disk, copies)| [disk, copies]);

@@ -29,7 +29,7 @@ const RETRIES: &str = include_str!("../../../scenarios/services/retries.toml");
 
 fn load_scenario(text: &str, policy: &str, set: &[&str]) -> Scenario {
     let set = set.iter().map(|&option| option.to_owned());
-    let set = set.chain([format!("rules={policy}")]).collect();
+    let set = set.chain([format!("policy={policy}")]).collect();
     let loaded = scenario::parse("services.toml", text, &Overrides { seed: None, set });
     loaded.unwrap_or_else(|error| panic!("{error}")).scenario
 }

@@ -17,7 +17,7 @@ lines = 4
 [servers.b]
 lan = "lan"
 lines = 4
-[terminals.pc]
+[clients.pc]
 lan = "lan"
 server = "a"
 read-after = "1 min"
@@ -59,7 +59,7 @@ fn run(text: &str, set: &[&str]) -> Record {
 #[test]
 fn clients_and_callers_fail_over_when_a_server_is_down() {
     for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
-        let policy = format!("rules={}", built_in.name);
+        let policy = format!("policy={}", built_in.name);
         let record = run(SERVER_DOWN, &[&policy, "failover=true"]);
         assert_eq!((record.jobs().delivered, record.stranded), (7, 0), "{policy}");
         assert!(
@@ -73,7 +73,7 @@ fn clients_and_callers_fail_over_when_a_server_is_down() {
 /// A fax is stranded if its client or caller finds its server down while another server is up.
 #[test]
 fn without_failover_faxes_are_counted_as_stranded() {
-    let record = run(SERVER_DOWN, &["rules=conventional"]);
+    let record = run(SERVER_DOWN, &["policy=conventional"]);
     assert_eq!((record.stranded, record.incoming.rejected, record.outgoing.delivered), (3, 1, 4));
     assert!(
         record.delivery_time.outgoing.max > 3_600.0,
@@ -81,7 +81,7 @@ fn without_failover_faxes_are_counted_as_stranded() {
     );
     let both_down =
         SERVER_DOWN.replace("[[faults]]", "[[faults]]\npart = \"b\"\nat = \"2 h\"\n\n[[faults]]");
-    assert_eq!(run(&both_down, &["rules=conventional"]).stranded, 0, "no other server is up");
+    assert_eq!(run(&both_down, &["policy=conventional"]).stranded, 0, "no other server is up");
 }
 
 #[test]
@@ -89,13 +89,13 @@ fn failover_uses_all_peers_and_only_peers() {
     let three_servers = format!("{SERVER_DOWN}\n[servers.c]\nlan = \"lan\"\n");
     // Four batches of 20 faxes. Server `a` sends two of them, and its peers share the two that fall
     // in its outage.
-    let record = run(&three_servers, &["rules=conventional", "failover=true", "out.batch=20"]);
+    let record = run(&three_servers, &["policy=conventional", "failover=true", "out.batch=20"]);
     let sent: Vec<_> = record.servers.iter().map(|server| server.sent).collect();
     assert!(sent[0] == 40 && sent[1] + sent[2] == 40 && sent[1].min(sent[2]) > 10, "{sent:?}");
     let c_isolated = format!("{three_servers}peers = []\n");
     let c_isolated = c_isolated.replace("[servers.a]", "[servers.a]\npeers = [\"b\"]");
     let c_isolated = c_isolated.replace("[servers.b]", "[servers.b]\npeers = [\"a\"]");
-    let record = run(&c_isolated, &["rules=conventional", "failover=true"]);
+    let record = run(&c_isolated, &["policy=conventional", "failover=true"]);
     let sent: Vec<_> = record.servers.iter().map(|server| server.sent).collect();
     assert_eq!(sent, [2, 2, 0], "`c` is not a peer");
 }
@@ -103,7 +103,7 @@ fn failover_uses_all_peers_and_only_peers() {
 /// One hour-long call every hour. The LAN, the server's processing and call setup take almost no
 /// time.
 const BACK_TO_BACK: &str = r#"
-rules = "conventional"
+policy = "conventional"
 length = "1 d"
 setup-time = "0 s"
 
@@ -113,7 +113,7 @@ ideal = true
 lan = "lan"
 imaging-rate = "1000 Gbit/s"
 diagnosis-time = "0 s"
-[terminals.pc]
+[clients.pc]
 lan = "lan"
 server = "s"
 read-after = "1 s"
@@ -160,7 +160,7 @@ length = "6 h"
 [servers.s]
 lan = "lan"
 lines = 5
-[terminals.pc]
+[clients.pc]
 lan = "lan"
 server = "s"
 [facsimiles.shop]
@@ -188,7 +188,7 @@ at = "10 s"
 #[test]
 fn server_does_not_dial_a_number_it_is_already_calling() {
     for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
-        let policy = format!("rules={}", built_in.name);
+        let policy = format!("policy={}", built_in.name);
         let record = run(TO_ONE_NUMBER, &[&policy]);
         assert_eq!(record.outgoing.delivered, 21, "{policy}");
         // The batch is sent sequentially, in parallel with the call to the other number. No call
@@ -209,13 +209,13 @@ fn server_does_not_dial_a_number_it_is_already_calling() {
 #[test]
 fn faxes_queued_for_a_number_can_expire_and_survive_faults() {
     for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
-        let policy = format!("rules={}", built_in.name);
+        let policy = format!("policy={}", built_in.name);
         let record = run(TO_ONE_NUMBER, &[&policy, "offers.expires-after=5 min"]);
         assert!(record.outgoing.delivered < 10, "{policy}: {:?}", record.outgoing);
         assert_eq!(record.outgoing.delivered + record.outgoing.failed, 21, "{policy}");
         let max_result_time = record.result_time.outgoing.max;
         assert!(max_result_time < 400.0, "{policy}: notified after {max_result_time} s");
-        for part in ["s", "s.unit"] {
+        for part in ["s", "s.modem"] {
             let fault = format!(
                 "[[faults]]\npart = \"{part}\"\nat = \"3 min\"\nrepair-after = \"1 min\"\n"
             );
@@ -230,7 +230,7 @@ fn faxes_queued_for_a_number_can_expire_and_survive_faults() {
 #[test]
 fn faxes_queued_for_a_number_are_not_starved_of_lines() {
     for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
-        let policy = format!("rules={}", built_in.name);
+        let policy = format!("policy={}", built_in.name);
         let set = [
             &policy,
             "s.lines=1",
@@ -262,7 +262,7 @@ fn unanswered_call_holds_its_line_for_a_minute() {
 #[test]
 fn calls_drop_randomly_before_or_during_a_page() {
     // With `tries=1`, a fax is abandoned after its first dropped call.
-    let set = ["offers.batch=400", "shop.lines=400", "s.lines=400", "s.storage=1 GiB", "s.tries=1"];
+    let set = ["offers.batch=400", "shop.lines=400", "s.lines=400", "s.disk=1 GiB", "s.tries=1"];
     let delivered = |extra_options: &[&str]| {
         run(TO_ONE_NUMBER, &[&set[..], extra_options].concat()).traffic[0].delivered
     };
@@ -287,13 +287,12 @@ fn policies_see_the_same_calls_fail() {
     // Returns the number of faxes delivered, and whether the second server sent any.
     let run_under = |policy: &str, lines_option: &str| {
         let record =
-            run(&two_servers, &[&set[..], &[policy, lines_option, "s.storage=1 GiB"]].concat());
+            run(&two_servers, &[&set[..], &[policy, lines_option, "s.disk=1 GiB"]].concat());
         (record.traffic[0].delivered, record.servers[1].sent > 0)
     };
-    // Under `seed`, the patent's protocol, server `s` has too few lines, so server `t` takes over
-    // some faxes.
+    // Under `patent`, server `s` has too few lines, so server `t` takes over some faxes.
     let (standalone, with_takeovers) =
-        (run_under("rules=conventional", "s.lines=200"), run_under("rules=seed", "s.lines=20"));
+        (run_under("policy=conventional", "s.lines=200"), run_under("policy=patent", "s.lines=20"));
     assert_eq!((standalone.1, with_takeovers.1), (false, true));
     assert_eq!(standalone.0, with_takeovers.0);
 }
@@ -301,7 +300,7 @@ fn policies_see_the_same_calls_fail() {
 /// Two servers with ample lines share a trunk of three channels. With no queue
 /// (`waiting-room = 0`), this is an M/M/3/3 system offered 3 erlangs, which blocks 34.6 % of calls.
 const SHARED_TRUNK: &str = r#"
-rules = "conventional"
+policy = "conventional"
 length = "40 h"
 setup-time = "0 s"
 
@@ -317,7 +316,7 @@ lines = 9
 waiting-room = 0
 imaging-rate = "1000 Gbit/s"
 diagnosis-time = "0 s"
-[terminals.pc]
+[clients.pc]
 count = 2
 lan = "lan"
 server = "s"
@@ -366,8 +365,8 @@ fn shared_trunk_blocks_calls_as_erlang_b_predicts() {
 
 #[test]
 fn documents_queue_for_a_channel_as_for_a_line() {
-    for policy in ["conventional", "seed", "hardened", "shared-queue", "ideal-pool"] {
-        let policy = format!("rules={policy}");
+    for policy in ["conventional", "patent", "hardened", "shared-queue", "ideal-pool"] {
+        let policy = format!("policy={policy}");
         let set = [&policy, "s.waiting-room=100000", "length=4 h", "out.expires-after=1 d"];
         let record = run(SHARED_TRUNK, &set);
         let JobCounts { offered, delivered, in_flight, .. } = record.outgoing;

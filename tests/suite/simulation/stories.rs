@@ -21,26 +21,26 @@ const FAILOVER_53: &str = "pc53.server=[\"server14\", \"server15\"]";
 
 /// Variants of the scenarios under `scenarios/services/`: the scenario, the variant's name, and its
 /// `--set` options. In the names, `helper` is the peer that has taken over the document, `home` is
-/// a client's own server, and `seed` is the patent's protocol. The options activate optional
-/// faults of the scenarios: `dead14` stops server 14 permanently, and `cut14` cuts its line. The
-/// scenario `dropped` has a fax that expires, and `round` is the traffic of `circulation`.
+/// a client's own server. The options activate optional faults of the scenarios: `dead14` stops
+/// server 14 permanently, and `cut14` cuts its line. The scenario `dropped` has a fax that expires,
+/// and `round` is the traffic of `circulation`.
 const SERVICE_VARIANTS: &[(&str, &str, &[&str])] = &[
     ("board", "at-helper", &[FULL_14, FULL_16]),
-    ("board", "at-helper-seed", &[FULL_14, FULL_16, "rules=seed"]),
+    ("board", "at-helper-patent", &[FULL_14, FULL_16, "policy=patent"]),
     ("board", "helper-dead", &[FULL_14, FULL_16, "dead15.active=true"]),
-    ("board", "helper-dead-seed", &[FULL_14, FULL_16, "dead15.active=true", "rules=seed"]),
+    ("board", "helper-dead-patent", &[FULL_14, FULL_16, "dead15.active=true", "policy=patent"]),
     ("board", "home-dead", &[TWO_COPIES, "dead14.active=true", FAILOVER_53, FAILOVER_52]),
     ("board", "full", &[FULL_14, FULL_15, FULL_16]),
-    ("board", "shared-queue", &["rules=shared-queue"]),
-    ("board", "ideal-pool", &["rules=ideal-pool", "dead14.active=true"]),
-    ("broadcast", "seed", &["rules=seed"]),
+    ("board", "shared-queue", &["policy=shared-queue"]),
+    ("board", "ideal-pool", &["policy=ideal-pool", "dead14.active=true"]),
+    ("broadcast", "patent", &["policy=patent"]),
     ("broadcast", "helper-dead", &["dead16.active=true"]),
-    ("broadcast", "helper-dead-seed", &["dead16.active=true", "rules=seed"]),
+    ("broadcast", "helper-dead-patent", &["dead16.active=true", "policy=patent"]),
     ("broadcast", "home-dead", &[TWO_COPIES, "dead14.active=true", FAILOVER_53, FAILOVER_52]),
-    ("broadcast", "full", &["server14.storage=\"600 KiB\"", "server14.low-water=\"300 KiB\""]),
-    ("broadcast", "shared-queue", &["rules=shared-queue"]),
-    ("broadcast", "ideal-pool", &["rules=ideal-pool", "dead14.active=true"]),
-    ("broadcast", "static-proxy", &["rules=static-proxy"]),
+    ("broadcast", "full", &["server14.disk=\"600 KiB\"", "server14.low-water=\"300 KiB\""]),
+    ("broadcast", "shared-queue", &["policy=shared-queue"]),
+    ("broadcast", "ideal-pool", &["policy=ideal-pool", "dead14.active=true"]),
+    ("broadcast", "static-proxy", &["policy=static-proxy"]),
     ("circulation", "at-helper", &[FULL_14, FULL_15]),
     ("circulation", "helper-dead", &[FULL_14, FULL_15, "dead16.active=true"]),
     (
@@ -59,19 +59,19 @@ const SERVICE_VARIANTS: &[(&str, &str, &[&str])] = &[
         "home-dead",
         &[TWO_COPIES, "dead15.active=true", "pc53.server=[\"server15\", \"server14\"]"],
     ),
-    ("circulation", "too-small", &["server15.storage=\"400 KiB\""]),
-    ("circulation", "shared-queue", &["rules=shared-queue"]),
-    ("deferred", "seed", &["rules=seed"]),
+    ("circulation", "too-small", &["server15.disk=\"400 KiB\""]),
+    ("circulation", "shared-queue", &["policy=shared-queue"]),
+    ("deferred", "patent", &["policy=patent"]),
     (
         "deferred",
         "home-dead",
         &[TWO_COPIES, "dead14.active=true", "restart14.active=false", FAILOVER_52],
     ),
     ("deferred", "drained", &["restart14.active=false", "drains.emptied.active=true"]),
-    ("deferred", "shared-queue", &["rules=shared-queue", "restart14.part=\"queue\""]),
-    ("deferred", "ideal-pool", &["rules=ideal-pool"]),
+    ("deferred", "shared-queue", &["policy=shared-queue", "restart14.part=\"queue\""]),
+    ("deferred", "ideal-pool", &["policy=ideal-pool"]),
     ("dropped", "at-helper", &["cut14.active=true"]),
-    ("dropped", "shared-queue", &["rules=shared-queue"]),
+    ("dropped", "shared-queue", &["policy=shared-queue"]),
     ("mail", "at-helper", &[FULL_14, FULL_16]),
     ("mail", "helper-dead", &[FULL_14, FULL_16, "dead15.active=true"]),
     (
@@ -80,11 +80,11 @@ const SERVICE_VARIANTS: &[(&str, &str, &[&str])] = &[
         &[TWO_COPIES, "dead16.active=true", "ws55.server=[\"server16\", \"server15\"]"],
     ),
     ("mail", "full", &[FULL_14, FULL_15, FULL_16]),
-    ("mail", "conventional", &["rules=conventional"]),
-    ("priority", "shared-queue", &["rules=shared-queue"]),
-    ("priority", "ideal-pool", &["rules=ideal-pool"]),
-    ("retries", "shared-queue", &["rules=shared-queue"]),
-    ("retries", "ideal-pool", &["rules=ideal-pool"]),
+    ("mail", "conventional", &["policy=conventional"]),
+    ("priority", "shared-queue", &["policy=shared-queue"]),
+    ("priority", "ideal-pool", &["policy=ideal-pool"]),
+    ("retries", "shared-queue", &["policy=shared-queue"]),
+    ("retries", "ideal-pool", &["policy=ideal-pool"]),
 ];
 
 /// Returns the sorted stems of the files in `folder`, and asserts that every file has the given
@@ -167,7 +167,7 @@ fn each_selection_strategy_matches_its_golden_story() {
     let strategies = faxsim::internals::scenario::policy_names();
     let strategies = strategies.iter().filter_map(|policy| policy.strip_prefix("hardened/"));
     let named_story = |strategy: &str| {
-        let policy = format!("rules=hardened/{strategy}");
+        let policy = format!("policy=hardened/{strategy}");
         (strategy.to_owned(), trace_story(&scenario, &["--set", &policy]))
     };
     assert_golden("choices", &strategies.map(named_story).collect::<Vec<_>>());

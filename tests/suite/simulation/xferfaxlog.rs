@@ -16,7 +16,7 @@ use crate::support::programs;
 /// [`TRAFFIC`] adds faxes in both directions and a server crash.
 const NETWORK: &str = r#"
 equipment = "1993"
-rules = "hardened"
+policy = "hardened"
 length = "3 h"
 [lans.lan11]
 [servers.server14]
@@ -25,10 +25,10 @@ dials = 1
 [servers.server15]
 lan = "lan11"
 lines = 2
-[terminals.pc52]
+[clients.pc52]
 lan = "lan11"
 server = ["server14", "server15"]
-[terminals.pc53]
+[clients.pc53]
 lan = "lan11"
 server = ["server15", "server14"]
 [facsimiles.fax57]

@@ -13,7 +13,7 @@ use faxsim::simulation;
 
 /// A single server with ten lines and steady traffic of short faxes in both directions.
 const STEADY_TRAFFIC: &str = r#"
-rules = "conventional"
+policy = "conventional"
 length = "1 h"
 
 [lans.lan]
@@ -22,7 +22,7 @@ length = "1 h"
 lan = "lan"
 lines = 10
 
-[terminals.pc]
+[clients.pc]
 lan = "lan"
 server = "server"
 read-after = "1 min"
@@ -82,7 +82,7 @@ fn events_do_not_allocate_after_warm_up() {
 /// scenario that selects the policy. Returns `[allocations, total bytes, peak bytes]`.
 fn startup_allocations(policy_toml: &str, servers: u32) -> [u64; 3] {
     let text = format!(
-        "{policy_toml}\nlength = \"1 s\"\nservers.s.count = {servers}\nterminals.pc.count = {servers}\n[[traffic]]\nat = \"0 s\"\n"
+        "{policy_toml}\nlength = \"1 s\"\nservers.s.count = {servers}\nclients.pc.count = {servers}\n[[traffic]]\nat = \"0 s\"\n"
     );
     let loaded = scenario::parse("start.toml", &text, &Overrides::default())
         .unwrap_or_else(|error| panic!("{error}"));
@@ -96,7 +96,7 @@ fn startup_allocations(policy_toml: &str, servers: u32) -> [u64; 3] {
 #[test]
 fn startup_allocations_grow_linearly_with_server_count() {
     // With `neighbours = 8`, each server monitors eight peers instead of all of them.
-    for policy_toml in ["rules = \"conventional\"", "rules = \"hardened\"\nneighbours = 8"] {
+    for policy_toml in ["policy = \"conventional\"", "policy = \"hardened\"\nneighbours = 8"] {
         let (small, large) =
             (startup_allocations(policy_toml, 100), startup_allocations(policy_toml, 1_000));
         // Ten times the servers may cost at most 15 times as much.
@@ -107,7 +107,7 @@ fn startup_allocations_grow_linearly_with_server_count() {
 
 #[test]
 fn startup_allocations_grow_quadratically_with_full_mesh_monitoring() {
-    for policy_toml in ["rules = \"hardened\"", "rules = \"ranked\""] {
+    for policy_toml in ["policy = \"hardened\"", "policy = \"ranked\""] {
         let (small, large) =
             (startup_allocations(policy_toml, 60), startup_allocations(policy_toml, 180));
         // Three times the servers make nine times the pairs, and may cost at most 12 times as much.

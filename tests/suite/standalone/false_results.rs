@@ -117,7 +117,8 @@ fn search_finds_each_defect() {
 fn fuzzing_finds_each_defect() {
     systems::register(&[ENTRY]);
     for (defect, invariant) in CASES {
-        let set = vec!["rules=defective".to_owned(), format!("settings.defective.defect={defect}")];
+        let set =
+            vec!["policy=defective".to_owned(), format!("settings.defective.defect={defect}")];
         let text = include_str!("../../../scenarios/office-1993.toml");
         let loaded = scenario::parse("office.toml", text, &Overrides { seed: None, set });
         let network = BaseNetwork::new("office.toml", &loaded.expect(defect));

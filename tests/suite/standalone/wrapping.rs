@@ -9,8 +9,8 @@ use faxsim::ids::{JobId, ServerId};
 use faxsim::internals::verify::fuzz::generator;
 use faxsim::internals::verify::fuzz::plan::{BaseNetwork, PlanActionKind};
 use faxsim::protocol::{
-    Assumptions, ClusterLayout, HandoverId, Input, Message, NodeView, Outbox, Part, Protocol,
-    Policy, Server, Term,
+    Assumptions, ClusterLayout, HandoverId, Input, Message, NodeView, Outbox, Part, Policy,
+    Protocol, Server, Term,
 };
 use faxsim::record::Record;
 use faxsim::scenario::{self, LoadedScenario, Overrides};
@@ -166,7 +166,7 @@ fn simulate(loaded: &LoadedScenario) -> Record {
 /// Runs a scenario under a built-in policy and under each wrapper of it, and asserts that the
 /// outcomes are equal. Returns the built-in policy's record.
 fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
-    let built_in = load(text, seed, vec![format!("rules={policy}")]);
+    let built_in = load(text, seed, vec![format!("policy={policy}")]);
     let Some(systems::Policy::Servers(configured)) = built_in.scenario.policy_named(policy) else {
         panic!("{policy} can be wrapped");
     };
@@ -176,7 +176,7 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
         && servers.iter().any(|it| it.clock.to_bits() != servers[0].clock.to_bits());
     for wrapper in WRAPPERS.map(|entry| entry.name()) {
         let set =
-            vec![format!("rules={wrapper}"), format!("settings.{wrapper}.index={wrapped_index}")];
+            vec![format!("policy={wrapper}"), format!("settings.{wrapper}.index={wrapped_index}")];
         let mut wrapped = simulate(&load(text, seed, set));
         wrapped.policy.clone_from(&expected.policy);
         if wrapper != COMPLETE.name() {
@@ -209,7 +209,7 @@ fn assert_same_outcomes_under_random_faults(seeds: std::ops::Range<u64>) {
     let office = include_str!("../../../scenarios/office-1993.toml");
     for (policy, _) in wrappable_policies() {
         let network =
-            BaseNetwork::new("office", &load(office, None, vec![format!("rules={policy}")]));
+            BaseNetwork::new("office", &load(office, None, vec![format!("policy={policy}")]));
         for seed in seeds.clone() {
             let mut plan = generator::plan(&network, seed);
             plan.length = plan.length.min(Span::from_secs(2 * 3_600));
@@ -270,9 +270,9 @@ fn servers_on_a_shared_trunk_dial_in_the_same_order() {
 const TWO_DEAD_MODEMS: &str = r#"
 length = "1 h"
 servers.s.count = 3
-terminals.pc.server = "s1"
+clients.pc.server = "s1"
 traffic = [{ rate = "5 /h" }]
-faults = [{ part = "s1.unit", at = "0 s" }, { part = "s2.unit", at = "0 s" }]
+faults = [{ part = "s1.modem", at = "0 s" }, { part = "s2.modem", at = "0 s" }]
 "#;
 
 #[test]
@@ -285,12 +285,8 @@ fn wrappers_have_the_same_availability() {
     };
     for (name, policy) in wrappable_policies() {
         let index = Settings::register(policy).index;
-        let wrapped = vec!["rules=minimal".to_owned(), format!("settings.minimal.index={index}")];
-        assert_eq!(
-            availability(wrapped),
-            availability(vec![format!("rules={name}")]),
-            "{name}"
-        );
+        let wrapped = vec!["policy=minimal".to_owned(), format!("settings.minimal.index={index}")];
+        assert_eq!(availability(wrapped), availability(vec![format!("policy={name}")]), "{name}");
     }
 }
 

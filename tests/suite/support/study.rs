@@ -88,7 +88,7 @@ const OFFICE: Source<'_> = Source {
         lan = "lan1"
         [servers.server15]
         lan = "lan1"
-        [terminals.pc52]
+        [clients.pc52]
         lan = "lan1"
         server = "server14"
         [facsimiles.fax57]
@@ -122,10 +122,8 @@ fn effort(replications: u32, threads: usize) -> Effort {
 #[test]
 fn results_do_not_depend_on_thread_count() {
     let metrics = ["offered", "outgoing.delivery_time.mean"];
-    let rows = |threads| {
-        // "seed" is the name of a load-sharing policy, not a random seed.
-        study(OFFICE, &variations(), &["seed"], &metrics, effort(4, threads)).unwrap()
-    };
+    let rows =
+        |threads| study(OFFICE, &variations(), &["patent"], &metrics, effort(4, threads)).unwrap();
     let single_threaded = rows(1);
     assert_ne!(single_threaded[0].samples, single_threaded[1].samples);
     assert_eq!(single_threaded, rows(3));
@@ -133,18 +131,17 @@ fn results_do_not_depend_on_thread_count() {
 
 #[test]
 fn every_variation_has_a_row_for_every_policy() {
-    // Under "conventional", each server works alone. "seed" is the patent's load-sharing
-    // policy.
-    let policies = ["conventional", "seed"];
+    // Under "conventional", each server works alone.
+    let policies = ["conventional", "patent"];
     let metrics = ["offered", "takeovers", "server15.sent", "reading_time.mean"];
     let rows = study(OFFICE, &variations(), &policies, &metrics, effort(3, 2)).unwrap();
     let names: Vec<_> =
         rows.iter().map(|row| (row.variation.as_str(), row.policy.as_str())).collect();
     let expected = [
         ("as it is", "conventional"),
-        ("as it is", "seed"),
+        ("as it is", "patent"),
         ("busier", "conventional"),
-        ("busier", "seed"),
+        ("busier", "patent"),
     ];
     assert_eq!(names, expected);
     let [standalone, load_sharing, ..] = &rows[..] else { panic!("four rows") };
@@ -177,10 +174,10 @@ fn invalid_input_is_reported_before_any_run() {
     };
     let unknown_metric =
         "this scenario has no metric `server14.sen`; did you mean `server14.sent`?";
-    assert_eq!(error_message("load=1", "seed", "server14.sen"), unknown_metric);
+    assert_eq!(error_message("load=1", "patent", "server14.sen"), unknown_metric);
     let unknown_policy = error_message("load=1", "none", "offered");
-    assert!(unknown_policy.starts_with("--set rules=none: "), "{unknown_policy}");
-    let unknown_server = error_message("server99.lines=1", "seed", "offered");
+    assert!(unknown_policy.starts_with("--set policy=none: "), "{unknown_policy}");
+    let unknown_server = error_message("server99.lines=1", "patent", "offered");
     assert!(unknown_server.starts_with("--set server99.lines=1: "), "{unknown_server}");
 }
 

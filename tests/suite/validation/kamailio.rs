@@ -78,9 +78,9 @@ impl Experiment {
         let duration = |intervals: f64| format!("'{:.3} s'", intervals * CALL_INTERVAL_SECS);
         let instant = |call: f64| duration(START_SECS / CALL_INTERVAL_SECS + call);
         let mut tables = vec![format!(
-            "seed = {seed}\nrules = 'conventional'\nlength = '5 h'\nsetup-time = '0 s'\n\
-             [terminals.office]\nserver = 'a'\nnumber = 'main'\nread-after = '1 s'\n\
-             [hunt-groups.main]\nservers = ['a', 'b', 'c']\nrouting = {}\noverflow = {}\n\
+            "seed = {seed}\npolicy = 'conventional'\nlength = '5 h'\nsetup-time = '0 s'\n\
+             [clients.office]\nserver = 'a'\nnumber = 'main'\nread-after = '1 s'\n\
+             [load-balancers.main]\nservers = ['a', 'b', 'c']\nrouting = {}\noverflow = {}\n\
              health-check-delay = {}\nreturn-delay = {}",
             self.keys["routing"],
             self.keys["overflow"],
@@ -102,7 +102,7 @@ impl Experiment {
             let outage = self.integers("outage");
             tables.push(format!(
                 "[[faults]]\npart = '{}'\nat = {}\nrepair-after = {}",
-                if self.text("fault") == "unit" { "a.unit" } else { "a" },
+                if self.text("fault") == "unit" { "a.modem" } else { "a" },
                 instant(outage[0] as f64 - 0.25),
                 duration((outage[1] - outage[0]) as f64),
             ));

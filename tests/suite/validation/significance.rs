@@ -53,9 +53,9 @@ fn false_positive_rate_is_five_percent() {
     const STUDIES: u32 = 1_000;
     const PAIRS: u32 = 8;
     let short_run = ["length=25 min", "warm-up=5 min"];
-    // Two selection strategies of the patent's protocol, the policy named `seed`.
-    let [random, listed_order] =
-        ["seed/random", "seed/listed-order"].map(|policy| design(&short_run, &[policy], "blocked"));
+    // Two selection strategies of the patent's protocol.
+    let [random, listed_order] = ["patent/random", "patent/listed-order"]
+        .map(|policy| design(&short_run, &[policy], "blocked"));
     let first = u32::try_from(first_seed(1)).expect("the seed must be below 2^32");
     let runs = STUDIES * PAIRS;
     let left = run_metric(&random, first..first + runs);

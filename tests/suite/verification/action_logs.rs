@@ -12,7 +12,7 @@ use std::fs;
 use std::num::NonZeroUsize;
 
 use crate::support::{doc_figures, programs, repository};
-use faxsim::ids::{JobId, ServerId, ClientId};
+use faxsim::ids::{ClientId, JobId, ServerId};
 use faxsim::internals::scenario::ActionLog;
 use faxsim::internals::verify::check::timeless;
 use faxsim::internals::verify::check::within_steps::check_within_steps;
@@ -66,8 +66,8 @@ fn shared_queue() -> Policy {
 #[test]
 fn repair_works_on_a_server_with_many_lines() {
     let header =
-        "rules = \"hardened\"\nservers = 1\nlines = 1000\nroom = 1\njobs = [\"none\"]\n---\n";
-    let result = replay_log(&format!("{header}fail s0 Unit\nrepair s0 Unit\n"));
+        "policy = \"hardened\"\nservers = 1\nlines = 1000\nroom = 1\njobs = [\"none\"]\n---\n";
+    let result = replay_log(&format!("{header}fail s0 Modem\nrepair s0 Unit\n"));
     assert_eq!((result.of_log, result.broken), (2, None));
 }
 
@@ -142,7 +142,7 @@ fn search_counterexamples_replay_to_the_same_violation() {
 #[test]
 fn crash_before_journaling_loses_the_input() {
     let (start, _) = parse_log(
-        "rules = \"hardened\"\nservers = 2\nroom = 1\njobs = [\"1 page from t0\"]\nbudget = { stops = 1 }\n---\n",
+        "policy = \"hardened\"\nservers = 2\nroom = 1\njobs = [\"1 page from t0\"]\nbudget = { stops = 1 }\n---\n",
     );
     let world_after = |actions: &[Action]| {
         let mut world = World::new(&start.setting);
@@ -171,7 +171,7 @@ fn crash_before_journaling_loses_the_input() {
 #[test]
 fn fax_with_lost_acceptance_completes_exactly_once() {
     let failover = "submit job 1 to s0\nstop s0 before output 1\narrive job 1\nsubmit job 1 to s1\narrive job 1\n\
-        diagnose s1 look at {Line, Unit, Imaging} for job 1\ncode s1 job 1\nrestart s0\n";
+        diagnose s1 look at {Line, Modem, Imaging} for job 1\ncode s1 job 1\nrestart s0\n";
     // A claim is the message that asks the peers which of them is working on the fax. Here `s0`
     // sends a claim, and a duplicate of the claim reaches `s1` after `s1` has handed the fax over
     // to `s0`.
@@ -179,13 +179,13 @@ fn fax_with_lost_acceptance_completes_exactly_once() {
         deliver s0 > s1 u (claim) of job 1 round 1, once s0's\n\
         deliver s1 > s0 z (adopted) of job 1 by s1, takeover 2\nfail s1 Unit\n\
         deliver s1 > s0 n (FAX communication control failed) of job 1 round 1\n\
-        diagnose s0 reserve {Storage, Line, Unit} for s1's job 1 round 1\n\
+        diagnose s0 reserve {Disk, Line, Modem} for s1's job 1 round 1\n\
         deliver s0 > s1 p (FAX communication control usable) of job 1 round 1\n\
         begin s1 > s0 job 1 round 1 to Help\ncarry s1 > s0 job 1 round 1 to Help\n\
         deliver s0 > s1 u (claim) of job 1 round 1, once s0's\n";
     let failover_with_duplicate = format!("{failover}{duplicate_claim}");
     for actions in [failover, &*failover_with_duplicate] {
-        let header = "rules = \"hardened\"\nservers = 2\nroom = 2\ndials = 2\n\
+        let header = "policy = \"hardened\"\nservers = 2\nroom = 2\ndials = 2\n\
              jobs = [\"1 page from t0\"]\ntidied = true\n---\n";
         let result = replay_log(&format!("{header}{actions}"));
         assert_eq!((result.skipped, result.broken), (Vec::new(), None), "{actions}");
@@ -202,7 +202,7 @@ fn safety_violations_of_mutants_replay_identically() {
     for &mutant in Mutant::ALL.iter().step_by(step) {
         let report = find(mutant, || true);
         for counterexample in
-            report.broken.iter().filter(|it| it.violation.invariant != "every job comes to an end")
+            report.broken.iter().filter(|it| it.violation.invariant != "every job completes")
         {
             let text = counterexample.log();
             let result = replay_log(&text);
@@ -237,7 +237,7 @@ fn setting(policy: Policy) -> Setting {
         JobSpec::Internal(client(1), 1, options),
         JobSpec::Nothing,
     ];
-    let budget = Budget { losses: 4, doubles: 4, stops: 2, deaths: 1, failures: 3, storages: 1 };
+    let budget = Budget { losses: 4, doubles: 4, stops: 2, deaths: 1, failures: 3, disks: 1 };
     Setting { policy, servers: 3, lines: 1, room: 4, attempts: 2, jobs, budget }
 }
 
@@ -371,7 +371,7 @@ fn published_log_and_chart_of_a_replay() {
         last_stdout = Some(output.stdout);
     }
     let chart = last_stdout.expect("the section has commands");
-    let log = dir.path().join("found/patent-every-job-comes-to-an-end.log");
+    let log = dir.path().join("found/patent-every-job-completes.log");
     let log = fs::read_to_string(log).expect("the check wrote a log");
     doc_figures::check_section("docs/node-format.md", "log", &format!("```text\n{log}```\n"));
     doc_figures::check_image("docs/images/replay.svg", &chart);

@@ -3,8 +3,7 @@
 //! finds no violation in `hardened`. Counterexamples are shrunk and can be replayed.
 //!
 //! A plan is the list of actions (settings, traffic and faults) of one run. A trial is one run of a
-//! plan, and a campaign is a series of trials with consecutive seeds. The policy name `"seed"`
-//! means the patent's protocol, and has nothing to do with random seeds.
+//! plan, and a campaign is a series of trials with consecutive seeds.
 //!
 //! In the fuzzer's results, `broken` holds the violations, `invariant` names the violated invariant,
 //! `marks` holds the coverage counts, and `twice` counts the runs repeated to check determinism.
@@ -32,7 +31,7 @@ use crate::support::size::quick_or_full;
 const OFFICE: &str = include_str!("../../../scenarios/office-1993.toml");
 
 pub(super) fn office(policy: &str) -> BaseNetwork {
-    office_with(vec![format!("rules={policy}")])
+    office_with(vec![format!("policy={policy}")])
 }
 
 fn office_with(overrides: Vec<String>) -> BaseNetwork {
@@ -53,7 +52,7 @@ pub(super) fn run_campaign(
 
 #[test]
 fn campaign_is_independent_of_thread_count() {
-    let network = office("seed");
+    let network = office("patent");
     let [serial, parallel] = [1, 3].map(|threads| run_campaign(&network, 1, 100, threads));
     assert_eq!(serial.broken, parallel.broken);
     assert_eq!(
@@ -64,7 +63,7 @@ fn campaign_is_independent_of_thread_count() {
 
 #[test]
 fn consecutive_campaigns_equal_one_long_campaign() {
-    let network = office("seed");
+    let network = office("patent");
     let combined = run_campaign(&network, 1, 60, 2);
     let [first, second] =
         [(1, 25), (26, 35)].map(|(seed, count)| run_campaign(&network, seed, count, 2));
@@ -88,7 +87,7 @@ fn hardened_has_no_violations_and_reaches_every_coverage_point() {
 fn document_moves_to_a_server_after_its_drain_ends() {
     let lines = [
         "set settings.hardened.copies = 2",
-        r#"set terminals.ws54.server = ["server15", "server14"]"#,
+        r#"set clients.ws54.server = ["server15", "server14"]"#,
         r#"traffic at = "1 s", documents = "letter", from = "pc52", to = "fax57", send-at = "300 s""#,
         r#"fault part = "server15", at = "20 s""#,
         r#"drain server = "server14", at = "30 s", for = "60 s""#,
@@ -131,14 +130,14 @@ fn circulating_document_may_wait_for_an_earlier_recipient() {
 #[test]
 fn document_may_wait_for_a_peer_that_can_hold_its_replica() {
     let text = r#"
-        rules = "hardened"
+        policy = "hardened"
         length = "1 h"
         neighbours = 2
         [lans.lan]
         [servers.fax]
         count = 4
         lan = "lan"
-        [terminals.pc]
+        [clients.pc]
         count = 2
         lan = "lan"
         server = "fax2"
@@ -151,7 +150,7 @@ fn document_may_wait_for_a_peer_that_can_hold_its_replica() {
         .expect("the ring scenario is valid");
     let lines = [
         "set settings.hardened.copies = 2",
-        r#"set servers.fax3.storage = "256 KiB""#,
+        r#"set servers.fax3.disk = "256 KiB""#,
         r#"traffic at = "2 min", documents = "letter", from = "pc1", to = "pc2""#,
         r#"fault part = "fax1", at = "1 min""#,
     ];
@@ -235,9 +234,9 @@ fn replica_in_transit_is_accepted_after_query_about_later_one() {
 
 #[test]
 fn networks_with_a_standby_are_fuzzed_with_two_copies() {
-    let text = "rules = \"hardened\"\nlans.lan = {}\nservers.s.count = 3\n\
+    let text = "policy = \"hardened\"\nlans.lan = {}\nservers.s.count = 3\n\
         servers.spare = { standby-for = \"s1\", switchover-time = \"10 s\" }\n\
-        terminals.pc.server = \"s1\"\nfacsimiles.far = {}\n\
+        clients.pc.server = \"s1\"\nfacsimiles.far = {}\n\
         documents.letter.pages = [\"itu1\"]\n";
     let loaded = scenario::parse("standby.toml", text, &Overrides::default()).expect(text);
     let network = BaseNetwork::new("standby.toml", &loaded);
@@ -257,7 +256,7 @@ fn ideal_pool_has_no_violations() {
 fn every_policy_fuzzes_deterministically_without_panics() {
     for policy in faxsim::internals::scenario::policy_names() {
         let result = run_campaign(&office(policy), 1, quick_or_full(3, 10), 2);
-        let policy_independent_invariants = ["nothing panics", DETERMINISM];
+        let policy_independent_invariants = ["no panic, exception or endless loop", DETERMINISM];
         let failure = result
             .broken
             .iter()
@@ -268,8 +267,8 @@ fn every_policy_fuzzes_deterministically_without_panics() {
 
 #[test]
 fn job_lost_by_patent_protocol_is_found_shrunk_and_reproduced() {
-    let network = office("seed");
-    let no_job_lost = "no job is lost";
+    let network = office("patent");
+    let no_job_lost = "no fax is lost";
     // About one run in a thousand loses a job. Any starting seed would do; this one finds a loss
     // quickly.
     let mut violations =
@@ -298,7 +297,7 @@ fn job_lost_by_patent_protocol_is_found_shrunk_and_reproduced() {
 
 #[test]
 fn shrunk_plan_has_no_redundant_action() {
-    let network = office("seed");
+    let network = office("patent");
     let (seed, _) = run_campaign(&network, 1, 30, 2).broken[0];
     let counterexample =
         campaign::run_seed(&network, seed).expect("the plan is valid for the network");
@@ -391,7 +390,7 @@ fn appended_random_actions_come_after_existing_ones() {
 fn interdependent_settings_are_replayed_together() {
     let dir = tempfile::tempdir().expect("a temporary folder can be created");
     fs::write(dir.path().join("office.toml"), OFFICE).expect("the scenario can be written");
-    let set_disk = "set servers.server14.storage = \"900 KiB\"\n";
+    let set_disk = "set servers.server14.disk = \"900 KiB\"\n";
     let replay_with = |lines: &str| {
         let header = "scenario = \"office.toml\"\nset = []\nseed = 1\nlength = \"1 h\"\n---\n";
         fs::write(dir.path().join("a.log"), format!("{header}{set_disk}{lines}"))
@@ -408,11 +407,11 @@ fn interdependent_settings_are_replayed_together() {
 
 /// The invariants that form the columns of the published table, which are those with known violations.
 const TABLE_INVARIANTS: [&str; 5] = [
-    "no job is lost",
-    "every client is told in the end",
-    "no document is doubled without a doubt",
-    "every job comes to an end",
-    "nothing is left behind",
+    "no fax is lost",
+    "every client gets a result",
+    "no undetected duplicates",
+    "every job completes",
+    "no leaked state",
 ];
 
 #[test]
@@ -420,13 +419,12 @@ const TABLE_INVARIANTS: [&str; 5] = [
 fn published_violations_of_each_policy() {
     let mut table = String::from("| policy |");
     for invariant in TABLE_INVARIANTS {
-        write!(table, " {} |", super::searches::invariants::display_name(invariant))
-            .expect("writing to a string cannot fail");
+        write!(table, " {} |", invariant).expect("writing to a string cannot fail");
     }
     table.push_str("\n|---|---:|---:|---:|---:|---:|\n");
     for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
         let result = run_campaign(&office(built_in.name), 1, 500, 2);
-        let policy = if built_in.name == "seed" { "patent" } else { built_in.name };
+        let policy = built_in.name;
         write!(table, "| `{policy}` |").expect("writing to a string cannot fail");
         for invariant in TABLE_INVARIANTS {
             let count = result
@@ -466,8 +464,7 @@ fn permanent_failures_stay_within_the_fault_model() {
         }
         plans_with_death += 1;
         let scenario = network.apply_plan(&plan).expect("the plan yields a valid scenario");
-        let is_disk_fault =
-            |fault: &&&PlanAction| fault.keys["part"].to_string().contains("storage");
+        let is_disk_fault = |fault: &&&PlanAction| fault.keys["part"].to_string().contains("disk");
         assert_eq!(faults.iter().filter(is_disk_fault).count(), 0, "{seed}");
         let is_death = |fault: &&scenario::Fault| {
             matches!(fault.when, FaultSchedule::At { repair_after: None, .. })
@@ -486,7 +483,7 @@ fn permanent_failures_stay_within_the_fault_model() {
     }
     assert!(plans_with_death > runs / 10, "{plans_with_death}");
     // The patent's protocol is not designed for permanent failures, so its plans contain none.
-    let patent = office("seed");
+    let patent = office("patent");
     let actions = (1..=runs).flat_map(|seed| generator::plan(&patent, seed).actions);
     assert!(
         actions

@@ -10,17 +10,17 @@ use faxsim::verify::check::{Limits, Reductions, System, check};
 
 use super::fuzz::{office, run_campaign};
 use super::model_checking::{EVERY_JOB_COMPLETES, NO_UNDETECTED_DUPLICATES, violated_invariants};
-use super::searches::invariants::display_name;
 use crate::support::size::quick_or_full;
 use crate::support::{programs, repository};
 
-const NO_FAX_IS_LOST: &str = "no job is lost";
-const EVERY_CLIENT_GETS_A_RESULT: &str = "every client is told in the end";
-const NO_LEAKED_STATE: &str = "nothing is left behind";
+const NO_FAX_IS_LOST: &str = "no fax is lost";
+const EVERY_CLIENT_GETS_A_RESULT: &str = "every client gets a result";
+const NO_LEAKED_STATE: &str = "no leaked state";
 
 /// The policies that send each message once, and delete a fax without waiting for an acknowledgement.
-const UNACKNOWLEDGED: &[&str] = &["conventional", "seed", "static-proxy", "ordered-list", "ranked"];
-const PATENT: &[&str] = &["seed"];
+const UNACKNOWLEDGED: &[&str] =
+    &["conventional", "patent", "static-proxy", "ordered-list", "ranked"];
+const PATENT: &[&str] = &["patent"];
 const FORWARDING: &[&str] = &["static-proxy", "ordered-list", "ranked"];
 
 /// The kind of fault that causes a violation.
@@ -74,7 +74,7 @@ pub(super) fn assert_known(policy: &str, invariant: &str, triggers: &[Trigger], 
             && known.policies.contains(&policy)
             && triggers.contains(&known.trigger)
     });
-    assert!(is_known, "{policy} violates \"{}\" in {origin}", display_name(invariant));
+    assert!(is_known, "{policy} violates \"{}\" in {origin}", invariant);
 }
 
 /// Returns `log` with its policy replaced.
@@ -82,9 +82,9 @@ fn with_policy(log: &str, policy: &str) -> String {
     let mut text = String::new();
     for line in log.lines() {
         if line.starts_with("set = ") {
-            let _ = write!(text, "set = [\"rules={policy}\"]");
-        } else if line.starts_with("rules = ") {
-            let _ = write!(text, "rules = \"{policy}\"");
+            let _ = write!(text, "set = [\"policy={policy}\"]");
+        } else if line.starts_with("policy = ") {
+            let _ = write!(text, "policy = \"{policy}\"");
         } else {
             text += line;
         }
@@ -101,7 +101,7 @@ fn each_known_violation_has_an_example_that_the_manual_explains() {
     for KnownViolation { example, invariant, policies, .. } in KNOWN_VIOLATIONS {
         let path = format!("tests/fixtures/violations/{example}.log");
         let row = manual.lines().find(|line| line.contains(&path)).expect(&path);
-        assert!(row.to_lowercase().contains(display_name(invariant)), "{row}");
+        assert!(row.to_lowercase().contains(invariant), "{row}");
         let log = fs::read_to_string(repository().join(&path)).unwrap();
         for policy in *policies {
             fs::write(&copy, with_policy(&log, policy)).unwrap();
@@ -110,7 +110,7 @@ fn each_known_violation_has_an_example_that_the_manual_explains() {
                 replay.arg("replay").arg(&copy).current_dir(repository()).output().unwrap();
             let verdict = String::from_utf8(output.stderr).unwrap();
             assert_eq!(output.status.code(), Some(1), "{example} under {policy}: {verdict}");
-            assert!(verdict.contains(display_name(invariant)), "{example}, {policy}: {verdict}");
+            assert!(verdict.contains(invariant), "{example}, {policy}: {verdict}");
         }
     }
 }

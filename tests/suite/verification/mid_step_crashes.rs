@@ -10,7 +10,7 @@ use faxsim::units::Time;
 /// Two servers. A client of one of them sends one fax and receives another.
 const OFFICE: &str = r#"
 length = "4 h"
-rules = "hardened"
+policy = "hardened"
 
 [lans.lan]
 [servers.a]
@@ -19,7 +19,7 @@ lines = 2
 [servers.b]
 lan = "lan"
 lines = 2
-[terminals.pc]
+[clients.pc]
 lan = "lan"
 server = "a"
 read-after = "1 min"
@@ -100,7 +100,7 @@ fn server_can_crash_before_each_listed_output() {
 
 #[test]
 fn before_output_is_rejected_for_server_components() {
-    let text = format!("{OFFICE}\n[[faults]]\npart = \"a.unit\"\nbefore-output = 3");
+    let text = format!("{OFFICE}\n[[faults]]\npart = \"a.modem\"\nbefore-output = 3");
     let error = scenario::parse("office.toml", &text, &Overrides::default()).unwrap_err();
     assert!(error.to_string().contains("applies only to a whole server"), "{error}");
 }

@@ -8,7 +8,7 @@
 
 use std::num::NonZeroUsize;
 
-use faxsim::ids::{JobId, ServerId, ClientId};
+use faxsim::ids::{ClientId, JobId, ServerId};
 use faxsim::internals::verify::check::within_steps::check_within_steps;
 use faxsim::internals::verify::check::{State, Step, timeless};
 use faxsim::internals::verify::log::ChosenAction;
@@ -187,9 +187,9 @@ fn mid_step_crashes_violate_no_invariant() {
 }
 
 // The names by which reports identify the invariants.
-pub(super) const NO_UNDETECTED_DUPLICATES: &str = "no document is doubled without a doubt";
-pub(super) const EVERY_JOB_COMPLETES: &str = "every job comes to an end";
-pub(super) const ONLY_VALID_REQUESTS: &str = "servers ask only for what can be";
+pub(super) const NO_UNDETECTED_DUPLICATES: &str = "no undetected duplicates";
+pub(super) const EVERY_JOB_COMPLETES: &str = "every job completes";
+pub(super) const ONLY_VALID_REQUESTS: &str = "servers request only valid operations";
 
 /// Under `shared-queue`, nothing repeats a lost report of capacity or a lost notification of a client.
 /// A server that waits for the queue does ask again.
@@ -232,8 +232,7 @@ fn patent_protocol_violates_three_invariants() {
         .find(|it| it.violation.invariant == NO_UNDETECTED_DUPLICATES)
         .expect("the invariant is violated");
     let mut setting = counterexample.setting.clone();
-    setting.budget =
-        Budget { losses: 9, doubles: 9, stops: 9, deaths: 9, failures: 9, storages: 9 };
+    setting.budget = Budget { losses: 9, doubles: 9, stops: 9, deaths: 9, failures: 9, disks: 9 };
     let log: Vec<Action> = counterexample.steps.iter().map(|step| step.action).collect();
     let failure = walk::follow_log(&setting, &log).expect("the replay violates an invariant");
     assert_eq!(failure.violation.invariant, NO_UNDETECTED_DUPLICATES);

@@ -13,7 +13,6 @@ use std::path::Path;
 use std::sync::LazyLock;
 use std::thread::available_parallelism;
 
-use super::searches::invariants;
 use crate::support::{doc_figures, programs, repository};
 use faxsim::internals::experiment::in_order;
 use faxsim::internals::verify::mutants::{MutantSetup, find};
@@ -53,10 +52,7 @@ fn published_counterexamples_of_mutants() {
     for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCH_REPORTS) {
         let counterexample = report.broken.first().expect("every mutant is found");
         let (description, setup) = (mutant.fault(), MutantSetup::for_mutant(mutant));
-        let (invariant, steps) = (
-            invariants::display_name(counterexample.violation.invariant),
-            counterexample.steps.len(),
-        );
+        let (invariant, steps) = (counterexample.violation.invariant, counterexample.steps.len());
         writeln!(table, "| `{mutant}` | {description} | {setup} | {invariant} | {steps} |")
             .unwrap();
     }
@@ -100,7 +96,7 @@ fn failure_of_an_empty_disk_excuses_no_later_loss() {
     let folder = tempfile::tempdir().expect("a temporary folder can be created");
     let path = folder.path().join("unrelated-disk.log");
     let log = include_str!("../../fixtures/mutants/broken-call-counts.log");
-    let fault = "fault part = 'server16.storage', at = '0 s', repair-after = '1 ms'";
+    let fault = "fault part = 'server16.disk', at = '0 s', repair-after = '1 ms'";
     fs::write(&path, format!("{log}{fault}\n")).expect("the log can be written");
     let (code, stderr) = replay(&path);
     assert!(code == Some(1) && stderr.contains("no fax is lost"), "{stderr}");

@@ -13,12 +13,6 @@ use super::model_checking::{
 };
 use crate::support::doc_figures;
 
-/// Includes the crate's private table of the invariants' display names, so that these tables use
-/// the same names as faxsim's own reports.
-#[expect(dead_code, reason = "only the names are needed")]
-#[path = "../../../src/report/invariants.rs"]
-pub(crate) mod invariants;
-
 const PAGE: &str = "reports/searches.md";
 
 /// Returns a system with one fax and two pages of space (`room`) on each disk. `faults` limits the
@@ -64,9 +58,7 @@ fn format_thousands(number: impl Into<u64>) -> String {
 fn format_violations(reports: &[&Report]) -> String {
     let counterexamples = reports.iter().flat_map(|report| &report.broken);
     let entries: Vec<_> = counterexamples
-        .map(|it| {
-            format!("{}, {}", invariants::display_name(it.violation.invariant), it.steps.len())
-        })
+        .map(|it| format!("{}, {}", it.violation.invariant, it.steps.len()))
         .collect();
     if entries.is_empty() { "none".to_owned() } else { entries.join("; ") }
 }
@@ -198,7 +190,7 @@ fn published_searches_with_little_disk_space() {
             .to_owned(),
         "|---|---:|---:|---|\n".to_owned(),
     ];
-    // Every policy except the ideal pool. `seed` is the patent's protocol.
+    // Every policy except the ideal pool.
     for policy in
         entries().filter(|it| !it.default_policy().are_ideal()).map(faxsim::systems::Entry::name)
     {
@@ -208,12 +200,11 @@ fn published_searches_with_little_disk_space() {
         let two_servers = search(
             &system_with(2, 2),
             false,
-            if policy == "seed" { &[ONLY_VALID_REQUESTS] } else { &[] },
+            if policy == "patent" { &[ONLY_VALID_REQUESTS] } else { &[] },
         );
         let violations = format_violations(&[&one_server, &two_servers]);
         let [one_server_states, two_server_states] =
             [one_server, two_servers].map(|report| format_thousands(report.states));
-        let policy = if policy == "seed" { "patent" } else { policy };
         rows.push(format!(
             "| `{policy}` | {one_server_states} | {two_server_states} | {violations} |\n"
         ));

@@ -88,7 +88,7 @@ impl<'s> Findings<'s> {
         let timed = if self.space.is_timed() { ", timed" } else { "" };
         format!(
             "{}, {}, {pages} of disk space per server{timed}",
-            format::policy_name(self.policy_name),
+            self.policy_name,
             system.describe()
         )
     }
@@ -178,7 +178,8 @@ impl<'s> Findings<'s> {
         let System { policy, servers, faxes, services, room, faults, losses, .. } =
             self.space.system;
         let named_policy = (&*canonical_policy_name(self.policy_name), &policy);
-        let mut output = checker_findings::protocol_json(named_policy, &self.marks, &self.verdict());
+        let mut output =
+            checker_findings::protocol_json(named_policy, &self.marks, &self.verdict());
         output["bounds"] = json!({
             "servers": servers,
             "faxes": faxes,

@@ -24,7 +24,6 @@ use crate::experiment::design::path_of;
 use crate::external;
 use crate::protocol::Delivery;
 use crate::protocol::hardened::Mutant;
-use crate::report::format;
 use crate::report::origin::Command;
 use crate::scenario::{self, Overrides};
 use crate::systems::{self, Entry, Policy};
@@ -134,7 +133,7 @@ fn delivery_parser() -> impl TypedValueParser<Value = Delivery> {
 impl Check {
     /// Returns the name of the policy as the user wrote it.
     fn policy_name(&self) -> &str {
-        let set = self.set.iter().rfind(|option| path_of(option) == "rules");
+        let set = self.set.iter().rfind(|option| path_of(option) == "policy");
         let set =
             set.and_then(|option| Some(option.split_once('=')?.1.trim().trim_matches(['"', '\''])));
         let implies_hardened =
@@ -195,10 +194,8 @@ impl Check {
             let supporting_policies: Vec<_> =
                 systems::entries().filter(has_key).map(Entry::name).collect();
             let policy_list = scenario::quoted_list(&supporting_policies);
-            let message = format!(
-                "--{key} applies only to {policy_list}, not to `{}`",
-                format::policy_name(self.policy_name())
-            );
+            let message =
+                format!("--{key} applies only to {policy_list}, not to `{}`", self.policy_name());
             return Err(Failure::new(Exit::Usage, message));
         }
         let policy =

@@ -12,7 +12,7 @@ use crate::report::format;
 use crate::scenario::hint;
 
 struct Example {
-    /// The path under `scenarios/`, without the extension. The folder of `patent/` has the older name `seed/`.
+    /// The path under `scenarios/`, without the extension.
     name: &'static str,
     text: &'static str,
     /// The contents of the `.letters` file: the sequence of messages, each written as its
@@ -48,8 +48,8 @@ macro_rules! example {
     (patent $name:literal) => {
         Example {
             name: concat!("patent/", $name),
-            text: include_scenario!("seed/", $name, ".toml"),
-            letters: Some(include_scenario!("seed/", $name, ".letters")),
+            text: include_scenario!("patent/", $name, ".toml"),
+            letters: Some(include_scenario!("patent/", $name, ".letters")),
             logs: &[],
         }
     };
@@ -78,7 +78,7 @@ const EXAMPLES: &[Example] = &[
     example!("failover/unequal-servers"),
     example!("failover/year"),
     example!("hardened/drain"),
-    example!("hardened/hunt-group"),
+    example!("hardened/shared-number"),
     example!("hardened/list-of-servers"),
     example!(patent "conventional"),
     example!(patent "embodiment-1"),
@@ -174,8 +174,6 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
 fn find(requested: &str) -> Result<&'static Example, Failure> {
     let name = requested.strip_prefix("scenarios/").unwrap_or(requested);
     let name = name.strip_suffix(".toml").unwrap_or(name);
-    let renamed = name.strip_prefix("seed/").map(|rest| format!("patent/{rest}"));
-    let name = renamed.as_deref().unwrap_or(name);
     EXAMPLES.iter().find(|example| example.name == name).ok_or_else(|| {
         let names: Vec<_> = EXAMPLES.iter().map(|example| example.name).collect();
         let fallback_hint = || "`faxsim new --list-examples` lists them".to_owned();

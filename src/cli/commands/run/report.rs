@@ -8,7 +8,6 @@ use crate::cli::exit::Failure;
 use crate::cli::output::folder::StagedFolder;
 use crate::cli::runner::ConsoleDriver;
 use crate::record::Results;
-use crate::record::metrics::with_preferred_names;
 use crate::record::time_series::{RunData, TimeSeries};
 use crate::record::timeline::RunTimeline;
 use crate::report::busy_calls::CallMetricNames;
@@ -113,11 +112,7 @@ fn evaluate_expectations(scenario: &Scenario, results: &Results) -> Vec<Expectat
                 .counts_in_run(&values)
                 .map_or_else(String::new, |counts| call_metrics.claim_suffix(&counts));
         }
-        ExpectationResult {
-            claim: with_preferred_names(&claim.to_string()),
-            seen: observed,
-            verdict: evaluation.verdict,
-        }
+        ExpectationResult { claim: claim.to_string(), seen: observed, verdict: evaluation.verdict }
     });
     evaluated.collect()
 }

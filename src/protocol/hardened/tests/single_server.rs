@@ -30,7 +30,7 @@
 mod peers;
 mod results;
 
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::*;
 use crate::units::{Bytes, Span};
 

@@ -4,7 +4,7 @@
 //! parts, such as its lines and modem.
 
 use super::super::PatentServer;
-use crate::ids::{FacsimileId, JobId, ServerId, ClientId};
+use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::*;
 use crate::units::{Bytes, Span};
 

@@ -186,8 +186,8 @@ fn describe_shading(runs: &[&FirstRun]) -> String {
             run.outages.iter().filter(|outage| outage.until.is_none_or(|until| until > from))
         {
             let part = match outage.what {
-                "unit" => format!("{} modem", outage.of),
-                "storage" => format!("{} disk", outage.of),
+                "modem" => format!("{} modem", outage.of),
+                "disk" => format!("{} disk", outage.of),
                 "line" | "drain" | "imaging" | "slow imaging" => {
                     format!("{} {}", outage.of, outage.what)
                 }

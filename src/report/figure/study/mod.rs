@@ -261,7 +261,7 @@ impl StudyCharts<'_> {
             _ if metrics::is_delivery_time(&spec.name) => {
                 "Without faxes that fail within the run, with 95\u{a0}% confidence intervals."
             }
-            _ if spec.name.starts_with("jain.") => {
+            _ if metrics::is_fairness_index(&spec.name) => {
                 "1 is an even load. With 95\u{a0}% confidence intervals."
             }
             Some(Better::Less) if metrics::is_count(&spec.name) => {

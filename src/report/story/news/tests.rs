@@ -86,7 +86,7 @@ fn model_checker_events_have_the_expected_wording() {
         NetworkEvent::DrainEnds("s0"),
         NetworkEvent::TimerOver("s0", "heartbeat"),
         NetworkEvent::Silence("s0", "s1"),
-        NetworkEvent::InvariantViolated("no job is lost: job 1 is"),
+        NetworkEvent::InvariantViolated("no fax is lost: job 1 is"),
     ]
     .map(|event| event.to_string());
     let expected = [
@@ -96,7 +96,7 @@ fn model_checker_events_have_the_expected_wording() {
         "s0 stops draining and returns to service.",
         "The heartbeat timer fires at s0.",
         "s0 has heard nothing from s1 for too long.",
-        "Violated: no job is lost: job 1 is.",
+        "Violated: no fax is lost: job 1 is.",
     ];
     assert_eq!(network_sentences, expected);
 }

@@ -6,7 +6,7 @@ use std::marker::PhantomData;
 use serde_json::{Value as Json, json};
 
 use super::ValueParser;
-use crate::ids::{FacsimileId, ClientId};
+use crate::ids::{ClientId, FacsimileId};
 use crate::network::page::charts;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::hint;

@@ -12,7 +12,7 @@ use std::ops::Bound;
 use slab::Slab;
 
 use crate::engine::FastMap;
-use crate::ids::{JobId, ServerId, ClientId};
+use crate::ids::{ClientId, JobId, ServerId};
 use crate::network::transport::Direction;
 use crate::simulation::lans::admission::AdmissionQueue;
 use crate::units::Bytes;

@@ -6,7 +6,7 @@ use std::collections::BinaryHeap;
 
 use super::Dispatcher;
 use super::queue::{GroupId, GroupKey, Pass, Submission};
-use crate::ids::{LanId, ServerId, ClientId};
+use crate::ids::{ClientId, LanId, ServerId};
 use crate::network::transport;
 use crate::protocol::{Input, Part};
 use crate::simulation::Core;
@@ -93,8 +93,7 @@ impl Dispatcher {
             let should_move = if key.outage_count.is_some() {
                 // These documents wait at their first choice, so no search is needed.
                 let site = &run.servers[key.server];
-                key.size <= max_free
-                    && !(site.station.disk.fits(key.size) && site.accepts_jobs())
+                key.size <= max_free && !(site.station.disk.fits(key.size) && site.accepts_jobs())
             } else {
                 let oldest = run.faxes.get(self.queue.oldest(group).0);
                 self.submission_server(run, oldest) != key.server

@@ -248,10 +248,9 @@ fn call_streams<'s>(
                 (Direction::Incoming, Some(balancer)) if sharing != Sharing::All => {
                     split_calls(scenario, resource, balancer)?
                 }
-                (Direction::Incoming, None) if sharing != Sharing::All => vec![(
-                    spec.number.servers.iter().map(|server| server.index()).collect(),
-                    1.0,
-                )],
+                (Direction::Incoming, None) if sharing != Sharing::All => {
+                    vec![(spec.number.servers.iter().map(|server| server.index()).collect(), 1.0)]
+                }
                 _ => vec![(active_servers(scenario).collect(), 1.0)],
             };
             for (mut servers, share) in routes {

@@ -141,7 +141,7 @@ impl TargetLabels {
         let ServiceTarget { metric, text, .. } = target;
         let time_label = time_metric_label(metric);
         let article = if time_label.is_some() { "the " } else { "" };
-        let name = time_label.unwrap_or_else(|| metrics::with_preferred_names(metric));
+        let name = time_label.unwrap_or_else(|| metric.clone());
         Self {
             heading: capitalise(&name),
             short_label: name.clone(),
@@ -268,7 +268,7 @@ impl TargetResult {
     pub(crate) fn value_and_limit(&self) -> Option<String> {
         let ServiceTarget { metric, text, .. } = &self.target;
         let labels = TargetLabels { is_value_inverted: false, ..TargetLabels::new(&self.target) };
-        let name = self.participle().unwrap_or_else(|| metrics::with_preferred_names(metric));
+        let name = self.participle().unwrap_or_else(|| metric.clone());
         if self.mean.is_none() && self.verdict == TargetVerdict::No {
             return Some(format!("{name}: most never arrive ({text})"));
         }

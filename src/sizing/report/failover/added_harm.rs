@@ -2,7 +2,7 @@
 
 use super::changes::names;
 use crate::report::format::number;
-use crate::sizing::results::failover::{Impact, PolicyFindings, failure_title};
+use crate::sizing::results::failover::{Impact, PolicyFindings};
 use crate::statistics::interval::MeanEstimate;
 
 /// The unreadable faxes have no confidence interval. They have risen if they exceed this multiple of
@@ -121,7 +121,7 @@ pub(crate) fn sentences(before: &PolicyFindings, after: &PolicyFindings) -> Vec<
         others.retain(|failure| *failure != largest.failure);
         let mut sentence = format!(
             "If {} fails, the changes raise the {noun} from {} to {}.",
-            failure_title(&largest.failure),
+            &largest.failure,
             number(largest.from),
             number(largest.to)
         );

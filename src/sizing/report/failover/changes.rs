@@ -2,9 +2,7 @@
 
 use super::{MAX_LISTED, list};
 use crate::record::sizing::TargetVerdict;
-use crate::report::format;
 use crate::sizing::report::capacity::TargetLabels;
-use crate::sizing::results::failover::failure_title;
 use crate::sizing::results::proposal::{Change, ChangeKind, Delay, Item, Miss, NewPart};
 use crate::words::{by_count, pluralise};
 
@@ -15,7 +13,7 @@ pub(super) fn names(names: &[String]) -> String {
 /// Returns the instruction, as a sentence.
 pub(crate) fn describe(change: &Change) -> String {
     match &change.kind {
-        ChangeKind::Policy { from, to, .. } => format!("Change the policy from {} to {}.", format::policy_name(from), format::policy_name(to)),
+        ChangeKind::Policy { from, to, .. } => format!("Change the policy from {} to {}.", from, to),
         ChangeKind::Failover => "Turn failover on, so that clients and callers move to a working server.".to_owned(),
         ChangeKind::ServiceCheck => "Let the health check test a server's modem, disk and trunks, instead of only its process.".to_owned(),
         ChangeKind::Delay { delay, from, to } => {
@@ -71,7 +69,7 @@ pub(crate) fn describe(change: &Change) -> String {
         ChangeKind::LargerDisks { servers, from, to } => format!("Enlarge {} from {from} to {to}.", disks_of(servers)),
         ChangeKind::NewPart(part) => describe_new_part(part, change.keys.iter().any(|key| key.path.rsplit('.').next() == Some("peers"))),
         ChangeKind::Redundant { parts, kind: "disk" } => {
-            let owners: Vec<_> = parts.iter().map(|part| part.trim_end_matches(".storage").to_owned()).collect();
+            let owners: Vec<_> = parts.iter().map(|part| part.trim_end_matches(".disk").to_owned()).collect();
             format!("Make {} redundant, for example by mirroring.", disks_of(&owners))
         }
         ChangeKind::Redundant { parts, kind } => {
@@ -174,7 +172,7 @@ pub(crate) fn describe_reason(change: &Change) -> String {
         let state = if result.verdict == TargetVerdict::No { "is missed" } else { "is in doubt" };
         let case = failure.as_ref().map_or_else(
             || "even without a failure".to_owned(),
-            |name| format!("when {} fails", failure_title(name)),
+            |name| format!("when {} fails", name),
         );
         let interval = result.mean.and_then(|mean| labels.format_interval(&result.target, &mean));
         // A verdict needs more confidence than this interval has.

@@ -10,11 +10,10 @@ use crate::record::sizing::TargetVerdict;
 use crate::report::conclusion::name_or_count;
 use crate::report::file_changes::conditions_prefix;
 use crate::report::format;
-use crate::report::format::policy_name;
 use crate::report::metric_labels::describe_late_limits;
 use crate::sizing::report::capacity::TargetLabels;
 use crate::sizing::results::capacity::TargetResult;
-use crate::sizing::results::failover::{FailoverFindings, Impact, failure_title};
+use crate::sizing::results::failover::{FailoverFindings, Impact};
 use crate::sizing::results::failover_comparison::{ComparedFailure, FailoverComparison};
 use crate::sizing::results::failover_ranking::FailoverLead;
 use crate::sizing::results::failure_changes::{
@@ -35,8 +34,8 @@ impl<'a> FailoverComparison<'a> {
         for findings in files {
             let file = file_names.next();
             for design in &findings.policies {
-                let name = match (file, policy_name(design.policy)) {
-                    (None, policy) => policy.into_owned(),
+                let name = match (file, design.policy) {
+                    (None, policy) => policy.to_owned(),
                     (Some(file), _) if findings.policies.len() == 1 => file.clone(),
                     (Some(file), policy) => format!("{file} under {policy}"),
                 };
@@ -261,7 +260,7 @@ impl<'a> FailoverComparison<'a> {
         let time = failure
             .time
             .map(|time| format!(" at {}", clock(self.last_findings()).format_instant(time.from)));
-        failure_title(tried) + &time.unwrap_or_default()
+        format!("{tried}{}", time.unwrap_or_default())
     }
 
     /// Returns the first `limit` failures, and the runs without a failure.

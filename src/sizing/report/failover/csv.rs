@@ -21,7 +21,7 @@ fn number(value: f64) -> String {
 /// cleared by the end.
 pub(crate) fn failures(findings: &FailoverFindings, out: &mut dyn Write) -> Result<()> {
     let mut writer = Writer::from_writer(out);
-    let mut headings = ["rules", "part", "single_point"].map(str::to_owned).to_vec();
+    let mut headings = ["policy", "part", "single_point"].map(str::to_owned).to_vec();
     for name in HarmEstimates::NAMES {
         headings.extend(["", "_low", "_high"].map(|suffix| format!("{name}{suffix}")));
     }

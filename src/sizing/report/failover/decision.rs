@@ -120,7 +120,7 @@ fn describe_evidence(findings: &FailoverFindings) -> String {
 }
 
 fn describe_failover(scenario: &Scenario) -> String {
-    let policy = format::policy_name(scenario.policy);
+    let policy = scenario.policy;
     let is_set = if scenario.failover { "on" } else { "off" };
     let mut sentences = vec![format!("The policy is {policy}, and failover is {is_set}.")];
     sentences.extend(scenario.queue_lan().filter(|_| scenario.lans.len() > 1).map(|lan| {

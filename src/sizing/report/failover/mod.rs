@@ -27,7 +27,6 @@ use crate::ordering::StableSort as _;
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
-use crate::record::synonyms::preferred_option;
 use crate::report::format::{self, shell_quote};
 use crate::report::metric_labels::describe_late_limits;
 use crate::report::screen::numbers;
@@ -35,7 +34,7 @@ use crate::scenario::ACCEPT_ONE_COPY;
 use crate::sizing::results::capacity::TargetResult;
 use crate::sizing::results::failover::{
     FailoverFindings, FailureFinding, Impact, MovedNumber, PolicyFindings, failure_name,
-    failure_title, is_above_zero,
+    is_above_zero,
 };
 use crate::words::{join_truncated, join_with_and, pluralise};
 
@@ -44,9 +43,9 @@ const EXACT_VALUES: &str = "exact values, which hold only for this very traffic"
 /// Longer lists of names end in "and N more".
 pub(super) const MAX_LISTED: usize = 8;
 
-/// Joins the titles of `names` as in "a, b and c", shortening a list of more than `limit`.
+/// Joins `names` as in "a, b and c", shortening a list of more than `limit`.
 pub(super) fn list(names: Vec<String>, limit: usize) -> String {
-    join_truncated(names.into_iter().map(|name| failure_title(&name)).collect(), limit)
+    join_truncated(names, limit)
 }
 
 /// Returns the sentence that names the single points of failure. It says that there is none only if the
@@ -66,7 +65,7 @@ fn single_point_sentence(findings: &FailoverFindings) -> Option<String> {
         let clause = |policy: &PolicyFindings| {
             let names = names_under(policy);
             let names = if names.is_empty() { "none".to_owned() } else { list(names, usize::MAX) };
-            format!("{names} under {}", format::policy_name(policy.policy))
+            format!("{names} under {}", policy.policy)
         };
         let clauses: Vec<_> = findings.policies.iter().map(clause).collect();
         return Some(format!("Single points of failure: {}.", clauses.join("; ")));
@@ -76,7 +75,7 @@ fn single_point_sentence(findings: &FailoverFindings) -> Option<String> {
     Some(match &names[..] {
         [] if findings.verdict() != Some(TargetVerdict::Yes) => return None,
         [] => format!("There is no single point of failure{scope}."),
-        [name] => format!("{} is a single point of failure.", failure_title(name)),
+        [name] => format!("{} is a single point of failure.", name),
         _ => format!("{} are single points of failure.", list(names, MAX_LISTED)),
     })
 }
@@ -149,7 +148,7 @@ fn describe_worst_failure(main: &PolicyFindings, under: &str) -> String {
         Some(value) if !worst.impact.is_harmful() => value,
         _ => describe_harm(&worst.impact),
     };
-    format!("The worst failure{under} is {}: {harm}.", worst.title())
+    format!("The worst failure{under} is {}: {harm}.", worst.name())
 }
 
 /// Names the pairs that stop the service, although neither of their parts does.
@@ -192,7 +191,7 @@ fn describe_repair_hour(findings: &FailoverFindings, failure: &FailureFinding) -
             return Some(format!(
                 "With {} down {}, a target is missed after the repair, when the faxes that have \
                  waited go out together.",
-                failure.title(),
+                failure.name(),
                 clock(findings).format_window(impact.outage)
             ));
         }
@@ -263,9 +262,9 @@ fn describe_count(
         ),
     };
     let subject = match &worst[..] {
-        [only] => failure_title(only),
-        [first, second] => format!("{} or {}", failure_title(first), failure_title(second)),
-        _ => format!("{} or one of {} others", failure_title(&worst[0]), worst.len() - 1),
+        [only] => only.clone(),
+        [first, second] => format!("{} or {}", first, second),
+        _ => format!("{} or one of {} others", &worst[0], worst.len() - 1),
     };
     Some(format!("{subject} fails, {}{others}", numbers::amount_of(mean, singular, plural)))
 }
@@ -292,7 +291,7 @@ fn describe_uncounted(policy: &PolicyFindings) -> Vec<String> {
 fn policy_clause(findings: &FailoverFindings, policy: &PolicyFindings) -> String {
     match findings.policies.len() {
         1 => String::new(),
-        _ => format!(" under {}", format::policy_name(policy.policy)),
+        _ => format!(" under {}", policy.policy),
     }
 }
 
@@ -300,7 +299,7 @@ fn policy_clause(findings: &FailoverFindings, policy: &PolicyFindings) -> String
 fn target_sentence(policy: &PolicyFindings, under: &str) -> String {
     let in_failures = |verdict| match (&policy.names_with(verdict)[..], policy.failure_count()) {
         ([], _) => None,
-        ([name], _) => Some(format!("in the failure of {}", failure_title(name))),
+        ([name], _) => Some(format!("in the failure of {}", name)),
         (names, total) => Some(format!("in {} of {total} failures", names.len())),
     };
     let [missed, undecided] = [TargetVerdict::No, TargetVerdict::Undecided].map(in_failures);
@@ -321,11 +320,6 @@ fn target_sentence(policy: &PolicyFindings, under: &str) -> String {
     }
 }
 
-/// Returns the kind of the failed part in prose. JSON has the older term for a modem.
-pub(super) fn kind_name(failure: &FailureFinding) -> &'static str {
-    if failure.kind == "fax unit" { "modem" } else { failure.kind }
-}
-
 /// Returns a clause on the failure with the largest backlog, if that is well above the usual one.
 /// Received faxes that nobody can read are neither undelivered nor late.
 fn backlog_clause(policy: &PolicyFindings) -> String {
@@ -334,7 +328,7 @@ fn backlog_clause(policy: &PolicyFindings) -> String {
     let notable = largest.filter(|it| peak(it) > 2.0 * policy.baseline.peak_backlog.value + 10.0);
     notable.map_or_else(String::new, |failure| {
         let faxes = format::number(peak(failure));
-        format!(", but {faxes} faxes wait to be sent or read when {} is down", failure.title())
+        format!(", but {faxes} faxes wait to be sent or read when {} is down", failure.name())
     })
 }
 
@@ -387,14 +381,14 @@ pub(super) fn label(failure: &FailureFinding) -> String {
         _ => failure_name(parts),
     };
     let others: Vec<_> = failure.identical.iter().map(owner).collect();
-    if let Some(source) = failure.copied_from.as_deref().map(failure_title) {
+    if let Some(source) = failure.copied_from.as_deref() {
         return format!("{} (like {source})", list(failure.all_names().collect(), MAX_IN_ROW));
     }
     match others.len() {
-        0 => failure.title(),
-        count if failure.is_pair() => format!("{} (and {count} like it)", failure.title()),
-        1..=MAX_IN_ROW => format!("{} (= {})", failure.title(), others.join(", ")),
-        _ => format!("{} (= {})", failure.title(), list(others, MAX_IN_ROW)),
+        0 => failure.name(),
+        count if failure.is_pair() => format!("{} (and {count} like it)", failure.name()),
+        1..=MAX_IN_ROW => format!("{} (= {})", failure.name(), others.join(", ")),
+        _ => format!("{} (= {})", failure.name(), list(others, MAX_IN_ROW)),
     }
 }
 
@@ -468,7 +462,7 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
             "A disk loses its data at once, and is back empty when the outage ends.".to_owned(),
         );
     }
-    if failures.iter().any(|failure| kind_name(failure) == "modem") {
+    if failures.iter().any(|failure| failure.kind == "modem") {
         notes.push("A server whose modem is down can neither call nor answer.".to_owned());
     }
     notes.extend(failures.iter().any(|it| it.lacks_second_copy).then(explain_second_copy));
@@ -484,13 +478,8 @@ fn baseline_note(findings: &FailoverFindings) -> Option<String> {
     Some(format!("Without a failure, the result shown is that {}.", baseline_window(findings)?))
 }
 
-/// Formats `set` as options for a shell, in the words of the guides.
+/// Formats `set` as options for a shell.
 pub(crate) fn set_options(set: &[String]) -> String {
-    verbatim_options(&set.iter().map(|option| preferred_option(option)).collect::<Vec<_>>())
-}
-
-/// Like [`set_options`], for JSON, which keeps the older words.
-pub(super) fn verbatim_options(set: &[String]) -> String {
     let options: Vec<_> =
         set.iter().map(|option| format!("--set {}", shell_quote(option))).collect();
     options.join(" ")

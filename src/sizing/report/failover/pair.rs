@@ -7,7 +7,7 @@ use crate::record::file_changes::{Condition, FileChanges};
 use crate::record::sizing::TargetVerdict;
 use crate::report::file_changes::conditions_prefix;
 use crate::report::format;
-use crate::sizing::results::failover::{Impact, failure_title};
+use crate::sizing::results::failover::Impact;
 use crate::sizing::results::failure_changes::{
     FailureChange, PairComparison, Respect, Trend, tried_failure,
 };
@@ -77,12 +77,16 @@ impl<'a> PairComparison<'a> {
 
     /// Names the failure of `change`, with its time if another time gives another result.
     fn name_failure(&self, change: &FailureChange<'_>) -> Option<String> {
-        let name = failure_title(tried_failure(&change.names, &self.designs)?);
+        let name = tried_failure(&change.names, &self.designs)?;
         let depends_on_time = self
             .failures
             .iter()
             .any(|other| other.names == change.names && other.balance() != change.balance());
-        Some(if depends_on_time { name + &self.time_suffix(change) } else { name })
+        Some(if depends_on_time {
+            format!("{name}{}", self.time_suffix(change))
+        } else {
+            name.clone()
+        })
     }
 
     /// Says where `changes` occur, as in "in the failure of fax1". There must be one.
@@ -103,9 +107,9 @@ impl<'a> PairComparison<'a> {
     fn describe_situation(&self, change: &FailureChange<'_>) -> String {
         let time = self.time_suffix(change);
         match tried_failure(&change.names, &self.designs) {
-            Some(name) => format!("If {} fails{time}", failure_title(name)),
+            Some(name) => format!("If {} fails{time}", name),
             None if change.is_worst => {
-                let [before, after] = self.designs.map(|design| design.failures[0].title());
+                let [before, after] = self.designs.map(|design| design.failures[0].name());
                 format!("In its worst failure ({after}, against {before}){time}")
             }
             None => "Without a failure".to_owned(),

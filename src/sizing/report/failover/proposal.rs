@@ -15,7 +15,7 @@ use crate::sizing::results::capacity::TargetResult;
 use crate::sizing::results::decision::Decision;
 use crate::sizing::results::designs::EquipmentPrices;
 use crate::sizing::results::failover::{
-    DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings, failure_title,
+    DOMAIN_KIND, FailoverFindings, FailureFinding, PolicyFindings,
 };
 use crate::sizing::results::proposal::{
     CarrierAlternative, Change, ChangeKind, Item, Miss, Proposal,
@@ -199,9 +199,9 @@ fn delays_accepted_faxes(failure: &FailureFinding, result: &TargetResult) -> boo
 /// Returns `None` for a `policy` under which accepted faxes may outlast their server.
 fn describe_held_faxes(policy: &str, allows_queue: bool) -> Option<String> {
     const ADVICE: &str = " `policies = [\"shared-queue\"]` in `[design]` allows a common queue, which outlasts a server, but not its own LAN.";
-    ["conventional", "seed"].contains(&policy).then(|| format!(
+    ["conventional", "patent"].contains(&policy).then(|| format!(
         "Under {}, the faxes that a server has accepted wait for its repair, however large the others are.{}",
-        format::policy_name(policy),
+        policy,
         if allows_queue { "" } else { ADVICE }
     ))
 }
@@ -388,7 +388,7 @@ fn describe_result((failure, result): (Option<String>, &TargetResult)) -> String
     format!(
         "{}{verdict} ({})",
         value.unwrap_or_default(),
-        failure.map_or_else(|| "no failure".to_owned(), |name| failure_title(&name) + " down")
+        failure.map_or_else(|| "no failure".to_owned(), |name| name + " down")
     )
 }
 

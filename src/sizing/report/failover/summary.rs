@@ -186,7 +186,7 @@ fn add_remedies(summary: &mut Summary, policy: &PolicyFindings) {
             .cmp(&is_unmet(second))
             .then(first.harmed_faxes().total_cmp(&second.harmed_faxes()))
     });
-    let subject = format!("one remedy for {}", failure.title());
+    let subject = format!("one remedy for {}", failure.name());
     let mut table = Table::new([&subject, "undelivered", "late", "targets", "worst result"]);
     let mut options = Vec::new();
     for remedy in remedies.into_iter().take(MAX_REMEDIES) {

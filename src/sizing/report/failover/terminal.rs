@@ -45,7 +45,7 @@ pub(crate) fn render_text(
     let (mut text, main) = (render_conclusions(findings), findings.main());
     if let Some(comparison) = FailoverComparison::of(slice::from_ref(findings), &[]) {
         text.insert_str(0, &comparison.to_text());
-        let _ = writeln!(text, "{BOLD}Under {}{BOLD:#}", format::policy_name(main.policy));
+        let _ = writeln!(text, "{BOLD}Under {}{BOLD:#}", main.policy);
     }
     let _ = writeln!(text, "{}", render(tables::ranking(findings)));
     for note in notes(findings) {
@@ -57,7 +57,7 @@ pub(crate) fn render_text(
     }
     if let Some(worst) = main.failures.first() {
         let (runs, command) = (findings.runs, replay_command(file, &set_options(&worst.replay)));
-        let _ = writeln!(text, "\n{runs} runs in all. To replay one of {}:", worst.title());
+        let _ = writeln!(text, "\n{runs} runs in all. To replay one of {}:", worst.name());
         let _ = writeln!(text, "  {command}");
     }
     text + &render_proposal(findings, decision)
@@ -72,7 +72,7 @@ fn render_remedies(findings: &FailoverFindings, decision: Option<&Decision>) -> 
         let Some(remedies) = failure.remedies.as_ref().filter(|it| !it.is_empty()) else {
             continue;
         };
-        let _ = writeln!(text, "\n{BOLD}Remedies for {}{BOLD:#}", failure.title());
+        let _ = writeln!(text, "\n{BOLD}Remedies for {}{BOLD:#}", failure.name());
         text += &render(tables::remedies(findings, failure, remedies, decision));
         for remedy in remedies {
             let _ = writeln!(text, "  {}: {}", remedy.description, set_options(&remedy.set));

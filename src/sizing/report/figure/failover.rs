@@ -11,7 +11,7 @@ use crate::report::figure::study::Chart;
 use crate::report::figure::{Figure, Size};
 use crate::report::file_names::{BACKLOG_NAME, OUTCOMES_NAME};
 use crate::sizing::report::failover::csv;
-use crate::sizing::results::failover::{Impact, failure_title};
+use crate::sizing::results::failover::Impact;
 use crate::sizing::results::failover_comparison::{FailoverComparison, FailureSummary};
 
 /// The most rows in the file of each chart. There can be thousands of pairs.
@@ -160,8 +160,8 @@ fn row_names(failures: &[FailureSummary<'_>]) -> Vec<String> {
     for failure in failures {
         names.push(match failure.names {
             [] => "no failure".to_owned(),
-            [only] => failure_title(only),
-            [tried, others @ ..] => format!("{} (+{} alike)", failure_title(tried), others.len()),
+            [only] => only.clone(),
+            [tried, others @ ..] => format!("{} (+{} alike)", tried, others.len()),
         });
     }
     names

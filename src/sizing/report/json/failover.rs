@@ -6,7 +6,7 @@ use super::plan::{target_json, verdict_name, window_json};
 use crate::record::metrics::Better;
 use crate::record::revision::REVISION;
 use crate::report::json::{interval_json, pretty_print, round_portably, study, with_warnings};
-use crate::sizing::report::failover::{changes, proposal, replay_command, verbatim_options};
+use crate::sizing::report::failover::{changes, proposal, replay_command, set_options};
 use crate::sizing::results::decision::Decision;
 use crate::sizing::results::failover::{
     FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
@@ -64,7 +64,7 @@ fn places_json(comparison: &FailoverComparison<'_>) -> Option<Json> {
         let alternative = &comparison.alternatives[placing.alternative];
         places.push(json!({
             "alternative": alternative.name,
-            "rules": alternative.design.policy,
+            "policy": alternative.design.policy,
             "place": placing.place,
         }));
     }
@@ -98,7 +98,7 @@ fn proposal_json(findings: &FailoverFindings, decision: &Decision) -> Json {
         "command": proposal::check_command(decision),
     });
     if let Some(outcome) = &proposal.outcome {
-        object["rules"] = json!(outcome.policy);
+        object["policy"] = json!(outcome.policy);
         object["baseline"] = impact_json(&outcome.baseline);
         object["failures"] = outcome.failures.iter().map(finding_json).collect();
     }
@@ -136,14 +136,14 @@ fn comparison_json(comparison: &PairComparison<'_>) -> Json {
     let mut object = json!(comparison.files);
     extend(
         &mut object,
-        json!({ "rules": comparison.designs.map(|design| design.policy), "failures": failures }),
+        json!({ "policy": comparison.designs.map(|design| design.policy), "failures": failures }),
     );
     object
 }
 
 fn policy_json(policy: &PolicyFindings, file: &str) -> Json {
     json!({
-        "rules": policy.policy,
+        "policy": policy.policy,
         "single_points": policy.single_points().flat_map(FailureFinding::all_names).collect::<Json>(),
         "failures": policy.failures.iter().map(|it| failure_json(it, file)).collect::<Json>(),
         "baseline": impact_json(&policy.baseline),
@@ -166,7 +166,7 @@ fn finding_json(failure: &FailureFinding) -> Json {
 
 fn failure_json(failure: &FailureFinding, file: &str) -> Json {
     let mut object = finding_json(failure);
-    object["replay"] = json!(replay_command(file, &verbatim_options(&failure.replay)));
+    object["replay"] = json!(replay_command(file, &set_options(&failure.replay)));
     object["set"] = json!(failure.replay);
     object["remedies"] = failure.remedies.iter().flatten().map(remedy_json).collect();
     object

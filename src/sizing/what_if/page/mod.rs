@@ -8,14 +8,12 @@
 #[cfg(feature = "cli")]
 mod document;
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
 use crate::record::sizing::TargetVerdict;
 use crate::report;
-use crate::report::format;
 use crate::sizing::report::capacity::{
     RunClock, TargetLabels, details, format_approx, format_questions, rate_period, verdict,
 };
@@ -130,13 +128,9 @@ pub(crate) fn render_controls(controls: &[Control]) -> String {
 }
 
 /// Returns the display text of a drop-down option. The page's URL uses the raw `value`.
-fn option_label<'v>(control: &Control, value: &'v str) -> Cow<'v, str> {
-    match (&*control.name, value) {
-        // The control `policy` selects the policy, and `down` selects the outage.
-        ("rules", _) => format::policy_name(value),
-        ("down", "nothing") => "none".into(),
-        _ => value.into(),
-    }
+fn option_label<'v>(control: &Control, value: &'v str) -> &'v str {
+    // The control `down` selects the outage.
+    if control.name == "down" && value == "nothing" { "none" } else { value }
 }
 
 /// Renders the parts of the page that change with each setting and each run, keyed by element ID.

@@ -93,9 +93,7 @@ pub(super) fn find_copies_in_one_domain(
     let could_store = |peer: &ServerId| {
         run.has_spare_space(
             *peer,
-            *backlog
-                + *backlog
-                + Bytes::new(run.scenario().servers[peer.index()].disk.get() / 2),
+            *backlog + *backlog + Bytes::new(run.scenario().servers[peer.index()].disk.get() / 2),
         ) && job
             .whole_at
             .iter()

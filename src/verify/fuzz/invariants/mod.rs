@@ -28,7 +28,7 @@ use crate::verify::invariants::{
 };
 use crate::verify::ledger::{DOUBT_HAS_CAUSE, RESULTS_ARE_TRUE};
 
-const CLIENT_IS_TOLD: &str = "every client is told in the end";
+const CLIENT_IS_TOLD: &str = "every client gets a result";
 
 /// Checks the invariants of one job. This runs after every event, so the checks are
 /// called directly, and those of a call only if there is one.
@@ -77,7 +77,7 @@ fn check_scope(
     let unreported_jobs = &run.observer().unreported_jobs[scope.known_unreported..];
     to_result(NO_JOB_LOST, durability::find_settled_loss(run, lost_jobs, uses))?;
     to_result(CLIENT_IS_TOLD, result_reported::find_violation(run, unreported_jobs, uses))?;
-    to_result("nobody who runs is taken for dead", failure_detection::find_violation(run))?;
+    to_result("no live server is declared dead", failure_detection::find_violation(run))?;
     if scope.includes_waste {
         to_result(waste::NO_IDLE_LINE, waste::find_idle_line(run))?;
         to_result(waste::NO_STRANDED_CLIENT, waste::find_stranded_client(run))?;

@@ -33,7 +33,7 @@ fn on_time_fractions(mut site: Site, runs: u32) -> [f64; 3] {
             format!("bridges.link={{ joins = ['island', '{lan}'] }}"),
             format!("{server}.lan=island"),
             format!("{}.lan={lan}", original.queues[0].name),
-            format!("terminals.sender={{ lan = '{lan}', server = '{server}' }}"),
+            format!("clients.sender={{ lan = '{lan}', server = '{server}' }}"),
             "facsimiles.recipient={ lines = 50, ecm = true }".to_owned(),
             "traffic=[{ from = 'sender', to = 'recipient', documents = 'document-a', stages = [\
              { at = '0 min', rate = '0 /h' }, { at = '10 min', rate = '10 /h' }] }]"

@@ -20,7 +20,7 @@ fn touched_jobs_show_each_violation_at_the_same_event() {
     let mut violation_count = 0;
     for (index, mutant) in (0..).zip(Mutant::ALL.iter().copied()) {
         let set = vec![
-            "rules=hardened".to_owned(),
+            "policy=hardened".to_owned(),
             format!("settings.hardened.mutant={}", mutant.name()),
         ];
         let loaded =

@@ -25,7 +25,7 @@ pub(super) type Exemption = (&'static str, &'static str, &'static str);
 
 const EXEMPT: &[Exemption] = &[
     ("", "warm-up late-after acceptable-wait fit-warnings targets assume-redundant", REPORTS),
-    ("", "rules", POLICY),
+    ("", "policy", POLICY),
     ("", "load", ARRIVAL_PROCESS),
     ("", "equipment setup-time start repair-crews", TIMING),
     ("[[expect]]", "", REPORTS),
@@ -37,7 +37,7 @@ const EXEMPT: &[Exemption] = &[
     ("[policies.NAME]", "", POLICY),
     ("[settings.choose]", "", POLICY),
     ("[settings.ranked]", "", POLICY),
-    ("[settings.seed]", "", POLICY),
+    ("[settings.patent]", "", POLICY),
     ("[settings.shared-queue]", "", POLICY),
     ("[settings.hardened]", "mutant fencing", POLICY),
     ("[[disturbances]]", "name active", REPORTS),
@@ -53,7 +53,7 @@ const EXEMPT: &[Exemption] = &[
     ),
     (
         "[[traffic]]",
-        "log xferfaxlog mapping columns results fax-numbers date-order year time-zone logged-call-times terminals facsimiles",
+        "log xferfaxlog mapping columns results fax-numbers date-order year time-zone logged-call-times clients facsimiles",
         ARRIVAL_PROCESS,
     ),
     ("[[traffic]]", "channels other-numbers", TOPOLOGY),
@@ -73,8 +73,8 @@ const EXEMPT: &[Exemption] = &[
     ),
     ("[servers.NAME]", "count peers proxy call-cost", TOPOLOGY),
     ("[servers.NAME]", "modem ecm slow-imaging-after", TIMING),
-    ("[terminals.NAME]", "count lan", TOPOLOGY),
-    ("[terminals.NAME]", "resolution", TIMING),
+    ("[clients.NAME]", "count lan", TOPOLOGY),
+    ("[clients.NAME]", "resolution", TIMING),
     ("[trunks.NAME]", "incoming-only outgoing-only", TOPOLOGY),
     ("[trunks.NAME]", "v34", TIMING),
     ("[trunks.NAME]", "other-traffic other-call-time", ENDLESS),
@@ -83,7 +83,7 @@ const EXEMPT: &[Exemption] = &[
 /// Two bridged LANs with five servers on one and a client on the other, plus a remote fax machine
 /// and a document.
 const NETWORK: &str = "[lans.a]\n[lans.b]\n[bridges.ab]\njoins = ['a', 'b']\n[servers.s]\ncount = 5\nlan = 'a'\n\
-    [terminals.pc]\nlan = 'b'\nserver = 's1'\n[facsimiles.far]\n[documents.letter]\npages = ['itu1']\n";
+    [clients.pc]\nlan = 'b'\nserver = 's1'\n[facsimiles.far]\n[documents.letter]\npages = ['itu1']\n";
 
 /// Adds each key in `file` to `keys`, paired with its table name in the form used by
 /// [`scenario::keys`].
@@ -135,7 +135,7 @@ const fn fault_kind_index(fault: &Fault, is_queue: bool) -> u32 {
 fn every_key_and_fault_is_generated_or_exempt() {
     let (mut generated_keys, mut generated_fault_kinds) = (BTreeSet::new(), BTreeSet::new());
     for policy in ["hardened", "shared-queue"] {
-        let text = format!("rules = '{policy}'\n{NETWORK}");
+        let text = format!("policy = '{policy}'\n{NETWORK}");
         let network = BaseNetwork::new(
             "network",
             &scenario::parse("network", &text, &Overrides::default()).unwrap(),

@@ -31,11 +31,11 @@ const RELATIONS: [(&str, Relation, usize); 9] = [
 const SAMPLED_METRICS: [&str; 14] = [
     ".offered",
     ".delivered",
-    ".refused",
-    ".abandoned",
+    ".rejected",
+    ".failed",
     ".lost",
     "late",
-    "doubled",
+    "duplicates",
     ".delivery_time.mean",
     "wait.mean",
     "calls.incoming.answered",
@@ -164,7 +164,7 @@ fn violations(relation: Relation, first_seed: u64, site_count: usize) -> Vec<(St
         let differences = Comparison { pair: &pair, scenarios }.differences();
         if !differences.is_empty() {
             let examples = differences[..differences.len().min(3)].join(", ");
-            let (policy, count) = (&pair.before.0["rules"], differences.len());
+            let (policy, count) = (&pair.before.0["policy"], differences.len());
             violations.push((format!("site {seed}, {policy}: {count} differ: {examples}"), pair));
         }
     }

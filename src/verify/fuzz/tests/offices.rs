@@ -117,14 +117,16 @@ fn calls_use_only_the_trunks_numbers_and_lines_that_they_may() {
             {
                 let client =
                     scenario.clients[call.client.index()].name.trim_end_matches(['1', '2']);
-                let number = site.0["terminals"][client]["number"].as_str().unwrap();
+                let number = site.0["clients"][client]["number"].as_str().unwrap();
                 for (kind, part) in &path {
                     assert!(
                         permits(&site.0[*kind][part.owner(&scenario)], "numbers", number),
                         "site {seed}: {call:?}"
                     );
                 }
-                path.extend((number == "number-a").then_some(("hunt-groups", Part::Balancer(0))));
+                path.extend(
+                    (number == "number-a").then_some(("load-balancers", Part::Balancer(0))),
+                );
             }
             let is_timeout = call.direction == Direction::Outgoing
                 && call.answered.is_none()

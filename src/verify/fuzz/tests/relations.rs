@@ -77,7 +77,7 @@ impl Site {
     }
 
     fn policy(&self) -> &str {
-        self.0["rules"].as_str().expect("the site names a policy")
+        self.0["policy"].as_str().expect("the site names a policy")
     }
 
     fn has_day_variation(&self) -> bool {
@@ -105,7 +105,7 @@ const KINDS_WITHOUT_STREAMS: [&str; 11] = [
     "lans",
     "bridges",
     "queues",
-    "terminals",
+    "clients",
     "facsimiles",
     "pages",
     "documents",
@@ -134,7 +134,7 @@ pub(super) fn rename_parts(site: &Site, scenario: &Scenario, _: &mut Sampler) ->
 #[expect(clippy::unnecessary_wraps, reason = "every site meets the precondition")]
 pub(super) fn rename_everything(site: &Site, _: &Scenario, _: &mut Sampler) -> Option<SitePair> {
     let kinds =
-        [&KINDS_WITHOUT_STREAMS[..], &["servers", "hunt-groups", "trunks", "traffic", "faults"]]
+        [&KINDS_WITHOUT_STREAMS[..], &["servers", "load-balancers", "trunks", "traffic", "faults"]]
             .concat();
     Some(rename(site, &kinds, Agreement::Statistical))
 }
@@ -248,8 +248,8 @@ pub(super) fn add_unused_parts(
     let (server, lan) = (&servers[0], &scenario.servers[0].lan);
     let mut after = site.clone();
     for (kind, name, keys) in [
-        ("terminals", "unused-client", format!("{{ server = '{server}' }}")),
-        ("hunt-groups", "unused-number", format!("{{ servers = ['{server}'] }}")),
+        ("clients", "unused-client", format!("{{ server = '{server}' }}")),
+        ("load-balancers", "unused-number", format!("{{ servers = ['{server}'] }}")),
         ("facsimiles", "unused-remote", "{}".to_owned()),
         ("documents", "unused-document", "{ pages = ['itu7'] }".to_owned()),
         ("failure-domains", "unused-domain", format!("{{ parts = ['{server}'] }}")),
@@ -289,7 +289,7 @@ pub(super) fn add_unused_parts(
         "unused-trunk",
         value("{ channels = 9, servers = ['unused-server'] }"),
     );
-    let ignored = &["servers_up.", "time_to_outage", "jain.", "cv.", "max_to_mean.", "events"];
+    let ignored = &["servers_up.", "time_to_outage", "load_balance", "jain.", "cv.", "max_to_mean.", "events"];
     Some(SitePair { ignored, ..SitePair::new(site, after, Agreement::Exact) })
 }
 

@@ -30,7 +30,7 @@ const EXEMPT: &[Exemption] = &[
     ("[pages.NAME]", "file", "gives the four sizes that are generated directly"),
     (
         "[[traffic]]",
-        "log xferfaxlog mapping columns results fax-numbers date-order year time-zone logged-call-times terminals facsimiles",
+        "log xferfaxlog mapping columns results fax-numbers date-order year time-zone logged-call-times clients facsimiles",
         "reads a log, whose names and dates would have to change with the site",
     ),
 ];
@@ -64,7 +64,7 @@ const STRATEGIES: &str = "first-offer nearest most-free least-loaded round-robin
 
 const SETTINGS: [(&str, Options); 5] = [
     (
-        "seed",
+        "patent",
         &[
             ("answer-time", "'5 s'"),
             ("when-congested", "'image'"),
@@ -114,12 +114,12 @@ const SERVER: Options = &[
     ("call-cost", "'30 s'"),
     ("own-lines", "1"),
     ("waiting-room", "0 | 5"),
-    ("storage", "'3 MiB' | '1 GiB'"),
+    ("disk", "'3 MiB' | '1 GiB'"),
     ("low-water", "'64 KiB'"),
     ("imaging-rate", "'500 kbit/s' | '1 Gbit/s'"),
     ("slow-imaging-after", "'0 s' | '10 min'"),
     ("diagnosis-time", "'0 s' | '2 s'"),
-    ("storage-rate", "'5 Mbit/s'"),
+    ("disk-rate", "'5 Mbit/s'"),
     ("clock", "0.5 | 2"),
     ("modem", "'9600 V.29' | '33600 V.34'"),
     ("ecm", "false"),
@@ -146,7 +146,7 @@ const SERVER: Options = &[
     ("keeps-retry-times", "true"),
 ];
 
-const QUEUE: Options = &[("storage", "'10 MiB'"), ("imaging-rate", "'1 Mbit/s'")];
+const QUEUE: Options = &[("disk", "'10 MiB'"), ("imaging-rate", "'1 Mbit/s'")];
 
 const LOAD_BALANCER: Options =
     &[("overflow", "false"), ("health-check-delay", "'1 min'"), ("return-delay", "'2 min'")];
@@ -330,7 +330,7 @@ impl SiteGenerator {
         let (lans, balancers, trunks) =
             (names(&scenario.lans), names(&scenario.load_balancers), names(&scenario.trunks));
         let numbers = [names(&scenario.servers), balancers.clone()].concat();
-        for kind in ["servers", "trunks", "hunt-groups"] {
+        for kind in ["servers", "trunks", "load-balancers"] {
             let Some(Value::Table(mut parts)) = self.file.get(kind).cloned() else { continue };
             for keys in parts.iter_mut().filter_map(|(_, keys)| keys.as_table_mut()) {
                 if kind == "servers" {
@@ -421,7 +421,7 @@ impl SiteGenerator {
     fn add_policy(&mut self) {
         let strategy = self.rng.choose(&STRATEGIES.split(' ').collect::<Vec<_>>());
         let policy = self.one_of(&POLICIES.replace("strategy", strategy));
-        self.file.insert("rules".into(), policy);
+        self.file.insert("policy".into(), policy);
         for (name, options) in SETTINGS {
             let keys = self.optional_keys(options);
             self.add("settings", name, keys);
@@ -513,7 +513,7 @@ impl SiteGenerator {
         }
         keys.insert("routing".into(), routing.into());
         keys.insert("servers".into(), members.into());
-        self.add("hunt-groups", "number-a", keys);
+        self.add("load-balancers", "number-a", keys);
         vec!["number-a".to_owned(), primaries[0].clone()]
     }
 
@@ -532,7 +532,7 @@ impl SiteGenerator {
             keys.insert("server".into(), servers.into());
             keys.insert("lan".into(), self.rng.choose(lans).into());
             keys.insert("number".into(), self.rng.choose(numbers).into());
-            clients.extend(self.add_group("terminals", format!("client-{letter}"), keys));
+            clients.extend(self.add_group("clients", format!("client-{letter}"), keys));
         }
         clients
     }
@@ -611,7 +611,7 @@ impl SiteGenerator {
         }
         for letter in self.letters(1, 5) {
             let component =
-                self.rng.choose(&["", "", ".unit", ".line", ".hook", ".storage", ".imaging"]);
+                self.rng.choose(&["", "", ".modem", ".line", ".hook", ".disk", ".imaging"]);
             let is_server = self.rng.bernoulli(0.7);
             let mut keys = self.optional_keys(&[("active", "false")]);
             keys.extend(self.fault_schedule(is_server && component.is_empty()));
@@ -652,11 +652,11 @@ impl SiteGenerator {
             keys.insert("server".into(), self.rng.choose(servers).into());
             self.append("drains", keys);
         }
-        let is_hardened = self.file["rules"].as_str().is_some_and(|it| it.starts_with("hardened"));
+        let is_hardened = self.file["policy"].as_str().is_some_and(|it| it.starts_with("hardened"));
         if is_hardened && self.rng.bernoulli(0.3) {
             let mut keys = self.period("disturbance-a");
             keys.extend(self.optional_keys(&[("messages", "5"), ("by", "'20 s'")]));
-            keys.insert("effect".into(), self.one_of("'lost' | 'doubled' | 'late'"));
+            keys.insert("effect".into(), self.one_of("'lost' | 'duplicated' | 'late'"));
             keys.insert("from".into(), self.rng.choose_subset(servers).into());
             keys.insert("to".into(), self.rng.choose_subset(servers).into());
             self.append("disturbances", keys);

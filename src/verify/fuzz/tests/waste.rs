@@ -38,7 +38,7 @@ fn assert_nothing_is_wasted(generate: fn(u64) -> Site, seeds: Range<u64>) {
             let folder = folder.get_or_insert_with(|| tempfile::tempdir().unwrap().keep());
             let path = folder.join(format!("{seed}.toml"));
             std::fs::write(&path, site.0.to_string()).unwrap();
-            report.push(format!("{}: {}: {description}", path.display(), site.0["rules"]));
+            report.push(format!("{}: {}: {description}", path.display(), site.0["policy"]));
         }
     }
     assert!(report.is_empty(), "{}", report.join("\n"));
@@ -69,9 +69,9 @@ fn batch_is_sent_on_all_lines_and_channels() {
         let policy = rng.choose(&["conventional", "patent", "shared-queue", "ideal-pool"]);
         let (lines, faxes) = (2 + rng.below(10), 50 + rng.below(50));
         let mut text = format!(
-            "rules = '{policy}'\nlength = '2 h'\nlans.lan.ideal = true\n\
-             servers.fax = {{ count = 2, lines = {lines}, storage = '1 GiB', imaging-rate = '1 Gbit/s' }}\n\
-             terminals.pc.server = 'fax1'\n\
+            "policy = '{policy}'\nlength = '2 h'\nlans.lan.ideal = true\n\
+             servers.fax = {{ count = 2, lines = {lines}, disk = '1 GiB', imaging-rate = '1 Gbit/s' }}\n\
+             clients.pc.server = 'fax1'\n\
              documents.letter = {{ pages = ['itu1'], holding-time = '1 min' }}\n\
              traffic = [{{ at = '1 min', batch = {faxes} }}]\n"
         );
@@ -100,9 +100,9 @@ fn batch_is_sent_on_all_lines_and_channels() {
 
 #[test]
 fn shared_queue_assigns_nothing_to_a_server_whose_empty_disk_has_failed() {
-    let text = "rules = 'shared-queue'\nlength = '1 h'\nservers.a.lines = 1\nservers.b.lines = 4\n\
-        terminals.pc.server = 'a'\ntraffic = [{ at = ['10 min', '20 min'] }]\n\
-        faults = [{ part = 'b.storage', at = '1 min' }]";
+    let text = "policy = 'shared-queue'\nlength = '1 h'\nservers.a.lines = 1\nservers.b.lines = 4\n\
+        clients.pc.server = 'a'\ntraffic = [{ at = ['10 min', '20 min'] }]\n\
+        faults = [{ part = 'b.disk', at = '1 min' }]";
     let scenario = scenario::parse("site.toml", text, &Overrides::default()).unwrap().scenario;
     let run = simulation::run(&scenario, &mut (), &mut |_| true).unwrap();
     assert_eq!(run.results(&scenario).values_of(&["delivered"])[0].value, Some(2.0));
@@ -130,16 +130,16 @@ fn nothing_waits_after_a_badly_timed_fault() {
         + &fault("first", 60, 1_800);
     let standby_fails_in_upload = "lans.lan.rate = '64 kbit/s'\nservers.primary = {}\n\
          servers.spare = { standby-for = 'primary', switchover-time = '10 s' }\n\
-         terminals.pc.server = 'primary'\ntraffic = [{ at = '100 s' }]\n"
+         clients.pc.server = 'primary'\ntraffic = [{ at = '100 s' }]\n"
         .to_owned()
         + &fault("primary", 60, 60)
-        + &fault("spare.storage", 130, 10);
+        + &fault("spare.disk", 130, 10);
     let mut report = Vec::new();
     for site in
         [line_fails_in_turnaround, lan_fails_in_call, waiting_trunk_fails, standby_fails_in_upload]
     {
         for policy in ["conventional", "patent", "hardened", "shared-queue", "ideal-pool"] {
-            let text = format!("rules = '{policy}'\n{documents}{site}");
+            let text = format!("policy = '{policy}'\n{documents}{site}");
             let loaded = scenario::parse("site.toml", &text, &Overrides::default()).unwrap();
             report.extend(find_waste(&loaded.scenario).map(|found| format!("{found}\n{text}")));
         }

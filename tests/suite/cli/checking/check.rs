@@ -47,11 +47,11 @@ fn interrupted_search_reports_its_progress() {
 #[cfg(unix)]
 fn interrupted_search_reports_counterexamples_found_so_far() {
     let dir = TestDir::new(OFFICE);
-    // `seed` is the patent's policy, which violates invariants early in this large search. `--room`
-    // is the disk capacity in pages.
+    // The patent's policy violates invariants early in this large search. `--room` is the disk
+    // capacity in pages.
     let options = [
         "--policy",
-        "seed",
+        "patent",
         "--servers",
         "4",
         "--room",

@@ -31,7 +31,7 @@ fn custom_policy_works_alongside_built_in_ones() {
     assert!(stdout.contains(",ring,takeovers,1,2,1,"), "{stdout}");
     // In `OFFICE`, the second of two faxes finds the only line of `server14` busy, so the next
     // server in the ring sends that fax.
-    let run_output = dir.run_example("run office.toml --set rules=ring").expect_success();
+    let run_output = dir.run_example("run office.toml --set policy=ring").expect_success();
     assert!(run_output.contains("policy ring"), "{run_output}");
     let template = dir.run_example("new --lines 4").expect_success();
     assert!(
@@ -40,16 +40,17 @@ fn custom_policy_works_alongside_built_in_ones() {
     );
     assert!(dir.run_example("run none.toml").expect_error(2).contains("`own-protocol new`"));
     let message_trace =
-        dir.run_example("trace office.toml --set rules=ring --format letters").expect_success();
+        dir.run_example("trace office.toml --set policy=ring --format letters").expect_success();
     // Each line is the sender, the receiver, the one-character code of the message, and the medium.
     let forwarding = "server14 server15 R lan\nserver15 server14 O lan\nserver14 server15 k lan\n";
     assert!(message_trace.contains(forwarding), "{message_trace}");
     // The story is the event log in sentences.
     let story =
-        dir.run_example("trace office.toml --set rules=ring --format story").expect_success();
+        dir.run_example("trace office.toml --set policy=ring --format story").expect_success();
     assert!(story.contains("server14 sends Request to server15 about job 2 (R)."), "{story}");
     assert!(story.contains("The AskAgain timer fires at server14."), "{story}");
-    let chart = dir.run_example("trace office.toml --set rules=ring --format svg").expect_success();
+    let chart =
+        dir.run_example("trace office.toml --set policy=ring --format svg").expect_success();
     assert!(chart.contains("Request") && chart.contains("AskAgain"), "{chart}");
 }
 
@@ -112,8 +113,8 @@ fn peer_lists_may_be_asymmetric() {
         .replace("[servers.server15]", "[servers.server16]\nlan = \"lan1\"\npeers = [\"server14\"]\n[servers.server15]\npeers = [\"server16\"]")
         .replace("[servers.server14]", "[servers.server14]\npeers = [\"server15\"]");
     let dir = TestDir::new(&ring);
-    dir.run_example("run office.toml --set rules=ring").expect_success();
-    let stderr = dir.run_example("run office.toml --set rules=hardened").expect_error(2);
+    dir.run_example("run office.toml --set policy=ring").expect_success();
+    let stderr = dir.run_example("run office.toml --set policy=hardened").expect_error(2);
     assert!(stderr.contains("does not list"), "{stderr}");
 }
 
@@ -126,22 +127,22 @@ fn check_finds_the_bug_and_replay_renders_it() {
     let dir = TestDir::new(OFFICE);
     let check_output = dir.run_example("check --policy ring --out found");
     assert_eq!(check_output.code, 1, "{check_output:?}");
-    let log_path = dir.path("found/ring-no-job-is-lost.log");
+    let log_path = dir.path("found/ring-no-fax-is-lost.log");
     let text = fs::read_to_string(&log_path).unwrap();
     let dropped_transfer = "\nbreak s0 > s1 job 1 round 0 to Help\n";
-    assert!(text.starts_with("rules = \"ring\"\n") && text.contains(dropped_transfer), "{text}");
+    assert!(text.starts_with("policy = \"ring\"\n") && text.contains(dropped_transfer), "{text}");
     let receiver_crash = "\nbegin s0 > s1 job 1 round 0 to Help\nstop s1\nlearn-broken s0 > s1 job 1 round 0 to Help\n";
     fs::write(&log_path, text.replace(dropped_transfer, receiver_crash)).unwrap();
-    let replayed = dir.run_example("replay found/ring-no-job-is-lost.log");
+    let replayed = dir.run_example("replay found/ring-no-fax-is-lost.log");
     let violation = "no fax is lost. Job 1 was accepted, but no server has it";
     assert!(replayed.code == 1 && replayed.stderr.contains(violation), "{replayed:?}");
-    let chart = dir.run_example("replay found/ring-no-job-is-lost.log --format svg");
+    let chart = dir.run_example("replay found/ring-no-fax-is-lost.log --format svg");
     assert!(chart.stdout.starts_with("<svg"), "{chart:?}");
     // Overridden settings are recorded in the log.
     let check_output =
         dir.run_example("check --policy ring --set settings.ring.queue=1 --out other");
     assert_eq!(check_output.code, 1, "{check_output:?}");
-    let text = fs::read_to_string(dir.path("other/ring-no-job-is-lost.log")).unwrap();
+    let text = fs::read_to_string(dir.path("other/ring-no-fax-is-lost.log")).unwrap();
     assert!(text.contains("\nsettings.ring.queue = 1\n"), "{text}");
 }
 
@@ -151,7 +152,7 @@ fn expired_fax_is_not_redialled() {
         .replace("lines = 2", "busy = 1")
         .replace("at = [\"0 s\"", "expires-after = \"3 s\"\nat = [\"0 s\"");
     let story = TestDir::new(&expiring)
-        .run_example("trace office.toml --set rules=ring --format story")
+        .run_example("trace office.toml --set policy=ring --format story")
         .expect_success();
     let expected = "server14 tells pc52 that job 1 has not been sent: it has expired (m).";
     assert!(story.contains(expected), "{story}");
@@ -160,13 +161,14 @@ fn expired_fax_is_not_redialled() {
 #[test]
 fn fuzz_test_and_plan_accept_the_custom_policy() {
     let dir = TestDir::new(OFFICE);
-    let fuzzed = dir.run_example("fuzz office.toml --set rules=ring --runs 2 --jobs 1 --out found");
+    let fuzzed =
+        dir.run_example("fuzz office.toml --set policy=ring --runs 2 --jobs 1 --out found");
     assert!(fuzzed.stdout.contains("2 runs"), "{fuzzed:?}");
-    let expectation = "\n[[expect]]\nrules = [\"ring\", \"hardened\"]\nthat = \"lost == 0\"\n";
+    let expectation = "\n[[expect]]\npolicy = [\"ring\", \"hardened\"]\nthat = \"lost == 0\"\n";
     fs::write(dir.path("office.toml"), format!("{OFFICE}{expectation}")).unwrap();
     let tested = dir.run_example("test office.toml").expect_success();
     assert!(tested.contains("under ring"), "{tested}");
-    let plan = "plan office.toml --set rules=ring --target lost<1 --choose server14.lines=1..2";
+    let plan = "plan office.toml --set policy=ring --target lost<1 --choose server14.lines=1..2";
     let planned = dir.run_example(plan);
     assert!(planned.stdout.contains("server14.lines"), "{planned:?}");
 }
@@ -197,7 +199,7 @@ fn generated_crate_builds_and_passes_after_the_documented_fix() {
     fs::write(&main_path, apply_documented_fix(&text, "src/main.rs")).unwrap();
     assert_eq!(cargo_run("check --policy my-ring").code, 0);
     assert_eq!(cargo_run("check --policy my-ring --faults 2 --losses 0").code, 0);
-    let fuzzed = cargo_run("fuzz office.toml --set rules=my-ring --runs 200");
+    let fuzzed = cargo_run("fuzz office.toml --set policy=my-ring --runs 200");
     assert!(fuzzed.stdout.contains("; 0 failed"), "{fuzzed:?}");
 }
 

@@ -10,11 +10,11 @@ use std::{process::Stdio, time::Duration};
 use crate::cli::interrupt;
 use crate::cli::{OFFICE, TestDir, file_names, native};
 
-/// Fuzzes the patent's policy (named `seed`), which delivers a fax twice in at least one of 60
+/// Fuzzes the patent's policy (named `patent`), which delivers a fax twice in at least one of 60
 /// runs. Returns the test directory and the relative path of that counterexample's log.
 fn find_counterexample() -> (TestDir, String) {
     let dir = TestDir::new(OFFICE);
-    let output = dir.faxsim("fuzz office.toml --set rules=seed --runs 60");
+    let output = dir.faxsim("fuzz office.toml --set policy=patent --runs 60");
     assert_eq!(output.code, 1, "{output:?}");
     let violation = "Violated: no undetected duplicates. ";
     let after_written_label =
@@ -67,9 +67,9 @@ fn long_documents_get_enough_time_to_finish() {
         .replace("pages = [\"itu1\"]", "pages = [\"itu4\"]\ncount = 60\nresolution = \"fine\"");
     let dir = TestDir::new(&office.replace(
         "lan = \"lan1\"\n[servers.server15]",
-        "storage = \"500 MiB\"\nlan = \"lan1\"\n[servers.server15]",
+        "disk = \"500 MiB\"\nlan = \"lan1\"\n[servers.server15]",
     ));
-    let text = dir.faxsim("fuzz office.toml --set rules=hardened --runs 30").expect_success();
+    let text = dir.faxsim("fuzz office.toml --set policy=hardened --runs 30").expect_success();
     assert!(text.contains("; 0 failed\n"), "{text}");
 }
 
@@ -89,7 +89,7 @@ fn replay_with_skipped_actions_is_vacuous() {
 fn fuzzing_another_network_keeps_earlier_counterexamples() {
     let (dir, _) = find_counterexample();
     let before = file_names(&dir.path("found"));
-    let other_network = "fuzz office.toml --set rules=seed --set server14.lines=2 --runs 60";
+    let other_network = "fuzz office.toml --set policy=patent --set server14.lines=2 --runs 60";
     let output = dir.faxsim(other_network);
     assert_eq!(output.code, 1, "{output:?}");
     let after = file_names(&dir.path("found"));
@@ -101,7 +101,7 @@ fn fuzzing_another_network_keeps_earlier_counterexamples() {
 fn interrupt_keeps_counterexamples_found_so_far() {
     let dir = TestDir::new(OFFICE);
     let mut command =
-        dir.command(["fuzz", "office.toml", "--set", "rules=seed", "--runs", "1000000000"]);
+        dir.command(["fuzz", "office.toml", "--set", "policy=patent", "--runs", "1000000000"]);
     let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     std::thread::sleep(Duration::from_secs(4));
     let output = interrupt(child);
@@ -118,9 +118,9 @@ fn coverage_and_mutant_options_require_the_hardened_policy() {
     let dir = TestDir::new(OFFICE);
     // `--require-marks` requires coverage points to be reached, and `--mutant` injects a bug.
     for option in ["--require-marks", "--mutant void-ignored"] {
-        let command_line = format!("fuzz office.toml --set rules=seed {option}");
+        let command_line = format!("fuzz office.toml --set policy=patent {option}");
         let stderr = dir.faxsim(&command_line).expect_error(2);
-        assert!(stderr.contains("apply only to `hardened`, not to `seed`"), "{stderr}");
+        assert!(stderr.contains("apply only to `hardened`, not to `patent`"), "{stderr}");
     }
 }
 

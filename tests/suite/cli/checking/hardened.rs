@@ -6,8 +6,7 @@
 //! delivered.
 //!
 //! Among the metrics, `doubled` counts duplicates, `adopted` counts faxes that a mirror took over,
-//! and `s1.running` is the fraction of the time that the server `s1` is up. `seed` is the name of
-//! the patent's policy.
+//! and `s1.running` is the fraction of the time that the server `s1` is up.
 
 use std::fs;
 
@@ -53,17 +52,17 @@ fn drains_that_overlap_on_all_servers_duplicate_nothing() {
                 format!("[[drains]]\nserver = 's{server}'\nat = '{at} min'\nfor = '{length} min'\n")
             };
             let scenario = format!(
-                "rules = 'hardened'\nlength = '6 h'\nsettings.hardened.copies = 2\n\
-                 servers.s = {{ count = {servers}, lines = 2 }}\nterminals.pc.server = 's1'\n\
+                "policy = 'hardened'\nlength = '6 h'\nsettings.hardened.copies = 2\n\
+                 servers.s = {{ count = {servers}, lines = 2 }}\nclients.pc.server = 's1'\n\
                  facsimiles.far.lines = 200\n[[traffic]]\nat = '10 min'\nbatch = 30\n{}",
                 (1..=servers).map(drain).collect::<String>()
             );
-            assert_meets(&scenario, &["delivered == 30", "doubled == 0"]);
+            assert_meets(&scenario, &["delivered == 30", "duplicates == 0"]);
         }
     }
 }
 
-/// Unlike `doubled == 0`, this allows the true result to follow an unknown one.
+/// Unlike `duplicates == 0`, this allows the true result to follow an unknown one.
 #[track_caller]
 fn assert_no_duplicate(fixture: &str, setting: &str) {
     let dir = TestDir::new(&read_fixture(fixture));
@@ -120,11 +119,11 @@ fn former_counterexamples_break_no_invariant() {
 fn second_copies_survive_the_loss_of_either_data_centre() {
     let east = edit_fixture("mirror-in-same-domain", &[]);
     assert_meets(&east, &["delivered == 20"]);
-    let both_domains = "[failure-domains.dc-west]\nparts = [\"w1\", \"w2\"]\n[terminals.pc]";
+    let both_domains = "[failure-domains.dc-west]\nparts = [\"w1\", \"w2\"]\n[clients.pc]";
     for (home, lost) in [("e1", "dc-west"), ("w1", "dc-west"), ("w1", "dc-east")] {
         let (server, part) = (format!("server = {home:?}"), format!("part = {lost:?}"));
         let changes = [
-            ("[terminals.pc]", both_domains),
+            ("[clients.pc]", both_domains),
             ("server = \"e1\"", server.as_str()),
             ("part = \"dc-east\"", part.as_str()),
         ];
@@ -156,22 +155,25 @@ fn every_policy_that_shares_lines_sends_around_a_dead_trunk() {
     let with_policy = |policy: &str| {
         edit_fixture("site-loses-trunk", &[("\"hardened\"", &format!("{policy:?}"))])
     };
-    for policy in
-        ["seed", "hardened", "static-proxy", "ordered-list", "ranked", "shared-queue", "ideal-pool"]
-    {
-        assert_meets(&with_policy(policy), &["abandoned == 0", "delivered > 300"]);
+    for policy in [
+        "patent",
+        "hardened",
+        "static-proxy",
+        "ordered-list",
+        "ranked",
+        "shared-queue",
+        "ideal-pool",
+    ] {
+        assert_meets(&with_policy(policy), &["failed == 0", "delivered > 300"]);
     }
-    assert_meets(&with_policy("conventional"), &["abandoned > 50"]);
+    assert_meets(&with_policy("conventional"), &["failed > 50"]);
 }
 
 #[test]
 fn calls_fail_when_no_peer_has_a_working_trunk() {
     let second_trunk_fault =
         "[[faults]]\npart = \"sip-west\"\nat = \"09:30\"\nrepair-after = \"3 h\"\n";
-    assert_meets(
-        &(edit_fixture("site-loses-trunk", &[]) + second_trunk_fault),
-        &["abandoned > 50"],
-    );
+    assert_meets(&(edit_fixture("site-loses-trunk", &[]) + second_trunk_fault), &["failed > 50"]);
 }
 
 #[test]
@@ -208,8 +210,7 @@ fn unaccepted_upload_on_stopped_server_is_not_a_copy() {
 
 #[test]
 fn a_slow_mirror_is_replaced() {
-    let servers =
-        "[servers.s1]\nlines = 2\n[servers.s2]\nstorage-rate = \"1 kbit/s\"\n[servers.s3]";
+    let servers = "[servers.s1]\nlines = 2\n[servers.s2]\ndisk-rate = \"1 kbit/s\"\n[servers.s3]";
     let slow = edit_fixture(
         "one-way",
         &[("[servers.s]\ncount = 3", servers), ("for = \"6 h\"", "for = \"1 s\"")],
@@ -222,7 +223,7 @@ fn received_fax_survives_two_server_losses_hours_apart() {
     let changes = [
         ("from = \"pc\"\nto = \"far\"", "from = \"far\"\nto = \"pc\""),
         ("send-at = \"20:00\"", "redials = 20"),
-        ("[terminals.pc]", "[terminals.pc]\nread-after = \"13 h\""),
+        ("[clients.pc]", "[clients.pc]\nread-after = \"13 h\""),
     ];
     assert_meets(&edit_fixture("no-new-mirror", &changes), &["delivered == 10"]);
 }
@@ -239,7 +240,7 @@ fn drain_completes_without_harming_deferred_faxes() {
                 &scenario,
                 // A drained server stops once it has handed over its faxes, so downtime shows that
                 // the drain completed.
-                &["s1.running < 99 %", "delivered == 10", "doubled == 0", "in_doubt == 0"],
+                &["s1.running < 99 %", "delivered == 10", "duplicates == 0", "in_doubt == 0"],
             );
         }
     }
@@ -259,7 +260,10 @@ fn faxes_queued_for_a_destination_are_not_in_doubt_after_restart() {
 
 #[test]
 fn fax_larger_than_the_disk_goes_to_a_peer() {
-    assert_meets(&edit_fixture("long-fax-blocks-client", &[("5 MiB", "2 MiB")]), &["refused == 0"]);
+    assert_meets(
+        &edit_fixture("long-fax-blocks-client", &[("5 MiB", "2 MiB")]),
+        &["rejected == 0"],
+    );
     // `referred` counts the times that a server without disk space sent a client to a peer.
     assert_meets(&edit_fixture("long-fax-blocks-client", &[]), &["referred >= 1", "late == 0"]);
 }
@@ -278,7 +282,7 @@ fn a_short_pause_goes_unnoticed_and_a_long_one_causes_a_takeover() {
     assert_meets(&pause_scenario("5 s"), &["adopted == 0", "delivered == 10"]);
     assert_meets(
         &pause_scenario("1 h"),
-        &["adopted == 10", "delivered == 10", "doubled == 0", "s1.running < 98 %"],
+        &["adopted == 10", "delivered == 10", "duplicates == 0", "s1.running < 98 %"],
     );
     let story =
         TestDir::new(&pause_scenario("1 h")).faxsim("trace office.toml --format story").stdout;
@@ -292,8 +296,8 @@ fn a_short_pause_goes_unnoticed_and_a_long_one_causes_a_takeover() {
 fn a_paused_server_sends_nothing_until_it_continues() {
     let single_server = "length = \"3 h\"\n[servers.fax]\n[[traffic]]\nat = \"1 min\"\nsend-at = \"1 h\"\n\
         [[faults]]\npart = \"fax\"\nat = \"30 min\"\nrepair-after = \"90 min\"\nhangs = true\n";
-    for policy in ["conventional", "seed", "hardened", "shared-queue"] {
-        let scenario = format!("rules = {policy:?}\n{single_server}");
+    for policy in ["conventional", "patent", "hardened", "shared-queue"] {
+        let scenario = format!("policy = {policy:?}\n{single_server}");
         assert_meets(&scenario, &["delivered == 1", "outgoing.delivery_time.max > 119 min"]);
     }
 }
@@ -424,10 +428,10 @@ fn check_gives_a_verdict_with_three_faults() {
 /// No fax is harmed without the fault, so each one that is has to be blamed on it.
 #[test]
 fn every_call_that_a_lan_outage_drops_is_blamed_on_it() {
-    let site = "rules = 'hardened'\nlength = '2 h'\nsettings.hardened.copies = 2\n\
+    let site = "policy = 'hardened'\nlength = '2 h'\nsettings.hardened.copies = 2\n\
         servers.fax = { count = 2, lines = 8 }\n\
-        hunt-groups.main = { servers = ['fax'], routing = 'round-robin' }\n\
-        terminals.pc = { count = 2, server = 'fax', number = 'main' }\n\
+        load-balancers.main = { servers = ['fax'], routing = 'round-robin' }\n\
+        clients.pc = { count = 2, server = 'fax', number = 'main' }\n\
         documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
         traffic = [{ rate = '80 /h' }, { from = 'remote', rate = '120 /h' }]\n";
     let harms = |faults: &str, seed: u32| {
@@ -453,13 +457,13 @@ fn dropped_call_is_blamed_only_on_a_lan_that_its_second_copy_needs() {
     // The call's last page arrives after about 1,922 s. `annex` has no servers.
     const SCENARIO: &str = r#"
 equipment = "1993"
-rules = "hardened"
+policy = "hardened"
 length = "2 h"
 settings.hardened.copies = 2
 bridges.bridge.joins = ["east", "west", "annex"]
 servers.s1 = { lan = "east", lines = 4 }
 servers.s2 = { lan = "west", lines = 4 }
-terminals.pc = { lan = "west", server = "s2" }
+clients.pc = { lan = "west", server = "s2" }
 facsimiles.far = {}
 documents.long.pages = ["itu1", "itu1", "itu1", "itu1", "itu1", "itu1"]
 traffic = [{ from = "far", to = "pc", documents = "long", at = "30 min", redials = 0 }]

@@ -202,7 +202,7 @@ fn internal_fax_that_two_servers_accept_leaves_no_copy() {
     let Some(dir) = project(PAIR, LEASE) else { return };
     for output in 1..=10 {
         let log = format!(
-            "scenario = 'office.toml'\nset = ['rules=backup']\nseed = 271\nlength = '11 h'\n---\n\
+            "scenario = 'office.toml'\nset = ['policy=backup']\nseed = 271\nlength = '11 h'\n---\n\
              traffic at = '5 s', from = 'pc', to = 'far'\ntraffic at = '6 s', from = 'pc', to = 'pc'\n\
              fault part = 's1', repair-after = '1 s', before-output = {output}\n"
         );

@@ -3,7 +3,7 @@
 //! before each of its first 48 outputs (messages, calls and timers).
 //!
 //! An embodiment is one of the patent's five example configurations. Their scenarios are in
-//! `scenarios/seed`.
+//! `scenarios/patent`.
 
 use std::fs;
 
@@ -22,7 +22,7 @@ fn patent_embodiments_run_as_processes() {
     for number in 1..=5 {
         let dir = TestDir::new("");
         let file =
-            format!("{}/../scenarios/seed/embodiment-{number}.toml", env!("CARGO_MANIFEST_DIR"));
+            format!("{}/../scenarios/patent/embodiment-{number}.toml", env!("CARGO_MANIFEST_DIR"));
         let stdout = dir.run(["live", &file]).expect_success();
         assert!(stdout.ends_with(SUCCESS_LINE), "{number}: {stdout}");
     }
@@ -66,7 +66,7 @@ fn sweep_kills_a_server_before_each_of_its_outputs() {
     let office =
         OFFICE.replace("at = [\"0 s\", \"1 s\"]", "at = \"0 s\"").replace("\"10 min\"", "\"1 d\"");
     let stdout = TestDir::new(&office)
-        .faxsim("live office.toml --set rules=hardened --sweep")
+        .faxsim("live office.toml --set policy=hardened --sweep")
         .expect_success();
     assert!(
         stdout.ends_with("All servers matched the simulation. No invariant is violated.\n"),
@@ -77,9 +77,10 @@ fn sweep_kills_a_server_before_each_of_its_outputs() {
 #[test]
 #[ignore = "needs a hundred runs or more"]
 fn hardened_survives_every_crash_in_the_last_embodiment() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/seed/embodiment-5.toml");
-    let stdout =
-        TestDir::new("").run(["live", file, "--set", "rules=hardened", "--sweep"]).expect_success();
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/patent/embodiment-5.toml");
+    let stdout = TestDir::new("")
+        .run(["live", file, "--set", "policy=hardened", "--sweep"])
+        .expect_success();
     assert!(
         stdout.ends_with("All servers matched the simulation. No invariant is violated.\n"),
         "{stdout}"
@@ -153,7 +154,7 @@ fn invalid_live_options_are_rejected() {
         ("--stop server9:3", "unknown server `server9`; the scenario has `server14`, `server15`"),
         ("--stop server14", "such as server1:25"),
         ("--stop server14:0", "such as server1:25"),
-        ("--set rules=ideal-pool", "central dispatcher"),
+        ("--set policy=ideal-pool", "central dispatcher"),
         ("--speed 0", "such as 60"),
     ] {
         let stderr = dir.faxsim(&format!("live office.toml {options}")).expect_error(2);

@@ -33,7 +33,7 @@ fn fax_whose_calls_all_drop_gets_the_same_attempts_under_every_policy() {
                 "--policy {policy} {drops} --set fax.dials={dials} --set fax.tries={tries}"
             );
             let calls = format!("calls.made == {}", 400 * dials.min(tries));
-            assert_meets("handover-resets-tries", &options, &[&calls, "abandoned == 400"]);
+            assert_meets("handover-resets-tries", &options, &[&calls, "failed == 400"]);
         }
     }
 }
@@ -43,7 +43,7 @@ fn fax_whose_calls_all_drop_gets_the_same_attempts_under_every_policy() {
 fn dropped_calls_fail_the_binomial_share_of_faxes_under_every_policy() {
     for policy in POLICIES {
         let options = format!("--policy {policy}");
-        assert_meets("handover-resets-tries", &options, &["abandoned >= 30", "abandoned <= 70"]);
+        assert_meets("handover-resets-tries", &options, &["failed >= 30", "failed <= 70"]);
     }
 }
 
@@ -51,13 +51,13 @@ fn dropped_calls_fail_the_binomial_share_of_faxes_under_every_policy() {
 fn server_without_a_modem_takes_nothing_back_from_live_peers() {
     for accepts in [false, true] {
         let options = format!("--set settings.hardened.accept-one-copy={accepts}");
-        assert_meets("link-and-modem-fail", &options, &["doubled == 0", "delivered == 10"]);
+        assert_meets("link-and-modem-fail", &options, &["duplicates == 0", "delivered == 10"]);
     }
 }
 
 #[test]
 fn cut_off_server_that_was_taken_for_dead_does_not_resume_alone() {
-    for fault in ["--set faults.2.hangs=true", "--set faults.2.part=s1.unit"] {
+    for fault in ["--set faults.2.hangs=true", "--set faults.2.part=s1.modem"] {
         for servers in [2, 3] {
             for second in (60..=130).step_by(7) {
                 let options = format!(
@@ -67,7 +67,7 @@ fn cut_off_server_that_was_taken_for_dead_does_not_resume_alone() {
                 assert_meets(
                     "cut-off-and-silent",
                     &options,
-                    &["doubled == 0", "lost == 0", "in_flight == 0"],
+                    &["duplicates == 0", "lost == 0", "in_flight == 0"],
                 );
             }
         }
@@ -79,7 +79,11 @@ fn bypass_does_not_cover_faxes_that_become_due_after_a_takeover() {
     for fault in ["", "--set faults.2.part=s1 --set faults.2.hangs=true"] {
         for servers in [2, 3] {
             let options = format!("--set s.count={servers} {fault}");
-            assert_meets("bypass-before-send-time", &options, &["delivered == 12", "doubled == 0"]);
+            assert_meets(
+                "bypass-before-send-time",
+                &options,
+                &["delivered == 12", "duplicates == 0"],
+            );
         }
     }
 }
@@ -87,7 +91,7 @@ fn bypass_does_not_cover_faxes_that_become_due_after_a_takeover() {
 #[test]
 fn renewed_bypass_lets_a_cut_off_server_send_on_time() {
     let options = "--set faults.2.active=false --set length=2h";
-    assert_meets("bypass-before-send-time", options, &["delivered == 12", "doubled == 0"]);
+    assert_meets("bypass-before-send-time", options, &["delivered == 12", "duplicates == 0"]);
 }
 
 #[test]
@@ -95,14 +99,14 @@ fn cut_off_owner_asks_a_third_server_if_its_mirror_seems_dead() {
     for fixture in ["owner-and-mirror-suspect-each-other", "data-centre-pauses-behind-link"] {
         for accepts in [false, true] {
             let options = format!("--set settings.hardened.accept-one-copy={accepts}");
-            assert_meets(fixture, &options, &["delivered == 10", "doubled == 0"]);
+            assert_meets(fixture, &options, &["delivered == 10", "duplicates == 0"]);
         }
     }
 }
 
 #[test]
 fn death_of_a_cut_off_owner_is_noticed_before_its_faxes_are_due() {
-    assert_meets("cut-off-data-centre-dies", "", &["delivered == 20", "doubled == 0"]);
+    assert_meets("cut-off-data-centre-dies", "", &["delivered == 20", "duplicates == 0"]);
 }
 
 /// Erlang B gives 0.26 % for all 24 lines. Faxes that wait for a line add a little.
@@ -116,7 +120,7 @@ fn run_names_lent_lines_and_their_remedy_works() {
     let dir = TestDir::new(&read_fixture("batch-shuts-out-callers"));
     let summary = dir.faxsim("run office.toml").expect_success();
     assert!(summary.contains("own-lines"), "{summary}");
-    assert_meets("batch-shuts-out-callers", "--set s.own-lines=2", &["incoming.refused == 0"]);
+    assert_meets("batch-shuts-out-callers", "--set s.own-lines=2", &["incoming.rejected == 0"]);
     let standalone = dir.faxsim("run office.toml --policy conventional").expect_success();
     assert!(!standalone.contains("own-lines"), "{standalone}");
 }
@@ -248,17 +252,13 @@ fn run_names_a_remedy_for_missing_second_copies_that_works() {
 /// Round robin loads the servers to 26 % and 70 %, whose index is 0.83.
 #[test]
 fn load_in_proportion_to_lines_is_even() {
-    let weighted = ["jain.line_utilisation > 0.99", "jain.carried < 0.85"];
+    let weighted = ["load_balance > 0.99", "jain.carried < 0.85"];
     assert_meets("unequal-balance", "--set main.routing=weighted", &weighted);
-    let round_robin = ["jain.line_utilisation > 0.8", "jain.line_utilisation < 0.86"];
+    let round_robin = ["load_balance > 0.8", "load_balance < 0.86"];
     assert_meets("unequal-balance", "--set main.routing=round-robin", &round_robin);
 }
 
 #[test]
 fn identical_servers_take_equal_shares_of_a_shared_queue() {
-    assert_meets(
-        "shared-queue-first-server",
-        "--policy shared-queue",
-        &["jain.line_utilisation > 0.99"],
-    );
+    assert_meets("shared-queue-first-server", "--policy shared-queue", &["load_balance > 0.99"]);
 }

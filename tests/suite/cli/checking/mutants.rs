@@ -41,9 +41,9 @@ fn options_override_the_search_setup_of_a_mutant() {
 fn only_the_hardened_policy_has_mutants() {
     let dir = TestDir::new(OFFICE);
     for option in ["--mutant sent-again", "--copies 2", "--delivery at-most-once"] {
-        // `seed` is the name of the patent's policy.
-        let stderr = dir.faxsim(&format!("check --policy seed {option}")).expect_error(2);
-        assert!(stderr.ends_with("only to `hardened`, not to `seed`\n"), "{stderr}");
+        // `patent` is the name of the patent's policy.
+        let stderr = dir.faxsim(&format!("check --policy patent {option}")).expect_error(2);
+        assert!(stderr.ends_with("only to `hardened`, not to `patent`\n"), "{stderr}");
     }
     let stderr = dir.faxsim("check --mutant send-again").expect_error(2);
     assert!(stderr.contains("a similar value exists: 'sent-again'"), "{stderr}");
@@ -56,7 +56,7 @@ fn mutants_are_filtered_by_name() {
     let rows: Vec<Vec<&str>> = text.lines().map(|line| line.split('\t').collect()).collect();
     let column = |index: usize| rows.iter().map(|row| row[index]).collect::<Vec<_>>();
     assert_eq!(column(0), ["Mutant", "page-confirmed-unstored"]);
-    assert_eq!(column(2), ["the law it breaks", "servers ask only for what can be"]);
+    assert_eq!(column(2), ["the law it breaks", "servers request only valid operations"]);
     assert_eq!(column(3), ["steps", "4"]);
     let stderr = dir.faxsim("mutants --filter nowhere").expect_error(4);
     assert_eq!(stderr, "error: no mutant has `nowhere` in its name\n");

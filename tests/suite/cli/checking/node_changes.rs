@@ -14,7 +14,7 @@ const RING: &str = include_str!("../../../../examples/node.py");
 const MIXED: &str = include_str!("../../../../examples/mixed.py");
 const PATENT: &str = include_str!("../../../../examples/patent.py");
 const GATE: &str = include_str!("../../../../src/cli/commands/new/templates/office.toml");
-const METRICS: &str = "outgoing.delivery_time.p95,jain.line_utilisation,messages.lan";
+const METRICS: &str = "outgoing.delivery_time.p95,load_balance,messages.lan";
 
 /// A text of the ring, and its replacement.
 type Edit = (&'static str, &'static str);
@@ -106,7 +106,7 @@ fn slowdowns_fail_and_harmless_changes_pass() {
         (&[second_request], Some("messages.lan")),
         (&[("AskAgain", "Repeat")], None),
         (HESITATION, Some("outgoing.delivery_time.p95")),
-        (&[(r#""queue": 0"#, r#""queue": -1"#)], Some("jain.line_utilisation")),
+        (&[(r#""queue": 0"#, r#""queue": -1"#)], Some("load_balance")),
         (&[(r#""name": "Offer","#, r#""name": "Offer", "body": {"v": 2},"#)], None),
     ];
     for (edits, metric) in first_if_quick(1, cases) {

@@ -74,7 +74,7 @@ impl TestDir {
 
 /// Returns scenarios with the fuzzer's random faxes, settings and faults, under the policy `ring`.
 fn generated_scenarios(seeds: std::ops::Range<u64>) -> impl Iterator<Item = String> {
-    let overrides = Overrides { seed: None, set: vec!["rules=conventional".to_owned()] };
+    let overrides = Overrides { seed: None, set: vec!["policy=conventional".to_owned()] };
     let office = include_str!("../../../../scenarios/office-1993.toml");
     let network =
         BaseNetwork::new("office", &scenario::parse("office", office, &overrides).unwrap());
@@ -82,7 +82,7 @@ fn generated_scenarios(seeds: std::ops::Range<u64>) -> impl Iterator<Item = Stri
         let mut plan = generator::plan(&network, seed);
         plan.length = plan.length.min(Span::from_secs(3 * 3_600));
         let mut table: toml::Table = network.text(&plan, "generated").parse().unwrap();
-        table.insert("rules".to_owned(), "ring".into());
+        table.insert("policy".to_owned(), "ring".into());
         table.to_string()
     })
 }
@@ -188,15 +188,15 @@ fn check_finds_the_same_bug_as_in_rust_and_passes_after_the_fix() {
 fn handovers_are_counted_by_what_the_server_lacked() {
     let Some(dir) = with_node(&fixed_ring()) else { return };
     let site = r#"
-        rules = "ring"
+        policy = "ring"
         length = "2 h"
         servers.s = { count = 2, lines = 1 }
-        terminals.pc.server = "s1"
+        clients.pc.server = "s1"
         facsimiles.far.lines = 20
         documents.letter.pages = ["itu1", "itu4"]
         traffic = [{ from = "pc", to = "far", documents = "letter", rate = "30 /h" }]
     "#;
-    let modem_fault = r#"faults = [{ part = "s1.unit", at = "0 s" }]"#;
+    let modem_fault = r#"faults = [{ part = "s1.modem", at = "0 s" }]"#;
     for (faults, counted, other) in [("", "line", "unit"), (modem_fault, "unit", "line")] {
         let expectations = format!(
             r#"expect = [{{ that = ["takeovers.{counted} > 0", "takeovers.{other} == 0"] }}]"#
@@ -223,15 +223,15 @@ def check_property("#;
         return;
     };
     let site = r#"
-        rules = "ring"
+        policy = "ring"
         length = "2 h"
         servers.s = { count = 2, lines = 1 }
-        terminals.pc.server = "s1"
+        clients.pc.server = "s1"
         facsimiles.far.lines = 2
         documents.letter.pages = ["itu1"]
         traffic = [{ from = "pc", to = "far", documents = "letter", at = ["1 s", "2 s"] }]
-        faults = [{ part = "s2.storage", at = "0 s", repair-after = "1 h" }]
-        expect = [{ that = ["delivered == 2", "doubled == 0", "delivery_time.max < 10 min"] }]
+        faults = [{ part = "s2.disk", at = "0 s", repair-after = "1 h" }]
+        expect = [{ that = ["delivered == 2", "duplicates == 0", "delivery_time.max < 10 min"] }]
     "#;
     fs::write(dir.path("office.toml"), site).unwrap();
     dir.run_node("test office.toml").expect_success();

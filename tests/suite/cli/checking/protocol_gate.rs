@@ -10,7 +10,7 @@ use crate::support::{programs, tools};
 
 const STEAL: &str = include_str!("../../../fixtures/nodes/steal.py");
 const GATE: &str =
-    concat!("rules = \"steal\"\n", include_str!("../../../fixtures/nodes/steal.toml"));
+    concat!("policy = \"steal\"\n", include_str!("../../../fixtures/nodes/steal.toml"));
 
 /// Returns the scenario of `GATE` with one expectation, which has these `keys`.
 fn expecting(keys: &str) -> String {
@@ -105,7 +105,7 @@ fn exception_gives_a_log_that_shows_state_and_standard_error() {
 
 #[test]
 fn result_says_what_was_checked_and_what_never_occurred() {
-    let Some(dir) = with_steal(&GATE.replace("rules = \"steal\"", "")) else { return };
+    let Some(dir) = with_steal(&GATE.replace("policy = \"steal\"", "")) else { return };
     for command in ["check", "fuzz office.toml --runs 3"] {
         let output = dir.run_steal("never-steals", &format!("{command} --json"));
         let result: Json = serde_json::from_str(&output.stdout).unwrap();

@@ -1,8 +1,7 @@
 //! End-to-end tests of `faxsim replay` with counterexample logs from `faxsim check`.
 //!
-//! In the logs, `s0` is a server, `t0` a client and `f0` a remote fax machine. Single letters
-//! such as `m` are the codes of message types. `seed` is the name of the patent's policy, and
-//! `room` is the disk capacity in pages.
+//! In the logs, `s0` is a server, `t0` a client and `f0` a remote fax machine. Single letters such
+//! as `m` are the codes of message types. `room` is the disk capacity in pages.
 //!
 //! Exit code 1 means a violated invariant, 2 invalid input, and 4 that the replay proves nothing
 //! because actions were skipped.
@@ -11,17 +10,16 @@ use std::fs;
 use std::io::pipe;
 
 use crate::cli::{CommandOutput, OFFICE, TestDir, native};
-use crate::verification::searches::invariants;
 
-/// The path of a counterexample log for the `seed` policy. In its seven actions, `s0` sends a fax,
-/// and the message that tells the client the result is lost.
-const LOG_PATH: &str = "found/seed-every-job-comes-to-an-end.log";
+/// The path of a counterexample log for `patent`. In its seven actions, `s0` sends a fax, and the
+/// message that tells the client the result is lost.
+const LOG_PATH: &str = "found/patent-every-job-completes.log";
 
-/// Runs `faxsim check` on the `seed` policy with `options`, asserts that it finds `violation_count`
+/// Runs `faxsim check` on `patent` with `options`, asserts that it finds `violation_count`
 /// violations, and returns the test directory. The logs are in its folder `found`.
 fn dir_with_logs(options: &str, violation_count: usize) -> TestDir {
     let dir = TestDir::new(OFFICE);
-    let output = dir.faxsim(&format!("check --policy seed --out found {options}"));
+    let output = dir.faxsim(&format!("check --policy patent --out found {options}"));
     let expected = match violation_count {
         1 => "error: an invariant is violated\n".to_owned(),
         _ => format!("error: {violation_count} invariants are violated\n"),
@@ -64,9 +62,10 @@ fn replay_reproduces_each_violation_found_by_check() {
     let dir = dir_with_logs("--losses 0 --room 1", 2);
     for log in crate::cli::file_names(&dir.path("found")) {
         let (_, stderr) = dir.faxsim(&format!("replay found/{log}")).expect_exit(1);
-        let invariant = log.strip_prefix("seed-").and_then(|log| log.strip_suffix(".log")).unwrap();
+        let invariant =
+            log.strip_prefix("patent-").and_then(|log| log.strip_suffix(".log")).unwrap();
         assert!(stderr.starts_with("error: an invariant is violated "), "{stderr}");
-        let name = format!(": {}. ", invariants::display_name(&invariant.replace('-', " ")));
+        let name = format!(": {}. ", &invariant.replace('-', " "));
         assert!(stderr.contains(&name), "{stderr}");
     }
 }
@@ -79,7 +78,7 @@ fn shared_queue_counterexample_chart_includes_the_queue() {
     let command_line = "check --policy shared-queue --faults 0 --servers 1 --out found";
     dir.faxsim(command_line).expect_exit(1);
     dir.faxsim("check --policy shared-queue --losses 0 --servers 1 --faults 0").expect_success();
-    let log = "found/shared-queue-every-job-comes-to-an-end.log";
+    let log = "found/shared-queue-every-job-completes.log";
     let (_, stderr) = dir.faxsim(&format!("replay {log}")).expect_exit(1);
     assert!(stderr.contains("every job completes. "), "{stderr}");
     let (chart, _) = dir.faxsim(&format!("replay {log} --format mermaid")).expect_exit(1);
@@ -91,7 +90,7 @@ fn shared_queue_counterexample_chart_includes_the_queue() {
 fn edited_log_is_not_overwritten() {
     let dir = dir_with_log();
     let rerun_check =
-        || dir.faxsim("check --policy seed --faults 0 --room 1 --out found").expect_exit(1).0;
+        || dir.faxsim("check --policy patent --faults 0 --room 1 --out found").expect_exit(1).0;
     assert!(rerun_check().contains(&native(&format!("\nfaxsim replay {LOG_PATH}\n"))));
     fs::write(dir.path(LOG_PATH), "# mine\n").unwrap();
     let second_log = LOG_PATH.replace(".log", "-2.log");
@@ -116,7 +115,7 @@ fn summary_reports_actions_and_the_violation() {
         format!("error: an invariant is violated in the final state: {violation}\n")
     );
     let dir = dir_with_logs("--losses 0 --room 1", 2);
-    let log = "found/seed-no-document-is-doubled-without-a-doubt.log";
+    let log = "found/patent-no-undetected-duplicates.log";
     let (text, stderr) = dir.faxsim(&format!("replay {log}")).expect_exit(1);
     assert_eq!(
         text,
@@ -193,11 +192,11 @@ fn malformed_log_is_rejected_with_its_location() {
              12 | arrive job 1 (3 of 2)\n   |              ^^^^^^^^\n",
         ),
         (
-            "rules = \"seed\"",
-            "rules = \"sed\"",
-            "1:9: unknown policy `sed`; did you mean `seed`? If your own program implements `sed`, \
-             add --node \"sed=COMMAND\"\n\
-             1 | rules = \"sed\"\n  |         ^^^^^\n",
+            "policy = \"patent\"",
+            "policy = \"patnt\"",
+            "1:10: unknown policy `patnt`; did you mean `patent`? If your own program implements `patnt`, \
+             add --node \"patnt=COMMAND\"\n\
+             1 | policy = \"patnt\"\n  |          ^^^^^^^\n",
         ),
         (
             "1 page from t0",
@@ -205,7 +204,7 @@ fn malformed_log_is_rejected_with_its_location() {
             "6:9: there is no client t2; the clients are t0 to t1\n\
              6 | jobs = [\"1 page from t2\"]\n  |         ^^^^^^^^^^^^^^^^\n",
         ),
-        ("servers = 2", "scenario = \"office.toml\"", "1:1: unknown key `rules`"),
+        ("servers = 2", "scenario = \"office.toml\"", "1:1: unknown key `policy`"),
         ("---", "--", "19:1: the `---` line between the header and the actions is missing\n"),
     ];
     for (from, to, message) in cases {
@@ -301,14 +300,14 @@ fn random_tail_is_deterministic_and_can_be_saved() {
 
 /// A log header with three servers, two copies of each document and a large fault budget.
 const THREE_SERVER_LOG: &str = "\
-rules = \"hardened/d-peers\"
+policy = \"hardened/d-peers\"
 settings.choose.d = 1
 settings.hardened.copies = 2
 servers = 3
 room = 4
 dials = 2
 jobs = [\"2 pages from t0\", \"2 pages for t0\", \"1 page to t1, deferred\"]
-budget = { losses = 6, stops = 2, deaths = 1, failures = 3, storages = 1 }
+budget = { losses = 6, stops = 2, deaths = 1, failures = 3, disks = 1 }
 ---
 ";
 

@@ -1,8 +1,7 @@
 //! End-to-end tests of `faxsim test`: how expectations are evaluated and reported.
 //!
 //! A check is one thing that `faxsim test` evaluates, such as an expectation. In `OFFICE`, a peer
-//! takes over one of the three faxes, so `takeovers` is 1. In `policy`, `seed` is the name of the
-//! patent's policy; elsewhere it is the random seed.
+//! takes over one of the three faxes, so `takeovers` is 1.
 
 use std::fs;
 use std::process::Stdio;
@@ -56,7 +55,7 @@ fn passing_expectations_show_the_observed_value() {
         &[
             "that = \"lost == 0\"",
             "that = \"delivery_time.p95 < 10 min\"",
-            "that = \"server14.storage.max <= 20 MiB\"",
+            "that = \"server14.disk.max <= 20 MiB\"",
             "that = \"server14.lines_busy.mean < 1 erlang\"",
         ],
     );
@@ -165,14 +164,14 @@ fn full_option_uses_longer_runs_for_exact_values() {
 
 #[test]
 fn expectation_can_override_scenario_values() {
-    let with_override = "that = \"offered > 100\"\nset = [\"length=40 h\"]\nrules = [\"seed\"]";
+    let with_override = "that = \"offered > 100\"\nset = [\"length=40 h\"]\npolicy = [\"patent\"]";
     let dir = TestDir::new(&with_expectations(
         &busy_office(),
         &["that = \"offered < 120\"", with_override],
     ));
     let text = dir.faxsim("test office.toml").expect_verdict(0);
     assert!(
-        text.contains("\nok    office.toml: offered > 100, length=40 h, under seed: "),
+        text.contains("\nok    office.toml: offered > 100, length=40 h, under patent: "),
         "{text}"
     );
 }
@@ -180,19 +179,22 @@ fn expectation_can_override_scenario_values() {
 #[test]
 fn expectation_can_list_other_policies() {
     let expectation =
-        "that = \"takeovers > 0\"\nrules = [\"seed\", \"hardened\", \"conventional\"]";
+        "that = \"takeovers > 0\"\npolicy = [\"patent\", \"hardened\", \"conventional\"]";
     let dir = TestDir::new(&with_expectations(OFFICE, &[expectation]));
     let text = dir.faxsim("test office.toml").expect_verdict(1);
     let verdicts: Vec<_> = text.lines().take(3).collect();
     assert_eq!(
         verdicts,
         [
-            "ok    office.toml: takeovers > 0, under seed: 1",
+            "ok    office.toml: takeovers > 0, under patent: 1",
             "ok    office.toml: takeovers > 0, under hardened: 1",
             "FAIL  office.toml: takeovers > 0, under conventional: 0",
         ]
     );
-    assert!(text.contains("replay    faxsim run office.toml --set rules=conventional\n"), "{text}");
+    assert!(
+        text.contains("replay    faxsim run office.toml --set policy=conventional\n"),
+        "{text}"
+    );
 }
 
 #[test]
@@ -453,13 +455,13 @@ fn set_option_applies_to_all_scenarios() {
     let dir = TestDir::new(&with_expectations(OFFICE, &["that = \"takeovers == 0\""]));
     dir.faxsim("test office.toml --filter golden --bless").expect_verdict(0);
     assert!(dir.faxsim("test").expect_verdict(1).ends_with("\n1 passed, 1 failed\n"));
-    let text = dir.faxsim("test --set rules=conventional").expect_verdict(0);
+    let text = dir.faxsim("test --set policy=conventional").expect_verdict(0);
     assert_eq!(text, "ok    office.toml: takeovers == 0: 0\n\n1 passed\n");
-    let text = dir.faxsim("test --set rules=hardened").expect_verdict(1);
-    assert!(text.contains("  replay    faxsim run office.toml --set rules=hardened\n"), "{text}");
+    let text = dir.faxsim("test --set policy=hardened").expect_verdict(1);
+    assert!(text.contains("  replay    faxsim run office.toml --set policy=hardened\n"), "{text}");
     let text = dir.faxsim("test --set server99.lines=3").expect_verdict(2);
     assert!(text.contains("`server99` is neither a key nor a name"), "{text}");
-    dir.faxsim("test --set rules=hardened --bless").expect_error(2);
+    dir.faxsim("test --set policy=hardened --bless").expect_error(2);
 }
 
 /// An expectation names a message either by its one-letter type code from the patent, or in full as

@@ -71,12 +71,11 @@ fn exact_values_are_plotted() {
     assert!(row.starts_with("office.toml,\"offered ~ 7.7, mean of 3 runs\",7.7,"), "{row}");
 }
 
-/// The policy `seed` is the patent's protocol, which violates invariants. The `marks` files show
-/// the fuzzer's coverage.
+/// The patent's protocol violates invariants. The `marks` files show the fuzzer's coverage.
 #[test]
 fn fuzz_report_includes_counterexamples() {
     let dir = TestDir::new(OFFICE);
-    let command_line = "fuzz office.toml --set rules=seed --runs 60";
+    let command_line = "fuzz office.toml --set policy=patent --runs 60";
     let output = dir.faxsim(&format!("{command_line} --report page"));
     assert_eq!(output.code, 1, "{output:?}");
     // Without `--report`, counterexamples go to the folder `found`.
@@ -96,7 +95,7 @@ fn fuzz_report_includes_counterexamples() {
         assert!(page.contains(expected), "{expected}");
     }
     let coverage = fs::read_to_string(dir.path("page/marks.csv")).unwrap();
-    assert!(coverage.contains("\ndocument accepted,"), "{coverage}");
+    assert!(coverage.contains("\nfax accepted,"), "{coverage}");
     // `--report` and `--out` cannot be combined.
     assert_eq!(dir.faxsim(&format!("{command_line} --report page --out other")).code, 2);
 }
@@ -104,18 +103,18 @@ fn fuzz_report_includes_counterexamples() {
 #[test]
 fn time_limited_fuzz_report_states_the_run_count() {
     let dir = TestDir::new(OFFICE);
-    let output = dir.faxsim("fuzz office.toml --set rules=hardened --for 100ms --report page");
+    let output = dir.faxsim("fuzz office.toml --set policy=hardened --for 100ms --report page");
     let runs = output.stdout.split(' ').next().unwrap();
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
     let hint = format!("use <code>--runs {runs}</code> to stop at the same point");
     assert!(page.contains(&hint), "{hint}: {page}");
 }
 
-/// The patent's protocol (`seed`) violates three invariants, and each gets one log.
+/// The patent's protocol violates three invariants, and each gets one log.
 #[test]
 fn check_report_includes_shortest_counterexamples() {
     let dir = TestDir::new(OFFICE);
-    let output = dir.faxsim("check --policy seed --report page");
+    let output = dir.faxsim("check --policy patent --report page");
     assert_eq!(output.code, 1, "{output:?}");
     let files = file_names(&dir.path("page"));
     let logs: Vec<_> = files.iter().filter(|name| is_action_log(name)).collect();

@@ -169,7 +169,7 @@ fn piles_and_slots_match_the_run_under_every_policy() {
             read_intervals(&dir.path(&format!("{policy}/over-time.csv"))).into_iter().collect();
         steady.retain(|(_, levels)| {
             levels.iter().all(|(name, level)| {
-                name.starts_with("lan.") || name.ends_with(".storage") || level.fract() == 0.0
+                name.starts_with("lan.") || name.ends_with(".disk") || level.fract() == 0.0
             })
         });
         assert!(steady.len() >= 100, "only {} intervals are steady", steady.len());
@@ -237,7 +237,7 @@ fn comparison_opens_where_the_backlogs_differ_most() {
     // The chart's data has the means of 288 intervals.
     let mut means = BTreeMap::<_, Vec<f64>>::new();
     for row in read_rows(&dir.path("out/first-run-backlog.csv")) {
-        means.entry(row["rules"].clone()).or_default().push(row["backlog"].parse().unwrap());
+        means.entry(row["policy"].clone()).or_default().push(row["backlog"].parse().unwrap());
     }
     let gaps = means[&baseline.name].iter().zip(&means[&rival.name]);
     let largest_gap = gaps.map(|(first, second)| (first - second).abs()).fold(0.0, f64::max);
@@ -259,7 +259,7 @@ fn comparison_opens_where_the_backlogs_differ_most() {
 #[ignore = "needs Chromium"]
 fn handover_is_shown_message_by_message_until_its_call_ends() {
     let dir = TestDir::new(
-        &fs::read_to_string(repository().join("scenarios/seed/embodiment-4.toml")).unwrap(),
+        &fs::read_to_string(repository().join("scenarios/patent/embodiment-4.toml")).unwrap(),
     );
     dir.faxsim("trace office.toml --report out").expect_success();
     let messages = read_rows(&dir.path("out/messages.csv"));

@@ -8,7 +8,7 @@ use super::user_files::{contents, finish};
 use crate::cli::{TestDir, file_names};
 use crate::support::repository;
 
-pub(super) const SITE: &str = "rules = 'conventional'\nlength = '15 min'\n\
+pub(super) const SITE: &str = "policy = 'conventional'\nlength = '15 min'\n\
                                servers.fax = { count = 2, lines = 2 }\n\
                                expect = [{ that = 'lost == 0' }]\ntraffic = [{ rate = '60 /h' }]\n";
 pub(super) const COMPARE: &str = "compare office.toml --policy conventional --metric offered";

@@ -22,7 +22,7 @@ const HEADINGS: [(&str, [&str; 2]); 9] = [
         ["Faxes waited while or after lines of server14 were down", "All delivered within 5 min"],
     ),
     (
-        "scenarios/seed/claim-1.toml --set server16.diagnosis-time=100s --set settings.patent.answer-time=200s",
+        "scenarios/patent/claim-1.toml --set server16.diagnosis-time=100s --set settings.patent.answer-time=200s",
         ["Faxes waited for replies from peers", "All delivered within 5 min"],
     ),
     (

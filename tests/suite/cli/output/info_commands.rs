@@ -7,7 +7,7 @@ use std::process::Command;
 
 use faxsim::internals::record::revision::REVISION;
 
-use crate::cli::{OFFICE, TestDir, office_under};
+use crate::cli::{OFFICE, TestDir};
 use crate::support::{repository, tools};
 
 const COMMANDS: [&str; 18] = [
@@ -178,31 +178,6 @@ fn keys_and_metrics_are_searchable_by_industry_terms() {
                 (2..total_lines / 4).contains(&matching_lines),
                 "{command} {word}: {matching_lines} lines"
             );
-        }
-    }
-}
-
-/// `patent` and `seed` are two names of one policy. Text output uses the name that the user typed,
-/// but CSV and JSON always use `seed`.
-#[test]
-fn patent_policy_keeps_typed_name_in_text_but_not_data() {
-    let with_study = |policy| {
-        format!("{}\n[study]\nrules = [\"conventional\", \"{policy}\"]\n", office_under(policy))
-    };
-    for (scenario, option, expected_name, absent_name) in [
-        (OFFICE.to_owned(), "", "patent", "seed"),
-        (with_study("patent"), "", "patent", "seed"),
-        (with_study("seed"), "", "seed", "patent"),
-        (with_study("seed"), " --policy conventional,patent", "patent", "seed"),
-        (with_study("patent"), " --policy conventional,seed", "seed", "patent"),
-    ] {
-        let dir = TestDir::new(&scenario);
-        let command = format!("compare office.toml --replications 2{option}");
-        let text = dir.faxsim(&command).expect_success();
-        assert!(text.contains(expected_name) && !text.contains(absent_name), "{command}: {text}");
-        for format in ["csv", "json"] {
-            let data = dir.faxsim(&format!("{command} --format {format}")).expect_success();
-            assert!(data.contains("seed") && !data.contains("patent"), "{command}: {data}");
         }
     }
 }

@@ -4,7 +4,7 @@ use std::fs;
 
 use crate::cli::TestDir;
 
-const SITE: &str = "rules = \"conventional\"\nlength = \"30 min\"\n[servers.fax]\ncount = 2\n\
+const SITE: &str = "policy = \"conventional\"\nlength = \"30 min\"\n[servers.fax]\ncount = 2\n\
                     [trunks.sip]\nchannels = 4\n[[traffic]]\nat = [\"1 min\", \"12 min\"]\n";
 
 /// Returns a directory with a site in which `part` is out from the 10th to the 15th minute.

@@ -1,6 +1,6 @@
 //! End-to-end tests of metrics, mainly those that count every fax, delivered or not.
 //! `within(5 min)` is the fraction of faxes that are delivered in time, here within five minutes.
-//! `--policy seed` selects the patent's policy.
+//! `--policy patent` selects the patent's policy.
 
 use std::fs;
 
@@ -8,7 +8,7 @@ use crate::cli::{OFFICE, TestDir};
 
 /// Ten faxes are submitted at once for a single line, and each needs a one-hour call.
 const TEN_CALLS: &str = r#"
-rules = "conventional"
+policy = "conventional"
 length = "150 min"
 setup-time = "0 s"
 
@@ -21,7 +21,7 @@ lines = 1
 imaging-rate = "1000 Gbit/s"
 diagnosis-time = "0 s"
 
-[terminals.pc]
+[clients.pc]
 lan = "lan"
 server = "s"
 
@@ -112,7 +112,7 @@ fn test_compare_and_plan_accept_any_within_duration() {
         test_output.starts_with("ok    office.toml: within(61 min) == 10 %: 10 %\n"),
         "{test_output}"
     );
-    let study = ["compare", "office.toml", "--policy", "seed", "--replications", "2"];
+    let study = ["compare", "office.toml", "--policy", "patent", "--replications", "2"];
     let metric = ["--metric", "outgoing.within(3660 s)", "--out", "out"];
     let text = dir.run(study.into_iter().chain(metric)).expect_success();
     assert!(text.contains("outgoing.within(61 min): 0.100 in every run\n"), "{text}");
@@ -130,7 +130,7 @@ fn documents_waiting_at_batch_end_are_not_in_time() {
     let scenario = TEN_CALLS.replace("at = \"0 s\"\nbatch = 10", "interval = \"30 min\"");
     let dir = TestDir::new(&scenario);
     let study =
-        "compare office.toml --policy seed --set length=40h --batches 4 --format csv --metric";
+        "compare office.toml --policy patent --set length=40h --batches 4 --format csv --metric";
     let text = dir.run(study.split(' ').chain(["within(2 h)"])).expect_success();
     let mut rows = text.lines().map(|row| row.split(','));
     let column = rows.next().unwrap().position(|name| name == "mean").expect("a column");
@@ -154,7 +154,7 @@ fn comparing_a_count_with_a_percentage_is_rejected() {
     );
     let dir = TestDir::new(OFFICE);
     for (target, suggestion) in [
-        ("outgoing.refused < 1 %", "outgoing.within(1 h)"),
+        ("outgoing.rejected < 1 %", "outgoing.within(1 h)"),
         ("server14.lines_busy.max < 80 %", "server14.lines_busy.share"),
         ("takeovers.line < 80 %", "takeovers.share"),
     ] {
@@ -270,7 +270,7 @@ fn plan_without_offered_traffic_is_vacuous() {
     let dir = TestDir::new(TEN_CALLS);
     // In the first case there is no traffic at all. In the second there is no incoming traffic.
     for (target, scenario_override) in
-        [("refused < 1", "calls.active=false"), ("incoming.lost < 1", "load=1")]
+        [("rejected < 1", "calls.active=false"), ("incoming.lost < 1", "load=1")]
     {
         let plan = ["plan", "office.toml", "--choose", "s.lines=1..2", "--target", target];
         let output = dir.run(plan.into_iter().chain(["--set", scenario_override]));

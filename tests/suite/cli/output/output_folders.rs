@@ -1,9 +1,8 @@
 //! Tests output folders that are missing, empty, mount points, the working directory, or read-only.
 //! Also tests the cleanup after a signal, and that `faxsim test` skips output folders.
 //!
-//! A study is the output of `faxsim compare`, and `seed` is the name of the patent's policy. Exit
-//! code 2 means invalid input, 4 that there was nothing to evaluate, and 6 that output could not be
-//! written.
+//! A study is the output of `faxsim compare`. Exit code 2 means invalid input, 4 that there was
+//! nothing to evaluate, and 6 that output could not be written.
 
 use std::fs;
 #[cfg(unix)]
@@ -20,7 +19,7 @@ fn missing_folders_are_created() {
     let dir = TestDir::new(&format!("{OFFICE}\n[[expect]]\nthat = \"lost == 0\"\n"));
     dir.faxsim("run office.toml --out a/b/run").expect_success();
     dir.faxsim("trace office.toml --report c/d/trace").expect_success();
-    dir.faxsim("compare office.toml --policy seed --replications 2 --report e/f/study")
+    dir.faxsim("compare office.toml --policy patent --replications 2 --report e/f/study")
         .expect_success();
     dir.faxsim("test office.toml --junit g/h/results.xml --report g/i/checks").expect_success();
     for file in ["a/b/run/jobs.csv", "c/d/trace/index.html", "e/f/study/index.html"] {
@@ -165,7 +164,7 @@ fn finished_study_is_shown_from_a_read_only_folder() {
     use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
     use std::os::unix::process::CommandExt as _;
     let dir = TestDir::new(OFFICE);
-    let study = "compare office.toml --policy seed,conventional --replications 2 --report study";
+    let study = "compare office.toml --policy patent,conventional --replications 2 --report study";
     let text = dir.faxsim(study).expect_success();
     let program = dir.path("faxsim");
     fs::copy(programs::faxsim_path(), &program).unwrap();
@@ -202,7 +201,7 @@ fn scenarios_in_output_folders_are_not_tested() {
     );
     fs::write(dir.path("site/office.toml"), office).unwrap();
     fs::write(dir.path("calls.csv"), "at,from,to,document\n5 min,pc52,fax57,letter\n").unwrap();
-    let compare = "compare site/office.toml --policy seed --replications 2 --out";
+    let compare = "compare site/office.toml --policy patent --replications 2 --out";
     dir.faxsim(&format!("{compare} studies/one/study")).expect_success();
     assert!(dir.path("studies/one/study/office.toml").exists());
     assert_eq!(dir.faxsim("test").expect_success().lines().last(), Some("1 passed"));

@@ -60,14 +60,14 @@ fn policy_option_stands_for_the_key() {
                 output.stdout.lines().filter(|it| !it.contains(" passed")).collect::<String>(),
             )
         };
-        assert_eq!(run("--policy conventional"), run("--set rules=conventional"), "{command}");
+        assert_eq!(run("--policy conventional"), run("--set policy=conventional"), "{command}");
     }
     assert_eq!(dir.faxsim("test office.toml --policy conventional").code, 1);
     for command in ["run", "live"] {
         let error = dir.faxsim(&format!("{command} office.toml --policy hardend")).expect_error(2);
         assert!(error.starts_with("--policy hardend: ") && error.contains("`hardened`"), "{error}");
     }
-    dir.faxsim("run office.toml --policy patent --set rules=hardened").expect_error(2);
+    dir.faxsim("run office.toml --policy patent --set policy=hardened").expect_error(2);
 }
 
 #[test]

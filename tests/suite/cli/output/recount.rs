@@ -18,9 +18,16 @@ use crate::cli::TestDir;
 use crate::support::seeds::experiment_seeds;
 use crate::support::size::quick_or_full;
 
-/// The policies to sample from; `seed` is the patent's. A repeated entry is sampled twice as often.
-const POLICIES: [&str; 7] =
-    ["conventional", "seed", "static-proxy", "hardened", "hardened", "shared-queue", "ideal-pool"];
+/// The policies to sample from. A repeated entry is sampled twice as often.
+const POLICIES: [&str; 7] = [
+    "conventional",
+    "patent",
+    "static-proxy",
+    "hardened",
+    "hardened",
+    "shared-queue",
+    "ideal-pool",
+];
 /// The components that a random fault can hit: servers and their parts (`unit` is the fax modem),
 /// the trunks `east` and `west`, the LANs `one` and `two`, the bridge, and the remote fax machine
 /// `far`. A repeated entry is sampled twice as often.
@@ -28,9 +35,9 @@ const PARTS: [&str; 13] = [
     "s1",
     "s1",
     "s2",
-    "s1.unit",
-    "s2.unit",
-    "s1.storage",
+    "s1.modem",
+    "s2.modem",
+    "s1.disk",
     "s1.imaging",
     "east",
     "west",
@@ -50,10 +57,10 @@ const MIN_DELAY_S: f64 = 10.0;
 /// resource has ample capacity.
 fn random_site(rng: &mut ChaCha8Rng, is_healthy: bool) -> String {
     let mut scenario = format!(
-        "start = \"Mon 08:00\"\nrules = \"{}\"\nfailover = {}\nlength = \"{LENGTH_S} s\"\nlate-after = \"{LATE_AFTER_S} s\"\n\
+        "start = \"Mon 08:00\"\npolicy = \"{}\"\nfailover = {}\nlength = \"{LENGTH_S} s\"\nlate-after = \"{LATE_AFTER_S} s\"\n\
          [settings.hardened]\ncopies = {}\n[lans.one]\n[lans.two]\n[bridges.bridge]\njoins = [\"one\", \"two\"]\n\
          [documents.letter]\npages = [\"itu1\"]\ncount = {{ geometric = 2 }}\n[facsimiles.far]\nlines = 500\nbusy = {}\n\
-         [hunt-groups.main]\nservers = [\"s1\", \"s2\", \"s3\"]\n",
+         [load-balancers.main]\nservers = [\"s1\", \"s2\", \"s3\"]\n",
         POLICIES.choose(rng).unwrap(),
         rng.random_bool(0.5),
         rng.random_range(1..=2),
@@ -65,8 +72,8 @@ fn random_site(rng: &mut ChaCha8Rng, is_healthy: bool) -> String {
         let load_balancer = if rng.random_bool(0.5) { "number = \"main\"\n" } else { "" };
         write!(
             scenario,
-            "[servers.s{number}]\nlan = \"{lan}\"\nlines = {lines}\nstorage = \"{disk}\"\nlow-water = \"100 KiB\"\n\
-             [terminals.pc{number}]\nlan = \"{lan}\"\nserver = \"s{number}\"\n{load_balancer}"
+            "[servers.s{number}]\nlan = \"{lan}\"\nlines = {lines}\ndisk = \"{disk}\"\nlow-water = \"100 KiB\"\n\
+             [clients.pc{number}]\nlan = \"{lan}\"\nserver = \"s{number}\"\n{load_balancer}"
         )
         .unwrap();
     }
@@ -124,7 +131,7 @@ struct JobRow {
 
 impl JobRow {
     fn has_failed(&self) -> bool {
-        ["refused", "abandoned"].contains(&&*self.outcome)
+        ["rejected", "failed"].contains(&&*self.outcome)
     }
 
     /// Returns the time at which the fax reached the remote machine (outgoing) or its server's disk
@@ -141,8 +148,8 @@ impl JobRow {
     fn harm(&self) -> Option<&'static str> {
         match &*self.outcome {
             "lost" => Some("lost"),
-            "refused" => Some("rejected"),
-            "abandoned" => Some("failed"),
+            "rejected" => Some("rejected"),
+            "failed" => Some("failed"),
             _ => (self.delivered_at_s().unwrap_or(LENGTH_S) - self.due_s > LATE_AFTER_S)
                 .then_some("late"),
         }
@@ -201,7 +208,11 @@ fn check_run_counts(seed: u64) -> bool {
     });
     assert_eq!(*faxes, recounted, "{context}");
     let duplicates = ["duplicates", "duplicate_results"].map(|key| faxes[key].as_f64().unwrap());
-    assert_eq!(json!(duplicates[0] + duplicates[1]), findings["metrics"]["doubled"], "{context}");
+    assert_eq!(
+        json!(duplicates[0] + duplicates[1]),
+        findings["metrics"]["duplicates"],
+        "{context}"
+    );
     let mut recounted_harms = BTreeMap::new();
     for job in jobs.iter().filter(|job| job.harm().is_some()) {
         *recounted_harms
@@ -247,7 +258,7 @@ fn followed_jobs(scenario: &str, seed: u64) -> Vec<JobRow> {
         let has_ended = job.has_failed() || ["delivered", "lost"].contains(&&*job.outcome);
         if !has_ended && job.direction == "outgoing" {
             // The fax is stuck.
-            "abandoned".clone_into(&mut job.outcome);
+            "failed".clone_into(&mut job.outcome);
         }
     }
     jobs
@@ -346,7 +357,7 @@ fn check_single_fault_attribution(seed: u64) -> bool {
             .iter()
             .find(|it| it["direction"] == times["direction"])
             .unwrap();
-        for cause in ["lan", "coding", "storage", "line", "channel"] {
+        for cause in ["lan", "coding", "disk", "line", "channel"] {
             let [healthy_s, faulty_s] =
                 [healthy_times, times].map(|it| it["causes_s"][cause].as_f64().unwrap_or(0.0));
             assert!(faulty_s < healthy_s + 30.0, "{cause}: {context}");
@@ -369,7 +380,7 @@ fn check_attributed_delay(seed: u64) -> bool {
     let lines: u32 = rng.random_range(1..=4);
     let send_at = if rng.random_bool(0.3) { "send-at = \"10:00\"\n" } else { "" };
     let without_fault = format!(
-        "start = \"Mon 08:00\"\nrules = \"conventional\"\nlength = \"8 h\"\n[servers.fax]\nlines = {lines}\nstorage = \"1 GiB\"\n\
+        "start = \"Mon 08:00\"\npolicy = \"conventional\"\nlength = \"8 h\"\n[servers.fax]\nlines = {lines}\ndisk = \"1 GiB\"\n\
          [trunks.sip]\nchannels = 30\n[facsimiles.far]\nlines = 500\n[documents.letter]\npages = [\"itu1\"]\nholding-time = \"2 min\"\n\
          [[traffic]]\nto = \"far\"\nrate = \"{} /h\"\nexpires-after = \"1 d\"\n{send_at}",
         lines * rng.random_range(35..50),

@@ -64,7 +64,7 @@ fn check_report() {
 
 #[test]
 fn fuzz_report() {
-    insta::assert_snapshot!(outline("fuzz office.toml --set rules=hardened --runs 2", 0));
+    insta::assert_snapshot!(outline("fuzz office.toml --set policy=hardened --runs 2", 0));
 }
 
 #[test]

@@ -81,7 +81,7 @@ fn run_without_offered_faxes_is_vacuous() {
 fn full_disk_is_attributed_to_the_bottleneck() {
     let dir = TestDir::new(
         "equipment = '1993'\n\
-         rules = \"conventional\"\nlength = \"2 h\"\n[servers.fax]\nlines = 60\n\
+         policy = \"conventional\"\nlength = \"2 h\"\n[servers.fax]\nlines = 60\n\
          [documents.flyer]\npages = [\"itu1\"]\nholding-time = \"30 s\"\n\
          [[traffic]]\nat = \"0 s\"\nbatch = 3000\n",
     );
@@ -93,7 +93,7 @@ fn full_disk_is_attributed_to_the_bottleneck() {
     let text = dir.faxsim("run office.toml").expect_success();
     assert!(text.lines().nth(2).unwrap().starts_with("With faster rendering on fax, "), "{text}");
     assert!(!blames_rendering(&["--set", "fax.imaging-rate=1 Gbit/s"]), "the lines are the limit");
-    assert!(!blames_rendering(&["--set", "fax.storage=10 GiB"]), "the disk is not full");
+    assert!(!blames_rendering(&["--set", "fax.disk=10 GiB"]), "the disk is not full");
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn output_folder_contains_the_result_files() {
     let jobs = read_lines("jobs.csv");
     assert_eq!(
         jobs[0],
-        "job,direction,terminal,server,pages,arrived_s,ended_s,outcome,dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by,source"
+        "job,direction,client,server,pages,arrived_s,ended_s,outcome,dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by,source"
     );
     assert_eq!(jobs.len(), 1 + 3);
     assert!(jobs[3].starts_with("3,incoming,pc52,server14,1,600.0,"), "{}", jobs[3]);
@@ -155,7 +155,7 @@ fn report_is_self_contained_and_comes_with_its_data() {
     let location = native("\nPlots and report: page/index.html\n");
     assert_eq!(stdout, dir.faxsim("run office.toml").expect_success() + &location);
     let files = read_files(&dir, "page");
-    let inlined_charts = ["load", "load-balance", "network", "storage"];
+    let inlined_charts = ["load", "load-balance", "network", "disk"];
     let charts = inlined_charts.iter().chain(&["day", "soon", "spent"]);
     let mut expected_files: Vec<_> = charts.map(|name| format!("{name}.svg")).collect();
     let data_files = ["arrivals.csv", "delivery-times.csv", "over-time.csv", "outages.csv"];
@@ -204,7 +204,7 @@ fn report_is_self_contained_and_comes_with_its_data() {
     for (series, metric) in [
         ("in_system", "in_system.mean"),
         ("server14.lines_busy", "server14.lines_busy.mean"),
-        ("server15.storage", "server15.storage.mean"),
+        ("server15.disk", "server15.disk.mean"),
     ] {
         assert!(
             (series_mean(series) - metric_value(metric)).abs() < 1e-9 * metric_value(metric),
@@ -218,7 +218,7 @@ fn report_is_self_contained_and_comes_with_its_data() {
 
 #[test]
 fn skipped_log_records_are_noted() {
-    let traffic = "[[traffic]]\nxferfaxlog = \"log\"\nterminals = \"pc52\"\nfacsimiles = \"fax57\"\n\
+    let traffic = "[[traffic]]\nxferfaxlog = \"log\"\nclients = \"pc52\"\nfacsimiles = \"fax57\"\n\
                    documents = \"letter\"\n";
     let dir = TestDir::new(&format!("{}{traffic}", &OFFICE[..OFFICE.find("[[traffic]]").unwrap()]));
     let log = include_str!("../../../fixtures/xferfaxlog");
@@ -288,7 +288,7 @@ fn large_full_mesh_suggests_the_neighbours_key() {
     let dir = TestDir::new("length = \"1 s\"\nservers.s.count = 501\n[[traffic]]\nat = \"0 s\"\n");
     let note = "note: each of the 501 servers monitors all the others; with `neighbours = 8` ";
     let run =
-        |options: &str| dir.faxsim(&format!("run office.toml --set rules=hardened {options}"));
+        |options: &str| dir.faxsim(&format!("run office.toml --set policy=hardened {options}"));
     assert!(run("").stderr.starts_with(note));
     run("--set neighbours=8").expect_success();
 }

@@ -62,7 +62,7 @@ fn text_is_a_sequence_chart() {
 fn story_format_prints_sentences() {
     let dir = TestDir::new(OFFICE);
     let busy_line_scenario =
-        concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/seed/embodiment-2.toml");
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/patent/embodiment-2.toml");
     let story = dir.run(["trace", busy_line_scenario, "--format", "story"]).expect_success();
     insta::assert_snapshot!(story);
 }
@@ -212,7 +212,7 @@ fn a_trace_without_a_message_is_vacuous() {
             dir.faxsim(&format!("trace office.toml --format {format} --job 4")).expect_error(4);
         assert!(stderr.starts_with("error: job 4 was not offered after the warm-up"), "{stderr}");
     }
-    let dead_modem = format!("{OFFICE}[[faults]]\npart = \"server14.unit\"\nat = \"0 s\"\n");
+    let dead_modem = format!("{OFFICE}[[faults]]\npart = \"server14.modem\"\nat = \"0 s\"\n");
     let stderr = TestDir::new(&dead_modem)
         .faxsim("trace office.toml --job 3 --set in.redials=0")
         .expect_error(4);
@@ -297,7 +297,7 @@ fn an_animation_plays_the_run_on_a_map() {
 
 /// Returns a directory with the patent's fourth embodiment, in which a fax is handed over by a call.
 fn handover_by_call() -> TestDir {
-    let example = crate::support::repository().join("scenarios/seed/embodiment-4.toml");
+    let example = crate::support::repository().join("scenarios/patent/embodiment-4.toml");
     let dir = TestDir::new(&fs::read_to_string(&example).unwrap());
     fs::copy(example.with_extension("letters"), dir.path("office.letters")).unwrap();
     dir
@@ -381,9 +381,9 @@ fn scenario_text_is_escaped_in_the_animation_page() {
     assert!(read("film/index.html").contains("href=\"film.html\""));
 }
 
-/// One of the patent's own scenarios. `seed` is the older name for the patent.
+/// One of the patent's own scenarios.
 const EMBODIMENT_2: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/seed/embodiment-2.toml");
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/patent/embodiment-2.toml");
 
 #[test]
 fn chart_shows_events_besides_messages() {
@@ -433,7 +433,7 @@ fn chart_omits_a_call_hold_that_ends_at_once() {
 #[test]
 fn single_job_chart_shows_concurrent_faults_of_its_participants() {
     let faults =
-        [("server14.imaging", 5), ("server15.unit", 6), ("lan1", 7), ("server14.unit", 60)].map(
+        [("server14.imaging", 5), ("server15.modem", 6), ("lan1", 7), ("server14.modem", 60)].map(
             |(part, at)| {
                 format!("[[faults]]\npart = \"{part}\"\nat = \"{at} s\"\nrepair-after = \"1 s\"\n")
             },

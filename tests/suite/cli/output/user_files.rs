@@ -7,7 +7,7 @@ use std::path::Path;
 use crate::cli::{TestDir, file_names};
 use crate::support::repository;
 
-const SITE: &str = "rules = \"conventional\"\nlength = \"30 min\"\n\
+const SITE: &str = "policy = \"conventional\"\nlength = \"30 min\"\n\
                     [servers.fax]\ncount = 2\nlines = 2\n[[traffic]]\nrate = \"60 /h\"\n";
 
 const COMPARE: &str =
@@ -209,12 +209,12 @@ fn every_command_refuses_to_replace_or_remove_an_edited_file() {
         "trace office.toml --report",
         "test office.toml --report",
         "check --policy hardened --report",
-        "fuzz office.toml --set rules=hardened --runs 1 --report",
+        "fuzz office.toml --set policy=hardened --runs 1 --report",
         "mutants --report",
         "plan office.toml --force --report",
         "compare office.toml --replications 2 --force --report",
         "failover office.toml --force --report",
-        "live office.toml --set rules=hardened --keep",
+        "live office.toml --set policy=hardened --keep",
         "new --protocol mine",
     ] {
         let stderr = dir.faxsim(&format!("{command} out")).expect_error(2);

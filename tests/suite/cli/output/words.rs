@@ -1,48 +1,89 @@
-//! Text and diagrams use the terms of scenario files. Machine-readable output keeps the older names.
+//! No command prints or writes an older word, even for a scenario that has them.
 
 use std::fs;
+use std::path::Path;
+
+use regex_lite::Regex;
 
 use crate::cli::TestDir;
 
-const SITE: &str = "length = '2 h'\nservers.fax = { count = 2, lines = 2 }\ntraffic = [{ rate = '40 /h' }]\n\
-    load-balancers.main.servers = ['fax']\nclients.pc = { server = 'fax1', number = 'main' }\n\
-    faults = [{ part = 'fax1.modem', at = '10 min', repair-after = '40 min' }, { part = 'fax2.disk', at = '30 min', repair-after = '1 min' }]\n\
-    expect = [{ that = ['duplicates == 0', 'rejected == 0', 'failed == 0', 'fax1.disk.max < 1 KiB'] }]\n";
-const OLDER_WORDS: [&str; 6] = ["storage", "unit", "refused", "abandoned", "doubled", "hunt"];
+const SITE: &str = "length = '2 h'\nrules = 'seed'\nservers.fax = { count = 2, lines = 2, storage = '20 MiB' }\n\
+    traffic = [{ rate = '40 /h' }, { from = 'remote', rate = '60 /h', redials = 0 }]\n\
+    hunt-groups.main.servers = ['fax']\nterminals.pc = { server = 'fax1', number = 'main' }\n\
+    faults = [{ part = 'fax1.unit', at = '10 min', repair-after = '40 min' }, \
+    { part = 'fax2.storage', at = '30 min', repair-after = '1 min' }]\n\
+    expect = [{ that = ['doubled == 0', 'refused == 0', 'abandoned == 0', 'fax1.storage.max < 1 KiB'] }]\n";
 
-#[test]
-fn text_and_diagrams_have_no_older_word() {
-    let dir = TestDir::new(SITE);
-    let mut texts = Vec::from(
-        [
-            "run office.toml --all",
-            "test office.toml",
-            "compare office.toml --replications 2",
-            "plan office.toml --choose fax.lines=1..2 --target failed<9 --replications 2",
-            "failover office.toml --all --pairs --replications 2",
-            "failover office.toml --policy conventional,patent --replications 2",
-        ]
-        .map(|command| dir.faxsim(command).stdout),
-    );
-    dir.faxsim("explain office.toml --diagram site.svg");
-    texts.push(fs::read_to_string(dir.path("site.svg")).unwrap());
-    for text in texts {
-        assert!(!text.is_empty());
-        // Printed options are the same as in JSON.
-        for line in text.lines().filter(|line| !line.contains("--set")) {
-            let mut words = line.split(|letter: char| !letter.is_alphabetic());
-            assert!(!words.any(|word| OLDER_WORDS.contains(&word)), "{line}");
+/// `unit`, `seed` and `rules` are also ordinary words, and so count only where they stand for the older ones.
+const OLDER_WORD: &str = concat!(
+    r"(?i)\b(storages?|refused|abandoned|doubled|hunt-groups?|terminals?|octets?|laws?)\b",
+    r"|jain\.line_utilisation|\.unit\b|\bfax unit|\bunit_",
+    r#"|\brules[=,"]|\brules =|policy\W{1,4}seed|under seed|\bseed/|,seed,\d|"seed"[,\]]"#,
+);
+
+const COMMANDS: [&str; 24] = [
+    "run office.toml --all --report run",
+    "run office.toml --json",
+    "explain office.toml",
+    "explain office.toml --diagram site.svg",
+    "trace office.toml --format story",
+    "trace office.toml --format json",
+    "trace office.toml --format chrome",
+    "test office.toml --junit junit.xml --report test",
+    "test office.toml --list",
+    "test office.toml --bless",
+    "compare office.toml --replications 2 --all --report compare",
+    "compare office.toml --replications 2 --format csv",
+    "plan office.toml --choose fax.lines=1..2 --target failed<9 --replications 2 --all --report plan",
+    "plan office.toml --replications 2 --json",
+    "failover office.toml --all --replications 2 --report failover",
+    "failover office.toml --policy conventional,patent --part fax1.unit --replications 2 --json",
+    "check --policy patent --servers 2 --report check",
+    "fuzz office.toml --runs 10 --report fuzz",
+    "new",
+    "new --list-examples",
+    "keys",
+    "metrics",
+    "facts",
+    "schema",
+];
+
+/// Adds the name and the text of each file below `folder`, apart from the copies of the scenario.
+fn collect_files(folder: &Path, texts: &mut Vec<(String, String)>) {
+    for entry in fs::read_dir(folder).unwrap() {
+        let path = entry.unwrap().path();
+        let name = path.file_name().unwrap().to_string_lossy().into_owned();
+        if path.is_dir() {
+            collect_files(&path, texts);
+        } else if let Ok(text) = fs::read_to_string(&path)
+            && !text.contains("terminals.pc = {")
+        {
+            texts.push((path.display().to_string(), format!("{name}\n{text}")));
         }
     }
 }
 
 #[test]
-fn checks_and_failures_keep_their_names_for_programs() {
+fn no_output_has_an_older_word() {
     let dir = TestDir::new(SITE);
-    assert!(dir.faxsim("test office.toml --list").stdout.contains("doubled == 0"));
-    dir.faxsim("test office.toml --filter doubled --junit out.xml");
-    assert!(fs::read_to_string(dir.path("out.xml")).unwrap().contains("doubled == 0"));
-    let findings =
-        dir.faxsim("failover office.toml --part fax1.disk --replications 2 --json").json();
-    assert_eq!(findings["failures"][0]["part"], "fax1.storage");
+    let mut texts = Vec::new();
+    for command in COMMANDS {
+        let output = dir.faxsim(command);
+        assert!(output.code != 2, "{command}: {output:?}");
+        texts.push((command.to_owned(), output.stdout + &output.stderr));
+    }
+    collect_files(&dir.path(""), &mut texts);
+    assert!(texts.len() > 2 * COMMANDS.len(), "the commands wrote too few files");
+
+    let pattern = Regex::new(OLDER_WORD).unwrap();
+    let mut findings = Vec::new();
+    let embedded_scenario = Regex::new(r#"href="data:[^"]*""#).unwrap();
+    for (origin, text) in &texts {
+        let text = &embedded_scenario.replace_all(text, "");
+        if let Some(found) = pattern.find(text) {
+            let context: String = text[found.start()..].chars().take(60).collect();
+            findings.push(format!("{origin}: {context}"));
+        }
+    }
+    assert!(findings.is_empty(), "{}", findings.join("\n"));
 }

@@ -194,7 +194,7 @@ fn failed_holdout_is_written_into_the_model_and_repeated_by_plan() {
 
 /// Offers 3 erlangs on the average day to a server whose blocked callers give up.
 const ORDERS: &str = r#"
-rules = "conventional"
+policy = "conventional"
 length = "8 h"
 warm-up = "15 min"
 [servers.fax]
@@ -290,7 +290,7 @@ fn sources_and_policies_share_their_busy_days_and_keep_their_mean() {
     let dir = TestDir::new(&format!("{header}{}{}", source("clients"), source("remote")));
     // Returns the outgoing and incoming faxes of each complete calendar day.
     let daily_counts = |policy: &str| {
-        dir.faxsim(&format!("run office.toml --set rules={policy} --out {policy}"))
+        dir.faxsim(&format!("run office.toml --set policy={policy} --out {policy}"))
             .expect_success();
         let mut days: BTreeMap<u64, [f64; 2]> = (1..200).map(|day| (day, [0.0; 2])).collect();
         for row in fs::read_to_string(dir.path(policy).join("jobs.csv")).unwrap().lines().skip(1) {

@@ -426,7 +426,7 @@ fn pbx_call_records_are_replayed() {
     }
     let calls_csv =
         "at,from,to,document,duration\n2026-05-11 09:00,pc,+49 30 5550123,letter,0:07:00\n";
-    let scenario = "[servers.fax]\n[terminals.pc]\n[documents.letter]\npages = [\"itu1\"]\n[[traffic]]\nlog = \"calls.csv\"\n";
+    let scenario = "[servers.fax]\n[clients.pc]\n[documents.letter]\npages = [\"itu1\"]\n[[traffic]]\nlog = \"calls.csv\"\n";
     let dir = TestDir::new(scenario);
     fs::write(dir.path("calls.csv"), calls_csv).unwrap();
     dir.faxsim("run office.toml --out out").expect_success();

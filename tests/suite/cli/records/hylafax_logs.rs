@@ -53,7 +53,7 @@ fn call_ids(log: &str) -> BTreeSet<&str> {
 /// Replays `log` on a HylaFAX server. Returns the results, and the log that the run writes.
 fn replay(log: &str, lines: u32, policy: &str) -> (Json, String) {
     let dir = TestDir::new(&format!(
-        "rules = '{policy}'\nlength = '12 h'\n[servers.fax]\nlines = {lines}\nprofile = 'hylafax'\n\
+        "policy = '{policy}'\nlength = '12 h'\n[servers.fax]\nlines = {lines}\nprofile = 'hylafax'\n\
          [[traffic]]\nlog = 'xferfaxlog'\n"
     ));
     fs::write(dir.path("xferfaxlog"), log).unwrap();

@@ -8,12 +8,12 @@ use crate::cli::TestDir;
 
 /// A small office without `length` or `start`, so that both come from the log.
 const OFFICE: &str = r#"
-rules = "conventional"
+policy = "conventional"
 [lans.lan1]
 [servers.fax]
 lan = "lan1"
 lines = 4
-[terminals.pc]
+[clients.pc]
 count = 6
 lan = "lan1"
 server = "fax"
@@ -25,7 +25,7 @@ pages = ["itu1"]
 
 /// A traffic source that replays the `xferfaxlog` in the file `log`. The source is also named
 /// `log`, which is how the notes refer to it.
-const LOG_TRAFFIC: &str = "[[traffic]]\nname = \"log\"\nxferfaxlog = \"log\"\nterminals = \"pc\"\n\
+const LOG_TRAFFIC: &str = "[[traffic]]\nname = \"log\"\nxferfaxlog = \"log\"\nclients = \"pc\"\n\
                    facsimiles = \"others\"\ndocuments = \"letter\"\n";
 /// A traffic source that replays the table in `calls.csv`.
 const CSV_TRAFFIC: &str = "[[traffic]]\nname = \"calls\"\nlog = \"calls.csv\"\n";
@@ -246,7 +246,7 @@ fn senders_are_distinguished_in_any_encoding_and_line_ending() {
 #[test]
 fn rotated_log_files_are_merged() {
     let traffic =
-        LOG_TRAFFIC.replace("\"log\"\nterm", "[\"xferfaxlog\", \"xferfaxlog.1.gz\"]\nterm");
+        LOG_TRAFFIC.replace("\"log\"\nclients", "[\"xferfaxlog\", \"xferfaxlog.1.gz\"]\nclients");
     let dir = TestDir::new(&format!("{OFFICE}{traffic}"));
     let older = log_row([
         "02/01/24 23:58",
@@ -296,7 +296,7 @@ fn calls_can_use_their_logged_durations() {
 
 #[test]
 fn incoming_calls_go_to_their_logged_servers() {
-    let office = OFFICE.replace("[terminals.pc]", "[servers.south]\nlan = \"lan1\"\n[terminals.far]\nlan = \"lan1\"\nserver = \"south\"\n[terminals.pc]");
+    let office = OFFICE.replace("[clients.pc]", "[servers.south]\nlan = \"lan1\"\n[clients.far]\nlan = \"lan1\"\nserver = \"south\"\n[clients.pc]");
     let traffic = LOG_TRAFFIC.replace("\"pc\"", "[\"far\", \"pc\"]");
     let call = |modem: &str, minute: u32| {
         let (date, file) = (format!("02/01/24 10:{minute}"), format!("{minute}.tif"));

@@ -2,7 +2,7 @@
 
 use crate::cli::TestDir;
 
-const SITE: &str = "rules = 'conventional'\nlength = '1 h'\nservers.fax = { count = 2, lines = 24 }\n\
+const SITE: &str = "policy = 'conventional'\nlength = '1 h'\nservers.fax = { count = 2, lines = 24 }\n\
     documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
     traffic = [{ at = '10 min', batch = 60 }]\n";
 

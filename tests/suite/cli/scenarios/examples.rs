@@ -25,7 +25,7 @@ fn every_example_is_listed_and_loads_outside_the_repository() {
         assert!(!title.trim().is_empty(), "{line}");
         let dir = TestDir::new("");
         dir.faxsim(&format!("new site.toml --example {name}")).expect_success();
-        let name = name.replace("patent/", "seed/");
+        let name = name.replace("patent/", "patent/");
         // A `.letters` file holds the expected message sequence. Not every example has one.
         for extension in ["toml", "letters"] {
             let original = fs::read_to_string(format!("{EXAMPLES_DIR}/{name}.{extension}")).ok();
@@ -106,7 +106,7 @@ fn an_unknown_example_gets_a_suggestion() {
 #[test]
 fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
     let scenario_with =
-        |policy| format!("{OFFICE}\n[study]\nrules = [\"conventional\", \"{policy}\"]\n");
+        |policy| format!("{OFFICE}\n[study]\npolicy = [\"conventional\", \"{policy}\"]\n");
     let compare_command = |replications, out| {
         format!("compare office.toml --replications {replications} --out {out}")
     };
@@ -116,8 +116,7 @@ fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
     let journal = || fs::read_to_string(dir.path("resumed/journal-0-of-1.csv")).unwrap();
     let first_journal = journal();
 
-    // Add a comment, and call the policy by its other name: `seed` and `patent` are the same
-    // policy.
+    // Add a comment, and call the policy by its name of today.
     fs::write(dir.path("office.toml"), format!("# Reworded.\n{}", scenario_with("patent")))
         .unwrap();
     dir.faxsim(&compare_command(4, "resumed")).expect_success();
@@ -168,8 +167,6 @@ fn takeover_helps_in_every_example_of_the_patent_and_its_run_says_why() {
     for (name, takeovers) in cases {
         let dir = TestDir::new("");
         dir.faxsim(&format!("new site.toml --example patent/{name}")).expect_success();
-        let under_older_name = dir.faxsim(&format!("new --example seed/{name}")).expect_success();
-        assert_eq!(under_older_name, fs::read_to_string(dir.path("site.toml")).unwrap());
         dir.faxsim("test site.toml").expect_success();
         let [alone, shared] = ["conventional", "patent"].map(|policy| deliveries(&dir, policy));
         assert!(shared.0 > alone.0 || shared.0 == alone.0 && shared.1 < alone.1 - 60.0, "{name}");

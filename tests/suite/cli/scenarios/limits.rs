@@ -108,7 +108,7 @@ fn oversized_networks_are_refused_with_their_place() {
     let fault = "[[faults]]\npart = \"s.line\"\nat = \"1 h\"\n";
     for (text, subject) in [
         (format!("{servers}lines = 10000\n"), "lines and trunk channels"),
-        (format!("rules = \"hardened\"\n{servers}"), "monitors them"),
+        (format!("policy = \"hardened\"\n{servers}"), "monitors them"),
         (format!("policy = \"patent\"\n{}", groups(2)), "peers of all servers"),
         (groups(1_000), "tables"),
         (format!("{servers}{}", fault.repeat(1_000)), "tables"),

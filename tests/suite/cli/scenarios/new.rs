@@ -111,11 +111,11 @@ fn short_scenario_may_refer_to_implicit_defaults() {
     // `remote`, `clients`, `lan` and `letter` are the default fax machine, clients, LAN and
     // document.
     for scenario in [
-        "[servers.n]\ncount = 2\n[terminals.a]\nserver = \"n1\"\n[[traffic]]\nrate = \"9 /h\"\n",
-        "[servers.n]\n[terminals.a]\n[[traffic]]\nfrom = \"remote\"\nto = \"a\"\nrate = \"9 /h\"\n",
+        "[servers.n]\ncount = 2\n[clients.a]\nserver = \"n1\"\n[[traffic]]\nrate = \"9 /h\"\n",
+        "[servers.n]\n[clients.a]\n[[traffic]]\nfrom = \"remote\"\nto = \"a\"\nrate = \"9 /h\"\n",
         "[servers.n]\nlan = \"lan\"\n[[traffic]]\nfrom = \"clients\"\nto = \"remote\"\ndocuments = \"letter\"\n\
          rate = \"9 /h\"\n",
-        "[lans.l]\ncount = 2\n[bridges.b]\njoins = [\"l\"]\n[servers.n]\ncount = 2\nlan = \"l\"\n[terminals.a]\nserver = \"n2\"\n[[traffic]]\n\
+        "[lans.l]\ncount = 2\n[bridges.b]\njoins = [\"l\"]\n[servers.n]\ncount = 2\nlan = \"l\"\n[clients.a]\nserver = \"n2\"\n[[traffic]]\n\
          rate = \"9 /h\"\n",
     ] {
         TestDir::new(scenario).faxsim("run office.toml").expect_success();
@@ -135,8 +135,8 @@ fn one_command_generates_a_trunk_site_with_two_way_traffic() {
     let server = &site["servers"]["fax"];
     assert_eq!(server["turnaround-before-dial"].as_str(), Some("10.5 s"));
     assert!((31..=45).contains(&server["lines"].as_integer().unwrap()), "{server}");
-    // The generated scenario must not use the patent's policy, which is named `seed`.
-    assert_ne!(site["rules"].as_str(), Some("seed"));
+    // The generated scenario must not use the patent's policy.
+    assert_ne!(site["policy"].as_str(), Some("patent"));
     let run_output = dir.faxsim("run my.toml").expect_success();
     assert!(run_output.contains("\nTrunks ") && run_output.contains("\nreceived "), "{run_output}");
     let text = dir.faxsim("new --received 100/day").expect_success();

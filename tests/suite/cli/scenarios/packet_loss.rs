@@ -3,8 +3,8 @@
 use crate::cli::TestDir;
 use crate::support::size::first_if_quick;
 
-const SITE: &str = "rules = 'conventional'\nlength = '8 h'\n\
-    servers.fax = { lines = 40, storage = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
+const SITE: &str = "policy = 'conventional'\nlength = '8 h'\n\
+    servers.fax = { lines = 40, disk = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
     facsimiles.far = { lines = 1000, modem = '14400 V.17', ecm = true, coding = 'MMR' }\n\
     documents.letter = { pages = ['itu1'], count = 3 }\n\
     [[traffic]]\nrate = '100 /h'\n\
@@ -118,7 +118,7 @@ fn failover_suggests_redundancy_for_a_lossy_backup_trunk() {
 fn page_offers_redundancy_for_a_target_that_is_missed_without_a_failure() {
     let dir =
         TestDir::new(&SITE.replace("ecm = true, coding = 'MMR'", "ecm = false, coding = 'MH'"));
-    let command = "failover office.toml --part fax.unit --target damaged<5 --replications 10";
+    let command = "failover office.toml --part fax.modem --target damaged<5 --replications 10";
     assert_eq!(dir.faxsim(&format!("{command} --report page")).code, 1);
     let page = std::fs::read_to_string(dir.path("page/index.html")).unwrap();
     assert!(page.contains("With 1 change, the targets hold"), "{page}");

@@ -1,6 +1,6 @@
 //! End-to-end tests of selection strategies that a scenario defines under `[policies]`. A selection
 //! strategy is an expression that ranks the peers that could take over a fax, and its variables are
-//! called facts. `hardened/NAME` is the `hardened` policy with the strategy `NAME`, and `seed/NAME`
+//! called facts. `hardened/NAME` is the `hardened` policy with the strategy `NAME`, and `patent/NAME`
 //! is the patent's policy with that strategy.
 
 use std::fs;
@@ -62,10 +62,10 @@ fn expression_errors_are_reported_with_their_location() {
     let error_with_set =
         |option: &str| dir.run(["run", "office.toml", "--set", option]).expect_error(2);
     assert!(
-        error_with_set("rules=hardened/by-idle").contains("unknown policy `hardened/by-idle`; ")
+        error_with_set("policy=hardened/by-idle").contains("unknown policy `hardened/by-idle`; ")
     );
-    let stderr = error_with_set("rules=seed/by-idle-shares");
-    assert!(stderr.contains("did you mean `seed/by-idle-share`?"), "{stderr}");
+    let stderr = error_with_set("policy=patent/by-idle-shares");
+    assert!(stderr.contains("did you mean `patent/by-idle-share`?"), "{stderr}");
     let stderr = error_with_set("policies.by-idle-shre.highest=1");
     assert!(stderr.contains("did you mean `by-idle-share`?"), "{stderr}");
     let stderr = error_with_set("policies.random.highest=1");
@@ -75,23 +75,23 @@ fn expression_errors_are_reported_with_their_location() {
 #[test]
 fn check_and_fuzz_logs_include_the_policy_definition() {
     let dir = TestDir::new(&format!("{OFFICE}{STRATEGY_TABLE}"));
-    let check_command = "check --policy seed/by-idle-share --faults 0 --out found";
+    let check_command = "check --policy patent/by-idle-share --faults 0 --out found";
     let stderr = dir.faxsim(check_command).expect_error(2);
     assert!(
         stderr.contains("name the scenario file that defines its selection strategy"),
         "{stderr}"
     );
     assert_eq!(dir.faxsim(&format!("{check_command} --policies office.toml")).code, 1);
-    let log_path = "found/seed-by-idle-share-every-job-comes-to-an-end.log";
+    let log_path = "found/patent-by-idle-share-every-job-completes.log";
     let text = fs::read_to_string(dir.path(log_path)).unwrap();
-    let header = "rules = \"seed/by-idle-share\"\n\
+    let header = "policy = \"patent/by-idle-share\"\n\
                  policies.by-idle-share.highest = \"idle_lines * 1000 / lines\"\n";
     assert!(text.starts_with(header), "{text}");
     fs::remove_file(dir.path("office.toml")).unwrap();
     let replayed = dir.faxsim(&format!("replay {log_path}"));
     assert!(replayed.stderr.contains("every job completes"), "{replayed:?}");
     fs::write(dir.path("office.toml"), OFFICE).unwrap();
-    let strategy_options = ["--set", "rules=seed/mine", "--set", "policies.mine.lowest=load"];
+    let strategy_options = ["--set", "policy=patent/mine", "--set", "policies.mine.lowest=load"];
     let fuzz = ["fuzz", "office.toml", "--runs", "10", "--out", "by-chance"];
     assert_eq!(dir.run(fuzz.into_iter().chain(strategy_options)).code, 1);
     let written = file_names(&dir.path("by-chance"));

@@ -44,7 +44,7 @@ fn study_and_expectation_are_noted_in_the_file() {
 #[test]
 fn log_of_the_model_checker_is_replayed() {
     let dir = TestDir::new(SITE);
-    let log = "rules = 'hardened'\nsettings.hardened.ask-in-turn = true\nservers = 2\nroom = 2\n\
+    let log = "policy = 'hardened'\nsettings.hardened.ask-in-turn = true\nservers = 2\nroom = 2\n\
                jobs = ['1 page from t0']\nrevision = 9\n---\n";
     fs::write(dir.path("old.log"), log).unwrap();
     assert!(dir.faxsim("replay old.log").expect_success().contains("none skipped"));

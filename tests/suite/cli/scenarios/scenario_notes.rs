@@ -21,12 +21,12 @@ lines = 4
 [servers.spare]
 standby-for = "a"
 switchover-time = "1 min"
-[hunt-groups.main]
+[load-balancers.main]
 servers = ["a"]
 [trunks.sip]
 channels = 2
 servers = ["a"]
-[terminals.office]
+[clients.office]
 server = "a"
 number = "main"
 [[traffic]]
@@ -54,7 +54,7 @@ const COMMANDS: [&str; 7] = [
 /// semicolons separate.
 fn warnings(dir: &TestDir, set: &str) -> Vec<String> {
     let overrides = set.split(';').filter(|it| !it.is_empty()).flat_map(|it| ["--set", it]);
-    let arguments = ["explain", "office.toml", "--set", "rules=conventional"];
+    let arguments = ["explain", "office.toml", "--set", "policy=conventional"];
     let output = dir.run(arguments.into_iter().chain(overrides));
     assert_eq!(output.code, 0, "{set}: {}", output.stderr);
     output.stderr.lines().filter(|it| it.starts_with("warning: ")).map(str::to_owned).collect()
@@ -95,7 +95,7 @@ fn each_way_to_be_unusable_has_its_warning() {
         ("sip.outgoing-only=2;spare.standby-for=[]", group, "no channel for incoming calls"),
         ("sip.servers=[\"b\"]", trunk, "no calls with remote fax machines"),
         (
-            "sip.servers=[\"b\"];rules=patent;a.peers=[\"spare\"];spare.peers=[\"a\"];b.peers=[]",
+            "sip.servers=[\"b\"];policy=patent;a.peers=[\"spare\"];spare.peers=[\"a\"];b.peers=[]",
             trunk,
             "no calls",
         ),
@@ -103,7 +103,7 @@ fn each_way_to_be_unusable_has_its_warning() {
         ("sip.outgoing-only=2;out.active=false", trunk, "reserved for the other direction"),
         ("spare.switchover-time=30 min", standby, "not shorter than the run"),
         ("spare.standby-for=b", standby, "no fax reaches"),
-        ("spare.standby-for=b;rules=patent", standby, "no fax reaches"),
+        ("spare.standby-for=b;policy=patent", standby, "no fax reaches"),
     ] {
         let found = warnings(&dir, set);
         let is_expected = |it: &String| it.contains(part) && it.contains(reason);
@@ -113,12 +113,12 @@ fn each_way_to_be_unusable_has_its_warning() {
         "",
         &format!("{as_alternative};in.redials=2"),
         "sip.servers=[\"spare\"]",
-        "sip.servers=[\"b\"];rules=hardened",
-        "sip.servers=[\"b\"];rules=shared-queue",
+        "sip.servers=[\"b\"];policy=hardened",
+        "sip.servers=[\"b\"];policy=shared-queue",
         "sip.servers=[\"b\"];failover=true",
         "sip.incoming-only=2",
         "in.channels=3",
-        "spare.standby-for=b;rules=hardened",
+        "spare.standby-for=b;policy=hardened",
         "in.active=false;out.active=false",
     ] {
         assert_eq!(warnings(&dir, set), [""; 0], "{set}");
@@ -132,14 +132,14 @@ fn generate_site(seed: u64) -> String {
     let mut pick = |choices: &[&'static str]| choices[random.random_range(0..choices.len())];
     let servers = ["a", "b", "c"];
     let policy = pick(&["conventional", "conventional", "patent", "hardened", "ideal-pool"]);
-    let mut text = format!("rules = \"{policy}\"\nlength = \"40 min\"\n");
+    let mut text = format!("policy = \"{policy}\"\nlength = \"40 min\"\n");
     let _ = writeln!(text, "failover = {}", pick(&["false", "false", "false", "true"]));
     text += "[servers.a]\n[servers.b]\n[servers.c]\n";
     let (primary, switchover) = (pick(&servers), pick(&["1 min", "1 min", "1 h"]));
     let _ = writeln!(text, "[servers.spare]\nstandby-for = \"{primary}\"");
     let _ = writeln!(text, "switchover-time = \"{switchover}\"");
     let _ = writeln!(text, "[[faults]]\npart = \"{primary}\"\nat = \"10 min\"");
-    let _ = writeln!(text, "[hunt-groups.main]\nservers = [\"{}\"]", pick(&servers));
+    let _ = writeln!(text, "[load-balancers.main]\nservers = [\"{}\"]", pick(&servers));
     let _ = writeln!(
         text,
         "[trunks.sip]\nchannels = 2\nservers = [\"{}\"]",
@@ -148,8 +148,7 @@ fn generate_site(seed: u64) -> String {
     let _ = writeln!(text, "{}", pick(&["", "incoming-only = 2", "outgoing-only = 2"]));
     for client in ["x", "y"] {
         let (server, number) = (pick(&servers), pick(&["main", "main", "a", "b"]));
-        let _ =
-            writeln!(text, "[terminals.{client}]\nserver = \"{server}\"\nnumber = \"{number}\"");
+        let _ = writeln!(text, "[clients.{client}]\nserver = \"{server}\"\nnumber = \"{number}\"");
     }
     let _ = writeln!(text, "[[traffic]]\nfrom = \"{}\"\nrate = \"60 /h\"", pick(&["x", "y"]));
     let _ = writeln!(text, "[[traffic]]\nto = \"{}\"\nrate = \"60 /h\"", pick(&["x", "y"]));
@@ -199,11 +198,11 @@ fn a_division_that_yields_only_0_or_1_is_reported() {
         "idle_lines / lines",
         "idle_lines / lines * 1000",
         "1000 - (lines - idle_lines) / lines",
-        "free_storage / storage",
+        "free_disk / disk",
         "load / 1000",
         "1 / (waiting + 1)",
         "idle_lines / 4",
-        "if same_lan then -idle_lines / lines else size * 100 / free_storage",
+        "if same_lan then -idle_lines / lines else size * 100 / free_disk",
     ] {
         assert_eq!(warning_count(expression), 1, "{expression}");
     }
@@ -213,7 +212,7 @@ fn a_division_that_yields_only_0_or_1_is_reported() {
         "lines / idle_lines",
         "idle_lines / 2",
         "load / 100",
-        "free_storage / size",
+        "free_disk / size",
         "size / 1000000",
         "lines / lines",
         "turn % 2",

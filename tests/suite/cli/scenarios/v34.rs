@@ -23,7 +23,7 @@ const MINIMAL_TIMING: &str = "fax.call-timing=minimal";
 /// One-page faxes in both directions. The page has 25,600 bytes, which fill 100 frames.
 const SITE: &str = r#"
 equipment = "1993"
-rules = "conventional"
+policy = "conventional"
 length = "1 h"
 [servers.fax]
 count = 2
@@ -174,9 +174,9 @@ fn fax_meets_the_same_machine_in_every_attempt_and_under_every_policy() {
     for change in [
         "remote.busy=0.5",
         "remote.fails-before-page=0.4",
-        "rules=hardened",
-        "rules=shared-queue",
-        "rules=ideal-pool",
+        "policy=hardened",
+        "policy=shared-queue",
+        "policy=ideal-pool",
     ] {
         let jobs = v34_by_job(&[base[0], base[1], change]);
         let common: Vec<_> =
@@ -231,7 +231,7 @@ fn offered_load_has_the_call_times_of_a_run() {
 
 #[test]
 fn handover_call_uses_v34_only_if_both_servers_have_it() {
-    let text = include_str!("../../../../scenarios/seed/embodiment-4.toml");
+    let text = include_str!("../../../../scenarios/patent/embodiment-4.toml");
     let seconds = |set: &[&str]| calls(text, set).between_servers;
     let [sender, helper] = ["server14.modem=33600 V.34", "server15.modem=33600 V.34"];
     let v17 = seconds(&[]);

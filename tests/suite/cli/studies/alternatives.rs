@@ -17,8 +17,8 @@ const RECEIVED: &str = "[[traffic]]\nfrom = 'far'\nrate = '50 /h'\nredials = 0\n
 /// Returns a site with two busy servers, which have `lines` each.
 pub(in crate::cli) fn site(policy: &str, lines: u32) -> String {
     format!(
-        "rules = '{policy}'\nequipment = '1993'\nlength = '3 h'\nservers.s = {{ count = 2, lines = {lines} }}\n\
-         terminals.pc = {{ count = 2, server = 's' }}\nfacsimiles.far.lines = 100\n\
+        "policy = '{policy}'\nequipment = '1993'\nlength = '3 h'\nservers.s = {{ count = 2, lines = {lines} }}\n\
+         clients.pc = {{ count = 2, server = 's' }}\nfacsimiles.far.lines = 100\n\
          documents.letter = {{ pages = ['itu1'], holding-time = {{ exponential = '2 min' }} }}\n\
          {SENT}{RECEIVED}"
     )
@@ -146,7 +146,7 @@ fn changed_member_of_a_group_is_no_new_part() {
 #[test]
 fn precision_gives_all_files_the_same_number_of_runs() {
     let dir = two_files(&site("conventional", 20), &site("conventional", 5));
-    let options = "--metric refused --precision refused=30% --json";
+    let options = "--metric rejected --precision rejected=30% --json";
     let study = dir.faxsim(&format!("compare old.toml new.toml {options}")).json();
     let runs = column(&study["found"], "replications");
     assert!(runs[0] == runs[1] && runs[0].as_u64() > Some(10), "{runs:?}");
@@ -165,7 +165,8 @@ fn paired_difference_agrees_with_a_recount_of_the_runs() {
     /// The 97.5th percentile of Student's t with nine degrees of freedom.
     const T: f64 = 2.262_157;
     let dir = TestDir::new(&site("patent", 3));
-    let study = "compare office.toml --policy patent --vary s1.lines=2,3 --metric incoming.refused";
+    let study =
+        "compare office.toml --policy patent --vary s1.lines=2,3 --metric incoming.rejected";
     let text = dir.faxsim(&format!("{study} --replications 10 --out out")).expect_success();
     assert!(text.starts_with("s1.lines=3 is best."), "{text}");
     let read = |name: &str| -> Vec<BTreeMap<String, String>> {
@@ -191,7 +192,8 @@ fn paired_difference_agrees_with_a_recount_of_the_runs() {
 #[test]
 fn ranking_names_the_best_and_those_that_cannot_be_distinguished() {
     let dir = TestDir::new(&site("conventional", 2));
-    let study = "compare office.toml --policy conventional --metric incoming.refused --json --vary";
+    let study =
+        "compare office.toml --policy conventional --metric incoming.rejected --json --vary";
     for order in ["1,2,30,40", "40,1,30,2"] {
         let study = dir.faxsim(&format!("{study} s.lines={order}")).json();
         let ranking = &study["rankings"][0];
@@ -219,7 +221,7 @@ fn spare_lines_do_not_lose_to_load_balance() {
     let dir = TestDir::new(&site("conventional", 20));
     let study = "compare office.toml --policy conventional --vary s2.lines=20,60";
     assert!(first_line(&dir, study).starts_with("No variation is clearly better"));
-    let headline = first_line(&dir, &format!("{study} --metric jain.line_utilisation"));
+    let headline = first_line(&dir, &format!("{study} --metric load_balance"));
     assert!(headline.starts_with("s2.lines=20 is best"), "{headline}");
 }
 
@@ -276,7 +278,7 @@ fn only_differences_that_are_simulated_are_listed() {
         column(&study["file_changes"][0]["keys"], "path").into_iter().cloned().collect::<Vec<_>>()
     };
     let new = site("hardened", 3);
-    assert_eq!(paths(&new, "--vary s.lines=2,4"), ["rules"]);
+    assert_eq!(paths(&new, "--vary s.lines=2,4"), ["policy"]);
     assert_eq!(paths(&new, "--policy patent"), ["servers.s.lines"]);
     let renamed = site("conventional", 3).replace("servers.s", "servers.t").replace("'s'", "'t'");
     assert!(paths(&renamed, "").contains(&"servers.s.lines".into()));
@@ -284,8 +286,8 @@ fn only_differences_that_are_simulated_are_listed() {
 
 #[test]
 fn new_standby_changes_no_traffic() {
-    let old =
-        format!("rules = 'conventional'\nservers.s.count = 2\n{RECEIVED}").replace("far", "remote");
+    let old = format!("policy = 'conventional'\nservers.s.count = 2\n{RECEIVED}")
+        .replace("far", "remote");
     let dir = two_files(
         &old,
         &format!("servers.spare = {{ standby-for = 's1', switchover-time = '5 min' }}\n{old}"),

@@ -15,11 +15,12 @@ use tempfile::TempDir;
 use crate::support::{programs, repository, tools};
 
 /// Arguments for a study long enough to be interrupted: each of its four Slurm array tasks takes
-/// about a second. The policy `seed` is the patent's protocol.
-const STUDY_ARGS: [&str; 6] = ["--policy", "seed", "--replications", "20", "--set", "length=30 d"];
+/// about a second.
+const STUDY_ARGS: [&str; 6] =
+    ["--policy", "patent", "--replications", "20", "--set", "length=30 d"];
 
 /// Arguments for a failure analysis whose tasks each take about as long.
-const FAILOVER_ARGS: [&str; 4] = ["--policy", "seed", "--replications", "100"];
+const FAILOVER_ARGS: [&str; 4] = ["--policy", "patent", "--replications", "100"];
 
 /// The longest that [`wait_until`] waits.
 const TIMEOUT: Duration = Duration::from_mins(2);

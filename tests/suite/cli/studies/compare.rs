@@ -2,7 +2,7 @@
 //!
 //! A study is the set of runs of one `compare` command. It saves each finished replication as a
 //! line of a journal file, so that it can resume. A variation is one combination of the `--vary`
-//! values. In `--policy`, `seed` names the patent's policy, not a random seed.
+//! values.
 //!
 //! Exit code 2 means invalid input, 4 that there was nothing to evaluate, and 5 an inconclusive or
 //! incomplete result.
@@ -33,7 +33,7 @@ fn tables_compare_policies_per_metric() {
     let dir = TestDir::new(&busy_office());
     let text = dir
         .faxsim(
-            "compare office.toml --policy conventional,seed --vary load=1,2 --replications 8 \
+            "compare office.toml --policy conventional,patent --vary load=1,2 --replications 8 \
              --metric outgoing.delivery_time.mean,lost,takeovers",
         )
         .expect_success();
@@ -46,43 +46,45 @@ fn headline_names_better_policy_only_if_significant() {
     let metric = "--metric outgoing.delivery_time.mean";
     for (options, sentence) in [
         (
-            format!("--policy conventional,seed --replications 8 {metric}"),
-            "seed is best.\nseed beats conventional in mean outgoing delivery time: 32.4 s against 36.1 s.",
+            format!("--policy conventional,patent --replications 8 {metric}"),
+            "patent is best.\npatent beats conventional in mean outgoing delivery time: 32.4 s against 36.1 s.",
         ),
-        (format!("--policy seed,conventional --replications 8 {metric}"), "seed is best.\n"),
+        (format!("--policy patent,conventional --replications 8 {metric}"), "patent is best.\n"),
         (
-            "--policy conventional,hardened --replications 2 --metric refused".to_owned(),
+            "--policy conventional,hardened --replications 2 --metric rejected".to_owned(),
             "All policies had the same results for these metrics in every run.\n",
         ),
         (
-            format!("--policy conventional,seed --replications 2 {metric} --set length=15min"),
+            format!("--policy conventional,patent --replications 2 {metric} --set length=15min"),
             "The result is undecided between ",
         ),
         (
-            format!("--policy conventional,seed --replications 8 {metric} --vary load=0.02,0.05,4"),
-            "seed is best at load 4.\n",
+            format!(
+                "--policy conventional,patent --replications 8 {metric} --vary load=0.02,0.05,4"
+            ),
+            "patent is best at load 4.\n",
         ),
         (
             format!("--policy conventional,ideal-pool --replications 8 {metric}"),
             "ideal-pool is best.\n",
         ),
         (
-            format!("--policy conventional,seed,hardened --replications 8 {metric}"),
-            "hardened and seed share the lead.\n",
+            format!("--policy conventional,patent,hardened --replications 8 {metric}"),
+            "hardened and patent share the lead.\n",
         ),
         (
             format!(
-                "--policy conventional,seed --replications 8 {metric},outgoing.delivery_time.p50"
+                "--policy conventional,patent --replications 8 {metric},outgoing.delivery_time.p50"
             ),
-            "seed is best.\n",
+            "patent is best.\n",
         ),
         (
-            format!("--policy seed --replications 3 --vary load=1,3 {metric}"),
+            format!("--policy patent --replications 3 --vary load=1,3 {metric}"),
             "delivery time: 35.5 s for load=3, against 32.4 s for load=1.",
         ),
         (
-            format!("--policy seed --replications 3 {metric}"),
-            "Mean outgoing delivery time: 32.4 s under seed.\n",
+            format!("--policy patent --replications 3 {metric}"),
+            "Mean outgoing delivery time: 32.4 s under patent.\n",
         ),
     ] {
         let text = dir.faxsim(&format!("compare office.toml {options}")).expect_success();
@@ -98,36 +100,8 @@ fn headline_names_better_policy_only_if_significant() {
 }
 
 #[test]
-fn patent_and_seed_name_the_same_policy() {
-    let dir = TestDir::new(&busy_office());
-    let compare = |policies: &str| {
-        dir.faxsim(&format!("compare office.toml --policy {policies} --replications 2"))
-            .expect_success()
-    };
-    // The text output spells the policy name as it was typed. That changes the column widths, so
-    // the comparison ignores whitespace.
-    let assert_only_name_differs = |patent: String, seed: String| {
-        assert!(patent.contains("patent") && !seed.contains("patent"), "{patent}\n{seed}");
-        let patent = patent.replace("patent", "seed");
-        assert!(patent.split_whitespace().eq(seed.split_whitespace()), "{patent}\n{seed}");
-    };
-    assert_only_name_differs(
-        compare("conventional,patent/nearest"),
-        compare("conventional,seed/nearest"),
-    );
-    assert_eq!(
-        compare("conventional,patent/nearest --format csv"),
-        compare("conventional,seed/nearest --format csv")
-    );
-    let run = |policy_override: &str| {
-        dir.run(["run", "office.toml", "--set", policy_override]).expect_success()
-    };
-    assert_only_name_differs(run("rules=patent"), run("rules=seed"));
-}
-
-#[test]
 fn study_table_is_equivalent_to_command_line_options() {
-    let study = "\n[study]\nrules = [\"patent\", \"conventional\"]\nbaseline = \"conventional\"\n\
+    let study = "\n[study]\npolicy = [\"patent\", \"conventional\"]\nbaseline = \"conventional\"\n\
                  metrics = [\"takeovers\", \"late\"]\nreplications = 3\n\
                  vary = [{ path = \"load\", values = \"1..2\" }, { path = \"server15.lines\", values = [1, 2] }]\n\
                  only = [\"load <= server15.lines\"]\n";
@@ -178,7 +152,7 @@ fn listing_a_huge_study_loads_only_necessary_scenarios() {
 fn results_do_not_depend_on_threads_or_interruptions() {
     let dir = TestDir::new(&busy_office());
     let study =
-        "compare office.toml --policy conventional,seed --vary load=1,2,4 --replications 12";
+        "compare office.toml --policy conventional,patent --vary load=1,2,4 --replications 12";
     let text = dir.faxsim(&format!("{study} --jobs 1 --out one")).expect_success();
     assert_eq!(dir.faxsim(&format!("{study} --jobs 5 --out five")).expect_success(), text);
     assert_eq!(read_study(&dir, "five"), read_study(&dir, "one"));
@@ -220,7 +194,7 @@ fn ctrl_c_keeps_finished_replications() {
 fn interrupt_study(length: &str, replications: &str) {
     let dir = TestDir::new(&endless_office());
     let length_override = format!("length={length}");
-    let study = ["compare", "office.toml", "--set", &length_override, "--policy", "seed"];
+    let study = ["compare", "office.toml", "--set", &length_override, "--policy", "patent"];
     let mut command =
         dir.command(study.into_iter().chain(["--replications", replications, "--out", "out"]));
     let child = command.stderr(Stdio::piped()).spawn().unwrap();
@@ -242,7 +216,7 @@ fn interrupt_study(length: &str, replications: &str) {
 #[test]
 fn rerunning_one_slurm_task_explains_the_shard_mismatch() {
     let dir = TestDir::new(&busy_office());
-    let study = "compare office.toml --policy seed --replications 4 --out parts --shard";
+    let study = "compare office.toml --policy patent --replications 4 --out parts --shard";
     dir.faxsim(&format!("{study} 0/3")).expect_success();
     let slurm = |variables: [(&str, &str); 3]| {
         let mut command = dir.command(format!("{study} slurm").split_whitespace());
@@ -270,7 +244,7 @@ fn rerunning_one_slurm_task_explains_the_shard_mismatch() {
 #[test]
 fn merged_shards_match_an_unsharded_run() {
     let dir = TestDir::new(&busy_office());
-    let study = "compare office.toml --policy conventional,seed --vary load=1,2 --replications 5";
+    let study = "compare office.toml --policy conventional,patent --vary load=1,2 --replications 5";
     let text = dir.faxsim(&format!("{study} --out one")).expect_success();
     // A temporary file left by a killed process is ignored.
     fs::create_dir(dir.path("parts")).unwrap();
@@ -318,15 +292,15 @@ fn merged_shards_match_an_unsharded_run() {
 #[test]
 fn unrelated_output_folder_is_not_overwritten() {
     let dir = TestDir::new(&busy_office());
-    let study = "compare office.toml --policy seed --replications 2 --metric late";
+    let study = "compare office.toml --policy patent --replications 2 --metric late";
     fs::create_dir(dir.path("mine")).unwrap();
     fs::File::create(dir.path("mine/notes")).unwrap().write_all(b"mine").unwrap();
     dir.faxsim(&format!("{study} --out mine")).expect_success();
     assert_eq!(fs::read_to_string(dir.path("mine/notes")).unwrap(), "mine");
     dir.faxsim(&format!("{study} --out out")).expect_success();
     for (options, difference) in [
-        ("--policy seed --metric late --set server14.lines=2", "different variations"),
-        ("--policy seed,hardened --metric late", "different policies"),
+        ("--policy patent --metric late --set server14.lines=2", "different variations"),
+        ("--policy patent,hardened --metric late", "different policies"),
     ] {
         let other_study = format!("compare office.toml --replications 2 {options} --out out");
         let message = format!(
@@ -350,12 +324,13 @@ fn unrelated_output_folder_is_not_overwritten() {
 #[test]
 fn finished_runs_are_reused_for_other_metrics_and_baselines() {
     let dir = TestDir::new(&busy_office());
-    let study = "compare office.toml --policy conventional,seed --vary load=1,2 --vary server14.lines=1,2 \
+    let study = "compare office.toml --policy conventional,patent --vary load=1,2 --vary server14.lines=1,2 \
                  --replications 3 --out study";
     dir.faxsim(&format!("{study} --metric late")).expect_success();
     let read = |name: &str| fs::read_to_string(dir.path(&format!("study/{name}"))).unwrap();
     let journal = read("journal-0-of-1.csv");
-    dir.faxsim(&format!("{study} --metric server14.sent,offered --baseline seed")).expect_success();
+    dir.faxsim(&format!("{study} --metric server14.sent,offered --baseline patent"))
+        .expect_success();
     assert_eq!(read("journal-0-of-1.csv"), journal, "no replication should be rerun");
     let summary = read("summary.csv");
     // The last two columns hold the varied values; `rsplitn` yields them in reverse order.
@@ -370,7 +345,7 @@ fn finished_runs_are_reused_for_other_metrics_and_baselines() {
     let manifest: serde_json::Value = serde_json::from_str(&read("study.json")).unwrap();
     let command = manifest["command"].as_str().unwrap();
     assert!(
-        command.starts_with("faxsim compare office.toml --policy conventional,seed "),
+        command.starts_with("faxsim compare office.toml --policy conventional,patent "),
         "{command}"
     );
     let mut rerun = dir.command(command.split_whitespace().skip(1));
@@ -382,7 +357,7 @@ fn finished_runs_are_reused_for_other_metrics_and_baselines() {
 #[test]
 fn precision_target_determines_the_number_of_replications() {
     let dir = TestDir::new(&busy_office());
-    let study = "compare office.toml --policy seed --metric outgoing.delivery_time.mean --vary load=1,4 \
+    let study = "compare office.toml --policy patent --metric outgoing.delivery_time.mean --vary load=1,4 \
                  --format csv --precision outgoing.delivery_time.mean=";
     let replication_counts = |text: &str| {
         // Column 4 of the CSV output, counting from 0, is the number of replications.
@@ -416,11 +391,11 @@ fn invalid_options_produce_a_single_error() {
             "--set load=x: expected a number at least 0 and at most 1000, found text\n",
         ),
         (
-            "--vary rules=seed,hardened",
+            "--vary policy=patent,hardened",
             "error: the policy cannot be varied; compare policies with `faxsim compare --policy`\n",
         ),
         (
-            "--set rules=seed",
+            "--set policy=patent",
             "error: choose the policies to compare with --policy, not with --set\n",
         ),
         (
@@ -432,9 +407,9 @@ fn invalid_options_produce_a_single_error() {
             "error: --policy patnt: there is no such policy; did you mean `patent`? If your own \
              program implements `patnt`, add --node \"patnt=COMMAND\"\n",
         ),
-        ("--policy seed,seed", "error: the policy `seed` is listed twice\n"),
+        ("--policy seed,patent", "error: the policy `patent` is listed twice\n"),
         (
-            "--policy seed --baseline ranked",
+            "--policy patent --baseline ranked",
             "error: the baseline `ranked` is not among the policies; add it to --policy\n",
         ),
         ("--metric lst", "error: this scenario has no metric `lst`; did you mean `lost`?\n"),
@@ -467,7 +442,7 @@ fn invalid_options_produce_a_single_error() {
 #[test]
 fn batches_of_one_long_run_replace_replications() {
     let dir = TestDir::new(&busy_office());
-    let study = "compare office.toml --policy conventional,seed --vary load=1,2 --metric \
+    let study = "compare office.toml --policy conventional,patent --vary load=1,2 --metric \
                  outgoing.delivery_time.mean,takeovers --set length=4d --set warm-up=2h";
     let text = dir.faxsim(&format!("{study} --batches 20 --out out")).expect_success();
     insta::assert_snapshot!(text);
@@ -494,7 +469,7 @@ fn batches_of_one_long_run_replace_replications() {
 fn correlated_batches_are_reported() {
     let dir = TestDir::new(&busy_office());
     let study = "compare office.toml --policy conventional --metric outgoing.delivery_time.mean \
-                 --set length=8d --set load=4 --set server14.storage=1GiB --batches";
+                 --set length=8d --set load=4 --set server14.disk=1GiB --batches";
     let short_batches = dir.faxsim(&format!("{study} 400")).expect_success();
     let warning = "Consecutive batches are correlated: outgoing.delivery_time.mean under \
                 conventional (as it is) has a correlation of 0.";
@@ -515,8 +490,8 @@ fn single_replication_is_rejected() {
 fn pilot_runs_determine_the_warm_up_period() {
     let dir = TestDir::new(&busy_office());
     // The queues start empty and grow for several hours.
-    let study = "compare office.toml --policy conventional,seed --vary load=1,6 --replications 2 --metric \
-                 outgoing.delivery_time.mean --set length=4d --set server14.storage=1GiB";
+    let study = "compare office.toml --policy conventional,patent --vary load=1,6 --replications 2 --metric \
+                 outgoing.delivery_time.mean --set length=4d --set server14.disk=1GiB";
     dir.faxsim(&format!("{study} --warm-up mser-5 --out out")).expect_success();
     let manifest: serde_json::Value =
         serde_json::from_str(&read_study(&dir, "out")[1]).expect("study.json is JSON");
@@ -552,7 +527,7 @@ fn pilot_runs_determine_the_warm_up_period() {
 #[test]
 fn study_report_is_identical_with_and_without_shards() {
     let dir = TestDir::new(&busy_office());
-    let study = "compare office.toml --policy conventional,seed,hardened --vary load=2,3 --replications 6 \
+    let study = "compare office.toml --policy conventional,patent,hardened --vary load=2,3 --replications 6 \
                  --metric outgoing.delivery_time.mean,lost";
     dir.faxsim(&format!("{study} --report one")).expect_success();
     for shard in ["1/2", "0/2"] {
@@ -574,7 +549,7 @@ fn study_report_is_identical_with_and_without_shards() {
     assert!(page.contains("<div>better: -"));
     // Replacing the study removes the old report.
     dir.faxsim(
-        "compare office.toml --policy seed --metric late --replications 2 --out one --force",
+        "compare office.toml --policy patent --metric late --replications 2 --out one --force",
     )
     .expect_success();
     let remaining = file_names(&dir.path("one"));

@@ -11,9 +11,8 @@ use regex_lite::Regex;
 use super::alternatives::site;
 use crate::cli::{TestDir, endless_office, file_names};
 
-/// Compares two policies (`seed` is the patent's) by Jain's fairness index, and writes the figures
-/// to the folder `study`.
-const STUDY_COMMAND: &str = "compare office.toml --policy seed,conventional --replications 2 --vary load=1,2 --metric jain.carried --report study";
+/// Compares two policies by Jain's fairness index, and writes the figures to the folder `study`.
+const STUDY_COMMAND: &str = "compare office.toml --policy patent,conventional --replications 2 --vary load=1,2 --metric jain.carried --report study";
 
 #[test]
 fn figures_have_the_requested_size() {
@@ -69,7 +68,7 @@ fn markers_lie_at_their_values_and_inside_the_axes() {
     for _ in 0..4 {
         let text = site("conventional", random.random_range(2..=4)).replace(
             "server = 's' }",
-            "server = 's', number = 'main' }\nhunt-groups.main.servers = ['s']",
+            "server = 's', number = 'main' }\nload-balancers.main.servers = ['s']",
         );
         let dir = TestDir::new(&text);
         let loads = [0.5, 1.0, 1.5].map(|load| load + f64::from(random.random_range(0..4)) / 8.0);

@@ -17,9 +17,15 @@ use crate::support::repository;
 use crate::support::seeds::{experiment_seeds, first_seed};
 use crate::support::size::quick_or_full;
 
-/// `seed` is the name of `patent` in JSON.
-const POLICIES: [&str; 7] =
-    ["conventional", "seed", "hardened", "ranked", "static-proxy", "ordered-list", "shared-queue"];
+const POLICIES: [&str; 7] = [
+    "conventional",
+    "patent",
+    "hardened",
+    "ranked",
+    "static-proxy",
+    "ordered-list",
+    "shared-queue",
+];
 
 /// Returns an office of two to four unevenly loaded servers. Odd seeds give parts that fail at random.
 pub(super) fn generate_site(seed: u64, random: &mut ChaCha8Rng) -> String {
@@ -169,7 +175,7 @@ fn ranking_and_gate_agree_with_the_oracle() {
             ("larger.toml office.toml sharing.toml".to_owned(), "variation", "file=larger.toml")
         } else {
             let policies = choose_policies(random.random_range(2..=5), &mut random);
-            (format!("office.toml --policy {}", policies.join(",")), "rules", policies[0])
+            (format!("office.toml --policy {}", policies.join(",")), "policy", policies[0])
         };
         let runs = random.random_range(4..=30);
         let output = dir.faxsim(&format!(
@@ -218,7 +224,7 @@ impl Tally {
         if !ranking["undecided"].as_array().unwrap().is_empty() {
             self.undecided += 1;
         } else if let [winner] = &ranking["best"].as_array().unwrap()[..] {
-            let winner = winner["rules"].as_str().unwrap();
+            let winner = winner["policy"].as_str().unwrap();
             let defeats: Vec<_> =
                 policies.iter().filter_map(|rival| truth.win(rival, winner)).collect();
             self.sole_winners += 1;

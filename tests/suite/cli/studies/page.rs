@@ -78,7 +78,7 @@ fn chart_data_agree_with_the_metrics_of_the_same_runs() {
         assert_eq!(percentiles.len(), 2 * times.len());
         for time in percentiles {
             let is_same = |row: &&Row| {
-                row["rules"] == time["rules"] && row["metric"].ends_with(&time["percentile"])
+                row["policy"] == time["policy"] && row["metric"].ends_with(&time["percentile"])
             };
             let expected = summary.iter().find(is_same).unwrap();
             for column in ["mean", "mean_high"] {
@@ -93,7 +93,7 @@ fn chart_data_agree_with_the_metrics_of_the_same_runs() {
         assert_eq!(first_runs.len(), 2);
         for run in first_runs {
             let mut intervals = rows(&dir, "study/first-run-backlog.csv");
-            intervals.retain(|row| row["rules"] == run["rules"]);
+            intervals.retain(|row| row["policy"] == run["policy"]);
             let mean = intervals.iter().map(|row| number(row, "backlog")).sum::<f64>()
                 / intervals.len() as f64;
             assert!((mean - number(&run, "value")).abs() < 0.05, "{mean}: {run:?}");

@@ -79,7 +79,7 @@ fn expired_faxes_put_a_policy_last_and_its_times_are_marked() {
         .faxsim("compare office.toml --policy conventional,hardened --replications 20 --json")
         .json();
     let ranking = &study["rankings"][0];
-    assert_eq!(texts(&ranking["best"], "rules"), ["hardened"]);
+    assert_eq!(texts(&ranking["best"], "policy"), ["hardened"]);
     assert_eq!(texts(&ranking["behind"], "metric"), ["delivered.share"]);
     for superseded in ["delivery_time.p95", "jain.carried"] {
         assert!(!texts(&ranking["trade_offs"], "metric").contains(&superseded));
@@ -258,7 +258,7 @@ fn page_has_two_charts_of_fairness_only_if_they_differ() {
         .expect_success();
         let page = fs::read_to_string(dir.path("study/index.html")).unwrap();
         assert_eq!(page.contains("jain.carried-means"), is_shown);
-        assert!(page.contains("jain.line_utilisation-means"));
+        assert!(page.contains("load_balance-means"));
     }
 }
 

@@ -46,8 +46,9 @@ fn verdict_is_that_of_two_files_with_the_same_runs() {
         ));
         let files = dir.faxsim(&format!("compare office.toml new.toml {options} --out files"));
         assert_eq!(against.code, files.code, "{site}\n{against:?}\n{files:?}");
-        for (policy, file) in [("seed (saved)", "file=office.toml"), ("seed", "file=new.toml")] {
-            let values = run_values(&dir, "against", "rules", policy);
+        for (policy, file) in [("patent (saved)", "file=office.toml"), ("patent", "file=new.toml")]
+        {
+            let values = run_values(&dir, "against", "policy", policy);
             assert_eq!(values.len(), 24);
             assert_eq!(values, run_values(&dir, "files", "variation", file), "{site}");
         }

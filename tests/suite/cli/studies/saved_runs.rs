@@ -401,14 +401,13 @@ fn sample_covers_each_policy_and_each_kind_of_failure() {
     dir.faxsim(line);
     let journal = read(&dir, "saved/journal-0-of-1.csv");
     let manifest: serde_json::Value = read(&dir, "saved/study.json").parse().unwrap();
-    for (policy, part) in [("patent", ".unit'"), ("conventional", ".storage'"), ("patent", "fax2'")]
-    {
+    for (policy, part) in [("patent", ".modem'"), ("conventional", ".disk'"), ("patent", "fax2'")] {
         let mut changed = String::new();
         for row in journal.lines() {
             let variation = row.split(',').next().unwrap().parse().unwrap_or(usize::MAX);
             let options = manifest["variations"][variation - 1]["set"].to_string();
             let is_affected =
-                options.contains(&format!("rules={policy}")) && options.contains(part);
+                options.contains(&format!("policy={policy}")) && options.contains(part);
             let row = if is_affected { row.replace(",0,0,", ",0,1,") } else { row.to_owned() };
             writeln!(changed, "{row}").unwrap();
         }

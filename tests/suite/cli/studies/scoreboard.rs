@@ -39,14 +39,14 @@ fn causes_add_up_to_a_recount_of_the_faxes() {
     ))
     .expect_success();
     let faxes = rows(&dir, "faxes.csv");
-    for policy in ["conventional", "seed", "hardened"] {
+    for policy in ["conventional", "patent", "hardened"] {
         let sum = |file: &str, column: &str| -> f64 {
-            let causes = rows(&dir, file).into_iter().filter(|row| row["rules"] == policy);
+            let causes = rows(&dir, file).into_iter().filter(|row| row["policy"] == policy);
             causes.map(|row| number(&row, column)).sum()
         };
         let mut undelivered = 0;
         let mut seconds = Vec::new();
-        for fax in faxes.iter().filter(|fax| fax["rules"] == policy) {
+        for fax in faxes.iter().filter(|fax| fax["policy"] == policy) {
             if fax["outcome"] != "delivered" {
                 undelivered += 1;
             } else if fax["direction"] == "outgoing" {

@@ -6,7 +6,7 @@ use std::fs;
 use crate::cli::TestDir;
 
 const OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");
-const STUDY: &str = "compare office.toml --policy conventional,hardened --vary load=1,2 --replications 3 --metric refused,offered";
+const STUDY: &str = "compare office.toml --policy conventional,hardened --vary load=1,2 --replications 3 --metric rejected,offered";
 
 type Row = BTreeMap<String, String>;
 
@@ -22,12 +22,12 @@ fn fax_records_add_up_to_the_metrics() {
     assert_eq!(runs.len(), 2 * 2 * 3 * 2);
     for run in runs {
         let is_of_run = |fax: &&Row| {
-            ["variation", "rules", "replication", "load"].iter().all(|it| fax[*it] == run[*it])
+            ["variation", "policy", "replication", "load"].iter().all(|it| fax[*it] == run[*it])
         };
         let counted = faxes
             .iter()
             .filter(is_of_run)
-            .filter(|it| run["metric"] == "offered" || it["outcome"] == "refused");
+            .filter(|it| run["metric"] == "offered" || it["outcome"] == "rejected");
         assert_eq!(counted.count().to_string(), run["value"], "{run:?}");
     }
     let first = fs::read(dir.path("faxes.csv")).unwrap();
@@ -53,7 +53,7 @@ fn load_balance_is_the_mean_of_single_runs() {
         for seed in 1..=3 {
             let command = format!(
                 "run office.toml --json --seed {seed} --policy {} --set {}",
-                row["rules"], row["variation"]
+                row["policy"], row["variation"]
             );
             let run = dir.faxsim(&command).json();
             let metric =

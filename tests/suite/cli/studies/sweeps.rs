@@ -24,7 +24,7 @@ fn ranges_agree_with_studies_of_single_loads() {
             let single = dir.faxsim(&format!("{PAIR} --set {} --json", point["variation"])).json();
             let ranking = &single["rankings"][0];
             let places = ranking["places"].as_array().unwrap();
-            let place = places.iter().find(|place| place["rules"] == point["rules"]).unwrap();
+            let place = places.iter().find(|place| place["policy"] == point["policy"]).unwrap();
             let is_met =
                 place["targets"].as_array().unwrap().iter().all(|target| target["met"] == true);
             assert_ne!(
@@ -33,7 +33,7 @@ fn ranges_agree_with_studies_of_single_loads() {
                 "{site}\n{point:?}"
             );
             let is_winner = ranking["best"].as_array().unwrap().len() == 1
-                && ranking["best"][0]["rules"] == point["rules"];
+                && ranking["best"][0]["policy"] == point["policy"];
             assert_eq!(point["best"] == "true", is_winner, "{site}\n{point:?}");
         }
     }

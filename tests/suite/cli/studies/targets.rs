@@ -90,7 +90,7 @@ fn target_that_both_policies_meet_decides_nothing() {
     let command = "compare office.toml --policy conventional,patent --replications 40";
     let output = dir.faxsim(&format!("{command} --json --fail-if-worse"));
     assert_eq!(output.code, 0, "{output:?}");
-    assert_eq!(best(&output.json(), "rules"), ["seed"]);
+    assert_eq!(best(&output.json(), "policy"), ["patent"]);
     let by_calls = dir.faxsim(&format!("{command} --metric calls.incoming.answered --json")).json();
     assert_eq!(by_calls["found"][1]["difference"]["verdict"], "worse");
 }

@@ -11,7 +11,7 @@ use crate::support::seeds::first_seed;
 use crate::support::size::quick_or_full;
 
 fn policy_name(place: &Json) -> &str {
-    place["rules"].as_str().map(|name| if name == "seed" { "patent" } else { name }).unwrap()
+    place["policy"].as_str().unwrap()
 }
 
 fn misses_a_target(place: &Json) -> bool {

@@ -31,8 +31,8 @@ const DISK_SPACE: Study = Study {
     measure: "Incoming faxes not blocked",
     swept_key: "load",
     axis_title: "Load (1 is 30 faxes an hour)",
-    curve_column: "rules",
-    curves: &["conventional", "seed"],
+    curve_column: "policy",
+    curves: &["conventional", "patent"],
 };
 
 const BUSY_LINES: Study = Study {
@@ -47,7 +47,7 @@ const DEAD_MODEM: Study = Study {
     example: "dead-modem",
     title: "A dead modem",
     measure: "Delivered within 15 min",
-    curves: &["conventional", "seed", "hardened"],
+    curves: &["conventional", "patent", "hardened"],
     ..BUSY_LINES
 };
 
@@ -115,7 +115,7 @@ impl Study {
     /// Runs two points of the sweep.
     fn assert_pays(&self, helps_at: &str, does_not_help_at: &str) {
         let mut options = vec!["--replications=20".to_owned()];
-        if self.curve_column != "rules" {
+        if self.curve_column != "policy" {
             options.push(format!("--vary={}={}", self.curve_column, self.curves.join(",")));
         }
         options.push(format!("--vary={}={helps_at},{does_not_help_at}", self.swept_key));

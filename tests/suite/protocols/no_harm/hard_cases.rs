@@ -52,7 +52,7 @@ fn peer_with_a_dead_disk_refuses_a_forwarded_fax() {
 #[test]
 fn expiry_aborts_a_handover_of_the_patent_that_has_not_arrived() {
     let day = run(PEER_WITH_DEAD_DISK, "patent", &[]);
-    assert_eq!((day.count("delivered"), day.count("abandoned"), day.expired_dials), (1, 1, 0));
+    assert_eq!((day.count("delivered"), day.count("failed"), day.expired_dials), (1, 1, 0));
     let result_time = day.metric("outgoing.result_time.max");
     assert!((result_time - 3.0 * 3_600.0).abs() < 1.0, "{result_time}");
 }

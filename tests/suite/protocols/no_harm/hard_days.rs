@@ -34,7 +34,7 @@ const RECOVERY_TIME: Span = Span::from_secs(13 * HOUR);
 const SATURATED_LINK: f64 = 0.72;
 
 const UTILISATION_SUFFIXES: [&str; 5] =
-    [".utilisation", ".load", "_busy.share", ".storage.share", ".imaging_busy"];
+    [".utilisation", ".load", "_busy.share", ".disk.share", ".imaging_busy"];
 
 struct Fax {
     submitted: Time,
@@ -181,9 +181,15 @@ impl Trial {
         let checks = [
             (Property::EveryFaxEnds, days.iter().all(|day| day.unfinished() == 0)),
             (Property::NewFaxesRecover, with_outages.harmed_new_faxes() <= recovery_limit),
-            (Property::TrivialFaultIsTrivial, with_trivial_fault.harmed() <= 3 * calm.harmed() / 2 + 10),
+            (
+                Property::TrivialFaultIsTrivial,
+                with_trivial_fault.harmed() <= 3 * calm.harmed() / 2 + 10,
+            ),
             (Property::NoExpiredFaxIsDialled, days.iter().all(|day| day.expired_dials == 0)),
-            (Property::UtilisationIsAFraction, days.iter().all(|day| day.highest_utilisation() <= 1.0)),
+            (
+                Property::UtilisationIsAFraction,
+                days.iter().all(|day| day.highest_utilisation() <= 1.0),
+            ),
         ];
         checks.into_iter().filter(|(_, holds)| !holds).map(|(property, _)| property).collect()
     }
@@ -203,14 +209,16 @@ enum Gap {
 impl Trial {
     /// Returns the gap that explains why `policy` breaks `property` in this trial, if there is one.
     fn gap(&self, policy: &[&str], property: Property) -> Option<Gap> {
-        let crosses_link = policy == ["rules=shared-queue"] || policy == TWO_COPIES;
+        let crosses_link = policy == ["policy=shared-queue"] || policy == TWO_COPIES;
         let is_link_saturated = self.calm.metrics.get("link.utilisation") > Some(&SATURATED_LINK);
         match property {
-            Property::EveryFaxEnds if policy == ["rules=seed"] => {
+            Property::EveryFaxEnds if policy == ["policy=patent"] => {
                 let is_explained = self.days().iter().all(|day| day.has_only_stuck_handovers());
                 is_explained.then_some(Gap::ReceivedFaxStuckInHandover)
             }
-            Property::EveryFaxEnds | Property::NewFaxesRecover if crosses_link && is_link_saturated => {
+            Property::EveryFaxEnds | Property::NewFaxesRecover
+                if crosses_link && is_link_saturated =>
+            {
                 Some(Gap::LinkTooThinForPolicy)
             }
             _ => None,
@@ -219,7 +227,7 @@ impl Trial {
 }
 
 fn assert_properties_hold(seeds: Range<u64>) {
-    let names = BUILT_IN_POLICIES.iter().map(|policy| format!("rules={}", policy.name));
+    let names = BUILT_IN_POLICIES.iter().map(|policy| format!("policy={}", policy.name));
     let names: Vec<_> = names.collect();
     let mut policies: Vec<_> = names.iter().map(|name| vec![name.as_str()]).collect();
     policies.push(TWO_COPIES.to_vec());

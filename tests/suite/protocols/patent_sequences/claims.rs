@@ -15,16 +15,16 @@ use super::golden::sequences;
 sequences! {
     server_15_has_all_three_shortages {
         scenario: "embodiment-5", change: "server15-asks",
-        set: ["pc52.server=server15", "server15.storage=1328 KiB", "server15.low-water=1296 KiB",
-            "server14.storage=20 MiB", "telephone14.part=server15.line",
-            "unit14.part=server15.unit"],
+        set: ["pc52.server=server15", "server15.disk=1328 KiB", "server15.low-water=1296 KiB",
+            "server14.disk=20 MiB", "telephone14.part=server15.line",
+            "unit14.part=server15.modem"],
         detects: [LastOfferTaken, NotEncodedFirst],
     }
     server_16_has_all_three_shortages {
         scenario: "embodiment-5", change: "server16-asks",
-        set: ["pc52.server=server16", "pc52.lan=lan12", "server16.storage=1328 KiB",
-            "server16.low-water=1296 KiB", "server14.storage=20 MiB",
-            "telephone14.part=server16.line", "unit14.part=server16.unit"],
+        set: ["pc52.server=server16", "pc52.lan=lan12", "server16.disk=1328 KiB",
+            "server16.low-water=1296 KiB", "server14.disk=20 MiB",
+            "telephone14.part=server16.line", "unit14.part=server16.modem"],
         detects: [LastOfferTaken, NotEncodedFirst],
     }
     /// Server 15 has no disk space. Later its modem fails, so it also answers that its line is
@@ -32,14 +32,14 @@ sequences! {
     server_16_covers_all_shortages_when_15_cannot {
         scenario: "embodiment-5", change: "server15-unusable",
         set: ["server15.low-water=20 MiB"],
-        append: "[[faults]]\npart = \"server15.unit\"\nat = \"8 min\"",
+        append: "[[faults]]\npart = \"server15.modem\"\nat = \"8 min\"",
         detects: [EveryAnswerPositive, HelpsWithoutModem],
     }
     fourth_server_covers_all_shortages {
         scenario: "embodiment-5", change: "fourth-server",
         set: ["server15.low-water=20 MiB", "server16.low-water=20 MiB"],
         append: "[servers.server17]\nlan = \"lan12\"
-            [[faults]]\npart = \"server15.unit\"\nat = \"8 min\"
+            [[faults]]\npart = \"server15.modem\"\nat = \"8 min\"
             [[faults]]\npart = \"server16.line\"\nat = \"8 min\"",
         detects: [EveryAnswerPositive, HelpsWithoutModem, HelpsWithoutLine],
     }
@@ -48,22 +48,22 @@ sequences! {
     server_14_copes_alone_when_no_peer_can_help {
         scenario: "embodiment-5", change: "nobody-free",
         set: ["server15.low-water=20 MiB", "server16.low-water=20 MiB"],
-        append: "[[faults]]\npart = \"server15.unit\"\nat = \"8 min\"
+        append: "[[faults]]\npart = \"server15.modem\"\nat = \"8 min\"
             [[faults]]\npart = \"server16.line\"\nat = \"8 min\"",
         detects: [WaitingJobGetsNoLine, DiskAskedForOnce],
     }
     all_three_diagnoses_with_longer_documents {
         scenario: "embodiment-5", change: "long-document",
         set: [r#"documents.letter.pages=["itu1","itu1","itu1","itu1","itu1","itu1","itu1","itu1",
-            "itu1","itu1","itu1","itu1"]"#, "server14.storage=3200 KiB",
+            "itu1","itu1","itu1","itu1"]"#, "server14.disk=3200 KiB",
             "server14.low-water=3152 KiB"],
         detects: [LastOfferTaken, WaitingPageNotRelayed],
     }
     servers_14_and_15_swap_roles {
         scenario: "claim-4", change: "server15-asks",
         set: ["pc52.server=server15", "pc53.server=server14", "telephone15.part=server14.line",
-            "server15.storage=256 KiB", "server15.low-water=144 KiB", "server15.lines=2",
-            "server14.storage=20 MiB", "server14.lines=1"],
+            "server15.disk=256 KiB", "server15.low-water=144 KiB", "server15.lines=2",
+            "server14.disk=20 MiB", "server14.lines=1"],
         detects: [LastOfferTaken, NotEncodedFirst],
     }
     servers_14_and_16_help_each_other_across_the_bridge {
@@ -88,7 +88,7 @@ sequences! {
     both_cope_alone_when_no_peer_can_help {
         scenario: "claim-4", change: "nobody-free",
         set: ["server15.low-water=20 MiB", "server16.low-water=20 MiB", "server14.lines=1",
-            "server14.storage=150 KiB", "telephone15.repair-after=5 min"],
+            "server14.disk=150 KiB", "telephone15.repair-after=5 min"],
         append: "[[faults]]\npart = \"server16.line\"\nat = \"0 s\"",
         detects: [WaitingJobGetsNoLine, DiskAskedForOnce, HelpsWithoutLine],
     }
@@ -110,19 +110,19 @@ sequences! {
     server_15_sends_everything_over_the_pstn {
         scenario: "claim-5", change: "server15-asks",
         set: ["pc52.server=server15", "server15.lines=4", "server14.lines=2",
-            "server15.storage=128 KiB", "server15.low-water=96 KiB", "server14.storage=20 MiB"],
+            "server15.disk=128 KiB", "server15.low-water=96 KiB", "server14.disk=20 MiB"],
         detects: [ControlStaysOnLan, ImageStaysOnLan],
     }
     server_16_sends_everything_over_the_pstn {
         scenario: "claim-5", change: "server16-asks",
         set: ["pc52.server=server16", "pc52.lan=lan12", "server16.lines=4", "server14.lines=2",
-            "server16.storage=128 KiB", "server16.low-water=96 KiB", "server14.storage=20 MiB",
+            "server16.disk=128 KiB", "server16.low-water=96 KiB", "server14.disk=20 MiB",
             "server15.low-water=20 MiB"],
         detects: [ControlStaysOnLan, ImageStaysOnLan],
     }
     everything_goes_to_16_when_15_is_full {
         scenario: "claim-5", change: "server15-full",
-        set: ["server15.low-water=20 MiB", "server16.storage=20 MiB"],
+        set: ["server15.low-water=20 MiB", "server16.disk=20 MiB"],
         detects: [ControlStaysOnLan, EveryAnswerPositive],
     }
     everything_goes_to_fourth_server_when_other_peers_are_full {
@@ -140,7 +140,7 @@ sequences! {
     longer_document_and_its_messages_go_over_the_pstn {
         scenario: "claim-5", change: "long-document",
         set: [r#"documents.letter.pages=["itu1","itu1","itu1","itu1","itu1","itu1","itu1","itu1",
-            "itu1","itu1","itu1","itu1"]"#, "server14.storage=384 KiB",
+            "itu1","itu1","itu1","itu1"]"#, "server14.disk=384 KiB",
             "server14.low-water=352 KiB"],
         detects: [ControlStaysOnLan, ImageStaysOnLan],
     }

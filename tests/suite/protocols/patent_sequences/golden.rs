@@ -1,7 +1,6 @@
-//! The harness for golden message sequences. Runs a variant of a patent scenario through
-//! `faxsim trace` and compares the message letters (the patent's labels for its messages, such as
-//! **a**) with a golden file. `FAXSIM_BLESS=1` rewrites the files, except under CI. In folder
-//! names, `seed` means the patent.
+//! The harness for golden message sequences. Runs a variant of a patent scenario through `faxsim
+//! trace` and compares the message letters (the patent's labels for its messages, such as **a**)
+//! with a golden file. `FAXSIM_BLESS=1` rewrites the files, except under CI.
 
 use std::path::PathBuf;
 use std::{env, fs};
@@ -113,7 +112,7 @@ pub(crate) use sequences;
 /// if the transfer to a peer is late or impossible.
 const SHORT_FAX: [&str; 3] = [
     r#"documents.letter.pages=["itu1","itu1","itu1","itu1","itu1"]"#,
-    "server14.storage=128 KiB",
+    "server14.disk=128 KiB",
     "server14.low-water=96 KiB",
 ];
 
@@ -140,7 +139,7 @@ impl Variant {
 }
 
 fn golden_dir() -> PathBuf {
-    repository().join("tests/golden/seed")
+    repository().join("tests/golden/patent")
 }
 
 /// Returns the sorted names of all golden files.
@@ -157,7 +156,7 @@ pub(crate) fn file_names() -> Vec<String> {
 /// Returns the message letters of a built-in scenario, with the `--set` options in `set` and the
 /// TOML in `append`.
 pub(crate) fn trace_letters(scenario: &str, set: &[&str], append: &str) -> String {
-    let built_in = repository().join(format!("scenarios/seed/{scenario}.toml"));
+    let built_in = repository().join(format!("scenarios/patent/{scenario}.toml"));
     let text = fs::read_to_string(&built_in).expect("the built-in scenario is readable");
     let folder = tempfile::tempdir().expect("a temporary folder");
     let path = folder.path().join("scenario.toml");

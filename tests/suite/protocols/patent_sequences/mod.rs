@@ -9,9 +9,9 @@
 //! Each test lists the regressions in `src/protocol` that it detects: see [`golden::Regression`].
 
 mod claims;
+mod disk;
 mod golden;
 mod sending;
-mod disk;
 
 use golden::{Regression, assert_sequence, sequences, trace_letters};
 

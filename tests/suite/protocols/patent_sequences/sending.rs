@@ -49,36 +49,36 @@ sequences! {
     two_requesters_share_one_helper {
         scenario: "embodiment-2", change: "two-askers",
         set: ["sent.from=[\"pc52\"]"],
-        append: "[terminals.pc53]\nlan = \"lan12\"\nserver = \"server16\"
+        append: "[clients.pc53]\nlan = \"lan12\"\nserver = \"server16\"
             [[traffic]]\nname = \"sent53\"\nfrom = \"pc53\"\nto = \"fax57\"\ndocuments = \"letter\"
             at = \"10 s\"",
         detects: [HelperAsksItsPeers, WaitingJobGetsNoLine],
     }
     server_14_sends_for_15_whose_modem_has_failed {
         scenario: "embodiment-3", change: "server15-asks",
-        set: ["pc52.server=server15", "unit14.part=server15.unit"],
+        set: ["pc52.server=server15", "unit14.part=server15.modem"],
         detects: [NotEncodedFirst, HelpsWithoutModem],
     }
     server_14_sends_for_16_whose_modem_has_failed {
         scenario: "embodiment-3", change: "server16-asks",
-        set: ["pc52.server=server16", "pc52.lan=lan12", "unit14.part=server15.unit"],
+        set: ["pc52.server=server16", "pc52.lan=lan12", "unit14.part=server15.modem"],
         detects: [NotEncodedFirst, HelpsWithoutModem],
     }
     server_16_sends_when_the_modem_of_15_has_failed {
         scenario: "embodiment-3", change: "server15-failed",
-        set: ["unit16.part=server15.unit"],
+        set: ["unit16.part=server15.modem"],
         detects: [HelpsWithoutModem, EveryAnswerPositive],
     }
     fourth_server_sends_when_all_other_modems_have_failed {
         scenario: "embodiment-3", change: "fourth-server", set: [],
         append: "[servers.server17]\nlan = \"lan12\"
-            [[faults]]\npart = \"server15.unit\"\nat = \"0 s\"",
+            [[faults]]\npart = \"server15.modem\"\nat = \"0 s\"",
         detects: [HelpsWithoutModem, FirstAnswerConcludes],
     }
     server_14_waits_for_repair_when_all_modems_have_failed {
         scenario: "embodiment-3", change: "nobody-free",
         set: ["unit14.repair-after=4 min"],
-        append: "[[faults]]\npart = \"server15.unit\"\nat = \"0 s\"",
+        append: "[[faults]]\npart = \"server15.modem\"\nat = \"0 s\"",
         detects: [WaitingJobGetsNoLine, HelpsWithoutModem],
     }
     /// The document is already encoded, so it goes to the helper immediately.

@@ -23,10 +23,10 @@ const SETTINGS: &[(&str, &str, &[&str])] = &[
     ("choose", "d", &["1", "1", "2", "5"]),
     ("choose", "probes", &["1", "2", "5"]),
     ("choose", "gossip-every", &["'30 s'", "'5 min'"]),
-    ("seed", "answer-time", &["'2 s'", "'25 s'", "'40 s'", "'90 s'"]),
-    ("seed", "when-congested", &["'image'", "'everything'"]),
-    ("seed", "waits-at", &["'home'", "'shortest-queue'"]),
-    ("seed", "waiting-threshold", &["0", "1", "1000"]),
+    ("patent", "answer-time", &["'2 s'", "'25 s'", "'40 s'", "'90 s'"]),
+    ("patent", "when-congested", &["'image'", "'everything'"]),
+    ("patent", "waits-at", &["'home'", "'shortest-queue'"]),
+    ("patent", "waiting-threshold", &["0", "1", "1000"]),
     ("hardened", "answer-time", &["'2 s'", "'25 s'", "'40 s'", "'90 s'"]),
     ("hardened", "when-congested", &["'image'", "'everything'"]),
     ("hardened", "lease", &["'2 min'", "'5 min'"]),
@@ -53,13 +53,13 @@ const SETTINGS: &[(&str, &str, &[&str])] = &[
 /// The expressions of the custom strategy.
 const EXPRESSIONS: [&str; 8] = [
     "idle_lines * 1000 / lines",
-    "free_storage",
+    "free_disk",
     "call_cost",
     "waiting",
     "place",
     "turn",
     "same_lan * 10 - turn",
-    "free + unit_trouble * place * 10",
+    "free + modem_trouble * place * 10",
 ];
 
 const LANS: [&str; 3] = ["west", "west", "east"];
@@ -84,7 +84,7 @@ impl BrokenSite {
                 text: String::new(),
                 channels_per_call: 1,
             },
-            parts: ["west", "east", "link", "store", "store.storage"].map(String::from).to_vec(),
+            parts: ["west", "east", "link", "store", "store.disk"].map(String::from).to_vec(),
         };
         // Every other site tests load sharing: the client's server needs help, and has a choice.
         let needs_help = seed.is_multiple_of(2) && direction != Direction::Internal;
@@ -167,8 +167,9 @@ impl Generator {
             .into_iter()
             .partition(|name| name.contains('/'));
         // The strategies that ask only some peers have the most ways to fail.
-        let sampling = ["seed/d-peers", "seed/threshold", "hardened/d-peers", "hardened/threshold"];
-        let custom = ["seed/custom", "seed/custom", "hardened/custom"];
+        let sampling =
+            ["patent/d-peers", "patent/threshold", "hardened/d-peers", "hardened/threshold"];
+        let custom = ["patent/custom", "patent/custom", "hardened/custom"];
         let group = self.pick(&[
             &plain[..],
             &plain,
@@ -180,7 +181,7 @@ impl Generator {
         ]);
         let policy = self.pick(group);
         let (protocol, strategy) = policy.split_once('/').unwrap_or((policy, ""));
-        self.line(&format!("rules = '{policy}'"));
+        self.line(&format!("policy = '{policy}'"));
         self.key("failover", &["true", "false"]);
         for &(table, key, values) in SETTINGS {
             let applies = table == protocol || table == "choose" && !strategy.is_empty();
@@ -202,7 +203,7 @@ impl Generator {
         for (index, server) in servers.iter().enumerate() {
             let lan = self.pick(&LANS);
             // The disk holds all the faxes that get stuck on it.
-            self.line(&format!("[servers.{server}]\nlan = '{lan}'\nstorage = '1 GiB'"));
+            self.line(&format!("[servers.{server}]\nlan = '{lan}'\ndisk = '1 GiB'"));
             self.key("lines", &["2", "2", "3"]);
             self.key("own-lines", &["0", "0", "0", "0", "1", "2"]);
             self.key("call-cost", &["'0 s'", "'30 s'", "'60 s'"]);
@@ -216,7 +217,7 @@ impl Generator {
                 let reversed: Vec<_> = servers[1..].iter().rev().collect();
                 self.line(&format!("peers = {reversed:?}"));
             }
-            for component in ["", "", ".unit", ".line", ".storage", ".imaging"] {
+            for component in ["", "", ".modem", ".line", ".disk", ".imaging"] {
                 // The client's own server matters most.
                 let weight = if index == 0 { 3 } else { 1 };
                 self.parts.extend(vec![format!("{server}{component}"); weight]);
@@ -258,7 +259,7 @@ impl Generator {
     }
 
     fn add_endpoints(&mut self, servers: &[&str], is_redundant: bool) {
-        self.line(&format!("[hunt-groups.main]\nservers = {:?}", &servers[..2]));
+        self.line(&format!("[load-balancers.main]\nservers = {:?}", &servers[..2]));
         if is_redundant {
             let routing =
                 self.pick(&["ordered", "round-robin", "weighted", "least-busy", "random"]);
@@ -269,7 +270,7 @@ impl Generator {
             self.key("health-check-delay", &["'0 s'", NEVER]);
         }
         let (lan, known) = (self.pick(&LANS), &servers[..self.pick(&[1, 2])]);
-        self.line(&format!("[terminals.pc]\nlan = '{lan}'\nserver = {known:?}"));
+        self.line(&format!("[clients.pc]\nlan = '{lan}'\nserver = {known:?}"));
         self.key("number", &["'a'", "'main'"]);
         // Only the short document can be copied by a call while its sender waits.
         self.key("[documents.letter]\npages", &["['itu1']", "['itu1']", "['itu4', 'itu4']"]);
@@ -284,7 +285,7 @@ impl Generator {
         let fails = |part: &&str| text.contains(&format!("part = \"{part}\""));
         let has_peer_calls = ["west", "east", "link"].iter().any(fails)
             || self.site.direction == Direction::Incoming && ["a", "b", "c", "d"].iter().any(fails);
-        if has_peer_calls && text.contains("rules = 'hardened") {
+        if has_peer_calls && text.contains("policy = 'hardened") {
             for (few, many) in [("lines = 2", "lines = 12"), ("lines = 3", "lines = 13")] {
                 *text = text.replace(&format!("\n{few}\n"), &format!("\n{many}\n"));
             }
@@ -303,14 +304,14 @@ impl Generator {
     fn add_shortage(&mut self, servers: &[&str]) {
         let loses_trunk = self.parts.contains(&"t1".to_owned()) && self.one_in(3);
         let part = match self.site.direction {
-            Direction::Incoming => "a.storage",
+            Direction::Incoming => "a.disk",
             _ if loses_trunk => "t0",
-            _ => self.pick(&["a.unit", "a.line", "a.imaging"]),
+            _ => self.pick(&["a.modem", "a.line", "a.imaging"]),
         };
         self.fail(part);
         for peer in &servers[1..] {
             if self.one_in(2) {
-                let part = self.pick(&["", ".unit", ".line", ".storage", ".storage", ".imaging"]);
+                let part = self.pick(&["", ".modem", ".line", ".disk", ".disk", ".imaging"]);
                 self.fail(&format!("{peer}{part}"));
             }
         }

@@ -9,9 +9,9 @@ use crate::support::{programs, repository, tools};
 const SITE: &str = r#"
 length = "2 h"
 servers.s.count = 3
-terminals.pc.server = "s1"
+clients.pc.server = "s1"
 traffic = [{ interval = "30 min" }]
-faults = [{ part = "s1.unit", at = "0 s" }, { part = "s2.unit", at = "0 s" }]
+faults = [{ part = "s1.modem", at = "0 s" }, { part = "s2.modem", at = "0 s" }]
 "#;
 
 const WARNING: &str = "`ring` does not declare which peers its servers try";
@@ -50,14 +50,14 @@ fn output_of(mut command: Command) -> String {
 
 #[test]
 fn declared_ring_is_down_while_the_next_server_cannot_send() {
-    let output = output_of_example("run site.toml --set rules=ring --out out");
+    let output = output_of_example("run site.toml --set policy=ring --out out");
     assert!(output.contains("\ndelivered,0,") && output.contains("\navailability,0,"), "{output}");
     assert!(!output.contains(WARNING), "{output}");
 }
 
 #[test]
 fn failure_detector_without_slack_is_reported() {
-    let command_line = "run site.toml --set rules=hardened --set settings.hardened.misses=1";
+    let command_line = "run site.toml --set policy=hardened --set settings.hardened.misses=1";
     assert!(output_of_example(command_line).contains("With `misses = 1`"));
 }
 
@@ -67,11 +67,11 @@ fn undeclared_load_sharing_is_reported() {
         return;
     }
     for command_line in [
-        "run site.toml --set rules=ring --out out",
+        "run site.toml --set policy=ring --out out",
         "failover site.toml --policy hardened,ring --replications 2",
     ] {
         let output = output_without_declaration(command_line);
         assert!(output.contains(WARNING), "{output}");
     }
-    assert!(!output_without_declaration("run site.toml --set rules=hardened").contains("declare"));
+    assert!(!output_without_declaration("run site.toml --set policy=hardened").contains("declare"));
 }

@@ -120,10 +120,10 @@ fn availability_is_the_fraction_of_faxes_that_get_through_on_many_sites() {
 fn asking_one_of_two_peers_once_halves_the_service() {
     let site = |policy: &str| {
         format!(
-            "rules = \"{policy}\"\nlength = \"4 h\"\nsettings.choose.d = 1\nservers.fax.count = 3\n\
-             terminals.pc.server = \"fax1\"\n[[traffic]]\nrate = \"5 /h\"\n{}{}",
-            fault("fax1.unit", 60, 120),
-            fault("fax2.unit", 60, 120),
+            "policy = \"{policy}\"\nlength = \"4 h\"\nsettings.choose.d = 1\nservers.fax.count = 3\n\
+             clients.pc.server = \"fax1\"\n[[traffic]]\nrate = \"5 /h\"\n{}{}",
+            fault("fax1.modem", 60, 120),
+            fault("fax2.modem", 60, 120),
         )
     };
     assert_eq!(run(&site("patent/d-peers")).get("availability.weighted"), 0.75);
@@ -132,7 +132,7 @@ fn asking_one_of_two_peers_once_halves_the_service() {
 
 /// Two servers, each with its own number and a half of the inbound faxes.
 const TWO_NUMBERS: &str = r#"
-rules = "conventional"
+policy = "conventional"
 length = "10 h"
 [servers.fax]
 count = 2
@@ -212,7 +212,7 @@ fn downtime_under_random_failures_matches_the_trace() {
 fn switchovers_and_health_checks_take_their_time() {
     let site = "length = \"10 h\"\n[servers.a]\n[servers.b]\n[documents.letter]\npages = [\"itu1\"]\n\
                 [[traffic]]\nfrom = \"remote\"\nto = \"pc\"\nrate = \"2 /h\"\n\
-                [terminals.pc]\nserver = \"a\"\nnumber = \"main\"\n[hunt-groups.main]\n";
+                [clients.pc]\nserver = \"a\"\nnumber = \"main\"\n[load-balancers.main]\n";
     let run_with = |keys: &str| run(&format!("{site}{keys}\n{}", fault("a", 60, 120)));
     let standby = "[servers.spare]\nstandby-for = \"a\"\nswitchover-time = \"30 min\"";
     assert_eq!(run_with(&format!("servers = [\"a\"]\n{standby}")).get("downtime"), 1_800.0);
@@ -228,15 +228,15 @@ fn switchovers_and_health_checks_take_their_time() {
 fn reach_of_a_hung_modem_or_an_idle_dead_end_follows_the_load() {
     let hung = "[[faults]]\npart = \"a.line\"\nhangs = true\nat = \"0 s\"\nlines = ";
     let dead_end = "routing = \"least-busy\"\noverflow = false\n\
-                    [[faults]]\npart = \"b.unit\"\nat = \"0 s\"";
+                    [[faults]]\npart = \"b.modem\"\nat = \"0 s\"";
     for seed in 0..9 {
         let rate = 10 + stream(seed).below(200);
         let keys = [format!("{hung}1"), format!("{hung}2"), dead_end.to_owned()];
         let text = format!(
-            "rules = \"conventional\"\nlength = \"{} h\"\nservers.a.lines = 20\nservers.b.lines = 20\n\
-             terminals.pc = {{ server = \"a\", number = \"main\" }}\n[documents.letter]\n\
+            "policy = \"conventional\"\nlength = \"{} h\"\nservers.a.lines = 20\nservers.b.lines = 20\n\
+             clients.pc = {{ server = \"a\", number = \"main\" }}\n[documents.letter]\n\
              pages = [\"itu1\"]\nholding-time = \"2 min\"\n[[traffic]]\nfrom = \"remote\"\n\
-             rate = \"{rate} /h\"\nredials = 0\n[hunt-groups.main]\nservers = [\"a\", \"b\"]\n{}\n",
+             rate = \"{rate} /h\"\nredials = 0\n[load-balancers.main]\nservers = [\"a\", \"b\"]\n{}\n",
             8_000 / rate,
             keys[seed as usize % 3],
         );
@@ -249,7 +249,7 @@ fn reach_of_a_hung_modem_or_an_idle_dead_end_follows_the_load() {
 
 #[test]
 fn ideal_pool_renders_on_an_idle_standby() {
-    let site = "rules = \"ideal-pool\"\nlength = \"4 h\"\n[servers.main]\n[servers.spare]\n\
+    let site = "policy = \"ideal-pool\"\nlength = \"4 h\"\n[servers.main]\n[servers.spare]\n\
                 standby-for = \"main\"\nswitchover-time = \"5 min\"\n[documents.letter]\n\
                 pages = [\"itu1\"]\n[[traffic]]\ninterval = \"10 min\"\n";
     let metrics = run(&format!("{site}{}", fault("main.imaging", 60, 120)));
@@ -271,7 +271,7 @@ fn trunk_that_can_carry_no_call_is_an_outage_without_any_fault() {
 fn server_whose_calls_are_all_rejected_gets_no_help() {
     for (when_full, availability) in [("wait", 1.0), ("busy", 0.0)] {
         let metrics = run(&format!(
-            "rules = 'hardened'\nlength = '2 h'\nservers.fax = {{ count = 2, lines = 8 }}\nterminals.pc.server = 'fax1'\n\
+            "policy = 'hardened'\nlength = '2 h'\nservers.fax = {{ count = 2, lines = 8 }}\nclients.pc.server = 'fax1'\n\
              trunks.a = {{ channels = 2, incoming-only = 2, servers = ['fax1'], when-full = '{when_full}' }}\n\
              trunks.b = {{ channels = 2, servers = ['fax2'] }}\ntraffic = [{{ rate = '9 /h' }}]"
         ));
@@ -284,7 +284,7 @@ fn server_whose_calls_are_all_rejected_gets_no_help() {
 fn fax_that_expires_as_the_run_ends_is_not_lost() {
     for policy in faxsim::internals::scenario::policy_names() {
         let text = format!(
-            "rules = '{policy}'\nlength = '10 min'\nservers.fax.lines = 1\n\
+            "policy = '{policy}'\nlength = '10 min'\nservers.fax.lines = 1\n\
              documents.long = {{ pages = ['itu1'], holding-time = '20 min' }}\n\
              traffic = [{{ at = ['0 s', '5 min'], expires-after = '5 min' }}]"
         );

@@ -46,8 +46,8 @@ fn every_policy_setting_is_generated_or_exempt() {
 #[test]
 fn every_policy_and_strategy_is_generated() {
     let files = generated_files();
-    let generated: BTreeSet<_> = files.iter().filter_map(|file| file["rules"].as_str()).collect();
-    let custom = ["seed/custom", "hardened/custom"];
+    let generated: BTreeSet<_> = files.iter().filter_map(|file| file["policy"].as_str()).collect();
+    let custom = ["patent/custom", "hardened/custom"];
     assert_eq!(
         generated,
         faxsim::internals::scenario::policy_names().into_iter().chain(custom).collect()

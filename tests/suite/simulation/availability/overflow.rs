@@ -4,7 +4,7 @@ use super::{fault, run};
 
 fn two_carriers(lines: u32, first_trunk: &str) -> String {
     format!(
-        "rules = 'conventional'\nlength = '3 h'\nservers.fax.lines = {lines}\n\
+        "policy = 'conventional'\nlength = '3 h'\nservers.fax.lines = {lines}\n\
          trunks.first = {{ {first_trunk} }}\ntrunks.second.channels = 8\n\
          documents.letter = {{ pages = ['itu1'], holding-time = '1 min' }}\n\
          [[traffic]]\nrate = '120 /h'\n"
@@ -15,10 +15,10 @@ fn two_carriers(lines: u32, first_trunk: &str) -> String {
 fn calls_overflow_from_a_server_without_a_disk() {
     for lines in [1, 2, 3, 40] {
         let metrics = run(&format!(
-            "rules = 'conventional'\nlength = '4 h'\nservers.fax = {{ count = 2, lines = {lines} }}\n\
-             hunt-groups.main.servers = ['fax']\nterminals.pc = {{ server = 'fax2', number = 'main' }}\n\
+            "policy = 'conventional'\nlength = '4 h'\nservers.fax = {{ count = 2, lines = {lines} }}\n\
+             load-balancers.main.servers = ['fax']\nclients.pc = {{ server = 'fax2', number = 'main' }}\n\
              [[traffic]]\nfrom = 'remote'\nrate = '60 /h'\n{}",
-            fault("fax1.storage", 0, 1_000)
+            fault("fax1.disk", 0, 1_000)
         ));
         assert_eq!(metrics.get("availability"), f64::from(metrics.get("fax2.received") > 0.0));
         assert!(metrics.get("availability.weighted") < 1.0);

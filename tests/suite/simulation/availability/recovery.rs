@@ -11,7 +11,7 @@ const CENTURY: f64 = 36_525.0 * 86_400.0;
 /// Returns an outbound site whose calls take two minutes, so that a line sends 30 faxes an hour.
 fn site(header: &str, lines: u32, arrivals: &str) -> String {
     format!(
-        "rules = \"conventional\"\n{header}\n[servers.fax]\nlines = {lines}\nstorage = \"9 GiB\"\n\
+        "policy = \"conventional\"\n{header}\n[servers.fax]\nlines = {lines}\ndisk = \"9 GiB\"\n\
          imaging-rate = \"1 Gbit/s\"\ndials = 1000\n[trunks.sip]\nchannels = 99\n\
          [documents.letter]\npages = [\"itu1\"]\nholding-time = \"2 min\"\n\
          [[traffic]]\n{arrivals}\nexpires-after = \"9 d\"\n"
@@ -41,7 +41,7 @@ fn backlog_and_recovery_follow_the_fluid_model() {
         let capacity = f64::from(lines) * 30.0;
         let rate = capacity * (0.3 + 0.5 * random.unit_open());
         let arrivals = format!("interval = \"{:.3} s\"", 3_600.0 / rate);
-        let part = pick(&["sip", "fax", "fax.unit", "fax.imaging"], random);
+        let part = pick(&["sip", "fax", "fax.modem", "fax.imaging"], random);
         let text = site("length = \"14 h\"", lines, &arrivals) + &fault(part, 60, minutes);
         let metrics = run(&text);
         let backlog = rate * f64::from(minutes) / 60.0;
@@ -80,7 +80,7 @@ fn busy_site_recovers_without_an_empty_queue() {
     // 45, which take 90 minutes; the queue is empty only after 12 hours.
     let burst = "[[traffic]]\nat = \"0 s\"\nbatch = 300\nexpires-after = \"9 d\"\n";
     let text =
-        site("length = \"6 h\"", 4, "interval = \"40 s\"") + burst + &fault("fax.unit", 20, 30);
+        site("length = \"6 h\"", 4, "interval = \"40 s\"") + burst + &fault("fax.modem", 20, 30);
     let recovery = run(&text).get("recovery_time");
     assert!((recovery - 5_400.0).abs() < 700.0, "{recovery}");
 }
@@ -90,7 +90,7 @@ fn mean_recovery_under_random_arrivals_is_near_the_fluid_value() {
     // At 90 % utilisation, the 54 faxes of the outage meet a spare capacity of 12 an hour.
     let recoveries = (1..=30).map(|seed| {
         let header = format!("seed = {seed}\nlength = \"30 h\"");
-        run(&(site(&header, 4, "rate = \"108 /h\"") + &fault("fax.unit", 240, 30)))
+        run(&(site(&header, 4, "rate = \"108 /h\"") + &fault("fax.modem", 240, 30)))
             .get("recovery_time")
     });
     let hours = recoveries.sum::<f64>() / 30.0 / 3_600.0;
@@ -110,13 +110,13 @@ fn only_a_run_that_ends_impaired_never_recovers() {
     assert_eq!(recovery(9, &dead_lines), 0.0, "the remaining lines cope");
     assert_eq!(recovery(2, ""), 0.0, "nothing fails");
     // Seven lines have 120 faxes an hour to spare for a backlog of 90.
-    let despite_dead_lines = recovery(9, &(dead_lines + &fault("fax.unit", 120, 60)));
+    let despite_dead_lines = recovery(9, &(dead_lines + &fault("fax.modem", 120, 60)));
     assert!((despite_dead_lines - 2_700.0).abs() < 300.0, "{despite_dead_lines}");
 }
 
 #[test]
 fn later_repair_does_not_shorten_a_recovery() {
-    let text = site("length = \"9 h\"", 4, "interval = \"40 s\"") + &fault("fax.unit", 60, 60);
+    let text = site("length = \"9 h\"", 4, "interval = \"40 s\"") + &fault("fax.modem", 60, 60);
     let with_harmless_fault =
         format!("{text}[trunks.spare]\nchannels = 1\n{}", fault("spare", 200, 10));
     assert_eq!(run(&with_harmless_fault).get("recovery_time"), run(&text).get("recovery_time"));
@@ -139,7 +139,7 @@ fn earlier_failure_during_a_backlog_does_not_hide_a_recovery() {
     let text = site("length = \"20 h\"", 4, "interval = \"40 s\"")
         + burst
         + "[trunks.spare]\nchannels = 1\n"
-        + &fault("fax.unit", 720, 60);
+        + &fault("fax.modem", 720, 60);
     // The hour adds 90 faxes, which meet a spare capacity of 30 an hour.
     let hours = run(&(text + &fault("spare", 65, 9_999))).get("recovery_time") / 3_600.0;
     assert!((2.5..3.5).contains(&hours), "{hours}");

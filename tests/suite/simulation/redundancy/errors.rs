@@ -4,7 +4,7 @@ use super::parse;
 
 const SERVERS: &str = "[servers.a]\n[servers.b]\n";
 const SPARE: &str = "[servers.spare]\nswitchover-time = '1 min'\nstandby-for = ";
-const GROUP: &str = "[hunt-groups.main]\nservers = ['a', 'b']\n";
+const GROUP: &str = "[load-balancers.main]\nservers = ['a', 'b']\n";
 const DOMAIN: &str = "[failure-domains.rack]\nparts = ";
 const FAULT: &str = "[[faults]]\nat = '1 h'\npart = ";
 
@@ -24,9 +24,9 @@ fn mistakes_are_reported_with_their_location() {
             "7:15",
             "standby itself",
         ),
-        (format!("{SPARE}'a'\n[terminals.pc]\nserver = 'spare'"), "5:15", "the client `pc`"),
+        (format!("{SPARE}'a'\n[clients.pc]\nserver = 'spare'"), "5:15", "the client `pc`"),
         (
-            format!("{SPARE}'a'\n[hunt-groups.g]\nservers = ['a', 'spare']"),
+            format!("{SPARE}'a'\n[load-balancers.g]\nservers = ['a', 'spare']"),
             "5:15",
             "load balancer `g`",
         ),
@@ -46,7 +46,7 @@ fn mistakes_are_reported_with_their_location() {
 
 #[test]
 fn standby_cannot_be_the_only_place_for_second_copies() {
-    let set = ["rules=hardened", "settings.hardened.copies=2"];
+    let set = ["policy=hardened", "settings.hardened.copies=2"];
     let error = parse(&format!("[servers.a]\n{SPARE}'a'"), &set).unwrap_err().to_string();
     assert!(error.contains("holds no copies"), "{error}");
     parse(&format!("{SERVERS}{SPARE}'a'"), &set).unwrap();

@@ -12,7 +12,7 @@ use super::{POLICIES, metric, parse, run_with};
 
 const SITE: &str = "length = '2 d'\n[servers.east]\ncount = 2\n[servers.west]\n\
     [trunks.sip]\nchannels = 4\n[[traffic]]\nrate = '5 /h'\n\
-    [failure-domains.dc]\nparts = ['queue', 'east', 'sip', 'east.storage']\n";
+    [failure-domains.dc]\nparts = ['queue', 'east', 'sip', 'east.disk']\n";
 
 const RANDOM: &str = "mean-time-to-failure = '3 h'\nmean-time-to-repair = '30 min'\n";
 
@@ -33,7 +33,7 @@ fn all_parts_fail_and_return_together_with_one_crew() {
     let between = "between = ['1 h', '9 h']\nrepair-after = '1 h'\n";
     for (policy, schedule) in POLICIES.into_iter().flat_map(|it| [(it, RANDOM), (it, between)]) {
         let text = format!(
-            "rules = '{policy}'\nrepair-crews = 1\n{SITE}[[faults]]\npart = 'dc'\n{schedule}"
+            "policy = '{policy}'\nrepair-crews = 1\n{SITE}[[faults]]\npart = 'dc'\n{schedule}"
         );
         let mut changes = Changes::default();
         run_with(&text, &[], &mut changes);
@@ -45,7 +45,7 @@ fn all_parts_fail_and_return_together_with_one_crew() {
 
 #[test]
 fn domain_has_the_availability_of_one_part() {
-    let text = format!("rules = 'conventional'\n{SITE}[[faults]]\npart = 'dc'\n{RANDOM}");
+    let text = format!("policy = 'conventional'\n{SITE}[[faults]]\npart = 'dc'\n{RANDOM}");
     let results = run_with(&text, &["length=300 d", "load=0"], &mut ());
     assert!((metric(&results, "east2.running") - 6.0 / 7.0).abs() < 0.015);
 }
@@ -54,7 +54,7 @@ fn domain_has_the_availability_of_one_part() {
 #[test]
 fn ideal_pool_leaks_nothing_when_a_site_fails() {
     let two_sites = include_str!("../../../fixtures/networks/two-sites.toml");
-    let network = BaseNetwork::new("site.toml", &parse(two_sites, &["rules=ideal-pool"]).unwrap());
+    let network = BaseNetwork::new("site.toml", &parse(two_sites, &["policy=ideal-pool"]).unwrap());
     let actions = [
         "traffic at = '942 s', documents = 'drawing', from = 'far', to = 'pc-west', redial-after = '11 s'",
         "traffic at = '998 s', documents = 'drawing', from = 'pc-east', to = 'far'",
@@ -96,9 +96,9 @@ fn all_keys_round_trip_through_explain() {
     let text = format!(
         "{SITE}[[faults]]\npart = 'dc'\n{RANDOM}\
          [servers.spare]\nstandby-for = 'east'\nswitchover-time = '5 min'\n\
-         [hunt-groups.main]\nservers = ['east', 'west']\nrouting = 'weighted'\n\
+         [load-balancers.main]\nservers = ['east', 'west']\nrouting = 'weighted'\n\
          weights = [1, 2, 3]\noverflow = false\nhealth-check-delay = '1 min'\n\
-         return-delay = '9 s'\n[terminals.office]\nserver = 'west'\nnumber = 'main'\n"
+         return-delay = '9 s'\n[clients.office]\nserver = 'west'\nnumber = 'main'\n"
     );
     let loaded = parse(&text, &[]).unwrap();
     let explained = parse(&loaded.explain(), &[]).unwrap().scenario;
@@ -109,9 +109,9 @@ fn all_keys_round_trip_through_explain() {
 fn shared_standby_follows_its_own_preference_when_a_domain_fails() {
     for parts in ["['a', 'b']", "['b', 'a']"] {
         let text = format!(
-            "rules = 'conventional'\nlength = '3 h'\nservers.a = {{}}\nservers.b = {{}}\n\
+            "policy = 'conventional'\nlength = '3 h'\nservers.a = {{}}\nservers.b = {{}}\n\
              servers.spare = {{ standby-for = ['b', 'a'], switchover-time = '5 min' }}\n\
-             terminals.pc.server = 'b'\nfailure-domains.rack.parts = {parts}\n\
+             clients.pc.server = 'b'\nfailure-domains.rack.parts = {parts}\n\
              [[traffic]]\nrate = '5 /h'\n{}",
             super::fault("rack", 60, 120)
         );

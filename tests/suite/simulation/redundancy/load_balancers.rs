@@ -39,10 +39,10 @@ fn random_routing_gives_each_server_its_erlang_b() {
         let set: Vec<_> =
             (1..).zip(&servers).map(|(number, it)| format!("s{number}.lines={}", it.0)).collect();
         let text = format!(
-            "seed = {seed}\nrules = 'conventional'\nsetup-time = '0 s'\nlength = '{} min'\n\
-             [servers.s]\ncount = {}\nstorage = '10 GiB'\n\
-             [hunt-groups.main]\nservers = ['s']\nrouting = '{routing}'\nweights = {weights:?}\n\
-             overflow = false\n[terminals.office]\nserver = 's1'\nnumber = 'main'\n\
+            "seed = {seed}\npolicy = 'conventional'\nsetup-time = '0 s'\nlength = '{} min'\n\
+             [servers.s]\ncount = {}\ndisk = '10 GiB'\n\
+             [load-balancers.main]\nservers = ['s']\nrouting = '{routing}'\nweights = {weights:?}\n\
+             overflow = false\n[clients.office]\nserver = 's1'\nnumber = 'main'\n\
              [documents.letter]\npages = ['itu1']\nholding-time = '2 min'\n\
              [[traffic]]\nfrom = 'remote'\nrate = '{} /h'\nredials = 0\n",
             (24_000.0 / erlangs).round(),
@@ -73,9 +73,9 @@ fn random_routing_gives_each_server_its_erlang_b() {
 /// Returns a site whose first two servers take turns. The third is only a peer.
 fn pair(extra: &str) -> String {
     format!(
-        "rules = 'conventional'\nlength = '1 h'\n[servers.a]\n[servers.b]\n[servers.c]\n\
-         [hunt-groups.main]\nservers = ['a', 'b']\nrouting = 'round-robin'\n\
-         [terminals.office]\nserver = 'a'\nnumber = 'main'\n{}{extra}",
+        "policy = 'conventional'\nlength = '1 h'\n[servers.a]\n[servers.b]\n[servers.c]\n\
+         [load-balancers.main]\nservers = ['a', 'b']\nrouting = 'round-robin'\n\
+         [clients.office]\nserver = 'a'\nnumber = 'main'\n{}{extra}",
         twelve_calls()
     )
 }
@@ -103,7 +103,7 @@ fn drained_server_leaves_the_rotation_at_once() {
 fn failed_modem_or_trunk_passes_the_health_check() {
     let trunk = "[trunks.sip]\nchannels = 2\nservers = ['a']\n".to_owned() + &fault("sip", 2, 7);
     for (outage, without_overflow) in
-        [(fault("a.unit", 2, 7), "01?1?1?10101"), (trunk, "01-1-1-10101")]
+        [(fault("a.modem", 2, 7), "01?1?1?10101"), (trunk, "01-1-1-10101")]
     {
         assert_eq!(Dials::of(&pair(&outage), &DELAYS).pattern(), "011111110101");
         assert_eq!(Dials::of(&pair(&outage), &["main.overflow=false"]).pattern(), without_overflow);
@@ -130,7 +130,7 @@ fn redial_is_routed_afresh_and_alternative_numbers_are_balanced() {
 
 #[test]
 fn ideal_pool_ignores_the_balancer() {
-    let set = [DELAYS[0], "main.overflow=false", "rules=ideal-pool"];
+    let set = [DELAYS[0], "main.overflow=false", "policy=ideal-pool"];
     assert_eq!(Dials::of(&pair(&fault("a", 2, 7)), &set).pattern(), "001111100000");
 }
 

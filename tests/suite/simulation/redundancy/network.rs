@@ -8,11 +8,11 @@ use faxsim::record::Results;
 use super::{Dials, POLICIES, fault, metric, run_with, twelve_calls};
 
 /// The server `a` is behind a bridge, and `b` is on the client's LAN.
-const SITE: &str = "rules = 'conventional'\nfailover = true\nlength = '2 h'\n\
+const SITE: &str = "policy = 'conventional'\nfailover = true\nlength = '2 h'\n\
     lans = { campus = {}, room = {} }\nbridges.link.joins = ['campus', 'room']\nqueues.store.lan = 'campus'\n\
     servers.a = { lan = 'room', lines = 9 }\nservers.b = { lan = 'campus', lines = 9 }\n\
     trunks.ta = { channels = 9, servers = ['a'] }\ntrunks.tb = { channels = 9, servers = ['b'] }\n\
-    terminals.office = { lan = 'campus', server = 'a' }\n";
+    clients.office = { lan = 'campus', server = 'a' }\n";
 
 const ONE_FAX: &str =
     "documents.letter.pages = ['itu1']\ntraffic = [{ name = 'out', at = ['601 s'] }]\n";
@@ -47,7 +47,7 @@ fn a_fax_waits_for_the_repair_only_if_no_path_is_left() {
         let (lans, reroute_secs) = (2 + random.below(4), 2 + random.below(100));
         let mut text = format!(
             "length = '2 h'\nreroute-time = '{reroute_secs} s'\n{ONE_FAX}servers.fax.lan = 'lan2'\n\
-             terminals.office.lan = 'lan1'\nlans.lan.count = {lans}\n"
+             clients.office.lan = 'lan1'\nlans.lan.count = {lans}\n"
         );
         let (failed_lan, mut faults, mut working) =
             (2 + random.below(5), String::new(), Vec::new());
@@ -104,7 +104,7 @@ fn clients_notice_a_crash_and_a_cut_after_the_same_time() {
     for policy in POLICIES {
         for part in ["a", "room", "link"] {
             let (text, option) =
-                (format!("{SITE}{ONE_FAX}{}", fault(part, 10, 60)), format!("rules={policy}"));
+                (format!("{SITE}{ONE_FAX}{}", fault(part, 10, 60)), format!("policy={policy}"));
             let [early, late] = ["failover-time=2 min", "failover-time=5 min"]
                 .map(|time| run(&text, &[&option, time]));
             let expected = if policy == "ideal-pool" { 0.0 } else { 180.0 };
@@ -134,12 +134,10 @@ fn a_cut_in_mid_submission_neither_loses_nor_doubles_a_fax() {
                 1 + random.below(2),
                 601_000 + random.below(1_500),
             );
-            let results = run(
-                &text,
-                &[&format!("rules={policy}"), "out.batch=3", "a.storage-rate=10 Mbit/s"],
-            );
+            let results =
+                run(&text, &[&format!("policy={policy}"), "out.batch=3", "a.disk-rate=10 Mbit/s"]);
             let [delivered, lost, duplicates] =
-                ["delivered", "lost", "doubled"].map(|name| metric(&results, name) as u32);
+                ["delivered", "lost", "duplicates"].map(|name| metric(&results, name) as u32);
             assert_eq!((delivered, lost), (3, 0), "{policy}\n{text}");
             // A shared queue reassigns the accepted faxes of a worker that it no longer hears.
             assert!(
@@ -157,11 +155,11 @@ fn a_cut_in_mid_submission_neither_loses_nor_doubles_a_fax() {
 #[test]
 fn a_service_check_diverts_clients_and_callers_until_the_repair() {
     let balancer = [
-        "hunt-groups.main={ servers = ['a', 'b'], overflow = false, health-check-delay = '2 min' }",
+        "load-balancers.main={ servers = ['a', 'b'], overflow = false, health-check-delay = '2 min' }",
         "office.number=main",
         "health-check=service",
     ];
-    for part in ["a.unit", "a.storage", "ta"] {
+    for part in ["a.modem", "a.disk", "ta"] {
         let incoming = format!("{SITE}{}{}", twelve_calls(), fault(part, 3, 9));
         let outgoing = incoming.replace("from = 'remote'\nto = 'office'\nredials = 0", "");
         for text in [&incoming, &outgoing] {
@@ -188,12 +186,12 @@ fn a_standby_replaces_a_primary_that_its_clients_cannot_reach() {
 
 #[test]
 fn a_polling_client_finds_every_diverted_fax() {
-    let traffic = "terminals.sender = { lan = 'campus', server = 'b' }\ntraffic = [\
+    let traffic = "clients.sender = { lan = 'campus', server = 'b' }\ntraffic = [\
         { from = 'remote', to = 'office', at = ['15 min'] }, { from = 'sender', to = 'office', at = ['15 min'] }]\n";
     for policy in POLICIES {
-        for part in ["a", "a.unit", "a.storage", "ta", "link"] {
+        for part in ["a", "a.modem", "a.disk", "ta", "link"] {
             let set =
-                [&format!("rules={policy}"), "health-check=service", "office.search-every=1 min"];
+                [&format!("policy={policy}"), "health-check=service", "office.search-every=1 min"];
             let results = run(&format!("{SITE}{traffic}{}", fault(part, 10, 30)), &set);
             assert_near(metric(&results, "delivered"), 2.0, &format!("{policy} {part}"));
         }

@@ -12,7 +12,7 @@ fn faxes_are_missed_during_the_switchover() {
     let missed = (0..RUNS).map(|seed| {
         let seed = format!("seed={seed}");
         let set = [&seed, "spare.standby-for=primary", "spare.switchover-time=30 min"];
-        metric(&run_with(text, &set, &mut ()), "refused")
+        metric(&run_with(text, &set, &mut ()), "rejected")
     });
     let mean = missed.sum::<f64>() / f64::from(RUNS);
     assert!((mean - 32.0).abs() < 3.0 * (32.0 / f64::from(RUNS)).sqrt(), "{mean}");
@@ -21,9 +21,9 @@ fn faxes_are_missed_during_the_switchover() {
 /// Returns a site in which server 2 is the standby for servers 0 and 1, and calls go to server 0.
 fn site(extra: &[String]) -> String {
     format!(
-        "rules = 'conventional'\nlength = '1 h'\n[servers.a]\n[servers.b]\n\
+        "policy = 'conventional'\nlength = '1 h'\n[servers.a]\n[servers.b]\n\
          [servers.spare]\nstandby-for = ['a', 'b']\nswitchover-time = '2 min'\n\
-         [terminals.office]\nserver = 'a'\n{}{}",
+         [clients.office]\nserver = 'a'\n{}{}",
         twelve_calls(),
         extra.concat()
     )
@@ -37,10 +37,10 @@ fn pattern(extra: &[String]) -> String {
 fn standby_has_the_calls_from_the_switchover_to_the_repair() {
     let drain = "[[drains]]\nserver = 'a'\nat = '2 min'\nfor = '6 min'\n".to_owned();
     let pause = fault("a", 2, 8) + "hangs = true\n";
-    for outage in [fault("a", 2, 8), fault("a.unit", 2, 8), pause, drain] {
+    for outage in [fault("a", 2, 8), fault("a.modem", 2, 8), pause, drain] {
         assert_eq!(pattern(&[outage]), "00??22220000");
     }
-    assert_eq!(&pattern(&[fault("a.storage", 2, 8)])[4..], "22220000");
+    assert_eq!(&pattern(&[fault("a.disk", 2, 8)])[4..], "22220000");
 }
 
 #[test]
@@ -68,7 +68,7 @@ fn peers_bridge_the_switchover_if_calls_fail_over() {
 
 #[test]
 fn standby_takes_its_primarys_place_behind_a_load_balancer() {
-    let group = "[hunt-groups.main]\nservers = ['a', 'b']\nrouting = 'round-robin'\n\
+    let group = "[load-balancers.main]\nservers = ['a', 'b']\nrouting = 'round-robin'\n\
                  health-check-delay = '1 min'\nreturn-delay = '1 min'\n";
     let dials = Dials::of(&site(&[group.to_owned(), fault("a", 2, 8)]), &["office.number=main"]);
     assert_eq!(dials.pattern(), "01?112121010");
@@ -82,9 +82,9 @@ fn standby_works_only_while_it_has_taken_over_under_every_policy() {
         let (start, switchover) = (20 + stream.below(20), 1 + stream.below(10));
         let end = start + switchover + 20 + stream.below(20);
         let text = format!(
-            "rules = '{policy}'\nlength = '12 h'\n[servers.a]\nstorage = '1 GiB'\n\
+            "policy = '{policy}'\nlength = '12 h'\n[servers.a]\ndisk = '1 GiB'\n\
              [servers.spare]\nlines = 8\nstandby-for = 'a'\nswitchover-time = '{switchover} min'\n\
-             [servers.b]\nstorage = '1 GiB'\n\
+             [servers.b]\ndisk = '1 GiB'\n\
              [documents.letter]\npages = ['itu1']\nholding-time = '2 min'\n\
              [[traffic]]\nname = 'out'\nrate = '70 /h'\nat-most = 200\n\
              [[traffic]]\nname = 'in'\nfrom = 'remote'\nrate = '10 /h'\nat-most = 30\n{}",
@@ -113,7 +113,7 @@ fn standby_gets_no_default_client() {
 fn client_returns_to_its_primary_if_its_upload_to_the_standby_fails() {
     let text = include_str!("../../../fixtures/failover/standby-strands-upload.toml");
     for policy in POLICIES {
-        let results = run_with(text, &[&format!("rules={policy}")], &mut ());
+        let results = run_with(text, &[&format!("policy={policy}")], &mut ());
         assert!(metric(&results, "outgoing.delivery_time.max") < 600.0, "{policy}");
     }
 }

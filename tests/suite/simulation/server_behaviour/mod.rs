@@ -22,7 +22,7 @@ const COUNTING_POLICIES: &[&str] = POLICIES.split_at(4).0;
 /// keys.
 const INSTANT_SERVER: &str = "[lans.lan]\nideal = true\n[documents.letter]\npages = ['itu1']\n\
     holding-time = '60 s'\n[servers.fax]\nimaging-rate = '1000 Gbit/s'\ndiagnosis-time = '0 s'\n\
-    storage = '100 GiB'\n";
+    disk = '100 GiB'\n";
 
 /// The events of a run that the tests need.
 #[derive(Default)]
@@ -77,7 +77,7 @@ fn server_gives_up_early_only_when_a_person_answers() {
     );
     for policy in POLICIES {
         let dials_and_reason = |set: &[&str]| {
-            let (_, log) = simulate(&text, &[&[&*format!("rules={policy}")], set].concat());
+            let (_, log) = simulate(&text, &[&[&*format!("policy={policy}")], set].concat());
             (log.dials, log.breakdowns[0].end)
         };
         let person = "far.person-answers=1";
@@ -141,7 +141,7 @@ fn dropped_call_ends_its_batch_and_every_fax_still_arrives_once() {
          [facsimiles.far]\ncount = 3\nfails-in-page = 0.2\n[[traffic]]\nrate = '1 /h'\nbatch = 6\nat-most = 600"
     );
     for policy in POLICIES {
-        let (results, log) = simulate(&text, &[&format!("rules={policy}")]);
+        let (results, log) = simulate(&text, &[&format!("policy={policy}")]);
         assert_eq!(results.record.outgoing.delivered, 600, "{policy}");
         assert_eq!(
             log.calls.iter().filter(|(call, _)| call.is_complete()).count(),

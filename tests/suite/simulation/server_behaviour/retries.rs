@@ -8,7 +8,7 @@ use super::{
 };
 
 fn simulate_under(policy: &str, text: &str, set: &[&str]) -> RunLog {
-    simulate(text, &[&[&*format!("rules={policy}")], set].concat()).1
+    simulate(text, &[&[&*format!("policy={policy}")], set].concat()).1
 }
 
 fn dial_times(log: &RunLog) -> Vec<f64> {
@@ -52,9 +52,9 @@ fn server_that_starts_again_at_page_1_needs_one_clean_call() {
          [facsimiles.far]\nlines = 1000\nfails-in-page = 0.02\n[[traffic]]\ninterval = '5 min'\nat-most = 2000"
     );
     for &policy in COUNTING_POLICIES {
-        let (results, _) = simulate(&text, &[&format!("rules={policy}"), "letter.count=50"]);
+        let (results, _) = simulate(&text, &[&format!("policy={policy}"), "letter.count=50"]);
         let all_tries_fail = libm::pow(1.0 - libm::pow(0.98, 50.0), 3.0);
-        assert_binomial(metric(&results, "outgoing.abandoned"), 2_000.0, all_tries_fail, policy);
+        assert_binomial(metric(&results, "outgoing.failed"), 2_000.0, all_tries_fail, policy);
     }
 }
 
@@ -124,16 +124,16 @@ fn retry_time_survives_a_restart_only_if_the_server_keeps_it() {
 
 #[test]
 fn retry_times_travel_with_a_replicated_fax() {
-    let text = "rules = 'hardened'\nlength = '3 h'\nsetup-time = '0 s'\nsettings.hardened.copies = 2\n\
+    let text = "policy = 'hardened'\nlength = '3 h'\nsetup-time = '0 s'\nsettings.hardened.copies = 2\n\
         servers.s = { count = 3, dials = 4, redial-after-busy = ['5 min', '20 min', '40 min'] }\n\
-        terminals.pc.server = 's1'\nfacsimiles.far.busy = 1\n[[traffic]]\nat = '0 s'\n";
+        clients.pc.server = 's1'\nfacsimiles.far.busy = 1\n[[traffic]]\nat = '0 s'\n";
     let undisturbed = dial_times(&simulate(text, &[]).1);
     assert_eq!(undisturbed.len(), 4);
     for event in [
         "[[drains]]\nserver = 's1'\nfor = '2 h'",
         "[[faults]]\npart = 's1'",
         "[[faults]]\npart = 's1'\nrepair-after = '2 s'",
-        "[[faults]]\npart = 's1.storage'",
+        "[[faults]]\npart = 's1.disk'",
     ] {
         let dials = dial_times(&simulate(&format!("{text}{event}\nat = '15 min'"), &[]).1);
         assert_eq!(dials.len(), 4, "{event}");
@@ -145,10 +145,10 @@ fn retry_times_travel_with_a_replicated_fax() {
 
 #[test]
 fn loss_is_blamed_on_the_disks_in_whatever_order_a_domain_fails() {
-    let site = "rules = 'hardened'\nlength = '2 h'\nsettings.hardened.copies = 2\n[lans.lan]\n\
-        [servers.s]\ncount = 2\n[terminals.pc]\nserver = 's1'\nread-after = '20 min'\n[facsimiles.far]\n\
+    let site = "policy = 'hardened'\nlength = '2 h'\nsettings.hardened.copies = 2\n[lans.lan]\n\
+        [servers.s]\ncount = 2\n[clients.pc]\nserver = 's1'\nread-after = '20 min'\n[facsimiles.far]\n\
         [documents.letter]\npages = ['itu1']\n[[traffic]]\nfrom = 'far'\nto = 'pc'\nat = '10 s'\n";
-    let (servers, disks) = ("'s1', 's2'", "'s1.storage', 's2.storage'");
+    let (servers, disks) = ("'s1', 's2'", "'s1.disk', 's2.disk'");
     for (first, second) in [(servers, disks), (disks, servers)] {
         for repair in ["", "repair-after = '10 min'"] {
             let text = format!(

@@ -158,7 +158,7 @@ fn calls_match_a_direct_model_of_the_scheduler() {
     for seed in 0..150 {
         let workload = Workload::generate(seed);
         for policy in ["conventional", "patent", "hardened"] {
-            let (_, log) = simulate(&workload.to_toml(), &[&format!("rules={policy}")]);
+            let (_, log) = simulate(&workload.to_toml(), &[&format!("policy={policy}")]);
             let millis = |at: faxsim::units::Time| (at.as_secs_f64() * 1e3).round() as u64;
             let mut calls: Vec<_> = log
                 .calls

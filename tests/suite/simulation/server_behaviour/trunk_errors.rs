@@ -18,12 +18,12 @@ fn site(traffic: &str) -> String {
 fn errors_of_trunk_and_remote_machine_are_independent_in_both_directions() {
     let survives = |before: f64, in_page: f64| (1.0 - before) * libm::pow(1.0 - in_page, 3.0);
     for (direction, failed) in
-        [("", "outgoing.abandoned"), ("from = 'far'\nredials = 0", "incoming.refused")]
+        [("", "outgoing.failed"), ("from = 'far'\nredials = 0", "incoming.rejected")]
     {
         let text = site(&format!("interval = '5 min'\nat-most = 3000\n{direction}"))
             + "fails-before-page = 0.1\nfails-in-page = 0.05";
         for &policy in COUNTING_POLICIES {
-            let policy_option = format!("rules={policy}");
+            let policy_option = format!("policy={policy}");
             let set = [&*policy_option, "letter.count=3", "fax.tries=1"];
             let (results, log) = simulate(&text, &set);
             assert_binomial(metric(&results, failed), 3_000.0, 1.0 - survives(0.1, 0.05), policy);
@@ -74,7 +74,7 @@ fn time_limit_cuts_a_long_fax_which_arrives_only_if_its_server_resumes() {
     let text = site("at = '0 s'") + "max-call-time = '30 min'";
     for &policy in COUNTING_POLICIES {
         let calls = |resumes: &str| {
-            let policy = format!("rules={policy}");
+            let policy = format!("policy={policy}");
             let (_, log) = simulate(
                 &text,
                 &[&policy, "letter.count=40", "letter.holding-time=40 min", resumes],
@@ -108,7 +108,7 @@ fn new_calls_keep_to_both_limits_and_use_them_fully() {
     for policy in POLICIES {
         for turnaround in ["0 s", "5 s"] {
             let set =
-                [format!("rules={policy}"), format!("fax.turnaround-before-dial={turnaround}")];
+                [format!("policy={policy}"), format!("fax.turnaround-before-dial={turnaround}")];
             let (results, log) = simulate(&text, &[&set[0], &set[1]]);
             let outbound =
                 log.calls.iter().filter(|(call, _)| call.direction == Direction::Outgoing);
@@ -135,7 +135,7 @@ fn new_calls_keep_to_both_limits_and_use_them_fully() {
 #[test]
 fn carrier_that_rejects_calls_rejects_only_those_over_the_limit() {
     let text = site("at = '0 s'\nbatch = 25") + "max-calls-per-minute = 10\nwhen-full = 'busy'";
-    let (results, log) = simulate(&text, &["rules=conventional"]);
+    let (results, log) = simulate(&text, &["policy=conventional"]);
     assert_eq!(results.record.outgoing.delivered, 25);
     assert_eq!(log.calls.iter().filter(|(call, _)| call.end == CallEnd::Busy).count(), 15 + 5);
 }
@@ -143,8 +143,8 @@ fn carrier_that_rejects_calls_rejects_only_those_over_the_limit() {
 /// Three servers on one trunk, with a LAN on which a commit takes noticeable time.
 const THREE_SERVERS: &str = "equipment = '1993'\n\
     length = '12 h'\n[lans.lan]\nrate = '1 Mbit/s'\n\
-    [servers.s]\ncount = 3\nlines = 4\nstorage = '500 MiB'\nimaging-rate = '300 Mbit/s'\n\
-    [terminals.pc]\nserver = 's1'\n[facsimiles.far]\nlines = 100\n\
+    [servers.s]\ncount = 3\nlines = 4\ndisk = '500 MiB'\nimaging-rate = '300 Mbit/s'\n\
+    [clients.pc]\nserver = 's1'\n[facsimiles.far]\nlines = 100\n\
     [documents.letter]\npages = ['itu1']\ncount = 4\n[trunks.sip]\nchannels = 30\n\
     [[traffic]]\nname = 'out'\nfrom = 'pc'\nto = 'far'\nat = '10 s'\nbatch = 40\n";
 
@@ -152,7 +152,7 @@ const THREE_SERVERS: &str = "equipment = '1993'\n\
 fn limit_on_new_calls_applies_to_the_dial_that_follows_a_commit() {
     for (key, calls, seconds) in [("minute", 1, 60.0), ("minute", 3, 60.0), ("second", 1, 1.0)] {
         let limit = format!("sip.max-calls-per-{key}={calls}");
-        let set = ["rules=hardened", "settings.hardened.copies=2", &limit];
+        let set = ["policy=hardened", "settings.hardened.copies=2", &limit];
         let (results, log) = simulate(THREE_SERVERS, &set);
         assert_eq!(results.record.outgoing.delivered, 40, "{limit}");
         let mut dials: Vec<_> = log.calls.iter().map(|(call, _)| call.dialled).collect();
@@ -167,7 +167,7 @@ fn limit_on_new_calls_applies_to_the_dial_that_follows_a_commit() {
 fn retry_on_another_server_sends_only_the_remaining_pages() {
     // A call has time for two of the four pages.
     for policy in ["conventional", "shared-queue", "ideal-pool"] {
-        let set = [&format!("rules={policy}"), "sip.max-call-time=50 s"];
+        let set = [&format!("policy={policy}"), "sip.max-call-time=50 s"];
         let (results, log) = simulate(THREE_SERVERS, &set);
         assert_eq!((results.record.outgoing.delivered, log.calls.len()), (40, 80), "{policy}");
     }
@@ -176,7 +176,7 @@ fn retry_on_another_server_sends_only_the_remaining_pages() {
 #[test]
 fn call_that_waits_for_a_channel_is_counted_once() {
     for policy in ["conventional", "hardened", "shared-queue", "ideal-pool"] {
-        let set = [&format!("rules={policy}"), "sip.channels=1", "lan.rate=1 Gbit/s"];
+        let set = [&format!("policy={policy}"), "sip.channels=1", "lan.rate=1 Gbit/s"];
         let (results, _) = simulate(THREE_SERVERS, &set);
         // All but the first fax find the channel taken.
         assert_eq!(metric(&results, "sip.not_carried") as u32, 39, "{policy}");

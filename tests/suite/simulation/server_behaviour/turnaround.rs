@@ -37,7 +37,7 @@ fn blocking_follows_erlang_b_for_call_plus_turnaround() {
             ("turnaround-after-receiving", "from = 'far'\nredials = 0\n")
         };
         let text = format!(
-            "length = '{} h'\nsetup-time = '0 s'\nrules = 'conventional'\n{INSTANT_SERVER}lines = {lines}\n\
+            "length = '{} h'\nsetup-time = '0 s'\npolicy = 'conventional'\n{INSTANT_SERVER}lines = {lines}\n\
              waiting-room = 0\n{key} = '{turnaround} s'\n[trunks.sip]\nchannels = 50\n{MANY_NUMBERS}\
              [[traffic]]\nrate = '{per_hour} /h'\n{route}",
             200 / lines
@@ -74,7 +74,7 @@ fn spare_lines_keep_a_full_trunk_busy() {
         for _ in 0..4 {
             let (channels, turnaround) = (rng.random_range(1..6_u32), rng.random_range(5..50_u32));
             let text = format!(
-                "rules = '{policy}'\n{INSTANT_SERVER}lines = {}\nturnaround-before-dial = '{turnaround} s'\n\
+                "policy = '{policy}'\n{INSTANT_SERVER}lines = {}\nturnaround-before-dial = '{turnaround} s'\n\
                  [trunks.sip]\nchannels = {channels}\n{MANY_NUMBERS}[[traffic]]\nat = '0 s'\nbatch = {}",
                 2 * channels,
                 20 * channels
@@ -95,7 +95,7 @@ fn spare_lines_keep_a_full_trunk_busy() {
 fn turnaround_delays_every_call_on_a_busy_trunk_equally() {
     for policy in ["conventional", "patent", "hardened"] {
         let text = format!(
-            "rules = '{policy}'\n{INSTANT_SERVER}lines = 30\n[trunks.sip]\nchannels = 3\n{MANY_NUMBERS}\
+            "policy = '{policy}'\n{INSTANT_SERVER}lines = 30\n[trunks.sip]\nchannels = 3\n{MANY_NUMBERS}\
              [[traffic]]\nrate = '120 /h'\nat-most = 1000"
         );
         let (plain, plain_log) = simulate(&text, &[]);
@@ -125,9 +125,9 @@ fn turnaround_of_an_expired_fax_does_not_speed_up_a_later_one() {
 #[test]
 fn line_that_becomes_idle_prepares_its_dial_while_the_trunk_is_full() {
     let text = format!(
-        "rules = 'conventional'\nsetup-time = '0 s'\n{INSTANT_SERVER}turnaround-before-dial = '30 s'\n\
+        "policy = 'conventional'\nsetup-time = '0 s'\n{INSTANT_SERVER}turnaround-before-dial = '30 s'\n\
          turnaround-after-receiving = '20 s'\n[servers.other]\n[trunks.sip]\nchannels = 1\n\
-         [terminals]\na.server = 'fax'\nb.server = 'other'\n{MANY_NUMBERS}\
+         [clients]\na.server = 'fax'\nb.server = 'other'\n{MANY_NUMBERS}\
          [[traffic]]\nat = '0 s'\nfrom = 'far'\nto = 'a'\n\
          [[traffic]]\nat = '5 s'\nfrom = 'b'\n[[traffic]]\nat = '10 s'\nfrom = 'a'"
     );
@@ -166,9 +166,9 @@ fn line_that_has_just_sent_dials_but_does_not_answer() {
 #[test]
 fn fault_during_turnaround_loses_neither_the_fax_nor_the_line() {
     for policy in POLICIES {
-        for part in ["fax", "fax.line", "fax.unit", "sip"] {
+        for part in ["fax", "fax.line", "fax.modem", "sip"] {
             let mut text = format!(
-                "rules = '{policy}'\n{INSTANT_SERVER}profile = 'hylafax'\n[trunks.sip]\nchannels = 1\n\
+                "policy = '{policy}'\n{INSTANT_SERVER}profile = 'hylafax'\n[trunks.sip]\nchannels = 1\n\
                  [facsimiles.far]\n[[traffic]]\nat = ['0 s', '2 h']\n"
             );
             let _ = write!(text, "[[faults]]\npart = '{part}'\nat = '5 s'\nrepair-after = '1 min'");

@@ -59,7 +59,7 @@ fn simulated(cell: &Row, traffic: &str) -> CellResult {
     };
     // spandsp adds no delays to those of T.30.
     let text = format!(
-        "rules = 'conventional'\nlength = '30 d'\n\
+        "policy = 'conventional'\nlength = '30 d'\n\
          servers.fax = {{ lines = 10, tries = 1, call-timing = 'minimal' }}\n\
          facsimiles.far = {{ lines = 10, modem = '{modem}', {coding} }}\n\
          pages.page = {{ raw = '500000 B', mh = '{bytes} B', mr = '{bytes} B', mmr = '{bytes} B' }}\n\

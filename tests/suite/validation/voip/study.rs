@@ -22,7 +22,7 @@ const TRUNKS: [(&str, &str, &str, RGBColor); 4] = [
 /// The metric, title and axis limit of each panel.
 const PANELS: [(&str, &str, f64); 2] = [
     ("sip.channels_busy.mean", "Busy channels, mean over the day", 8.0),
-    ("outgoing.abandoned", "Failed outgoing faxes, of 1,600", 1_200.0),
+    ("outgoing.failed", "Failed outgoing faxes, of 1,600", 1_200.0),
 ];
 
 fn run_study() -> Vec<Row> {

@@ -79,8 +79,8 @@ pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
         };
         SvgChart {
             name: backlog_chart_name(rank),
-            title: format!("Backlog without {}", failure.title()),
-            alt_text: format!("Without {}, the backlog peaks at {peak} faxes", failure.title()),
+            title: format!("Backlog without {}", failure.name()),
+            alt_text: format!("Without {}, the backlog peaks at {peak} faxes", failure.name()),
             legend: legend(),
             height: TOP + HEIGHT + 26,
             body,

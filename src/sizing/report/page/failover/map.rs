@@ -7,9 +7,7 @@ use crate::report::diagram::{Diagram, Kind, Mark, Wiring};
 use crate::report::format;
 use crate::scenario::Scenario;
 use crate::sizing::report::failover::describe_harm;
-use crate::sizing::results::failover::{
-    FailureFinding, PolicyFindings, failure_title, is_above_zero,
-};
+use crate::sizing::results::failover::{FailureFinding, PolicyFindings, is_above_zero};
 
 const TITLE: &str = "Additional faxes undelivered / late if a part fails";
 
@@ -58,8 +56,8 @@ impl HarmByPart<'_> {
     fn marks(&self, kind: Kind, names: &[&str]) -> Vec<Mark> {
         // Each is a label, and the suffix of the part's name.
         let parts: &[_] = match kind {
-            Kind::Server => &[("server", ""), ("disk", ".storage"), ("modem", ".unit")],
-            Kind::Queue => &[("queue", ""), ("disk", ".storage")],
+            Kind::Server => &[("server", ""), ("disk", ".disk"), ("modem", ".modem")],
+            Kind::Queue => &[("queue", ""), ("disk", ".disk")],
             Kind::Lan
             | Kind::Bridge
             | Kind::Trunk
@@ -83,7 +81,7 @@ impl HarmByPart<'_> {
         let [undelivered, late] =
             [impact.faxes.missed, impact.faxes.late].map(|it| format::number(it.value));
         let sign = if impact.stops_service() { "✕ " } else { "" };
-        let mut tooltip = format!("{}: {}", failure_title(name), describe_harm(impact));
+        let mut tooltip = format!("{}: {}", name, describe_harm(impact));
         let has_unreadable = impact.unreadable >= 1.0;
         if has_unreadable {
             tooltip = format!(

@@ -14,7 +14,6 @@ use crate::report::chart::svg::{self, SvgChart};
 use crate::report::file_names::{
     BACKLOG_FILE, FAILOVER_JSON_FILE, FAILURES_FILE, MAP_NAME, PROPOSED_MAP_NAME,
 };
-use crate::report::format;
 use crate::report::origin::Command;
 use crate::report::page::{
     FILE, PNG_EXPORT_SCRIPT, collapsible, page_header, prose, provenance, render_page_with_head,
@@ -48,7 +47,7 @@ pub(crate) fn files(
     let title = if scenario.title.is_empty() { file } else { &scenario.title };
     let main = findings.main();
     let context = html! {
-        b { (title) } span { "Failure analysis" } span { "Policy " (format::policy_name(main.policy)) }
+        b { (title) } span { "Failure analysis" } span { "Policy " (main.policy) }
     };
     let data_files = [FAILURES_FILE, BACKLOG_FILE, FAILOVER_JSON_FILE, file];
     let (headline, sentences) = text::conclusions(findings);
@@ -96,7 +95,7 @@ pub(crate) fn files(
         }
         (summary::assumptions(findings, outcome, scenario))
     };
-    let under = format!("under {}", format::policy_name(main.policy));
+    let under = format!("under {}", main.policy);
     let body = html! {
         @if let Some(policies) = policies {
             (policies.render(title, &html! {
@@ -175,7 +174,7 @@ fn remedies(
         }
     };
     html! { section {
-        h2 { "Remedies for " (failure.title()) }
+        h2 { "Remedies for " (failure.name()) }
         p { (tables::REMEDY_CAPTION) " Each changed design is compared with its own runs without the failure." }
         (table(&tables::remedies(findings, failure, remedies, decision), &first_cell))
         @for note in text::remedy_notes(failure) { p.pale { (note) } }
@@ -185,7 +184,7 @@ fn remedies(
 fn failure_card(rank: usize, failure: &FailureFinding, chart: &SvgChart, file: &str) -> Markup {
     let identical: Vec<_> = failure.all_names().skip(1).collect();
     html! { figure id=(anchor(rank)) {
-        h2 { (rank + 1) ". " (failure.title()) " " span.kind { (text::kind_name(failure)) } }
+        h2 { (rank + 1) ". " (failure.name()) " " span.kind { (failure.kind) } }
         p {
             (capitalise(&text::describe_harm(&failure.impact))) "."
             @if let Some(stop) = text::describe_stop(&failure.impact) { " " (stop) }

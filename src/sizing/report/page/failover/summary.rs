@@ -113,7 +113,7 @@ pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Deci
                 @if changed.is_some() { th.n { "targets after the changes" } }
             } }
             tbody { @for (_, rank, failure) in failures { tr {
-                th scope="row" { a href={ "#" (anchor(rank)) } { (text::label(failure)) } " " span.kind { (text::kind_name(failure)) } }
+                th scope="row" { a href={ "#" (anchor(rank)) } { (text::label(failure)) } " " span.kind { (failure.kind) } }
                 td.n data-label="undelivered" { (tables::estimate(failure.impact.faxes.missed)) }
                 td.n data-label="late" { (tables::estimate(failure.impact.faxes.late)) }
                 td.n data-label="service" { (tables::service(&failure.impact)) }

@@ -6,7 +6,7 @@ use crate::record::sizing::TargetVerdict;
 use crate::report::chart::svg;
 use crate::report::page::status_icon;
 use crate::sizing::report::capacity::TargetLabels;
-use crate::sizing::results::failover::{PolicyFindings, failure_title};
+use crate::sizing::results::failover::PolicyFindings;
 
 pub(super) fn table(now: &PolicyFindings, changed: Option<&PolicyFindings>) -> Markup {
     let designs: Vec<_> = [now].into_iter().chain(changed).collect();
@@ -44,7 +44,7 @@ fn worst_result(design: &PolicyFindings, target: usize) -> Markup {
         span.remaining {
             @if result.verdict == TargetVerdict::Undecided { "inconclusive, " }
             @match failure {
-                Some(name) => { (failure_title(&name)) " down" }
+                Some(name) => { (&name) " down" }
                 None => "no failure",
             }
         }

@@ -8,7 +8,7 @@ use crate::cli::TestDir;
 use crate::support::repository;
 use crate::support::size::quick_or_full;
 
-const SITE: &str = "rules = 'conventional'\nlength = '3 h'\nservers.fax = { count = 2, lines = 4 }\n\
+const SITE: &str = "policy = 'conventional'\nlength = '3 h'\nservers.fax = { count = 2, lines = 4 }\n\
     traffic = [{ rate = '20 /h' }]\n";
 
 fn analyse(dir: &TestDir, options: &str) -> Value {
@@ -22,18 +22,18 @@ fn is_tried(output: &Value, part: &str) -> bool {
 #[test]
 fn assumed_parts_fail_only_on_request_or_with_their_domain() {
     let dir = TestDir::new(&format!(
-        "{SITE}assume-redundant = ['fax.storage']\nfailure-domains.room.parts = ['lan']"
+        "{SITE}assume-redundant = ['fax.disk']\nfailure-domains.room.parts = ['lan']"
     ));
     let output = analyse(&dir, "");
-    assert_eq!(output["assumed_redundant"], json!(["fax1.storage", "fax2.storage", "lan"]));
+    assert_eq!(output["assumed_redundant"], json!(["fax1.disk", "fax2.disk", "lan"]));
     assert_eq!(
-        ["fax1", "fax1.storage", "lan"].map(|part| is_tried(&output, part)),
+        ["fax1", "fax1.disk", "lan"].map(|part| is_tried(&output, part)),
         [true, false, false]
     );
     assert_eq!(output["single_points"], json!(["room"]));
     let output = analyse(&dir, " --part lan");
     assert_eq!(output["single_points"], json!(["lan"]));
-    assert_eq!(output["assumed_redundant"], json!(["fax1.storage", "fax2.storage"]));
+    assert_eq!(output["assumed_redundant"], json!(["fax1.disk", "fax2.disk"]));
     dir.faxsim("explain office.toml --diagram site.svg").expect_success();
     assert_eq!(fs::read_to_string(dir.path("site.svg")).unwrap().matches("redundant<").count(), 2);
 }
@@ -50,7 +50,7 @@ fn invalid_assumptions_are_rejected() {
     for (parts, message) in [
         ("'fax.line'", "office.toml:5:21"),
         ("'fx1'", "office.toml:5:21"),
-        ("'fax', 'fax.unit', 'fax.storage'", "--part"),
+        ("'fax', 'fax.modem', 'fax.disk'", "--part"),
     ] {
         let dir = TestDir::new(&format!("{SITE}assume-redundant = [{parts}]"));
         let stderr = dir.faxsim("failover office.toml").expect_error(2);
@@ -75,9 +75,9 @@ fn standalone_servers_in_two_data_centres_pass_with_a_service_check() {
     );
     let command = "failover office.toml --set north.lines=20 --set south.lines=20 \
         --set sip-north.channels=40 --set sip-south.channels=40";
-    let parts = quick_or_full("--part north1.unit", "");
+    let parts = quick_or_full("--part north1.modem", "");
     let text =
         dir.faxsim(&format!("{command} --set health-check=service {parts}")).expect_success();
     assert!(text.contains("not tested: campus and the load balancer main."), "{text}");
-    assert_eq!(dir.faxsim(&format!("{command} --part north1.unit")).code, 1);
+    assert_eq!(dir.faxsim(&format!("{command} --part north1.modem")).code, 1);
 }

@@ -14,10 +14,10 @@ const OPTIONS: &str = "--replications 8";
 /// Returns a site whose `servers` share one number. Each has enough lines for all calls.
 fn site(servers: u32) -> String {
     format!(
-        "rules = 'conventional'\nfailover = true\nhealth-check = 'service'\nlength = '3 h'\n\
+        "policy = 'conventional'\nfailover = true\nhealth-check = 'service'\nlength = '3 h'\n\
          servers.s = {{ count = {servers}, lines = 12 }}\n\
-         hunt-groups.main = {{ servers = ['s'] }}\n\
-         terminals.pc = {{ server = 's1', number = 'main' }}\n\
+         load-balancers.main = {{ servers = ['s'] }}\n\
+         clients.pc = {{ server = 's1', number = 'main' }}\n\
          documents.letter = {{ pages = ['itu1'], holding-time = '2 min' }}\n\
          targets = ['calls.incoming.answered >= 90 %']\n\
          [[traffic]]\nfrom = 'remote'\nrate = '60 /h'\nredials = 0\n"
@@ -84,7 +84,7 @@ fn more_lines_are_worse_at_neither_of_two_peaks() {
     let site = |lines: u32| {
         format!(
             "equipment = '1993'\n\
-             rules = 'conventional'\nfailover = true\nlength = '8 h'\n\
+             policy = 'conventional'\nfailover = true\nlength = '8 h'\n\
              servers.s = {{ count = 2, lines = {lines} }}\n\
              [[traffic]]\nstages = [{{ at = '1 h', rate = '200 /h' }}, {{ at = '2 h', rate = '10 /h' }}]\n\
              [[traffic]]\nfrom = 'remote'\n\
@@ -92,9 +92,9 @@ fn more_lines_are_worse_at_neither_of_two_peaks() {
         )
     };
     let dir = two_files(&site(3), &site(4));
-    let findings = dir.faxsim("failover old.toml new.toml --part s1.unit --json").json();
+    let findings = dir.faxsim("failover old.toml new.toml --part s1.modem --json").json();
     assert_eq!(changes(&findings).len(), 3, "two times, and no failure");
-    for change in changes(&findings).iter().filter(|change| change["parts"][0] == "s1.unit") {
+    for change in changes(&findings).iter().filter(|change| change["parts"][0] == "s1.modem") {
         assert_eq!(change["before"]["outage_s"], change["after"]["outage_s"]);
         assert_eq!(change["change"], "better");
     }
@@ -191,7 +191,7 @@ fn policies_and_files_get_the_same_view() {
         [("policies", "old.toml --policy conventional,patent"), ("files", "old.toml new.toml")]
     {
         let text = dir
-            .faxsim(&format!("failover {subject} --part s1.unit,s2 {OPTIONS} --report {folder}"))
+            .faxsim(&format!("failover {subject} --part s1.modem,s2 {OPTIONS} --report {folder}"))
             .stdout;
         let mut view = text.lines().next().unwrap().to_owned();
         for name in ["comparison.csv", "comparison-backlog.csv"] {
@@ -244,11 +244,8 @@ fn chart_has_the_verdict_and_the_faxes_of_each_policy_alone() {
     for (column, policy) in policies.into_iter().enumerate() {
         let alone = dir.faxsim(&format!("{study} --policy {policy} --json")).json();
         for failure in alone["failures"].as_array().unwrap() {
-            let name = failure["part"]
-                .as_str()
-                .unwrap()
-                .replace("unit", "modem")
-                .replace("storage", "disk");
+            let name =
+                failure["part"].as_str().unwrap().replace("unit", "modem").replace("disk", "disk");
             let row = texts.iter().position(|text| *text == name).unwrap();
             let [sign, late, undelivered] = texts[row + 1..].as_chunks().0[column];
             let expected_sign = match failure["verdict"].as_str().unwrap() {

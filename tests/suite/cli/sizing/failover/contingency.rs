@@ -12,7 +12,7 @@ use crate::support::size::quick_or_full;
 /// Two unequal servers behind one number and one trunk. Callers do not retry.
 const INBOUND: &str = r#"
 start = "Mon 08:00"
-rules = "conventional"
+policy = "conventional"
 failover = true
 length = "3 h"
 [servers.big]
@@ -21,9 +21,9 @@ lines = 8
 lines = 4
 [trunks.sip]
 channels = 12
-[hunt-groups.main]
+[load-balancers.main]
 servers = ["big", "small"]
-[terminals.office]
+[clients.office]
 server = "big"
 number = "main"
 [documents.letter]
@@ -46,7 +46,7 @@ for = "10 min"
 /// 90 outbound faxes an hour on four lines, which can send 120.
 const OUTBOUND: &str = r#"
 start = "Mon 08:00"
-rules = "conventional"
+policy = "conventional"
 length = "7 h"
 [servers.fax]
 lines = 4
@@ -61,7 +61,7 @@ interval = "40 s"
 
 /// Three identical servers, each with its own clients and number.
 const THREE_SERVERS: &str = r#"
-rules = "conventional"
+policy = "conventional"
 length = "30 min"
 [servers.fax]
 count = 3
@@ -164,19 +164,18 @@ fn replay_commands_reproduce_the_counts() {
 
 #[test]
 fn printed_options_reproduce_each_remedy() {
-    let single_server = OUTBOUND.replace("7 h", "1 h") + "[terminals.office]\n";
+    let single_server = OUTBOUND.replace("7 h", "1 h") + "[clients.office]\n";
     let bridged = THREE_SERVERS.replace("count = 3", "count = 2\nlan = 'net'")
         + "[[traffic]]\nrate = '30 /h'\n[lans.net]\ncount = 2\n[bridges.link]\njoins = ['net']\n\
-           [terminals.pc]\nserver = 'fax1'\nlan = 'net2'\n[trunks.a]\nchannels = 2\n[trunks.b]\nchannels = 1\n";
-    let weighted = INBOUND.replace("3 h", "1 h").replace(
-        "[terminals.office]",
-        "routing = 'weighted'\nweights = [2, 1]\n[terminals.office]",
-    );
+           [clients.pc]\nserver = 'fax1'\nlan = 'net2'\n[trunks.a]\nchannels = 2\n[trunks.b]\nchannels = 1\n";
+    let weighted = INBOUND
+        .replace("3 h", "1 h")
+        .replace("[clients.office]", "routing = 'weighted'\nweights = [2, 1]\n[clients.office]");
     let mut tried = Vec::new();
     for (scenario, parts) in [
         (&*weighted, "big,sip"),
         (THREE_SERVERS, "fax2"),
-        (&single_server, "fax,fax.storage"),
+        (&single_server, "fax,fax.disk"),
         (&bridged, "link,a"),
     ] {
         let (dir, options) = (
@@ -202,7 +201,7 @@ fn printed_options_reproduce_each_remedy() {
         "big: one more server",
         "big: 8 more lines on each survivor",
         "fax2: a second copy, with failover",
-        "fax.storage: one more server, with the policy hardened",
+        "fax.disk: one more server, with the policy hardened",
         "sip: a second trunk",
         "fax2: failover",
         "fax2: one more server, with failover",
@@ -254,9 +253,9 @@ fn backlog_clears_at_the_spare_capacity_or_is_said_not_to() {
 
 #[test]
 fn faxes_lost_with_a_disk_are_no_backlog() {
-    let options = "--json|--replications|2|--part|big.storage|--for|10 min|--at|09:00";
+    let options = "--json|--replications|2|--part|big.disk|--for|10 min|--at|09:00";
     let findings = failover(&TestDir::new(INBOUND), options).json();
-    let disk = failure(&findings, "big.storage");
+    let disk = failure(&findings, "big.disk");
     assert!(number(&disk["lost"]) > 2.0 && number(&disk["missed"]) > number(&disk["lost"]));
     assert!(number(&disk["recovery_s"]) < 900.0, "{disk}");
 }
@@ -280,13 +279,13 @@ fn only_symmetric_parts_are_tried_once() {
     assert_eq!(with("[servers.fax2]\nturnaround-before-dial = '5 s'"), ["fax1 = fax3"]);
     assert_eq!(with("[[traffic]]\nfrom = 'clients3'\nrate = '5 /h'"), ["fax1 = fax2"]);
     assert_eq!(with("[trunks.t]\nchannels = 4\nservers = ['fax1', 'fax3']"), ["fax1 = fax3"]);
-    assert_eq!(with("[hunt-groups.main]\nservers = ['fax']"), [""; 0]);
+    assert_eq!(with("[load-balancers.main]\nservers = ['fax']"), [""; 0]);
     // Calls take the first trunk that has a channel.
     assert_eq!(with("[trunks.a]\nchannels = 4\n[trunks.b]\nchannels = 4"), ["fax1 = fax2 = fax3"]);
     let own_trunks = "[trunks.a]\nchannels = 4\nservers = ['fax1']\n[trunks.b]\nchannels = 4\nservers = ['fax2']";
     assert_eq!(with(own_trunks), ["a = b", "fax1 = fax2"]);
     assert_eq!(with(&own_trunks.replacen('4', "5", 1)), [""; 0]);
-    assert_eq!(identical_sets(THREE_SERVERS, "|--set|rules=ordered-list"), [""; 0]);
+    assert_eq!(identical_sets(THREE_SERVERS, "|--set|policy=ordered-list"), [""; 0]);
     let chain = THREE_SERVERS.replace("count = 3", "count = 3\nlan = 'net'")
         + "[lans.net]\ncount = 3\n[bridges.x]\njoins = ['net1', 'net2']\n[bridges.y]\njoins = ['net2', 'net3']";
     assert_eq!(identical_sets(&chain, ""), ["fax1 = fax3", "net1 = net3", "x = y"]);
@@ -321,8 +320,8 @@ fn standby_that_replaces_one_of_two_servers_leaves_the_other_cut_off() {
 fn parts_of_a_planned_outage_need_no_further_crews() {
     let scenario = OUTBOUND.replace("length = \"7 h\"", "length = \"4 h\"\nrepair-crews = 1");
     for (parts, domain) in [
-        ("fax.unit and sip", ""),
-        ("fax.unit and fax.line and sip", "[failure-domains.x]\nparts = ['lan']"),
+        ("fax.modem and sip", ""),
+        ("fax.modem and fax.line and sip", "[failure-domains.x]\nparts = ['lan']"),
     ] {
         let also = format!("{parts} down at 09:00 for 30 min");
         let target = "outgoing.within(40 min) >= 95 %";
@@ -342,8 +341,8 @@ fn pair_of_identical_servers_is_tried() {
     assert_eq!(failure(&findings, "fax1")["single_point"], false);
     assert_eq!(failure(&findings, "fax1 + fax2")["single_point"], true);
     // A server with its own disk differs from a server with the other one's.
-    assert_eq!(failure(&findings, "fax1 + fax1.storage")["single_point"], false);
-    assert_eq!(failure(&findings, "fax1 + fax2.storage")["identical"][0], "fax1.storage + fax2");
+    assert_eq!(failure(&findings, "fax1 + fax1.disk")["single_point"], false);
+    assert_eq!(failure(&findings, "fax1 + fax2.disk")["identical"][0], "fax1.disk + fax2");
     let text = failover(&dir, options).stdout;
     assert!(!text.contains("single point") && text.contains("fax1 + fax2"), "{text}");
 }
@@ -371,7 +370,7 @@ fn service_resumes_when_the_standby_has_taken_over() {
 /// Two servers behind a load balancer that is slow to notice a crash, and that never overflows.
 fn balanced() -> String {
     let keys = "routing = 'round-robin'\noverflow = false\nhealth-check-delay = '20 min'\n";
-    INBOUND.replace("[terminals.office]", &format!("{keys}[terminals.office]"))
+    INBOUND.replace("[clients.office]", &format!("{keys}[clients.office]"))
 }
 
 #[test]
@@ -379,7 +378,7 @@ fn remedies_reroute_calls_sooner() {
     let standby = OUTBOUND.replace("7 h", "3 h")
         + "[servers.spare]\nlines = 4\nstandby-for = 'fax'\nswitchover-time = '50 min'";
     for (scenario, part, remedy, figure) in [
-        (balanced(), "small.unit", "overflow in main", "missed"),
+        (balanced(), "small.modem", "overflow in main", "missed"),
         (balanced(), "small", "a faster health check in main", "missed"),
         (standby, "fax", "a faster switchover to spare", "downtime_s"),
     ] {
@@ -407,7 +406,7 @@ fn added_server_fails_with_the_domain_of_the_original() {
 fn plan_calls_no_redundant_part_a_single_point() {
     let dir = TestDir::new(&balanced());
     for (part, limit) in
-        [("small", "switchover"), ("small.unit", "overflow"), ("sip", "single_point")]
+        [("small", "switchover"), ("small.modem", "overflow"), ("sip", "single_point")]
     {
         let also = format!("{part} down at 09:00 for 1 h");
         let options = ["--also", &also, "--set", "faults=[]", "--set", "drains=[]", "--json"];
@@ -437,7 +436,7 @@ fn policies_are_analysed_as_they_would_be_alone() {
     let (dir, options) = (TestDir::new(THREE_SERVERS), "--replications|2|--for|10 min");
     let both = format!("{options}|--policy|conventional,shared-queue");
     let findings = failover(&dir, &format!("{both}|--json")).json();
-    let alone = failover(&dir, &format!("{options}|--json|--set|rules=shared-queue")).json();
+    let alone = failover(&dir, &format!("{options}|--json|--set|policy=shared-queue")).json();
     for expected in failures(&alone) {
         let actual = failure(&findings["policies"][1], expected["part"].as_str().unwrap());
         assert_eq!(actual["intervals"], expected["intervals"]);
@@ -522,7 +521,7 @@ fn page_has_a_chart_and_a_command_for_each_failure_and_escapes_the_title() {
     assert!(page.contains("&lt;b&gt;A &amp; B") && !page.contains("<b>A &"));
     for (rank, failure) in (1..).zip(failures(&findings)) {
         let replay = failure["replay"].as_str().unwrap().replace('"', "&quot;");
-        assert!(page.contains(&replay.replace(".storage", ".disk").replace(".unit", ".modem")));
+        assert!(page.contains(&replay.replace(".disk", ".disk").replace(".modem", ".modem")));
         // Both sizes of the diagram and both tables link to the chart.
         assert_eq!(page.matches(&format!("href=\"#failure-{rank}\"")).count(), 4);
         assert!(dir.path(&format!("page/{rank:02}-backlog.svg")).is_file());

@@ -18,10 +18,10 @@ const EXAMPLE: &str = include_str!("../../../../../scenarios/two-data-centres.to
 /// Returns a small site in which `servers` share the traffic of one number.
 fn site(servers: u32, lines: u32, extra: &str) -> String {
     format!(
-        "rules = 'conventional'\nlength = '3 h'\nlans.office.rate = '1 Gbit/s'\n\
-         servers.fax = {{ count = {servers}, lines = {lines}, storage = '1 GiB', imaging-rate = '400 Mbit/s' }}\n\
-         hunt-groups.main.servers = ['fax']\n\
-         terminals.pc = {{ count = {servers}, server = 'fax', number = 'main' }}\n\
+        "policy = 'conventional'\nlength = '3 h'\nlans.office.rate = '1 Gbit/s'\n\
+         servers.fax = {{ count = {servers}, lines = {lines}, disk = '1 GiB', imaging-rate = '400 Mbit/s' }}\n\
+         load-balancers.main.servers = ['fax']\n\
+         clients.pc = {{ count = {servers}, server = 'fax', number = 'main' }}\n\
          traffic = [{{ rate = '40 /h' }}, {{ from = 'remote', rate = '40 /h' }}]\n{extra}"
     )
 }
@@ -104,7 +104,7 @@ fn changes_hold_when_their_command_is_run() {
         let page = read_page(&dir);
         let after = rerun(&dir, &page);
         for name in failures(&after, Some("inconclusive")) {
-            let name = name.replace(".storage", ".disk").replace(".unit", ".modem");
+            let name = name.replace(".disk", ".disk").replace(".modem", ".modem");
             assert!(between(&page, "is inconclusive for the failure of", "</p>").contains(&name));
         }
         assert!(failures(&after, Some("missed")).is_empty(), "{servers} servers: {after}");
@@ -120,9 +120,9 @@ fn changes_hold_when_their_command_is_run() {
 #[cfg(unix)]
 fn failure_at_the_limit_gets_the_setting_that_settles_it() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '30 min'\nservers.fax = { count = 2, lines = 8 }\n\
-         hunt-groups.front = { servers = ['fax'], routing = 'round-robin', overflow = true, health-check-delay = '5 min' }\n\
-         terminals.pc = { count = 2, server = 'fax', number = 'front' }\n\
+        "policy = 'conventional'\nlength = '30 min'\nservers.fax = { count = 2, lines = 8 }\n\
+         load-balancers.front = { servers = ['fax'], routing = 'round-robin', overflow = true, health-check-delay = '5 min' }\n\
+         clients.pc = { count = 2, server = 'fax', number = 'front' }\n\
          documents.letter = { pages = ['itu1'], holding-time = '30 s' }\n\
          traffic = [{ from = 'remote', rate = '120 /h', redials = 0 }]\n",
     );
@@ -150,7 +150,7 @@ fn second_copy_as_a_remedy_does_not_stop_the_service() {
 #[test]
 fn last_server_without_a_second_copy_is_explained() {
     for (servers, part, is_explained) in
-        [(2, "fax1", true), (2, "fax1.storage", true), (2, "office", false), (3, "fax1", false)]
+        [(2, "fax1", true), (2, "fax1.disk", true), (2, "office", false), (3, "fax1", false)]
     {
         let dir = TestDir::new(&site(servers, 3, "failover = true"));
         let options = "--policy hardened --set settings.hardened.copies=2 --replications 3";
@@ -222,8 +222,7 @@ fn claims_name_their_policy_and_leave_out_pairs() {
     let dir = TestDir::new(&site(2, 8, "failover = true"));
     let command =
         "failover office.toml --replications 10 --target outgoing.within(10min)>85% --report page";
-    let output =
-        dir.faxsim(&format!("{command} --part fax1.storage --policy hardened,conventional"));
+    let output = dir.faxsim(&format!("{command} --part fax1.disk --policy hardened,conventional"));
     assert!(output.stdout.starts_with("conventional is worse than hardened"), "{}", output.stdout);
     let lines: Vec<_> =
         output.stdout.lines().filter(|line| line.starts_with("The targets")).collect();
@@ -268,7 +267,7 @@ fn page_gives_the_verdict_of_plan_on_the_site_without_a_failure() {
 #[test]
 fn plan_warns_of_busy_signals_that_no_target_counts() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '8 h'\nservers.fax.lines = 12\n\
+        "policy = 'conventional'\nlength = '8 h'\nservers.fax.lines = 12\n\
          documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
          traffic = [{ name = 'in', from = 'remote', rate = '160 /h', redials = 0 }, \
          { name = 'out', rate = '2 /h' }, \
@@ -301,7 +300,7 @@ fn plan_warns_of_busy_signals_that_no_target_counts() {
 #[test]
 fn plan_reports_outgoing_faxes_that_fail_or_pile_up() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '8 h'\nservers.fax = { lines = 12, dials = 1, storage = '1 GiB' }\n\
+        "policy = 'conventional'\nlength = '8 h'\nservers.fax = { lines = 12, dials = 1, disk = '1 GiB' }\n\
          documents.letter = { pages = ['itu1'], holding-time = '90 s' }\nfacsimiles.far.lines = 1000\n\
          traffic = [{ name = 'out', rate = '80 /h' }, { from = 'far', rate = '1 /h' }]\n",
     );
@@ -325,8 +324,8 @@ fn plan_reports_outgoing_faxes_that_fail_or_pile_up() {
 }
 
 /// Two servers with a trunk each, and too few lines at the branch.
-const BRANCH: &str = "rules = 'conventional'\nlength = '3 h'\nfacsimiles.far.lines = 1000\n\
-    servers = { hq.lines = 8, br.lines = 3 }\nterminals = { office.server = 'hq', shop.server = 'br' }\n\
+const BRANCH: &str = "policy = 'conventional'\nlength = '3 h'\nfacsimiles.far.lines = 1000\n\
+    servers = { hq.lines = 8, br.lines = 3 }\nclients = { office.server = 'hq', shop.server = 'br' }\n\
     trunks.sip-hq = { channels = 8, servers = ['hq'] }\ntrunks.sip-br = { channels = 3, servers = ['br'] }\n\
     traffic = [{ rate = '30 /h' }, { from = 'far', rate = '120 /h' }]\n";
 
@@ -366,11 +365,11 @@ fn page_names_the_scope_of_a_target() {
 #[test]
 fn page_warns_of_changes_that_leave_more_faxes_undelivered() {
     let dir = TestDir::new(
-        "rules = 'conventional'\n\
+        "policy = 'conventional'\n\
          length = '6 h'\n\
          facsimiles.far.lines = 1000\n\
          servers = { hq.lines = 4, br.lines = 4 }\n\
-         terminals = { office.server = 'hq', shop.server = 'br' }\n\
+         clients = { office.server = 'hq', shop.server = 'br' }\n\
          traffic = [{ from = 'shop', rate = '150 /h' }, { from = 'far', to = 'office', rate = '90 /h', redials = 0 }]",
     );
     let size = quick_or_full("--replications 5 --set length=3h", "--replications 10");
@@ -427,12 +426,12 @@ fn page_names_the_additional_cost_and_the_faxes_that_its_design_makes_unreadable
 #[ignore = "makes thousands of runs"]
 fn no_server_is_bought_if_other_changes_are_enough() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '3 h'\nlans.core.rate = '1 Gbit/s'\nfacsimiles.far.lines = 10000\n\
+        "policy = 'conventional'\nlength = '3 h'\nlans.core.rate = '1 Gbit/s'\nfacsimiles.far.lines = 10000\n\
          servers = { east.lines = 6, west.lines = 6, spare = { lines = 6, standby-for = 'east', switchover-time = '10 min' } }\n\
          trunks = { sip-e = { channels = 6, servers = ['east'] }, sip-w = { channels = 6, servers = ['west'] } }\n\
-         hunt-groups.lb = { servers = ['east', 'west'], routing = 'round-robin', health-check-delay = '2 min' }\n\
+         load-balancers.lb = { servers = ['east', 'west'], routing = 'round-robin', health-check-delay = '2 min' }\n\
          failure-domains = { dc-e.parts = ['east', 'sip-w'], dc.parts = ['west'] }\n\
-         terminals = { a = { server = 'east', number = 'lb' }, b.server = 'west' }\n\
+         clients = { a = { server = 'east', number = 'lb' }, b.server = 'west' }\n\
          traffic = [{ rate = '60 /h' }, { from = 'far', rate = '90 /h' }]\n",
     );
     dir.faxsim("failover office.toml --report page");
@@ -445,10 +444,10 @@ fn no_server_is_bought_if_other_changes_are_enough() {
 #[test]
 fn plan_names_a_slow_health_check_even_if_lines_are_short_too() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '3 h'\nfailover = true\ntrunks.sip.channels = 30\n\
+        "policy = 'conventional'\nlength = '3 h'\nfailover = true\ntrunks.sip.channels = 30\n\
          servers = { east = { count = 2, lines = 8 }, west.lines = 1 }\n\
-         hunt-groups.lb = { servers = ['east', 'west'], routing = 'round-robin', health-check-delay = '5 min' }\n\
-         failure-domains.dc.parts = ['east']\nterminals.pc = { server = 'west', number = 'lb' }\n\
+         load-balancers.lb = { servers = ['east', 'west'], routing = 'round-robin', health-check-delay = '5 min' }\n\
+         failure-domains.dc.parts = ['east']\nclients.pc = { server = 'west', number = 'lb' }\n\
          traffic = [{ from = 'remote', rate = '100 /h' }]\n",
     );
     let plan = |set: &str| {
@@ -466,9 +465,9 @@ fn plan_names_a_slow_health_check_even_if_lines_are_short_too() {
 #[test]
 fn plan_names_the_shared_queue_if_it_is_on_the_failed_lan() {
     let dir = TestDir::new(
-        "rules = 'shared-queue'\nlength = '3 h'\nfailover = true\nlans = { a = {}, b = {} }\n\
+        "policy = 'shared-queue'\nlength = '3 h'\nfailover = true\nlans = { a = {}, b = {} }\n\
          bridges.link.joins = ['a', 'b']\nservers = { east = { lan = 'a', lines = 6 }, west = { lan = 'b', lines = 6 } }\n\
-         failure-domains.dc.parts = ['east', 'a']\nterminals.pc = { server = 'west', lan = 'b' }\n\
+         failure-domains.dc.parts = ['east', 'a']\nclients.pc = { server = 'west', lan = 'b' }\n\
          traffic = [{ rate = '30 /h' }]\n",
     );
     let plan = |set: &str| {
@@ -500,9 +499,9 @@ fn bottom_of_a_range_is_not_called_the_number_needed() {
 #[test]
 fn remedy_on_another_lan_joins_the_domain_of_that_lan() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '3 h'\nlans = { north = {}, south = {} }\n\
+        "policy = 'conventional'\nlength = '3 h'\nlans = { north = {}, south = {} }\n\
          bridges.wan.joins = ['north', 'south']\nservers.fax = { lan = 'north', lines = 4 }\n\
-         hunt-groups.main.servers = ['fax']\nterminals.pc = { lan = 'south', number = 'main' }\n\
+         load-balancers.main.servers = ['fax']\nclients.pc = { lan = 'south', number = 'main' }\n\
          failure-domains = { dc1.parts = ['fax', 'north'], dc2.parts = ['south'] }\n\
          traffic = [{ from = 'remote', rate = '40 /h' }]\n",
     );
@@ -515,7 +514,7 @@ fn remedy_on_another_lan_joins_the_domain_of_that_lan() {
 #[test]
 fn faxes_held_on_a_failed_server_count_against_the_target() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nfailover = true\nlength = '3 h'\nservers.fax = { count = 2, lines = 9 }\n\
+        "policy = 'conventional'\nfailover = true\nlength = '3 h'\nservers.fax = { count = 2, lines = 9 }\n\
          documents.letter = { pages = ['itu1'], holding-time = '2 min' }\ntraffic = [{ rate = '60 /h' }]\n",
     );
     let plan = |outage: &str, percent: &str| {
@@ -523,8 +522,7 @@ fn faxes_held_on_a_failed_server_count_against_the_target() {
         let options = ["--also", outage, "--target", &target, "--replications", "40"];
         dir.run(["plan", "office.toml"].into_iter().chain(options)).stdout
     };
-    for (outage, percent) in [("fax1 down for 1 h", "99.8"), ("fax1.storage down for 2 min", "95")]
-    {
+    for (outage, percent) in [("fax1 down for 1 h", "99.8"), ("fax1.disk down for 2 min", "95")] {
         let text = plan(outage, percent);
         assert!(text.contains("the target is missed") && text.contains("second copy"), "{text}");
     }
@@ -546,9 +544,9 @@ fn target_on_one_server_does_not_cover_the_calls_of_another() {
 #[test]
 fn lines_are_not_added_to_a_server_that_is_down() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '3 h'\nservers.primary.lines = 10\n\
+        "policy = 'conventional'\nlength = '3 h'\nservers.primary.lines = 10\n\
          servers.spare = { lines = 2, standby-for = 'primary', switchover-time = '1 s' }\n\
-         terminals.pc.server = 'primary'\ntrunks.sip.channels = 20\n\
+         clients.pc.server = 'primary'\ntrunks.sip.channels = 20\n\
          documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
          traffic = [{ from = 'remote', rate = '100 /h' }]\n",
     );
@@ -592,7 +590,7 @@ fn chosen_parts_limit_the_claim() {
 #[test]
 fn missed_targets_lead_and_are_no_error() {
     let dir = TestDir::new(&site(2, 6, ""));
-    let output = dir.faxsim("failover office.toml --part fax1,fax2,fax1.unit --replications 10");
+    let output = dir.faxsim("failover office.toml --part fax1,fax2,fax1.modem --replications 10");
     let lines: Vec<_> = output.stdout.lines().collect();
     assert_eq!(lines[0], "The targets are missed in 3 of 3 failures.");
     assert!(!output.stdout.contains("no single point of failure"), "{output:?}");
@@ -610,7 +608,7 @@ fn published_decision_for_two_data_centres() {
     let before = dir.faxsim("failover two-data-centres.toml --json --report page").json();
     showcase::publish(&dir.path("page"), "reports/two-data-centres");
     browser::assert_printed_sheets(&dir.path("page"), 1);
-    assert_eq!(before["proposal"]["rules"], "conventional");
+    assert_eq!(before["proposal"]["policy"], "conventional");
     let page = read_page(&dir);
     assert!(open_text(&page).split_whitespace().count() <= 500);
     assert_eq!(rerun(&dir, &page)["verdict"], "met");

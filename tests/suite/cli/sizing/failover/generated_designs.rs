@@ -31,7 +31,7 @@ fn feasible_site(random: &mut ChaCha8Rng) -> String {
         .choose(random)
         .unwrap();
     let mut text = format!(
-        "rules = '{policy}'\nfailover = {}\nlans.campus = {{}}\n{}",
+        "policy = '{policy}'\nfailover = {}\nlans.campus = {{}}\n{}",
         random.random_bool(0.5),
         traffic(random)
     );
@@ -51,7 +51,7 @@ fn feasible_site(random: &mut ChaCha8Rng) -> String {
             let lines = random.random_range(2..=8);
             let _ = writeln!(
                 text,
-                "servers.{name} = {{ lan = '{room}', lines = {lines}, storage = '20 GiB'{role} }}"
+                "servers.{name} = {{ lan = '{room}', lines = {lines}, disk = '20 GiB'{role} }}"
             );
         }
         if has_trunks && !parts.is_empty() {
@@ -75,14 +75,14 @@ fn feasible_site(random: &mut ChaCha8Rng) -> String {
         let (delay, overflow) = ([0, 10, 120].choose(random).unwrap(), random.random_bool(0.7));
         let _ = writeln!(
             text,
-            "hunt-groups.main = {{ servers = {active:?}, routing = '{routing}', health-check-delay = '{delay} s', overflow = {overflow} }}"
+            "load-balancers.main = {{ servers = {active:?}, routing = '{routing}', health-check-delay = '{delay} s', overflow = {overflow} }}"
         );
     }
     for name in active {
         let number = if has_number { "main" } else { name };
         let _ = writeln!(
             text,
-            "terminals.pc-{name} = {{ lan = 'campus', server = '{name}', number = '{number}' }}"
+            "clients.pc-{name} = {{ lan = 'campus', server = '{name}', number = '{number}' }}"
         );
     }
     text
@@ -124,8 +124,8 @@ fn no_design_is_cheaper_by_a_tenth_and_by_a_line_per_group() {
             [10..=40, 10..=40, 20..=300, 200..=400].map(|range| random.random_range(range));
         let trunks = 2 * u32::from(seed % 2 == 0);
         let dir = TestDir::new(&format!(
-            "rules = 'conventional'\n{}servers.fax = {{ count = 2, lines = {OWNED}, storage = '20 GiB' }}\n\
-             terminals.pc.count = 2\n{}\n\
+            "policy = 'conventional'\n{}servers.fax = {{ count = 2, lines = {OWNED}, disk = '20 GiB' }}\n\
+             clients.pc.count = 2\n{}\n\
              design = {{ line-cost = {line}, channel-cost = {channel}, server-cost = {server}, trunk-cost = {trunk} }}",
             traffic(random),
             if trunks > 0 { "trunks.sip.channels = 2" } else { "" },
@@ -145,7 +145,7 @@ fn no_design_is_cheaper_by_a_tenth_and_by_a_line_per_group() {
                 });
                 let Some(lines) = affordable.filter(|lines| *lines > most_lines) else { continue };
                 let mut options = format!(
-                    "--set failover=true --set health-check=service --set hunt-groups.main={{servers=['fax']}} \
+                    "--set failover=true --set health-check=service --set load-balancers.main={{servers=['fax']}} \
                      --set pc.number=main --set fax.count={servers} --set fax.lines={lines}"
                 );
                 if trunks > 0 {
@@ -181,7 +181,7 @@ fn assert_can_be_ordered(original: &str, proposed: &str) {
     }
     for part in new["assume-redundant"].as_array().into_iter().flatten() {
         let name = part.as_str().unwrap();
-        let is_disk = matches!(name.split_once('.'), Some((_, "disk" | "storage")));
+        let is_disk = matches!(name.split_once('.'), Some((_, "disk")));
         assert!(is_disk || new["lans"][name].is_object(), "{name}\n{proposed}");
     }
 }

@@ -197,7 +197,7 @@ fn plan_advises_the_change_that_failover_proposes_and_knows_what_is_kept() {
     assert!(text.contains("is missed") && !text.contains("[design]"), "{text}");
     assert!(!plan(advice).contains("is missed"), "{advice}");
     let (proposal, _) = propose(&dir, "--part fax1 --replications 20");
-    let proposed = proposal["set"][0].as_str().unwrap().replace("hunt-groups", "load-balancers");
+    let proposed = proposal["set"][0].as_str().unwrap().replace("load-balancers", "load-balancers");
     assert_eq!(proposed.split('=').next(), advice.split('=').next());
     assert!(plan("design.keep=['main']").contains("only if `[design]` permits it"));
 }
@@ -394,9 +394,9 @@ fn lone_server_gets_no_advice_that_needs_a_peer() {
 fn printed_options_have_the_words_of_the_guides() {
     let dir = site("servers.fax = { lines = 10, disk = '20 GiB' }\n");
     let command = "failover office.toml --part fax.disk --replications 2";
-    let text = dir.faxsim(command).stdout;
+    let text = dir.faxsim(&format!("{command} --all")).stdout;
     assert!(text.contains("part='fax.disk'") && !text.contains("storage"), "{text}");
-    assert!(dir.faxsim(&format!("{command} --json")).stdout.contains("part='fax.storage'"));
+    assert!(dir.faxsim(&format!("{command} --json")).stdout.contains("part='fax.disk'"));
 }
 
 #[test]

@@ -228,7 +228,7 @@ fn remedy_is_lines_when_more_channels_do_not_help() {
 
 #[test]
 fn remedy_is_disk_when_more_lines_do_not_help() {
-    let options = ["--set", "fax.storage=60 KiB", "--set", "fax.low-water=10 KiB"];
+    let options = ["--set", "fax.disk=60 KiB", "--set", "fax.low-water=10 KiB"];
     let baseline = &plan_situations(&fixture_dir("one-server"), &[], &options)[0];
     assert_eq!(
         (&baseline["verdict"], &baseline["remedy"]),
@@ -238,9 +238,9 @@ fn remedy_is_disk_when_more_lines_do_not_help() {
 
 #[test]
 fn both_bottlenecks_are_reported_when_fixing_one_is_insufficient() {
-    let text = "length = \"4 h\"\nrules = \"conventional\"\n[servers.fax]\ncount = 2\nlines = 3\n[trunks.sip]\nchannels = 30\n\
-                [hunt-groups.main]\nservers = [\"fax\"]\n[terminals.a]\nserver = \"fax1\"\nnumber = \"main\"\n\
-                [terminals.b]\nserver = \"fax2\"\nnumber = \"main\"\n[[traffic]]\nfrom = \"remote\"\nto = [\"a\", \"b\"]\n\
+    let text = "length = \"4 h\"\npolicy = \"conventional\"\n[servers.fax]\ncount = 2\nlines = 3\n[trunks.sip]\nchannels = 30\n\
+                [load-balancers.main]\nservers = [\"fax\"]\n[clients.a]\nserver = \"fax1\"\nnumber = \"main\"\n\
+                [clients.b]\nserver = \"fax2\"\nnumber = \"main\"\n[[traffic]]\nfrom = \"remote\"\nto = [\"a\", \"b\"]\n\
                 rate = \"120 /h\"\n[[traffic]]\nfrom = [\"a\", \"b\"]\nrate = \"40 /h\"\n";
     let remedy = &plan_situations(&TestDir::new(text), &["server down for 2 h"], &[])[1]["remedy"];
     let mut limits = [&remedy["limit"], &remedy["next"]["limit"]].map(|it| it.as_str().unwrap());
@@ -396,7 +396,7 @@ fn live_and_simulated_runs_count_the_same_lost_faxes() {
 #[test]
 fn a_study_names_its_worst_variation() {
     let dir = fixture_dir("worst-failure");
-    let study = "compare office.toml --policy conventional --vary outage.part=big,small,sip,lan --metric refused --replications 5";
+    let study = "compare office.toml --policy conventional --vary outage.part=big,small,sip,lan --metric rejected --replications 5";
     let text = dir.faxsim(&format!("{study} --report out")).expect_success();
     assert_contains_all(text.lines().nth(1).unwrap(), &["with outage.part=sip (the worst mean)"]);
     let json = dir.faxsim(&format!("{study} --json")).json();

@@ -10,13 +10,13 @@ use crate::cli::TestDir;
 
 /// Two servers with their own clients. The faxes follow.
 const SITE: &str = r#"
-rules = "conventional"
+policy = "conventional"
 length = "1 d"
-servers.a = { lines = 6, storage = "1 GiB" }
-servers.b = { lines = 6, storage = "1 GiB" }
+servers.a = { lines = 6, disk = "1 GiB" }
+servers.b = { lines = 6, disk = "1 GiB" }
 trunks.sip.channels = 12
-terminals.first.server = "a"
-terminals.second.server = "b"
+clients.first.server = "a"
+clients.second.server = "b"
 facsimiles.remote.lines = 100
 [documents.letter]
 pages = ["itu1"]
@@ -159,10 +159,10 @@ fn shards_agree_with_one_analysis_of_several_peaks() {
 /// Two servers behind one number. Four erlangs come in during the morning, and slightly more go out
 /// in the evening.
 fn mixed_site() -> TestDir {
-    let site = "failover = true\nhunt-groups.main.servers = ['a', 'b']".to_owned()
+    let site = "failover = true\nload-balancers.main.servers = ['a', 'b']".to_owned()
         + &SITE.replace(
-            "terminals.first.server = \"a\"",
-            "terminals.first = { server = 'a', number = 'main' }",
+            "clients.first.server = \"a\"",
+            "clients.first = { server = 'a', number = 'main' }",
         );
     TestDir::new(&(site + &source(&inbound("first"), 9, 240) + &source("from = 'first'", 20, 260)))
 }
@@ -241,8 +241,8 @@ fn a_server_fails_when_an_overload_has_filled_it() {
     // Six lines send 360 faxes an hour, so 240 wait at 11:00, and none at the start of the peak.
     let site = format!("failover = true\nhealth-check = 'service'{SITE}")
         + &source("from = 'first'", 9, 480);
-    let findings = findings(&site, "--part a.storage");
-    assert!((missed(&findings, "a.storage") - 240.0).abs() < 80.0, "{findings}");
+    let findings = findings(&site, "--part a.disk");
+    assert!((missed(&findings, "a.disk") - 240.0).abs() < 80.0, "{findings}");
 }
 
 #[test]

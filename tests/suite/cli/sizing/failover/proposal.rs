@@ -16,9 +16,9 @@ use crate::support::size::{first_if_quick, quick_or_full};
 const TARGETS: &str =
     "targets = ['calls.incoming.answered >= 90 %', 'outgoing.within(10 min) >= 85 %']\n";
 
-const ONE_SERVER: &str = "# Our site.\nrules = 'conventional'\nequipment = '1993'\nlength = '2 h'\n\
+const ONE_SERVER: &str = "# Our site.\npolicy = 'conventional'\nequipment = '1993'\nlength = '2 h'\n\
     traffic = [{ rate = '40 /h' }, { from = 'remote', rate = '60 /h' }]\n\n\
-    [servers.fax]  # in the cellar\nlines = 2  # too few\nstorage = '1 GiB'\n";
+    [servers.fax]  # in the cellar\nlines = 2  # too few\ndisk = '1 GiB'\n";
 
 fn one_server(tables: &str) -> TestDir {
     TestDir::new(&format!("{TARGETS}{ONE_SERVER}{tables}"))
@@ -74,7 +74,7 @@ fn terminal_page_json_and_file_agree() {
         }
     }
     assert_eq!(
-        (&file["rules"], &file["assume-redundant"]),
+        (&file["policy"], &file["assume-redundant"]),
         (&json!("conventional"), &json!(["office"]))
     );
     assert_eq!([count(&file["servers"]), count(&file["trunks"])], [2, 2]);
@@ -123,7 +123,7 @@ fn settings_and_a_standby_come_before_purchases() {
         let (proposal, file) =
             propose(&fixture("two-branches"), &format!("--part ta,tb --set design.keep={keep}"));
         assert_eq!((&proposal["verdict"], &proposal["cost"]), (&json!("met"), &json!(0.0)));
-        assert_eq!(file["hunt-groups"].is_object(), keep != "[]");
+        assert_eq!(file["load-balancers"].is_object(), keep != "[]");
     }
     let (proposal, file) = propose(&fixture("idle-standby"), "--part primary,pri");
     assert_eq!((&proposal["verdict"], count(&file["servers"])), (&json!("met"), 2));
@@ -155,18 +155,18 @@ fn page_gives_one_number_of_lines() {
 #[test]
 fn policy_changes_only_if_it_is_listed() {
     let (dir, options) =
-        (fixture("dead-disk-overflow"), "--part fax1.storage --target lost<0.1 --replications 20");
+        (fixture("dead-disk-overflow"), "--part fax1.disk --target lost<0.1 --replications 20");
     let (proposal, file) = propose(&dir, options);
     assert_eq!(
-        (&file["rules"], &file["assume-redundant"]),
-        (&json!("conventional"), &json!(["fax1.storage"]))
+        (&file["policy"], &file["assume-redundant"]),
+        (&json!("conventional"), &json!(["fax1.disk"]))
     );
     assert_eq!(proposal.get("policy_note"), Some(&Value::Null));
     assert_eq!(proposal["failures"], json!([]), "an assumption is no failure survived");
     assert!(!dir.faxsim(&format!("failover office.toml {options}")).stdout.contains("hardened"));
 
     let (proposal, file) = propose(&dir, &format!("{options} --set design.policies=['hardened']"));
-    assert_eq!((&file["rules"], &file["assume-redundant"]), (&json!("hardened"), &Value::Null));
+    assert_eq!((&file["policy"], &file["assume-redundant"]), (&json!("hardened"), &Value::Null));
     assert!(proposal["policy_note"].as_str().unwrap().contains("not for sale"));
     // Without this key, a lone survivor would lose no fax by accepting none.
     assert_eq!(file["settings"]["hardened"], json!({ "copies": 2, "accept-one-copy": true }));
@@ -210,7 +210,7 @@ fn new_parts_stand_in_a_failure_domain() {
     let dir = one_server(
         "lan = 'east'\n[lans]\neast = {}\nwest = {}\ncampus = {}\n\
          [bridges]\nto-east.joins = ['east', 'campus']\nto-west.joins = ['west', 'campus']\n\
-         [terminals.pc]\nlan = 'campus'\n[trunks.sip]\nchannels = 8\nservers = ['fax']\n\
+         [clients.pc]\nlan = 'campus'\n[trunks.sip]\nchannels = 8\nservers = ['fax']\n\
          [failure-domains]\ncellar.parts = ['fax', 'sip', 'east']\nattic.parts = ['west']\n",
     );
     let parts = quick_or_full("--part cellar,campus", "");
@@ -249,7 +249,7 @@ fn standby_and_shared_trunk_stand_in_for_a_kept_failover() {
 fn empty_room_gets_the_bridge_that_it_lacks() {
     let dir = one_server(
         "lan = 'east'\n[lans]\neast = {}\nwest = {}\ncampus = {}\n[bridges.link]\njoins = ['east', 'campus']\n\
-         [terminals.pc]\nlan = 'campus'\n[failure-domains]\ncellar.parts = ['fax', 'east']\nattic.parts = ['west']\n",
+         [clients.pc]\nlan = 'campus'\n[failure-domains]\ncellar.parts = ['fax', 'east']\nattic.parts = ['west']\n",
     );
     let (proposal, file) = propose(&dir, "--replications 10 --part cellar");
     assert_eq!(file["bridges"]["new-attic-bridge"]["joins"], json!(["campus", "west"]));
@@ -320,7 +320,7 @@ fn prices_choose_the_design_and_serve_plan() {
 #[test]
 fn paths_resolve_from_the_new_folder() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '2 h'\nservers.fax.lines = 1\n\
+        "policy = 'conventional'\nlength = '2 h'\nservers.fax.lines = 1\n\
          pages.own.file = 'invoice.tif' # ours\ndocuments.order.pages = ['own']\n\
          [[traffic]]\nrate = '20 /h'\n[[traffic]]\nxferfaxlog = ['xferfaxlog']\n",
     );
@@ -401,8 +401,8 @@ fn hospital_needs_no_new_part() {
     let (proposal, file) = propose(&dir, "");
     assert!(changes(&proposal).iter().all(|change| change["kind"] != "new_part"), "{file}");
     assert_eq!(
-        (&file["rules"], &file["assume-redundant"]),
-        (&json!("conventional"), &json!(["annex-lan", "main-lan", "main1.storage"]))
+        (&file["policy"], &file["assume-redundant"]),
+        (&json!("conventional"), &json!(["annex-lan", "main-lan", "main1.disk"]))
     );
     assert_eq!(dir.faxsim("failover better.toml").code, 0);
 }

@@ -70,7 +70,7 @@ impl Network {
             format!("{:?}", servers.iter().map(|it| format!("s{it}")).collect::<Vec<_>>())
         };
         let mut text = format!(
-            "rules = '{}'\nfailover = {}\nlength = '26 min'\nload = 0.001\n[lans.lan0]\n\
+            "policy = '{}'\nfailover = {}\nlength = '26 min'\nload = 0.001\n[lans.lan0]\n\
              [documents.letter]\npages = ['itu1']\nholding-time = '20 s'\n",
             self.policy, self.has_failover
         );
@@ -90,8 +90,8 @@ impl Network {
         for (index, Client { lan, server, number }) in self.clients.iter().enumerate() {
             let _ = writeln!(
                 text,
-                "[hunt-groups.n{index}]\nservers = {}\n\
-                 [terminals.c{index}]\nlan = 'lan{lan}'\nserver = 's{server}'\nnumber = 'n{index}'",
+                "[load-balancers.n{index}]\nservers = {}\n\
+                 [clients.c{index}]\nlan = 'lan{lan}'\nserver = 's{server}'\nnumber = 'n{index}'",
                 list(number)
             );
         }
@@ -124,8 +124,8 @@ impl Network {
     fn stopped(&self, down: &str) -> [bool; 2] {
         let servers = || 0..self.server_lans.len();
         let is_up = |server: usize| down != format!("s{server}");
-        let has_disk = |server: usize| is_up(server) && down != format!("s{server}.storage");
-        let has_unit = |server: usize| is_up(server) && down != format!("s{server}.unit");
+        let has_disk = |server: usize| is_up(server) && down != format!("s{server}.disk");
+        let has_unit = |server: usize| is_up(server) && down != format!("s{server}.modem");
         let can_call = |server: usize| {
             let trunks = (0..self.trunks.len()).filter(|it| self.trunks[*it].contains(&server));
             let trunks: Vec<_> = trunks.collect();

@@ -26,7 +26,7 @@ const CONFIRMING_SEEDS: std::ops::Range<u64> = 6_000_001..6_000_013;
 const FIRST_SITE: u64 = 1_001;
 /// Leaves few remedies to simulate.
 const NO_REMEDIES: &str =
-    "--set design.keep=['servers','trunks','bridges','hunt-groups','policy','settings']";
+    "--set design.keep=['servers','trunks','bridges','load-balancers','policy','settings']";
 
 /// The faxes and incoming calls of a plain run.
 #[derive(Default)]

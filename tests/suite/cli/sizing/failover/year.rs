@@ -15,7 +15,7 @@ const YEAR: f64 = 365.0 * 86_400.0;
 /// Returns an inbound site with `count` servers behind one trunk. Callers do not redial.
 fn site(header: &str, count: u32, arrivals: &str) -> String {
     format!(
-        "rules = \"conventional\"\nstart = \"Mon 08:00\"\n{header}\n[servers.fax]\ncount = {count}\n\
+        "policy = \"conventional\"\nstart = \"Mon 08:00\"\n{header}\n[servers.fax]\ncount = {count}\n\
          lines = 8\n[trunks.sip]\nchannels = 16\n[documents.letter]\npages = [\"itu1\"]\n\
          holding-time = \"2 min\"\n[[traffic]]\nfrom = \"remote\"\nredials = 0\n{arrivals}\n"
     )
@@ -81,7 +81,7 @@ fn downtime_of_independent_parts_is_the_product_form() {
             up / (up + down)
         };
         let servers =
-            (1..=count).map(|it| 1.0 - add(&format!("fax{it}")) * add(&format!("fax{it}.unit")));
+            (1..=count).map(|it| 1.0 - add(&format!("fax{it}")) * add(&format!("fax{it}.modem")));
         let all_servers_down: f64 = servers.product();
         let unavailability = 1.0 - add("sip") * (1.0 - all_servers_down);
         let year = year_of(&text);
@@ -120,8 +120,8 @@ fn standby_health_check_and_failure_domain_have_their_closed_forms() {
     let year = year_of(&(site("", 1, FEW_CALLS) + standby + &fault));
     assert_close(&year["downtime_s"], down * before_half_an_hour * YEAR, 1e-6);
 
-    let group = "[hunt-groups.main]\nservers = [\"fax1\", \"fax2\"]\nrouting = \"round-robin\"\n\
-                 health-check-delay = \"30 min\"\n[terminals.pc]\nserver = \"fax2\"\nnumber = \"main\"\n";
+    let group = "[load-balancers.main]\nservers = [\"fax1\", \"fax2\"]\nrouting = \"round-robin\"\n\
+                 health-check-delay = \"30 min\"\n[clients.pc]\nserver = \"fax2\"\nnumber = \"main\"\n";
     let year = year_of(&(site("", 2, FEW_CALLS) + group + &fault));
     assert_eq!(year["downtime_s"], 0.0);
     assert_close(&year["weighted_availability"], 1.0 - down * before_half_an_hour / 2.0, 1e-9);
@@ -148,7 +148,7 @@ fn year_agrees_with_a_plain_long_run_if_failures_are_frequent() {
     };
     // The tolerances are about three standard errors of these runs and of the sampled outages.
     assert_close(&year["downtime_s"], per_year("downtime", 30, 0.001), 0.05);
-    assert_close(&year["missed"], per_year("refused", 4, 1.0), 0.25);
+    assert_close(&year["missed"], per_year("rejected", 4, 1.0), 0.25);
 }
 
 /// Generates two primaries with one standby, and a third server behind a load balancer. Failures
@@ -158,11 +158,11 @@ fn redundant_site(seed: u64) -> String {
     let [first, second] = if seed.is_multiple_of(2) { ["a", "b"] } else { ["b", "a"] };
     let mut minutes = || 1 + random.below(40);
     let mut text = format!(
-        "rules = 'conventional'\nlength = '1 d'\n{}servers.a = {{}}\nservers.b = {{}}\nservers.c = {{}}\n\
+        "policy = 'conventional'\nlength = '1 d'\n{}servers.a = {{}}\nservers.b = {{}}\nservers.c = {{}}\n\
          servers.spare = {{ standby-for = ['{first}', '{second}'], switchover-time = '{} min' }}\n\
          trunks.sip.channels = 4\ntrunks.backup.channels = 4\nfailure-domains.rack.parts = ['b', 'a']\n\
-         terminals.out.server = 'a'\nterminals.in = {{ server = 'c', number = 'main' }}\n\
-         [hunt-groups.main]\nservers = ['b', 'c']\nhealth-check-delay = '{} min'\n\
+         clients.out.server = 'a'\nclients.in = {{ server = 'c', number = 'main' }}\n\
+         [load-balancers.main]\nservers = ['b', 'c']\nhealth-check-delay = '{} min'\n\
          return-delay = '{} min'\n[documents.letter]\npages = ['itu1']\n\
          [[traffic]]\nfrom = 'out'\nrate = '1 /d'\nat-most = 1\n\
          [[traffic]]\nfrom = 'remote'\nto = 'in'\nrate = '1 /d'\nat-most = 1\n",
@@ -207,8 +207,8 @@ fn takeovers_agree_with_plain_long_runs() {
 
 #[test]
 fn return_delay_and_hung_lines_have_their_closed_forms() {
-    let group = "[hunt-groups.main]\nservers = [\"fax\"]\nreturn-delay = \"1 h\"\n\
-                 [terminals.pc]\nserver = \"fax1\"\nnumber = \"main\"\n";
+    let group = "[load-balancers.main]\nservers = [\"fax\"]\nreturn-delay = \"1 h\"\n\
+                 [clients.pc]\nserver = \"fax1\"\nnumber = \"main\"\n";
     let fault = random_fault("fax1", 720.0, 8.0);
     let year = year_of(&(site("", 1, FEW_CALLS) + group + &fault));
     assert_close(&year["downtime_s"], 9.0 / 728.0 * YEAR, 2e-3);

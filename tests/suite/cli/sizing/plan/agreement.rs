@@ -36,8 +36,8 @@ fn generate_site(seed: u64) -> (String, String) {
     let random = &mut RandomStreams::new(seed, 0).stream("site");
     let policy = pick(random, &["conventional", "hardened", "patent"]);
     let mut site = format!(
-        "rules = '{policy}'\nfailover = true\nlength = '8 h'\nfacsimiles.remote.lines = 100\n\
-         servers.fax = {{ count = 2, lines = 4, storage = '1 GiB' }}\n\
+        "policy = '{policy}'\nfailover = true\nlength = '8 h'\nfacsimiles.remote.lines = 100\n\
+         servers.fax = {{ count = 2, lines = 4, disk = '1 GiB' }}\n\
          documents.letter = {{ pages = ['itu1'], holding-time = '2 min' }}\n"
     );
     for (direction, hour) in [("to", 1 + random.below(2)), ("from", 1 + random.below(5))] {
@@ -127,9 +127,9 @@ fn assert_what_if_page_agrees(site: &str, targets: &[&str]) -> [u64; 2] {
 /// copy, no number is enough if a server fails after it has accepted its half.
 #[test]
 fn what_if_page_tries_every_peak() {
-    let site = "rules = 'conventional'\nfailover = true\nlength = '16 h'\nfacsimiles.remote.lines = 100\n\
+    let site = "policy = 'conventional'\nfailover = true\nlength = '16 h'\nfacsimiles.remote.lines = 100\n\
                 lans.lan.rate = '1 Gbit/s'\nsetup-time = '0 s'\n\
-                servers.fax = { count = 2, lines = 6, storage = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
+                servers.fax = { count = 2, lines = 6, disk = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
                 documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
                 traffic = [{ stages = [{ at = '0 h', rate = '0 /h' }, { at = '1 h', rate = '150 /h' }, \
                 { at = '2 h', rate = '0 /h' }] }, { at = '10 h', batch = 100 }]";
@@ -235,8 +235,8 @@ fn generate_daily_site(random: &mut RandomStream) -> String {
     let (policy, lines) =
         (pick(random, &["conventional", "hardened", "patent"]), 3 + random.below(6));
     let mut site = format!(
-        "rules = '{policy}'\nfailover = true\nstart = 'Mon 00:00'\nfacsimiles.remote.lines = 100\n\
-         servers.fax = {{ count = 2, lines = {lines}, storage = '1 GiB' }}\n\
+        "policy = '{policy}'\nfailover = true\nstart = 'Mon 00:00'\nfacsimiles.remote.lines = 100\n\
+         servers.fax = {{ count = 2, lines = {lines}, disk = '1 GiB' }}\n\
          documents.letter = {{ pages = ['itu1'], holding-time = '2 min' }}\n"
     );
     let standby = format!(
@@ -347,11 +347,11 @@ fn answer_is_found_below_a_design_that_is_too_large() {
 #[test]
 fn lines_and_channels_are_sized_together() {
     let dir = TestDir::new(
-        "length = '6 h'\nrules = 'conventional'\nfailover = true\nsetup-time = '0 s'\n\
+        "length = '6 h'\npolicy = 'conventional'\nfailover = true\nsetup-time = '0 s'\n\
          servers.fax = { count = 2, lines = 10 }\n\
          trunks.east = { channels = 10, servers = ['fax1'] }\ntrunks.west = { channels = 10, servers = ['fax2'] }\n\
-         failure-domains.centre.parts = ['fax1', 'east']\nhunt-groups.main.servers = ['fax']\n\
-         terminals.desk = { server = 'fax2', number = 'main', read-after = '10 s' }\n\
+         failure-domains.centre.parts = ['fax1', 'east']\nload-balancers.main.servers = ['fax']\n\
+         clients.desk = { server = 'fax2', number = 'main', read-after = '10 s' }\n\
          documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
          traffic = [{ from = 'remote', rate = '300 /h', redials = 0 }]",
     );
@@ -367,9 +367,9 @@ fn lines_and_channels_are_sized_together() {
 fn joint_remedy_meets_the_targets_on_sites_with_unequal_parts() {
     let site = |[east, west]: [u64; 2], [north, south]: [u64; 2]| {
         TestDir::new(&format!(
-            "length = '6 h'\nrules = 'conventional'\nservers.east.lines = {east}\nservers.west.lines = {west}\n\
+            "length = '6 h'\npolicy = 'conventional'\nservers.east.lines = {east}\nservers.west.lines = {west}\n\
              trunks.north.channels = {north}\ntrunks.south.channels = {south}\n\
-             hunt-groups.main.servers = ['east', 'west']\nterminals.desk = {{ server = 'east', number = 'main' }}\n\
+             load-balancers.main.servers = ['east', 'west']\nclients.desk = {{ server = 'east', number = 'main' }}\n\
              documents.letter = {{ pages = ['itu1'], holding-time = '2 min' }}\n\
              traffic = [{{ from = 'remote', rate = '120 /h', redials = 0 }}]"
         ))
@@ -390,9 +390,9 @@ fn joint_remedy_meets_the_targets_on_sites_with_unequal_parts() {
 /// Erlang B: 5 erlangs need 9 lines and channels for 5 % blocking.
 #[test]
 fn what_if_page_sizes_lines_and_channels_together() {
-    let site = "length = '6 h'\nrules = 'conventional'\nfailover = true\nsetup-time = '0 s'\n\
+    let site = "length = '6 h'\npolicy = 'conventional'\nfailover = true\nsetup-time = '0 s'\n\
                 servers.fax = { count = 2, lines = 5 }\ntrunks.sip.channels = 6\n\
-                hunt-groups.main.servers = ['fax']\nterminals.desk = { server = 'fax2', number = 'main' }\n\
+                load-balancers.main.servers = ['fax']\nclients.desk = { server = 'fax2', number = 'main' }\n\
                 documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
                 traffic = [{ from = 'remote', rate = '150 /h', redials = 0 }]";
     let page = what_if_page(site, &["calls.incoming.answered >= 95 %"]);
@@ -467,9 +467,9 @@ fn numbered_copy_of_a_failover_chart_is_kept() {
 #[test]
 fn added_server_gets_no_direct_lines() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nfailover = true\nlength = '8 h'\nservers.fax = { count = 2, lines = 6 }\n\
-         trunks.sip = { channels = 8, servers = ['fax1', 'fax2'] }\nhunt-groups.main.servers = ['fax']\n\
-         terminals.desk = { server = 'fax1', number = 'main' }\n\
+        "policy = 'conventional'\nfailover = true\nlength = '8 h'\nservers.fax = { count = 2, lines = 6 }\n\
+         trunks.sip = { channels = 8, servers = ['fax1', 'fax2'] }\nload-balancers.main.servers = ['fax']\n\
+         clients.desk = { server = 'fax1', number = 'main' }\n\
          documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
          traffic = [{ from = 'remote', rate = '150 /h', redials = 0 }]",
     );
@@ -492,10 +492,10 @@ fn added_server_gets_no_direct_lines() {
 #[test]
 fn upper_end_of_a_range_does_not_hide_the_answer() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '4 h'\nlans.lan.rate = '1 Gbit/s'\ntrunks.sip.channels = 16\n\
-         servers.rx = { lines = 16, storage = '1 GiB' }\n\
-         servers.tx = { lines = 20, storage = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
-         terminals = { i.server = 'rx', o.server = 'tx' }\n\
+        "policy = 'conventional'\nlength = '4 h'\nlans.lan.rate = '1 Gbit/s'\ntrunks.sip.channels = 16\n\
+         servers.rx = { lines = 16, disk = '1 GiB' }\n\
+         servers.tx = { lines = 20, disk = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
+         clients = { i.server = 'rx', o.server = 'tx' }\n\
          documents.letter = { pages = ['itu1'], holding-time = '60 s' }\n\
          traffic = [{ from = 'remote', to = 'i', rate = '180 /h', redials = 0 }, { from = 'o', at = '1 h', batch = 200 }]",
     );

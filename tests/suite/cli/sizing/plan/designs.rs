@@ -22,8 +22,8 @@ fn fixture(name: &str) -> String {
 fn site(length: &str, servers: &str, names: &[&str], arrivals: &str) -> String {
     let first = if names == ["fax"] { "fax1" } else { names[0] };
     format!(
-        "rules = \"conventional\"\nfailover = true\nlength = \"{length}\"\n{servers}\n\
-         [hunt-groups.main]\nservers = {names:?}\n[terminals.office]\nserver = \"{first}\"\nnumber = \"main\"\n\
+        "policy = \"conventional\"\nfailover = true\nlength = \"{length}\"\n{servers}\n\
+         [load-balancers.main]\nservers = {names:?}\n[clients.office]\nserver = \"{first}\"\nnumber = \"main\"\n\
          [documents.letter]\npages = [\"itu1\"]\nholding-time = \"3 min\"\n\
          [[traffic]]\nname = \"in\"\nfrom = \"remote\"\nredials = 0\n{arrivals}\n"
     )
@@ -72,7 +72,7 @@ fn named_parts_fail_together_and_the_worst_combination_counts() {
     // Each situation with the calls that the remaining lines answer, and the parts that are down.
     let cases = [
         ("a down at 00:10", 6, json!(["a"])),
-        ("c.unit is down at 00:10", 5, json!(["c.unit"])),
+        ("c.modem is down at 00:10", 5, json!(["c.modem"])),
         ("a and b down at 00:10 for 30 min", 4, json!(["a", "b"])),
         ("a down and c down at 00:10", 3, json!(["a", "c"])),
         ("2 servers down at 00:10", 2, json!(["b", "c"])),
@@ -115,13 +115,13 @@ fn a_group_stands_for_its_members_after_the_overrides() {
 
 #[test]
 fn a_failure_domain_takes_all_its_parts_down() {
-    let parts = "[servers.fax]\ncount = 3\nlines = 4\n[failure-domains.rack]\nparts = [\"fax1\", \"fax2.unit\"]";
+    let parts = "[servers.fax]\ncount = 3\nlines = 4\n[failure-domains.rack]\nparts = [\"fax1\", \"fax2.modem\"]";
     let output =
         plan(&six_callers(parts, &["fax"]), &["rack down at 00:10"], "--replications 20 --json")
             .json();
     let situation = &output["situations"][1];
     assert_eq!(situation["name"], "rack down");
-    assert_eq!(situation["failed_parts"], json!(["fax1", "fax2.unit"]));
+    assert_eq!(situation["failed_parts"], json!(["fax1", "fax2.modem"]));
     assert_eq!(situation["needed"]["enough"], 6);
 }
 

@@ -45,9 +45,9 @@ fn generate_site(seed: u64) -> Site {
     let runs = (8_000.0 / hourly_calls / MEASURED_HOURS).ceil().max(20.0);
     // The name of the traffic gives each site its own random numbers.
     let text = format!(
-        "rules = 'conventional'\nlength = '3 h'\nwarm-up = '1 h'\n\
+        "policy = 'conventional'\nlength = '3 h'\nwarm-up = '1 h'\n\
          targets = ['calls.busy < {percent} %']\n\
-         servers.fax = {{ lines = {lines}, storage = '20 GiB' }}\n\
+         servers.fax = {{ lines = {lines}, disk = '20 GiB' }}\n\
          documents.letter = {{ pages = ['itu1'], holding-time = '{minutes} min' }}\n\
          traffic = [{{ name = 'in{seed}', from = 'remote', stages = [{{ at = '0 s', rate = '{daily_calls} /d' }}], redials = 0 }}]\n\
          expect = [{{ that = 'calls.busy < {percent} %', replications = {runs} }}]\n"

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use crate::cli::TestDir;
 
 const PLAN: &str = "plan office.toml --replications 2 --target calls.busy<=1%";
-const SITE: &str = "rules = 'conventional'\nstart = 'Mon 08:00'\nlength = '4 h'\n\
+const SITE: &str = "policy = 'conventional'\nstart = 'Mon 08:00'\nlength = '4 h'\n\
     servers.fax.lines = 30\nfacsimiles.remote.lines = 1000\n";
 
 /// Returns the channels for 1 % blocking of faxes, by summing the product form over all states.

@@ -7,7 +7,7 @@ use crate::cli::TestDir;
 /// One call holds the only line for ten minutes. A second caller dials one minute into that call,
 /// and redials twice, at intervals of four minutes.
 const TWO_CALLERS: &str = r#"
-rules = "conventional"
+policy = "conventional"
 length = "4 h"
 [servers.fax]
 [documents.letter]

@@ -71,7 +71,7 @@ fn metrics_of_each_source_agree_with_a_recount_of_its_faxes() {
                     site.text
                 );
             };
-            for outcome in ["delivered", "refused", "abandoned", "lost", "in_flight"] {
+            for outcome in ["delivered", "rejected", "failed", "lost", "in_flight"] {
                 check(outcome, counts.get(outcome).copied().unwrap_or(0.0));
             }
             if !delivery_times.is_empty() {
@@ -215,7 +215,7 @@ fn a_target_covers_the_faxes_that_wait_when_their_source_has_stopped() {
         .replace("30 /h' }", "480 /h' }")
         .replace("name = 'desk'", "name = 'desk'\ndeadline = '2 h'");
     let findings = TestDir::new(&site)
-        .faxsim("failover office.toml --json --part fax1.storage --at 18:00 --replications 5")
+        .faxsim("failover office.toml --json --part fax1.disk --at 18:00 --replications 5")
         .json();
     assert_eq!(findings["failures"][0]["verdict"], "missed", "{findings}");
 }

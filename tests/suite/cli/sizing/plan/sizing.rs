@@ -19,8 +19,8 @@ fn busy_office() -> String {
 /// recipient gets enough lines, and the server enough disk space, that neither is the limit.
 fn plan_lines(dir: &TestDir, target: &str, options: &[&str]) -> CommandOutput {
     let mut arguments = vec!["plan", "office.toml", "--target", target];
-    arguments.extend(["--choose", "server14.lines=1..16", "--set", "rules=conventional"]);
-    arguments.extend(["--set", "fax57.lines=50", "--set", "server14.storage=1 GiB"]);
+    arguments.extend(["--choose", "server14.lines=1..16", "--set", "policy=conventional"]);
+    arguments.extend(["--set", "fax57.lines=50", "--set", "server14.disk=1 GiB"]);
     arguments.extend(options);
     dir.run(arguments)
 }
@@ -112,7 +112,7 @@ fn line_limited_dir(length: &str, traffic: &str) -> TestDir {
     TestDir::new(&format!(
         r#"
 length = "{length}"
-rules = "conventional"
+policy = "conventional"
 setup-time = "0 s"
 [lans.lan]
 ideal = true
@@ -120,7 +120,7 @@ ideal = true
 lan = "lan"
 imaging-rate = "1000 Gbit/s"
 diagnosis-time = "0 s"
-[terminals.pc]
+[clients.pc]
 lan = "lan"
 server = "s"
 [facsimiles.fax]
@@ -243,16 +243,16 @@ fn erlang_formula_uses_offered_traffic() {
 /// Two servers, each the backup of the other.
 const PAIR: &str = r#"
 length = "6 h"
-rules = "hardened"
+policy = "hardened"
 start = "Mon 06:00"
 [lans.lan]
 [servers.fax]
 count = 2
 lan = "lan"
-[terminals.north]
+[clients.north]
 lan = "lan"
 server = ["fax1", "fax2"]
-[terminals.south]
+[clients.south]
 lan = "lan"
 server = ["fax2", "fax1"]
 [facsimiles.far]
@@ -433,8 +433,8 @@ fn cheapest_value_at_the_edge_of_a_range_is_not_called_the_cheapest_of_all() {
 #[test]
 fn formula_for_one_server_of_a_pool_names_the_lines_of_the_others() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '1 h'\nservers = { east.lines = 8, west.lines = 8 }\n\
-         hunt-groups.main.servers = ['east', 'west']\nterminals.pc = { server = 'east', number = 'main' }\n\
+        "policy = 'conventional'\nlength = '1 h'\nservers = { east.lines = 8, west.lines = 8 }\n\
+         load-balancers.main.servers = ['east', 'west']\nclients.pc = { server = 'east', number = 'main' }\n\
          documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
          traffic = [{ from = 'remote', rate = '150 /h', redials = 0 }]\n",
     );
@@ -472,10 +472,10 @@ fn design_search_says_that_its_values_have_gaps() {
 fn warning_covers_capacity_that_only_may_be_spare() {
     let dir = TestDir::new(
         "equipment = '1993'\n\
-         rules = 'conventional'\nlength = '8 h'\nservers = { rx.lines = 8, tx.lines = 8 }\n\
+         policy = 'conventional'\nlength = '8 h'\nservers = { rx.lines = 8, tx.lines = 8 }\n\
          trunks.inward = { channels = 8, servers = ['rx'] }\n\
          trunks.outward = { channels = 8, servers = ['tx'] }\n\
-         terminals = { desk.server = 'rx', billing.server = 'tx' }\n\
+         clients = { desk.server = 'rx', billing.server = 'tx' }\n\
          facsimiles.remote = { modem = '9600 V.29', ecm = false }\n\
          traffic = [{ from = 'billing', to = 'remote', rate = '200 /h' },\n\
          { from = 'remote', to = 'desk', rate = '40 /h' }]\n",
@@ -499,7 +499,7 @@ fn verdict_on_present_capacity_precedes_the_answer() {
 #[test]
 fn formulas_size_a_group_for_its_busiest_server() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '1 d'\n[servers.fax]\ncount = 3\nwaiting-room = 0\n[terminals.office]\n\
+        "policy = 'conventional'\nlength = '1 d'\n[servers.fax]\ncount = 3\nwaiting-room = 0\n[clients.office]\n\
          server = 'fax1'\n[documents.letter]\npages = ['itu1']\nholding-time = '6 min'\n[facsimiles.far]\nlines = 100\n\
          [[traffic]]\nfrom = 'office'\nrate = '100 /h'\n",
     );

@@ -35,13 +35,13 @@ fn answered_calls_do_not_meet_the_targets_if_their_faxes_never_arrive() {
 fn lost_faxes_miss_the_incoming_target_and_unreadable_ones_are_named() {
     let dir = TestDir::new(
         "equipment = '1993'\n\
-         rules = 'hardened'\nfailover = true\nlength = '6 h'\n\
-         servers.fax = { count = 2, lines = 8, storage = '1 GiB' }\n\
-         terminals.desk = { server = 'fax1', read-after = '30 min' }\n\
+         policy = 'hardened'\nfailover = true\nlength = '6 h'\n\
+         servers.fax = { count = 2, lines = 8, disk = '1 GiB' }\n\
+         clients.desk = { server = 'fax1', read-after = '30 min' }\n\
          traffic = [{ from = 'remote', rate = '40 /h' }]",
     );
     let runs = quick_or_full("--replications=20", "");
-    for (part, harm, code) in first_if_quick(1, [("lan", "read", 0), ("fax1.storage", "lost", 1)]) {
+    for (part, harm, code) in first_if_quick(1, [("lan", "read", 0), ("fax1.disk", "lost", 1)]) {
         let failover = run(&dir, "failover", &format!("--part={part};{runs}"));
         let plan = run(&dir, "plan", &format!("--also={part} down at 02:00 for 1 h;{runs}"));
         for output in [failover, plan] {
@@ -109,7 +109,7 @@ fn short_run_counts_the_faxes_of_an_outage_like_a_long_one() {
         let policy = ["conventional", "patent", "hardened"][random.below(3) as usize];
         let [short, long] = ["8 h", "20 h"].map(|length| {
             let common = format!(
-                "--set=length={length};--policy={policy};--replications=4;--target=abandoned < 1;\
+                "--set=length={length};--policy={policy};--replications=4;--target=failed < 1;\
                  --target=outgoing.within(4 h) >= 99 %;--set=remote.busy=0.3"
             );
             let plan =
@@ -136,7 +136,7 @@ fn short_run_counts_the_faxes_of_an_outage_like_a_long_one() {
 #[test]
 fn stuck_faxes_count_as_undelivered_and_without_a_result() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nlength = '2 h'\nservers.fax.lines = 2\n\
+        "policy = 'conventional'\nlength = '2 h'\nservers.fax.lines = 2\n\
          traffic = [{ at = ['10 min', '70 min', '90 min', '119 min'] }]",
     );
     let options = "--also=fax down at 01:00;--target=undelivered < 1;--target=late_results < 1;--target=in_flight < 1";
@@ -187,8 +187,8 @@ fn text_page_and_json_warn_of_a_fault_that_never_happens() {
     }
 }
 
-const SENDING_SITE: &str = "rules = 'conventional'\nlength = '4 h'\ntrunks.sip.channels = 8\n\
-    servers.fax = { lines = 8, dials = 1, storage = '1 GiB' }\ntraffic = [{ rate = '20 /h' }]";
+const SENDING_SITE: &str = "policy = 'conventional'\nlength = '4 h'\ntrunks.sip.channels = 8\n\
+    servers.fax = { lines = 8, dials = 1, disk = '1 GiB' }\ntraffic = [{ rate = '20 /h' }]";
 
 #[test]
 fn a_delivery_time_is_missed_if_most_faxes_of_the_outage_never_arrive() {
@@ -214,8 +214,8 @@ fn a_deadline_may_be_longer_than_the_run() {
 #[test]
 fn callers_who_do_not_redial_are_named_as_the_cause() {
     let dir = TestDir::new(
-        "rules = 'conventional'\nfailover = true\nlength = '3 h'\nservers.fax = { count = 2, lines = 12 }\n\
-         terminals.desk.server = 'fax1'\ndocuments.long = { pages = ['itu1'], holding-time = '5 min' }\n\
+        "policy = 'conventional'\nfailover = true\nlength = '3 h'\nservers.fax = { count = 2, lines = 12 }\n\
+         clients.desk.server = 'fax1'\ndocuments.long = { pages = ['itu1'], holding-time = '5 min' }\n\
          traffic = [{ name = 'in', from = 'remote', rate = '20 /h', redials = 0 }]",
     );
     let runs = quick_or_full("--replications=60", "");
@@ -245,7 +245,7 @@ fn no_time_is_met_by_the_few_faxes_that_arrive() {
 #[test]
 fn plan_names_the_service_check_where_that_is_enough() {
     let dir = TestDir::new(SENDING_SITE);
-    for part in ["fax1.unit", "fax1.storage"] {
+    for part in ["fax1.modem", "fax1.disk"] {
         let options =
             format!("--set=fax.count=2;--set=failover=true;--also={part} down at 01:00 for 2 h");
         let text = run(&dir, "plan", &options).stdout;

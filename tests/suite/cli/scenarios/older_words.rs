@@ -1,4 +1,4 @@
-//! Tests that the preferred and the older words for keys, parts and metrics mean the same.
+//! Tests that the older words for keys, parts and metrics mean the same as today's.
 
 use std::fs;
 
@@ -69,10 +69,8 @@ fn generated_scenarios_are_equal_in_both_spellings() {
     let network =
         BaseNetwork::new("a", &scenario::parse("a", example, &Overrides::default()).unwrap());
     for seed in 0..50 {
-        let older = network.text(&generator::plan(&network, seed), "generated");
-        let text =
-            WORDS.iter().fold(older.clone(), |text, (word, older)| text.replace(older, word));
-        let text = text.replace("disk-rate", "storage-rate");
+        let text = network.text(&generator::plan(&network, seed), "generated");
+        let older = in_older_words(&text).replace("\"duplicated\"", "\"doubled\"");
         assert!(text != older && load(&text, &[]).unwrap() == load(&older, &[]).unwrap(), "{text}");
     }
 }
@@ -141,7 +139,8 @@ fn proposal_keeps_the_spelling_of_its_file() {
         text.trim_end().rsplit_once('\n').expect("the last line is a checksum").0.to_owned()
     });
     assert!(text.contains("# both") && !text.contains("storage"), "{text}");
-    assert_eq!(in_older_words(&text), older);
+    assert!(older.contains("storage = \"5MiB\"") && older.contains("[terminals.pc]"), "{older}");
+    assert!(load(&text, &[]).unwrap() == load(&older, &[]).unwrap());
 }
 
 #[test]
