@@ -11,21 +11,21 @@ use crate::scenario::CallEstimates;
 
 /// Renders the name, unit and definition of each metric. Definitions are wrapped to fit a line of
 /// `width` characters.
-pub(crate) fn metrics(metrics: impl Iterator<Item = Metric>, width: Option<u16>) -> String {
+pub(crate) fn metrics(metrics: impl Iterator<Item = Metric>, width: u16) -> String {
     let rows = metrics
         .map(|metric| [&metric.name, metric.unit, metric.definition].map(str::to_owned).to_vec());
     render_table(
         ["Metric", "unit", "definition"],
         |_| false,
         rows,
-        width.map(|width| (width, &[2][..])),
+        Some((width, &[2][..])),
     )
 }
 
 /// Renders scenario keys, grouped under the headers of their TOML tables. Each key is
 /// `[table, name, default, meaning]`. Defaults and meanings are wrapped to fit a line of `width`
 /// characters.
-pub(crate) fn keys(keys: &[[String; 4]], width: Option<u16>) -> String {
+pub(crate) fn keys(keys: &[[String; 4]], width: u16) -> String {
     let rows = keys.chunk_by(|a, b| a[0] == b[0]).flat_map(|table_keys| {
         let table = &table_keys[0][0];
         let header = (!table.is_empty()).then(|| vec![table.clone(), String::new(), String::new()]);
@@ -38,7 +38,7 @@ pub(crate) fn keys(keys: &[[String; 4]], width: Option<u16>) -> String {
         ["Key", "default", "meaning"],
         |_| false,
         rows,
-        width.map(|width| (width, &[1, 2][..])),
+        Some((width, &[1, 2][..])),
     )
 }
 
@@ -56,21 +56,14 @@ pub(crate) fn call_durations(calls: &CallEstimates) -> String {
 }
 
 /// Renders the facts that policy expressions can refer to. Each row is `[name, unit, meaning]`.
-pub(crate) fn facts(rows: impl Iterator<Item = [&'static str; 3]>, width: Option<u16>) -> String {
+pub(crate) fn facts(rows: impl Iterator<Item = [&'static str; 3]>, width: u16) -> String {
     let rows = rows.map(|row| row.map(str::to_owned).to_vec());
-    render_table(["Fact", "unit", "meaning"], |_| false, rows, width.map(|width| (width, &[2][..])))
+    render_table(["Fact", "unit", "meaning"], |_| false, rows, Some((width, &[2][..])))
 }
 
-/// The column headings of the table of mutants, which are deliberately faulty variants of the
-/// protocol. "The law it breaks" is the invariant that a mutant violates.
-pub(crate) const MUTANT_COLUMNS: [&str; 7] =
-    ["Mutant", "what it does wrong", "the law it breaks", "steps", "states", "runs", "time"];
-
-/// Renders the results of mutation testing in the columns of [`MUTANT_COLUMNS`], with plainer
-/// headings for the second and third. Those two columns are wrapped to fit a line of `width`
+/// Renders the results of mutation testing. The bug and the invariant are wrapped to fit a line of `width`
 /// characters.
-pub(crate) fn mutants(rows: impl IntoIterator<Item = Vec<String>>, width: Option<u16>) -> String {
-    let mut headings = MUTANT_COLUMNS;
-    headings[1..3].copy_from_slice(&["bug", "violated invariant"]);
-    render_table(headings, |column| column >= 3, rows, width.map(|width| (width, &[1, 2][..])))
+pub(crate) fn mutants(rows: impl IntoIterator<Item = Vec<String>>, width: u16) -> String {
+    let headings = ["Mutant", "bug", "violated invariant", "steps", "states", "runs", "time"];
+    render_table(headings, |column| column >= 3, rows, Some((width, &[1, 2][..])))
 }

@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use super::headline::{self, SentenceLimits};
-pub(crate) use super::lists::{MUTANT_COLUMNS, metrics, mutants};
+pub(crate) use super::lists::{metrics, mutants};
 pub(crate) use super::text_table::render_table;
 use super::{format, takeovers};
 use crate::ids::Part;
@@ -26,38 +26,20 @@ pub(crate) fn render_caveats(caveats: &[String]) -> String {
     caveats.iter().map(|it| ["\n", &format::warning(it), "\n"].concat()).collect()
 }
 
-/// How much of a run's results to show.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Extent {
-    /// Every table, with only the most notable causes and rows.
-    EveryTable,
-    All,
-}
-
 /// Renders the tables of a run, preceded by its findings: how its faxes fared, what caused its
 /// problems, and where the time went.
-pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
-    let mut metrics = MetricTables::new(results.values(), extent == Extent::All);
+pub(crate) fn render_results(results: &Results) -> String {
+    let mut metrics = MetricTables::new(results.values());
     let mut outages = results.record.findings.outages.iter();
     metrics.has_lan_outage = outages.any(|it| matches!(it.component.part, Part::Lan(_)));
-    let (tables, max_causes) = match extent {
-        Extent::EveryTable => (render_tables(&results.record, &metrics), MAX_CAUSES),
-        Extent::All => (
-            render_tables(&results.record, &metrics),
-            SentenceLimits { harms: usize::MAX, outages: usize::MAX, reruns: usize::MAX },
-        ),
-    };
-    let (header, tables) = tables.split_once("\n\n").unwrap_or(("", &tables));
+    let tables = render_tables(&results.record, &metrics);
+    let (header, tables) = tables.split_once("
+
+").unwrap_or(("", &tables));
     let (bold, findings) = (Style::new().bold(), &results.record.findings);
-    let (mut causes, omitted) = headline::describe_findings(results, max_causes);
-    if omitted > 0 {
-        causes.push(format!(
-            "{} (`--all` shows all).",
-            pluralise(omitted as u64, "more finding is not shown", "more findings are not shown")
-        ));
-    }
-    let max_takeovers = if extent == Extent::All { usize::MAX } else { takeovers::MAX_SENTENCES };
-    causes.extend(takeovers::describe(results, max_takeovers));
+    let limits = SentenceLimits { harms: usize::MAX, outages: usize::MAX, reruns: usize::MAX };
+    let (mut causes, _) = headline::describe_findings(results, limits);
+    causes.extend(takeovers::describe(results, usize::MAX));
     let [causes, time_breakdown] = [causes, headline::describe_time_breakdown(findings)]
         .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
     format!(
@@ -65,8 +47,6 @@ pub(crate) fn render_results(results: &Results, extent: Extent) -> String {
         headline::summarise_faxes(results)
     )
 }
-
-const MAX_CAUSES: SentenceLimits = SentenceLimits { harms: 5, outages: 3, reruns: 6 };
 
 fn render_tables(record: &Record, metrics: &MetricTables) -> String {
     let sections = [
@@ -88,13 +68,6 @@ fn render_tables(record: &Record, metrics: &MetricTables) -> String {
 /// another server.
 const MAX_TAKEOVER_ROWS: usize = 20;
 
-/// A table of servers, LANs or the like is shown in full if it has at most this many rows. With
-/// more servers than this, the table of takeovers is shortened too.
-const MAX_UNTRUNCATED_ROWS: usize = 10;
-
-/// The number of rows that remain when a table is shortened.
-const TRUNCATED_ROWS: usize = 3;
-
 /// Formats a metric value for a table cell.
 type FormatFn = fn(f64) -> String;
 
@@ -102,7 +75,6 @@ type FormatFn = fn(f64) -> String;
 struct MetricTables {
     /// The values by metric name. `None` means that there were no samples.
     values: CompactMap<String, Option<f64>>,
-    show_all: bool,
     /// Whether a LAN is known to have failed. It then counted as congested.
     has_lan_outage: bool,
 }
@@ -131,9 +103,9 @@ fn describe_run(record: &Record) -> String {
 }
 
 impl MetricTables {
-    fn new(values: Vec<MetricValue>, show_all: bool) -> Self {
+    fn new(values: Vec<MetricValue>) -> Self {
         let values = values.into_iter().map(|value| (value.name, value.value));
-        Self { values: values.collect(), show_all, has_lan_outage: false }
+        Self { values: values.collect(), has_lan_outage: false }
     }
 
     fn format_metric(&self, name: &str, formatter: FormatFn) -> String {
@@ -155,25 +127,6 @@ impl MetricTables {
     /// samples.
     fn value(&self, element: &str, metric: &str) -> f64 {
         self.values[&format!("{element}.{metric}")].unwrap_or_default()
-    }
-
-    /// Selects all `elements`, or only those with the highest `value` if there are many and
-    /// `show_all` is not set. Also returns a footnote, which is empty if nothing is omitted.
-    /// `criterion` describes the selection in the footnote, as in "the busiest".
-    fn select_rows<'r, T>(
-        &self,
-        elements: &'r [T],
-        value: impl Fn(&T) -> f64,
-        criterion: &str,
-    ) -> (Vec<&'r T>, String) {
-        if self.show_all || elements.len() <= MAX_UNTRUNCATED_ROWS {
-            return (elements.iter().collect(), String::new());
-        }
-        let mut ranked: Vec<_> = elements.iter().map(|element| (value(element), element)).collect();
-        ranked.stable_sort_by(|(a, _), (b, _)| b.total_cmp(a));
-        let top = ranked.into_iter().take(TRUNCATED_ROWS).map(|(_, element)| element).collect();
-        let total = elements.len();
-        (top, format!("showing {TRUNCATED_ROWS} of {total}: {criterion} (`--all` shows all)\n"))
     }
 
     /// Renders a table. `heading` is the heading of the first column, which holds the row labels.
@@ -263,12 +216,10 @@ impl MetricTables {
             ("busy-hour\nblocking", "calls.busy.busiest_hour", format::percentage),
             ("far-end\nbusy", "calls.engaged", format::percentage),
         ];
-        let blocking = |source: &TrafficRecord| self.value(&source.name, "calls.busy");
         let has_calls = |source: &&TrafficRecord| self.value(&source.name, "calls.made") > 0.0;
-        let sources: Vec<_> = record.traffic.iter().filter(has_calls).cloned().collect();
-        let (sources, note) = self.select_rows(&sources, blocking, "those with the most blocking");
+        let sources = record.traffic.iter().filter(has_calls);
         let rows =
-            sources.into_iter().map(|it| self.row(&it.name, &format!("{}.", it.name), &columns));
+            sources.map(|it| self.row(&it.name, &format!("{}.", it.name), &columns));
         let rows = rows.chain([self.row("all", "", &columns)]);
         let [overall, busy_hour] =
             ["calls.incoming.answered", "calls.incoming.answered.busiest_hour"]
@@ -277,7 +228,7 @@ impl MetricTables {
             format!("incoming calls answered: {overall} overall, {busy_hour} in the busy hour\n");
         let hours =
             if record.traffic.len() > 1 { "each row has a busy hour of its own\n" } else { "" };
-        format!("\n{}{note}{hours}{answered}", Self::table("Calls", &columns, rows))
+        format!("\n{}{hours}{answered}", Self::table("Calls", &columns, rows))
     }
 
     fn times_table(&self) -> String {
@@ -318,10 +269,9 @@ impl MetricTables {
             ("not\nanswered", "not_answered", format::count),
             ("render\nutil.", "imaging_busy", format::percentage),
         ];
-        let utilisation = |server: &ServerRecord| self.value(&server.name, "lines_busy.share");
-        let (servers, note) = self.select_rows(&record.servers, utilisation, "the busiest");
-        let elements = servers.into_iter().map(|it| (&it.name, it.lines.to_string()));
-        self.elements_table(["Servers", "lines"], &columns, elements) + &note
+        let servers = record.servers.iter();
+        let elements = servers.map(|it| (&it.name, it.lines.to_string()));
+        self.elements_table(["Servers", "lines"], &columns, elements)
     }
 
     /// Renders the utilisation of the shared trunks, if there are any.
@@ -336,10 +286,9 @@ impl MetricTables {
             ("all\nbusy", "channels_busy.all", format::percentage),
             ("not\ncarried", "not_carried", format::count),
         ];
-        let utilisation = |trunk: &TrunkRecord| self.value(&trunk.name, "channels_busy.share");
-        let (trunks, note) = self.select_rows(&record.trunks, utilisation, "the busiest");
-        let elements = trunks.into_iter().map(|it| (&it.name, it.channels.to_string()));
-        format!("\n{}{note}", self.elements_table(["Trunks", "channels"], &columns, elements))
+        let trunks = record.trunks.iter();
+        let elements = trunks.map(|it| (&it.name, it.channels.to_string()));
+        format!("\n{}", self.elements_table(["Trunks", "channels"], &columns, elements))
     }
 
     /// Renders the disk usage of each server, and how often it asked for help or helped a peer.
@@ -353,11 +302,10 @@ impl MetricTables {
             ("handed\nover", "handed_over", format::count),
             ("took\nover", "helped", format::count),
         ];
-        let utilisation = |server: &ServerRecord| self.value(&server.name, "disk.share");
-        let (servers, note) = self.select_rows(&record.servers, utilisation, "the fullest");
+        let servers = record.servers.iter();
         let disk_size = |it: &ServerRecord| format::bytes(it.disk.get() as f64);
-        let elements = servers.into_iter().map(|it| (&it.name, disk_size(it)));
-        self.elements_table(["Servers", "disk"], &columns, elements) + &note
+        let elements = servers.map(|it| (&it.name, disk_size(it)));
+        self.elements_table(["Servers", "disk"], &columns, elements)
     }
 
     fn load_balance_line(&self) -> String {
@@ -378,12 +326,10 @@ impl MetricTables {
         }
         let columns: [(&str, &str, FormatFn); 1] =
             [("availability", "running", format::percentage)];
-        let (shown, note) =
-            self.select_rows(&with_downtime, |server| -server.running, "the least available");
+        let shown = with_downtime.iter();
         let rows = shown
-            .into_iter()
             .map(|server| self.row(&server.name, &format!("{}.", server.name), &columns));
-        let table = Self::table("Outages", &columns, rows) + &note;
+        let table = Self::table("Outages", &columns, rows);
         let mut summary = Vec::new();
         // `record.servers` also lists the shared queue, if the policy has one. If only that queue
         // was down, all fax servers were up throughout, so this part of the summary is omitted.
@@ -454,9 +400,7 @@ impl MetricTables {
         combinations.stable_sort_by_key(|combination| Reverse(combination.count));
         // There is a row for each combination of requester, reason, helping peer and medium. Many
         // servers produce many combinations, so show only the most frequent.
-        let allows_long_table = self.show_all || record.servers.len() <= MAX_UNTRUNCATED_ROWS;
-        let max_rows = if allows_long_table { MAX_TAKEOVER_ROWS } else { TRUNCATED_ROWS };
-        let rows = combinations.iter().take(max_rows).map(|combination| {
+        let rows = combinations.iter().take(MAX_TAKEOVER_ROWS).map(|combination| {
             let count = combination.count.to_string();
             [&combination.asker, combination.cause, &combination.helper, combination.way, &count]
                 .map(str::to_owned)
@@ -464,8 +408,8 @@ impl MetricTables {
         });
         let headings = ["Takeovers from", "reason", "to", "via", "count"];
         let mut text = render_table(headings, |column| column == 4, rows, None);
-        if combinations.len() > max_rows {
-            let omitted = (combinations.len() - max_rows) as u64;
+        if combinations.len() > MAX_TAKEOVER_ROWS {
+            let omitted = (combinations.len() - MAX_TAKEOVER_ROWS) as u64;
             let omitted = pluralise(omitted, "less frequent row", "less frequent rows");
             let _ = writeln!(text, "and {omitted}");
         }
@@ -518,22 +462,19 @@ impl MetricTables {
         if record.lans.iter().any(|lan| lan.load > lan.utilisation) {
             columns.push(("with other traffic", "load", format::percentage));
         }
-        let load = |lan: &LanRecord| self.value(&lan.name, "load");
-        let (shown, note) = self.select_rows(&record.lans, load, "the busiest");
+        let shown = record.lans.iter();
         let rows =
-            shown.into_iter().map(|lan| self.row(&lan.name, &format!("{}.", lan.name), &columns));
-        let lan_table = Self::table("LANs", &columns, rows) + &note;
+            shown.map(|lan| self.row(&lan.name, &format!("{}.", lan.name), &columns));
+        let lan_table = Self::table("LANs", &columns, rows);
         if record.bridges.is_empty() {
             return lan_table;
         }
         // Bridges get only the utilisation column.
         let columns = [columns[0]];
-        let utilisation = |bridge: &BridgeRecord| self.value(&bridge.name, "utilisation");
-        let (shown, note) = self.select_rows(&record.bridges, utilisation, "the busiest");
+        let shown = record.bridges.iter();
         let rows = shown
-            .into_iter()
             .map(|bridge| self.row(&bridge.name, &format!("{}.", bridge.name), &columns));
-        lan_table + "\n" + &Self::table("Bridges", &columns, rows) + &note
+        lan_table + "\n" + &Self::table("Bridges", &columns, rows)
     }
 
     fn render_footer(&self, record: &Record) -> String {
@@ -562,7 +503,7 @@ mod tests {
     use crate::report::sample_record;
 
     fn plain_text(record: &Record) -> String {
-        let tables = render_tables(record, &MetricTables::new(record.values(), false));
+        let tables = render_tables(record, &MetricTables::new(record.values()));
         anstream::adapter::strip_str(&tables).to_string()
     }
 
@@ -633,35 +574,13 @@ mod tests {
     }
 
     #[test]
-    fn long_server_tables_show_only_the_top_rows() {
-        let mut record = sample_record();
-        let server = record.servers[0].clone();
-        let make_server = |number: u32| record::ServerRecord {
-            name: format!("s{number}"),
-            lines: 9,
-            lines_busy_mean: f64::from(number % 1_000) / 1_000.0,
-            running: 0.5,
-            ..server.clone()
-        };
-        record.servers = (1..=2_000).map(make_server).collect();
-        let text = plain_text(&record);
-        // Only the table of lines has a cell with the value 9, the servers' line count.
-        let busiest: Vec<_> = text.lines().filter(|line| line.contains("  9  ")).collect();
-        assert!(busiest[0].starts_with("s999 ") && busiest[1].starts_with("s1999 "), "{text}");
-        assert!(text.contains("\nshowing 3 of 2000: the busiest (`--all` shows all)\n"), "{text}");
-        assert!(text.lines().count() <= 60, "the report should fit on a screen: {text}");
-        let full_text = render_tables(&record, &MetricTables::new(record.values(), true));
-        assert!((1..=2_000).all(|number| full_text.contains(&format!("\ns{number} "))));
-    }
-
-    #[test]
     fn names_are_never_split_and_metric_definitions_are_wrapped() {
         let mut record = sample_record();
         record.servers[0].name = "radiology-in-the-new-building-behind-the-old-chapel".to_owned();
         assert!(
             plain_text(&record).contains("\nradiology-in-the-new-building-behind-the-old-chapel  ")
         );
-        let narrow = anstream::adapter::strip_str(&metrics(all(), Some(72))).to_string();
+        let narrow = anstream::adapter::strip_str(&metrics(all(), 72)).to_string();
         assert!(narrow.lines().all(|line| line.chars().count() <= 72), "{narrow}");
         assert!(all().all(|metric| narrow.contains(&metric.name)), "{narrow}");
     }
@@ -672,7 +591,7 @@ mod tests {
         // and description.
         let description = "A call that broke counts as one in which every page has been confirmed.";
         let row = ["broken-call-counts", description, "no fax is lost", "4", "16", "18", "0.0 s"];
-        let table = mutants([row.map(str::to_owned).to_vec()], Some(80));
+        let table = mutants([row.map(str::to_owned).to_vec()], 80);
         let table = anstream::adapter::strip_str(&table).to_string();
         assert!(table.lines().all(|line| line.chars().count() <= 80), "{table}");
         let words = |text: &str| text.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
@@ -682,7 +601,7 @@ mod tests {
 
     #[test]
     fn only_headings_are_bold() {
-        let text = metrics(all(), None);
+        let text = metrics(all(), u16::MAX);
         let lines: Vec<_> = text.lines().collect();
         let bold: Vec<_> = lines.iter().filter(|line| line.contains('\x1b')).collect();
         assert_eq!(bold, [&lines[0]]);

@@ -46,8 +46,8 @@ const EXAMPLES: &str = "  faxsim compare office.toml
 
 /// Rank policies, variations or scenario files over many runs
 ///
-/// In each replication, all alternatives get the same faxes, pages and faults. A terminal gets the verdict and one table.
-/// With --all or in a pipe, each metric has a table of the means, the differences from the baseline, and whether they are
+/// In each replication, all alternatives get the same faxes, pages and faults. The answer is the verdict and one table.
+/// With --all, each metric has a table of the means, the differences from the baseline, and whether they are
 /// significant. Intervals have 95 % confidence. Green and red mark what is clearly better or worse than the baseline. --out saves all values as CSV and JSON. Options that
 /// you leave out are taken from the scenario's `[study]` table.
 #[derive(Debug, Args)]
@@ -123,7 +123,7 @@ pub(in crate::cli) struct Compare {
     /// List the planned runs without running them
     #[arg(long)]
     list: bool,
-    /// On a terminal, show every metric with its intervals, instead of one screen
+    /// Show every metric with its intervals, instead of one screen
     #[arg(long)]
     all: bool,
     /// Output format
@@ -269,7 +269,7 @@ impl Compare {
         }
         screen::print(&match self.format {
             _ if self.json => results.to_json(&ranked),
-            OutputFormat::Table if screen::is_brief(self.all) => {
+            OutputFormat::Table if !self.all => {
                 let mut summary = results.summary(&ranked);
                 summary.findings.extend(study.remarks(&runs));
                 if self.report.is_none() {

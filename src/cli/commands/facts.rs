@@ -20,8 +20,7 @@ const EXAMPLES: &str = "  faxsim facts
 /// List the variables (facts) that a custom selection strategy can use
 ///
 /// A selection strategy picks the peer that takes over a fax. Define one under `[policies]` as an expression such as
-/// `idle_lines * 1000 / lines`; the peer with the highest value gets the fax. Columns are tab-separated if the output
-/// is not a terminal.
+/// `idle_lines * 1000 / lines`; the peer with the highest value gets the fax.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 pub(in crate::cli) struct Facts {
@@ -35,10 +34,6 @@ impl Facts {
         let facts =
             self.search.filter(POLICY_VARIABLES, name, |fact| fact.description.to_owned())?;
         let rows = facts.iter().map(|fact| [fact.name, fact.unit, fact.description]);
-        if stdout().is_terminal() {
-            return screen::print(&lists::facts(rows, screen::width()));
-        }
-        let lines: String = rows.map(|row| row.join("\t") + "\n").collect();
-        screen::print(&format!("name\tunit\tmeaning\n{lines}"))
+        screen::print(&lists::facts(rows, screen::width()))
     }
 }

@@ -20,8 +20,8 @@ const EXAMPLES: &str = "  faxsim keys
 
 /// List or search the scenario keys, with their meanings, values and defaults
 ///
-/// NAME in a table's name stands for a name of your choice. When the output is not a terminal, columns are separated by
-/// tabs. Words such as sbc, office or nightly also find recipes.
+/// NAME in a table's name stands for a name of your choice.
+/// Words such as sbc, office or nightly also find recipes.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 pub(in crate::cli) struct Keys {
@@ -35,9 +35,7 @@ impl Keys {
             return screen::print(&self.list()?);
         };
         match self.list() {
-            Ok(keys) if stdout().is_terminal() => screen::print(&format!("{keys}\n{recipes}")),
-            // Programs read the list.
-            Ok(keys) => screen::print(&keys).inspect(|()| drop(write!(stderr(), "\n{recipes}"))),
+            Ok(keys) => screen::print(&format!("{keys}\n{recipes}")),
             Err(_) => screen::print(&recipes),
         }
     }
@@ -60,24 +58,16 @@ impl Keys {
     fn list(&self) -> Result<String, Failure> {
         let qualified_name =
             |key: &ScenarioKey| format!("{}.{}", key.table.trim_matches(['[', ']']), key.name);
-        let both_names = |key: &ScenarioKey| {
+        let names = |key: &ScenarioKey| {
             let name = qualified_name(key);
             format!("{name} {}", name.replace(".NAME", ""))
         };
-        let keys = self.search.filter(scenario::keys(), both_names, |key| key.about.clone())?;
-        if stdout().is_terminal() {
+        let keys = self.search.filter(scenario::keys(), names, |key| key.about.clone())?;
             let row = |key: &ScenarioKey| {
                 let meaning = format!("{} Value: {}.", key.about, key.value);
                 [key.table.clone(), key.name.clone(), key.default_label().to_owned(), meaning]
             };
             let rows: Vec<_> = keys.iter().map(row).collect();
-            return Ok(lists::keys(&rows, screen::width()));
-        }
-        let line = |key: &ScenarioKey| {
-            let ScenarioKey { table, name, value, about, .. } = key;
-            format!("{table}\t{name}\t{}\t{value}\t{about}\n", key.default_label())
-        };
-        let lines: String = keys.iter().map(line).collect();
-        Ok(format!("table\tkey\tdefault\tvalue\tmeaning\n{lines}"))
+            Ok(lists::keys(&rows, screen::width()))
     }
 }

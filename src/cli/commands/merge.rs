@@ -55,6 +55,9 @@ pub(in crate::cli) struct Merge {
     report: bool,
     #[command(flatten)]
     figures: FigureArguments,
+    /// Show every table, instead of one screen
+    #[arg(long)]
+    all: bool,
     /// Output format
     #[arg(long, value_name = "FORMAT", default_value = "table")]
     format: OutputFormat,
@@ -175,7 +178,7 @@ impl Merge {
             )));
         }
         let files = (folder, manifest.scenario_path(folder));
-        Failover::merge(files, entry, self.report, &self.figures, self.format, self.jobs)
+        Failover::merge(files, entry, self.report, &self.figures, self.format, self.all, self.jobs)
     }
 
     /// Returns the failure for a folder that cannot be merged. `reason` continues its name.
@@ -184,15 +187,14 @@ impl Merge {
     }
 
     fn print(&self, results: &StudyResults<'_>, study: &RankedStudy<'_>) -> Result<(), Failure> {
-        let headline = match self.format {
-            OutputFormat::Table if !results.manifest.is_search() => {
-                comparison::headline(study, &results.manifest.file_changes)
-            }
-            _ => String::new(),
-        };
-        screen::print(
-            &(headline + &self.format.render(results.revision, study, &results.warnings)?),
-        )
+        let is_comparison = self.format == OutputFormat::Table && !results.manifest.is_search();
+        screen::print(&if !is_comparison {
+            self.format.render(results.revision, study, &results.warnings)?
+        } else if self.all {
+            results.to_text(study)
+        } else {
+            screen::render_summary(results.summary(study), self.report.then_some(&self.folder))
+        })
     }
 
     /// Accepts runs that cannot be repeated here, if one build made them all. A note says that they are

@@ -18,7 +18,6 @@ const EXAMPLES: &str = "  faxsim metrics
 /// List or search the metrics, with their units and definitions
 ///
 /// SERVER, LAN, BRIDGE, TRUNK and TRAFFIC stand for a component's name, and SPAN for a duration, as in `within(5 min)`.
-/// When the output is not a terminal, columns are separated by tabs.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 pub(in crate::cli) struct Metrics {
@@ -30,12 +29,6 @@ impl Metrics {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         let name = |metric: &Metric| metric.name.to_owned();
         let metrics = self.search.filter(all(), name, |metric| metric.definition.to_owned())?;
-        if stdout().is_terminal() {
-            return screen::print(&tables::metrics(metrics.into_iter(), screen::width()));
-        }
-        let line =
-            |metric: Metric| format!("{}\t{}\t{}\n", metric.name, metric.unit, metric.definition);
-        let lines: String = metrics.into_iter().map(line).collect();
-        screen::print(&format!("name\tunit\tdefinition\n{lines}"))
+        screen::print(&tables::metrics(metrics.into_iter(), screen::width()))
     }
 }

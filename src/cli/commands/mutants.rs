@@ -27,7 +27,6 @@ const EXAMPLES: &str = "  faxsim mutants
 /// Test the checkers: inject known bugs into `hardened`, and report which are detected
 ///
 /// Injects one bug (a mutant) at a time, and looks for it with the methods of `faxsim check` and `faxsim fuzz`.
-/// The output is tab-separated unless it goes to a terminal.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
 pub(in crate::cli) struct Mutants {
@@ -66,15 +65,8 @@ impl Mutants {
             runner::run_parallel(&selected, threads, "mutants", |&mutant, should_continue| {
                 test_mutant(mutant, || should_continue(()))
             })?;
-        let is_terminal = stdout().is_terminal();
-        let rows = results.iter().map(|(result, elapsed)| table_row(result, *elapsed, is_terminal));
-        if is_terminal {
-            screen::print(&tables::mutants(rows, screen::width()))?;
-        } else {
-            let heading = tables::MUTANT_COLUMNS.map(str::to_owned).to_vec();
-            let lines = std::iter::once(heading).chain(rows).map(|row| row.join("\t") + "\n");
-            screen::print(&lines.collect::<String>())?;
-        }
+        let rows = results.iter().map(|(result, elapsed)| table_row(result, *elapsed));
+        screen::print(&tables::mutants(rows, screen::width()))?;
         let results: Vec<_> = results.into_iter().map(|(result, _)| result).collect();
         if let Some(mut report_writer) = report_writer {
             report_writer.add(page::MUTANTS_FILE, &|out| page::csv(&results, out))?;
@@ -126,12 +118,8 @@ fn test_mutant(
 }
 
 /// Returns a mutant's table row.
-fn table_row(result: &MutantResult, elapsed: Duration, is_terminal: bool) -> Vec<String> {
-    let invariant = if is_terminal {
-        result.invariant.unwrap_or("none: not detected")
-    } else {
-        result.invariant.unwrap_or("none: it is not found")
-    };
+fn table_row(result: &MutantResult, elapsed: Duration) -> Vec<String> {
+    let invariant = result.invariant.unwrap_or("none: not detected");
     let format_count = |count: Option<u64>| count.map_or("-".to_owned(), |count| count.to_string());
     vec![
         result.mutant.to_owned(),
@@ -140,6 +128,6 @@ fn table_row(result: &MutantResult, elapsed: Duration, is_terminal: bool) -> Vec
         format_count(result.steps.map(|steps| steps as u64)),
         result.states.to_string(),
         format_count(result.runs),
-        format!("{:.1} s", elapsed.as_secs_f64()),
+        crate::report::format::span(elapsed.as_secs_f64()),
     ]
 }

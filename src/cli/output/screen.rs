@@ -12,20 +12,16 @@ use crate::cli::exit::{Exit, Failure};
 use crate::report::screen::{Summary, wrap};
 use crate::report::{format, page};
 
-/// The width of a terminal that does not tell its own.
-const DEFAULT_WIDTH: usize = 80;
+/// The width of a pipe, and of a terminal that does not tell its own.
+const DEFAULT_WIDTH: u16 = 100;
 
-/// Returns the output width in columns, from `COLUMNS` or else the terminal; `None` if neither
-/// gives one.
-pub(in crate::cli) fn width() -> Option<u16> {
-    let columns = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
-    columns.or_else(|| comfy_table::Table::new().width()).filter(|&columns| columns > 0)
-}
-
-/// Returns whether a command prints only what fits on a screen: on a terminal, unless the user wants
-/// `all`.
-pub(in crate::cli) fn is_brief(all: bool) -> bool {
-    !all && io::stdout().is_terminal()
+/// Returns the output width in columns, from `COLUMNS` or else the terminal.
+pub(in crate::cli) fn width() -> u16 {
+    let stated = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
+    match stated.or_else(|| comfy_table::Table::new().width()) {
+        None | Some(0) => DEFAULT_WIDTH,
+        Some(columns) => columns,
+    }
 }
 
 /// Lays out `summary` for the terminal. Its first next step is the page in the folder `report`.
@@ -34,7 +30,7 @@ pub(in crate::cli) fn render_summary(mut summary: Summary, report: Option<&Path>
         let page = folder.join(page::FILE);
         summary.next_steps.insert(0, format!("The report is {}.", page.display()));
     }
-    summary.render(width().map_or(DEFAULT_WIDTH, usize::from))
+    summary.render(width().into())
 }
 
 /// Prints `message` to standard error, ignoring write errors. On a terminal its first line is wrapped.
@@ -44,7 +40,7 @@ pub(in crate::cli) fn print_message(message: &str) {
     let mut text = message.clone();
     if io::stderr().is_terminal() {
         let first = message.lines().next().unwrap_or_default();
-        let lines = wrap(first, width().map_or(DEFAULT_WIDTH, usize::from));
+        let lines = wrap(first, width().into());
         text.replace_range(..first.len(), &lines.join("\n"));
     }
     let _ = writeln!(io::stderr(), "{text}");

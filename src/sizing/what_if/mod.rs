@@ -203,7 +203,7 @@ impl WhatIfSession {
             Ok(run) => run.results(&loaded.scenario),
             Err(stopped) => return json!({ "printed": stopped.to_string() }),
         };
-        let text = tables::render_results(&results, tables::Extent::EveryTable)
+        let text = tables::render_results(&results)
             + &tables::render_caveats(&results.record.findings.caveats);
         json!({ "printed": anstream::adapter::strip_str(&text).to_string() })
     }

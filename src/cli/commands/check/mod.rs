@@ -112,7 +112,7 @@ pub(in crate::cli) struct Check {
     out: Option<PathBuf>,
     #[command(flatten)]
     report: ReportArguments,
-    /// On a terminal, print every counterexample and what the search did not cover, as piped output does
+    /// Print every counterexample, and what the search did not cover
     #[arg(long)]
     all: bool,
     /// Print the result as JSON
@@ -254,7 +254,7 @@ impl Check {
             return findings.verdict();
         }
         let saved = self.out.as_ref().map_or(Ok(()), |folder| findings.save_logs(folder));
-        let is_brief = screen::is_brief(self.all);
+        let is_brief = !self.all;
         let mut text =
             if self.json { findings.to_json() } else { findings.to_text(elapsed, is_brief) };
         if !self.json && self.mutant.is_none() && !runner::is_interrupted() {

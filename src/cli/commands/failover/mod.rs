@@ -81,7 +81,7 @@ pub(in crate::cli) struct Failover {
     /// Print the findings as JSON instead of text
     #[arg(long, conflicts_with = "shard")]
     json: bool,
-    /// Also try single remedies for the worst failures. On a terminal, print every failure, as piped output does
+    /// Print every failure, and try single remedies for the worst
     #[arg(long)]
     all: bool,
 }
@@ -140,6 +140,7 @@ impl Failover {
         has_report: bool,
         figures: &FigureArguments,
         format: OutputFormat,
+        all: bool,
         jobs: Option<NonZeroUsize>,
     ) -> Result<(), Failure> {
         let options = AnalysisOptions::deserialize(&entry.options).map_err(|_| {
@@ -173,7 +174,7 @@ impl Failover {
             open: false,
             shard: None,
             json: false,
-            all: true,
+            all,
         };
         command.execute(format, true)
     }

@@ -46,7 +46,7 @@ pub(super) fn render(
             if let [policy] = &mut findings.policies[..] {
                 policy.merge_copies();
             }
-            if screen::is_brief(shows_all) {
+            if !shows_all {
                 let comparison = match result.by_file.len() {
                     1 => FailoverComparison::of(slice::from_ref(&findings), &[]),
                     _ => result.comparison(),

@@ -84,7 +84,7 @@ pub(in crate::cli) struct Plan {
     /// Open the report in your browser. Without --report, it goes to a temporary folder
     #[arg(long, requires = "report")]
     open: bool,
-    /// On a terminal, show every situation, the method and the formulas, instead of one screen
+    /// Show every situation, the method and the formulas, instead of one screen
     #[arg(long)]
     all: bool,
     /// Print the findings as JSON instead of text
@@ -139,7 +139,7 @@ impl Plan {
         if self.json {
             return plan.render_json();
         }
-        if screen::is_brief(self.all) {
+        if !self.all {
             return screen::render_summary(plan.summary(), report);
         }
         let location = report.map(|folder| format!("\n{}", report_location(folder)));

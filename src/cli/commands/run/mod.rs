@@ -27,7 +27,7 @@ use crate::experiment::causes;
 use crate::record::reruns::TestStatus;
 use crate::record::{Record, Results};
 use crate::report::origin::{self, Origin};
-use crate::report::tables::{self, Extent};
+use crate::report::tables;
 use crate::report::{csv, json, page, run_summary};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::simulation::TimelineRecorder;
@@ -56,8 +56,7 @@ enum CauseBudget {
 pub(in crate::cli) struct Run {
     #[command(flatten)]
     pub(in crate::cli) scenario: ScenarioArguments,
-    /// Show every table, cause, server and LAN. By default, a terminal gets one screen, and in a pipe a table of
-    /// more than ten servers or LANs has only the top three.
+    /// Show every table, cause, server and LAN, instead of one screen
     #[arg(long)]
     all: bool,
     /// If faxes were harmed, test why: repeat the run without each fault, batch or shortage
@@ -109,15 +108,14 @@ impl Run {
             crate::cli::output::scenario_notes::print_new(&results.record.findings.caveats);
             results.record.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
             json::run::render(&results)
-        } else if screen::is_brief(self.all) {
-            screen::render_summary(run_summary::summary(&results), self.report.as_deref())
-        } else {
-            let extent = if self.all { Extent::All } else { Extent::EveryTable };
-            let tables = tables::render_results(&results, extent);
+        } else if self.all {
+            let tables = tables::render_results(&results);
             let location = self.report.as_deref().map(|it| format!("\n{}", report_location(it)));
             tables
                 + &tables::render_caveats(&results.record.findings.caveats)
                 + &location.unwrap_or_default()
+        } else {
+            screen::render_summary(run_summary::summary(&results), self.report.as_deref())
         };
         screen::print(&text)?;
         match &self.report {
@@ -154,7 +152,7 @@ impl Run {
         let has_all_metrics = self.json || self.out.is_some() || self.report.is_some();
         let mut availability = results.values_of(&["availability.weighted"]).into_iter();
         has_all_metrics
-            || !screen::is_brief(self.all)
+            || self.all
                 && availability.any(|metric| metric.value.is_some_and(|value| value < 1.0))
     }
 

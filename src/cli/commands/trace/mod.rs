@@ -32,9 +32,6 @@ const EXAMPLES: &str = "  faxsim trace office.toml --job 1
   faxsim trace office.toml --job 1 --format animation > job-1.svg
   faxsim trace office.toml --job 1 --report job-1 --open";
 
-/// Output width in columns if the terminal's is unknown.
-const DEFAULT_WIDTH: u16 = 100;
-
 /// Show every message of one run as a sequence chart, an event log or data
 ///
 /// Charts also show failures, servers that are drained or presumed dead, waiting remote fax machines,
@@ -223,7 +220,7 @@ pub(super) fn print_trace<P: TraceSource>(
 ) -> Result<u64, Failure> {
     Ok(match format {
         TraceFormat::Text => {
-            let width = usize::from(screen::width().unwrap_or(DEFAULT_WIDTH));
+            let width = usize::from(screen::width());
             text::write_chart(source, job, width, &mut screen::stream())?
         }
         TraceFormat::Story => story::write(source, job, &mut screen::stream())?,
