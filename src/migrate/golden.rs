@@ -13,6 +13,9 @@ const ROOT_CAUSE_REVISION: u32 = 4;
 /// From this revision on, the `takeover_time` of a custom protocol includes its request.
 const CUSTOM_REQUEST_REVISION: u32 = 8;
 
+/// The recovery time of a run that did not recover, up to revision 9.
+const NEVER: &str = "10000000000 s";
+
 /// The contents of a golden file.
 pub(crate) enum GoldenFile {
     /// A transcript, with all of today's keys.
@@ -56,7 +59,9 @@ pub(crate) fn upgrade(mut file: Table) -> Result<GoldenFile, toml::de::Error> {
 /// Renames the metrics in lines of the form `name = value`.
 fn upgrade_measures(lines: &str, revision: Option<u32>) -> String {
     let upgrade_line = |line: &str| match line.split_once(" = ") {
-        Some((name, value)) => format!("{} = {value}", upgrade_name(name, revision)),
+        Some((name, value)) => {
+            format!("{} = {}", upgrade_name(name, revision), value.replace(NEVER, "never"))
+        }
         None => line.to_owned(),
     };
     lines.split_inclusive('\n').map(upgrade_line).collect()

@@ -2,13 +2,18 @@
 
 use super::events::Direction;
 
-/// The recovery time, in seconds, of a run that ends before it has recovered. This is longer than
-/// any run, so it misses every target. Unlike infinity, it can be averaged and written as JSON.
-pub(crate) const UNRECOVERED: f64 = 1e10;
+/// The recovery time, in seconds, of a run that ends before it has recovered. It misses every target, and so
+/// does any mean that includes it. Unlike infinity, it can be averaged and subtracted.
+pub(crate) const UNRECOVERED: f64 = 1e30;
 
-/// Returns whether a recovery time stands for a run that never recovered.
+/// Returns whether a time is longer than any run, and so stands for a run that never recovered.
 pub(crate) fn is_unrecovered(seconds: f64) -> bool {
-    seconds >= UNRECOVERED
+    seconds >= 1e10
+}
+
+/// Returns `value` for a table or JSON, unless it derives from [`UNRECOVERED`]. It may have any unit.
+pub(crate) fn if_known(value: f64) -> Option<f64> {
+    (value.abs() < 1e20).then_some(value)
 }
 
 /// The service metrics of a period. All times are in seconds. A direction is down while none of its

@@ -16,6 +16,7 @@ use super::json::round_portably;
 pub(crate) use super::json::verdict_name;
 use super::metric_labels::direction_hint;
 use super::tables::render_table;
+use crate::record::service::is_unrecovered;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::alternatives::{Alternative, Dimension};
 pub(crate) use crate::record::conclusion::constant_value;
@@ -146,13 +147,14 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
     let bold = Style::new().bold();
     let unit = match study_metric.unit {
         "1" => String::new(),
-        unit => format!(" in {unit}{}", population_suffix(&study_metric.name)),
+        "s" => population_suffix(&study_metric.name).to_owned(),
+        unit => format!(" in {unit}"),
     };
     let name = &study_metric.name;
     let preference = direction_hint(study_metric.better);
     let findings: Vec<_> = study.table.for_metric(metric).collect();
     if let Some(value) = constant_value(&findings) {
-        let [value, _] = format_estimate(value, None, "");
+        let [value, _] = format_estimate_in(study_metric.unit, value, None, "");
         let is_partial = findings.iter().any(|finding| study.table.left_out(finding.at).is_some());
         let mark = if is_partial { " *" } else { "" };
         return format!("{bold}{name}{bold:#}{unit}: {value} in every run{mark}\n");
@@ -168,7 +170,7 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
         let mut row = vec![name.to_owned(), study.policy_name(member)];
         row.extend(mean.map_or_else(
             || ["-".to_owned(), String::new()],
-            |mean| format_estimate(mean.value, mean.interval.as_ref(), ""),
+            |mean| format_estimate_in(study_metric.unit, mean.value, mean.interval.as_ref(), ""),
         ));
         if study.table.left_out(member.at(metric)).is_some() {
             row[3] += " *";
@@ -192,7 +194,8 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
             for gap in ranking.from_baseline.values().filter(|gap| gap.metric == metric) {
                 let row = rows.entry(gap.own).or_default();
                 row.resize(headings.len(), String::new());
-                row.extend(format_estimate(
+                row.extend(format_estimate_in(
+study_metric.unit,
                     gap.difference.value,
                     gap.difference.interval.as_ref(),
                     "+",
@@ -221,6 +224,33 @@ fn legend() -> String {
         "± covers a {percent} % confidence interval: individual for means, joint for differences \
          (Bonferroni).\nDifferences are paired: in each replication, all alternatives get the same random numbers.\n"
     )
+}
+
+/// Like [`format_estimate`], for a time in `seconds` and the half-width of its interval.
+pub(crate) fn format_time_estimate(seconds: f64, margin: Option<f64>, sign: &str) -> [String; 2] {
+    let prefix = match seconds {
+        ..0.0 => "-",
+        0.0 => "",
+        _ => sign,
+    };
+    let margin = margin.filter(|_| !is_unrecovered(seconds.abs()));
+    [
+        format!("{prefix}{}", format::short_span(seconds.abs())),
+        margin.map_or_else(String::new, |margin| format!("± {}", format::short_span(margin))),
+    ]
+}
+
+/// Like [`format_estimate`], for a value in this `unit`.
+pub(crate) fn format_estimate_in(
+    unit: &str,
+    value: f64,
+    interval: Option<&Interval>,
+    sign: &str,
+) -> [String; 2] {
+    match unit {
+        "s" => format_time_estimate(value, interval.map(|it| it.margin_around(value)), sign),
+        _ => format_estimate(value, interval, sign),
+    }
 }
 
 /// Formats `value` and the ± half-width of its interval as two texts, with enough decimals for two

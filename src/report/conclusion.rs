@@ -195,6 +195,9 @@ impl RankedStudy<'_> {
         distances.extend((unit.name == "%").then_some(1.0 - value));
         let finest =
             distances.into_iter().filter(|distance| *distance > 1e-9).fold(f64::INFINITY, f64::min);
+        if unit.is_time() && finest < 1.0 {
+            return format::precise_span(value);
+        }
         unit.format_with_suffix(value, Some(Interval { low: -finest, high: finest }))
     }
 

@@ -93,9 +93,18 @@ fn shell_quote_for(text: &str, is_windows: bool) -> String {
 
 const NEVER: &str = "never";
 
-/// Formats a duration in `seconds` to about three significant digits. The recovery time of a run
+/// Formats a duration in `seconds`, as in "45 s", "3 min 07 s" or "2 h 08 min". The recovery time of a run
 /// that does not recover is "never".
 pub fn span(seconds: f64) -> String {
+    if (9.95..59.5).contains(&seconds) {
+        format!("{seconds:.0} s")
+    } else {
+        precise_span(if (59.5..60.0).contains(&seconds) { 60.0 } else { seconds }).replace(".0 s", " s")
+    }
+}
+
+/// Like [`span`], with tenths of a second up to a minute. Event logs and close comparisons need them.
+pub(crate) fn precise_span(seconds: f64) -> String {
     if is_unrecovered(seconds) {
         return NEVER.to_owned();
     }
@@ -188,10 +197,7 @@ pub(crate) fn short_percentage(fraction: f64) -> String {
 /// Like [`span`], but omits a smaller unit that is zero: "5 min", not "5 min 00 s".
 pub(crate) fn short_span(seconds: f64) -> String {
     let text = span(seconds);
-    let text = [" 00 s", " 00 min", " 00 h"]
-        .iter()
-        .fold(text.as_str(), |text, suffix| text.trim_end_matches(suffix));
-    text.replace(".0 s", " s")
+    text.trim_end_matches(" 00 s").trim_end_matches(" 00 min").trim_end_matches(" 00 h").to_owned()
 }
 
 /// Returns the suffix that marks a mean of percentiles or extremes, or nothing for another `metric`.
@@ -223,7 +229,7 @@ pub fn index(index: f64) -> String {
 /// `1` for a dimensionless value.
 pub(crate) fn value_with_unit(value: f64, unit: &str) -> String {
     let decimals = match unit {
-        "s" => 3,
+        "s" => return short_span(value),
         "B" => 0,
         _ => 4,
     };
@@ -237,8 +243,9 @@ pub(crate) fn value_with_unit(value: f64, unit: &str) -> String {
 pub(crate) fn value_against_limit(value: f64, unit: &str, limit: f64, limit_text: &str) -> String {
     /// The precision limit of an `f64`.
     const MAX_DECIMALS: usize = 15;
-    if unit == "s" && is_unrecovered(value) {
-        return NEVER.to_owned();
+    // Only a time that is too near its limit to tell needs more digits.
+    if unit == "s" && (span(value) != span(limit) || value.total_cmp(&limit).is_eq()) {
+        return short_span(value);
     }
     let (scale, unit, min_decimals) = match unit {
         "1" if limit_text.ends_with('%') => (100.0, " %".to_owned(), 2),
@@ -481,9 +488,12 @@ mod tests {
             (0.0, "0 ms"),
             (0.0126, "13 ms"),
             (0.9994, "999 ms"),
-            (0.9996, "1.0 s"),
-            (41.27, "41.3 s"),
-            (59.94, "59.9 s"),
+            (0.9996, "1 s"),
+            (4.27, "4.3 s"),
+            (9.96, "10 s"),
+            (41.27, "41 s"),
+            (59.4, "59 s"),
+            (59.5, "1 min 00 s"),
             (59.96, "1 min 00 s"),
             (92.0, "1 min 32 s"),
             (3_599.4, "59 min 59 s"),

@@ -4,6 +4,7 @@ use super::chart::axis::time_unit_for;
 use super::comparison::format_estimate;
 use super::format;
 use super::format::spell_out_span;
+use crate::report::comparison::format_time_estimate;
 use crate::record::lateness::LateLimits;
 use crate::record::metrics::{self, Better, MetricSpec};
 use crate::record::service::is_unrecovered;
@@ -76,7 +77,7 @@ impl DisplayUnit {
         Self { name, size }
     }
 
-    fn is_time(&self) -> bool {
+    pub(crate) fn is_time(&self) -> bool {
         ["s", "min", "h", "d"].contains(&self.name)
     }
 
@@ -115,14 +116,8 @@ impl DisplayUnit {
     }
 
     /// Formats a mean in this unit, without the unit's name.
-    pub(crate) fn format_value(&self, value: f64, interval: Option<Interval>) -> String {
+    fn format_value(&self, value: f64, interval: Option<Interval>) -> String {
         let (value, decimals) = (value / self.size, self.decimals(value, interval));
-        // Three digits show every difference in time that is not negligible.
-        let decimals = if self.is_time() && value >= 1.0 {
-            decimals.min(format::decimals_for_three_digits(value))
-        } else {
-            decimals
-        };
         // Add a decimal if a non-zero value would print as zero.
         let rounds_to_zero = value.abs() <= 0.5 * libm::pow(10.0, -(decimals as f64));
         let decimals = if rounds_to_zero && value.abs() > 0.0 { decimals + 1 } else { decimals };
@@ -130,8 +125,8 @@ impl DisplayUnit {
     }
 
     pub(crate) fn format_with_suffix(&self, value: f64, interval: Option<Interval>) -> String {
-        if is_unrecovered(value) && self.is_time() {
-            return format::span(value);
+        if self.is_time() {
+            return format::short_span(value);
         }
         self.format_value(value, interval) + &self.suffix()
     }
@@ -141,8 +136,14 @@ impl DisplayUnit {
         if self.name == "%" { Self { name: "percentage points", ..self } } else { self }
     }
 
-    /// Formats a difference with its margin, such as "+10.5 ± 4.1 s". `sign` is as for [`format_estimate`].
+    /// Formats a difference with its margin, such as "+1 min 05 s ± 12 s". `sign` is as for [`format_estimate`].
     pub(crate) fn format_difference(&self, difference: Difference, sign: &str) -> String {
+        if self.is_time() {
+            let value = if sign.is_empty() { difference.value.abs() } else { difference.value };
+            let interval = difference.interval.filter(|interval| interval.low < interval.high);
+            let margin = interval.map(|interval| interval.margin_around(difference.value));
+            return format_time_estimate(value, margin, sign).join(" ").trim_end().to_owned();
+        }
         let interval = difference.interval.filter(|interval| interval.low < interval.high).map(
             |Interval { low, high }| Interval { low: low / self.size, high: high / self.size },
         );
@@ -155,6 +156,9 @@ impl DisplayUnit {
     /// cannot be negative.
     pub(crate) fn format_interval(&self, interval: Interval) -> String {
         let Interval { low, high } = interval;
+        if self.is_time() {
+            return format!("{} to {}", format::short_span(low.max(0.0)), format::short_span(high));
+        }
         let decimals = self.decimals(high, Some(interval));
         let low =
             if low <= 0.0 { "0".to_owned() } else { format!("{:.decimals$}", low / self.size) };

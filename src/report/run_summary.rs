@@ -83,8 +83,8 @@ impl Metrics {
             table.push([
                 direction.to_owned(),
                 self.cell(direction, "offered", count),
-                self.cell(direction, &format!("{time}.p50"), numbers::time),
-                self.cell(direction, &format!("{time}.p95"), numbers::time),
+                self.cell(direction, &format!("{time}.p50"), format::short_span),
+                self.cell(direction, &format!("{time}.p95"), format::short_span),
                 self.cell("calls", &format!("{direction}.answered.busiest_hour"), answered_calls),
             ]);
         }

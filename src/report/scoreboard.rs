@@ -381,7 +381,9 @@ impl BoardBuilder<'_> {
         Score {
             text: study.format_score(quantity.metric, quantity.judged_by, mean)
                 + if is_partial { "*" } else { "" },
-            margin: if margin >= 0.005 {
+            margin: if margin >= 0.005 && unit.is_time() {
+                format!("±{}", crate::report::format::short_span(margin * unit.size))
+            } else if margin >= 0.005 {
                 format!("±{}", numbers::amount(margin))
             } else {
                 String::new()
@@ -468,9 +470,7 @@ impl RankedStudy<'_> {
         if metrics::is_count(&study_metric.name) && !(1e-9..0.5).contains(&distance) {
             return numbers::amount(mean.value);
         }
-        // A difference of 1 % decides between two times, so they need three digits.
-        let digits = if study_metric.unit == "s" { 150.0 } else { 20.0 };
-        let resolution = distance.min(mean.value.abs() / digits);
+        let resolution = distance.min(mean.value.abs() / 20.0);
         let precision = Interval { low: -resolution, high: resolution };
         self.display_unit(metric).format_with_suffix(mean.value, Some(precision))
     }

@@ -2,6 +2,7 @@
 
 use super::format::{self, shell_quote};
 use super::screen::numbers;
+use crate::report::format::short_span;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::study_context::{Breakdown, Collapse, LOSS_SEGMENTS, TIME_SEGMENTS};
@@ -83,7 +84,7 @@ impl RankedStudy<'_> {
             ranking,
             &gap,
             &format!("time per fax, {label}"),
-            gap.values.map(format_seconds),
+            gap.values.map(short_span),
         ))
     }
 
@@ -114,11 +115,3 @@ impl RankedStudy<'_> {
     }
 }
 
-/// Formats a mean time per fax. One that is below a twentieth of a second counts as none.
-pub(super) fn format_seconds(seconds: f64) -> String {
-    match seconds {
-        ..600.0 => format!("{} s", numbers::amount(if seconds < 0.05 { 0.0 } else { seconds })),
-        ..10_800.0 => format!("{} min", numbers::amount(seconds / 60.0)),
-        _ => format!("{} h", numbers::amount(seconds / 3_600.0)),
-    }
-}

@@ -127,7 +127,7 @@ impl RankedStudy<'_> {
         note.extend(
             target.filter(|&target| ranges.has_peak_hours(target)).map(|_| " in the worst hour"),
         );
-        note.extend((!unit.name.is_empty()).then(|| format!(", in {}", unit.name)));
+        note.extend((!unit.name.is_empty() && !unit.is_time()).then(|| format!(", in {}", unit.name)));
         let marks = [(MISS_MARK, "misses the target"), ("?", "borderline")];
         let used = marks.into_iter().filter(|(mark, _)| table.contains(mark));
         let legend: Vec<_> = used.map(|(mark, meaning)| format!("{mark} {meaning}")).collect();
@@ -149,7 +149,8 @@ impl RankedStudy<'_> {
             return "-".to_owned();
         };
         let text = self.format_score(metric, target, mean);
-        let number = text.trim_end_matches(&self.display_unit(metric).suffix());
+        let unit = self.display_unit(metric);
+        let number = if unit.is_time() { &text } else { text.trim_end_matches(&unit.suffix()) };
         let partial = if self.table.left_out(member.at(metric)).is_some() { "*" } else { "" };
         format!("{number}{partial}")
     }

@@ -137,7 +137,7 @@ impl RowLayout {
         {
             let elapsed = now.since(*last);
             if elapsed >= MIN_GAP {
-                let text = format::span(elapsed.as_secs_f64());
+                let text = format::precise_span(elapsed.as_secs_f64());
                 self.entries.push((None, sequence_svg::Row::Gap(text)));
             }
         }

@@ -14,7 +14,7 @@ use super::render::{map_legend, render_map};
 use super::{CaptionKind, Recording};
 use crate::ordering::CompactSet;
 use crate::report::chart::svg::standalone_svg;
-use crate::report::format::{escape_xml, span, wrap};
+use crate::report::format::{escape_xml, precise_span, wrap};
 
 /// The maximum number of transfers (faxes and messages in transit) in an animated SVG.
 pub(crate) const MAX_TRANSFERS: usize = 300;
@@ -130,7 +130,7 @@ impl Animator<'_> {
                 .get(index + 1)
                 .map_or(u64::MAX, |next| self.pacing.playback_time(next[0].at));
             let sentences: Vec<_> = group.iter().map(|caption| caption.text.as_str()).collect();
-            let elapsed = span(group[0].at as f64 / 1e3);
+            let elapsed = precise_span(group[0].at as f64 / 1e3);
             let _ = write!(
                 svg,
                 "<g opacity=\"0\">{}<text class=\"s\" x=\"{left}\" y=\"{top}\">after {elapsed}</text>",

@@ -73,11 +73,6 @@ pub(crate) fn mean_amount(mean: MeanEstimate) -> String {
     amount(if is_rough { mean.value.round() } else { mean.value })
 }
 
-/// Formats a time in `seconds`, in whole seconds from ten on.
-pub(crate) fn time(seconds: f64) -> String {
-    format::short_span(if seconds >= 10.0 { seconds.round() } else { seconds })
-}
-
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;

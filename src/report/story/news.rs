@@ -66,7 +66,7 @@ impl fmt::Display for MessageFault {
 /// `(cause, seconds)`, largest first.
 fn describe_time_breakdown(job: u32, times: &[(&str, f64)], reason: Option<&str>) -> String {
     let format_cause =
-        |&(cause, seconds): &(_, f64)| format!("{cause} ({})", format::span(seconds));
+        |&(cause, seconds): &(_, f64)| format!("{cause} ({})", format::precise_span(seconds));
     let times: Vec<_> = times.iter().take(MAX_CAUSES).map(format_cause).collect();
     let reason =
         reason.map_or_else(String::new, |reason| format!(" It was not delivered: {reason}."));
@@ -222,7 +222,7 @@ impl JobEvent<'_> {
             Self::DuplicateResult => format!("The result of job {job} is reported again."),
             Self::Reckoned(times, reason) => describe_time_breakdown(job, times, *reason),
             Self::Settled(outcome, elapsed) => {
-                let elapsed = format::span(*elapsed);
+                let elapsed = format::precise_span(*elapsed);
                 match outcome {
                     JobEnd::Delivered => {
                         format!("Job {job} is delivered after {elapsed}.")

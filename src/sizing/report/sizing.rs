@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use anstyle::Style;
 
 use crate::record::sizing::{AnalyticEstimates, POOLED_SUFFIX, Sizing, SizingTrial, TargetVerdict};
-use crate::report::comparison::format_estimate;
+use crate::report::comparison::format_estimate_in;
 use crate::report::format;
 use crate::report::tables::render_table;
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
@@ -120,12 +120,9 @@ fn tried_values_table(Sizing { path, tried, .. }: &Sizing, is_single_target: boo
         let [mean_text, margin] = trial.mean.map_or_else(
             || ["-".to_owned(), String::new()],
             |mean| {
-                if unit == "s" && crate::record::service::is_unrecovered(mean.value) {
-                    return [format::span(mean.value), String::new()];
-                }
                 let scaled =
                     |it: Interval| Interval { low: it.low * factor, high: it.high * factor };
-                format_estimate(mean.value * factor, mean.interval.map(scaled).as_ref(), "")
+                format_estimate_in(trial.unit, mean.value * factor, mean.interval.map(scaled).as_ref(), "")
             },
         );
         let verdict = match trial.met {
@@ -158,7 +155,7 @@ fn tried_values_table(Sizing { path, tried, .. }: &Sizing, is_single_target: boo
 fn display_scale(trial: &SizingTrial) -> (f64, &'static str) {
     match trial.unit {
         "1" if trial.target.ends_with('%') => (100.0, "%"),
-        "1" => (1.0, ""),
+        "1" | "s" => (1.0, ""),
         unit => (1.0, unit),
     }
 }

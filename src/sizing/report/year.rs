@@ -32,13 +32,11 @@ pub(crate) fn text(year: &Year) -> String {
     format!("{bold}{HEADING}{bold:#}\n{}{table}{}", lines(summary(year)), lines(notes(year)))
 }
 
-/// Formats a downtime in hours, the usual unit, unless it is short.
 fn downtime(seconds: f64) -> String {
     match seconds {
         ..=0.0 => "0".to_owned(),
         ..1.0 => "< 1 s".to_owned(),
-        ..3_600.0 => format::short_span(seconds),
-        _ => format!("{} h", format::mean(seconds / 3_600.0)),
+        _ => format::short_span(seconds),
     }
 }
 

@@ -109,11 +109,11 @@ impl<'s> Findings<'s> {
         text += &checker_findings::describe_protocol(&self.space.system.policy, &self.marks);
         text += &self.report.reached.exemptions.describe("faxes, over all states");
         let status = if is_exhausted { "search complete" } else { "search incomplete" };
-        let seconds = elapsed.as_secs_f64();
+        let elapsed = crate::report::format::span(elapsed.as_secs_f64());
         let _ = writeln!(
             text,
             "{states} states ({status}), {transitions} transitions, depth {depth}\n\
-             {seconds:.1} s elapsed"
+             {elapsed} elapsed"
         );
         text
     }

@@ -8,7 +8,7 @@ use crate::report::chart::series::{
 use crate::report::figure::stacked_bars::{Fill, StackedBars, StackedRow};
 use crate::report::file_names::{LOSSES_FILE, LOSSES_NAME, TIMES_FILE, TIMES_NAME};
 use crate::report::screen::numbers;
-use crate::report::study_causes::format_seconds;
+use crate::report::format::short_span;
 
 /// Neighbours differ in shade, and each is light enough for text.
 const LOSS_FILLS: [Fill; LOSS_SEGMENTS.len()] = [
@@ -61,7 +61,7 @@ impl StudyCharts<'_> {
             caption: "The mean time per fax.",
             finding: self.study.describe_times(),
             data_file: TIMES_FILE,
-            parts: self.draw_breakdown(breakdown, &segments, &quantity, format_seconds)?,
+            parts: self.draw_breakdown(breakdown, &segments, &quantity, short_span)?,
         })
     }
 

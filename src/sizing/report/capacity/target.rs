@@ -300,7 +300,7 @@ impl TargetResult {
             });
         }
         let [value, rounded_limit] = [mean.value, *limit].map(|number| match *unit {
-            "s" => numbers::time(number),
+            "s" => format::short_span(number),
             "1" => numbers::amount(number),
             "B" => format::bytes(number),
             _ => format::value_with_unit(number, unit),
