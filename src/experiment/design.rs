@@ -83,8 +83,8 @@ impl Design {
         let names = policies.iter().map(|&policy| policy.to_owned()).collect();
         let mut plan =
             StudyPlan { variations, policies: names, baseline, metrics: Vec::new(), batches: 1 };
-        // The first variation of each file shows which metrics there are.
-        let (mut scenarios, mut samples, mut sampled_files) =
+        // The first variation with each file and set of servers shows which metrics there are.
+        let (mut scenarios, mut samples, mut sampled_sites) =
             (Vec::new(), Vec::new(), CompactSet::new());
         for (index, variation) in plan.variations.iter().enumerate() {
             let file =
@@ -100,7 +100,8 @@ impl Design {
                 scenario.study.metrics = Some(metrics.clone());
                 by_policy.push(scenario);
             }
-            if sampled_files.insert(name) {
+            let servers: Vec<_> = by_policy[0].servers.iter().map(|it| it.name.clone()).collect();
+            if sampled_sites.insert((name, servers)) {
                 samples.extend_from_slice(&by_policy);
             }
             scenarios.push(by_policy);

@@ -1,5 +1,5 @@
 //! The results in a folder of `faxsim failover`. Model revisions 4 to 6 saved no printed answer, so it is
-//! made from their `failover.json`. Later revisions have only added fields to that file.
+//! made from their `failover.json`. The `summary.json` of later revisions has the same fields in today's words.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -7,9 +7,10 @@ use std::path::Path;
 
 use serde::Deserialize;
 
+use super::folder::{FLAT_FAILOVER_JSON, is_flat};
 use super::words::Spelling;
 use crate::record::sizing::TargetVerdict;
-use crate::report::file_names::FAILOVER_JSON_FILE;
+use crate::report::file_names::SUMMARY_JSON_FILE;
 use crate::report::format;
 use crate::report::text_table::render_table;
 
@@ -79,10 +80,12 @@ struct Remedy {
 /// The means over the runs of one case.
 #[derive(Deserialize)]
 struct Harm {
-    missed: Option<f64>,
+    #[serde(alias = "missed")]
+    undelivered: Option<f64>,
     late: Option<f64>,
     lost: Option<f64>,
-    duplicated: Option<f64>,
+    #[serde(alias = "duplicated")]
+    duplicates: Option<f64>,
     unfinished: Option<f64>,
     peak_backlog: Option<f64>,
     downtime_s: Option<f64>,
@@ -127,7 +130,8 @@ struct ProposedChange {
 impl FailoverResults {
     /// Returns `None` if `folder` has no valid file.
     pub(crate) fn read(folder: &Path) -> Option<Self> {
-        let json = fs::read_to_string(folder.join(FAILOVER_JSON_FILE)).ok()?;
+        let file = if is_flat(folder) { FLAT_FAILOVER_JSON } else { SUMMARY_JSON_FILE };
+        let json = fs::read_to_string(folder.join(file)).ok()?;
         let document = serde_json::from_str(&json).ok()?;
         Some(Self { json, document })
     }
@@ -166,7 +170,7 @@ impl FailoverResults {
         sections.extend(document.proposal.iter().map(Proposal::to_text));
         sections.extend(document.warnings.iter().map(|warning| format::warning(warning) + "\n"));
         sections
-            .push(format!("{FAILOVER_JSON_FILE} has all results, with intervals and targets.\n"));
+            .push(format!("{FLAT_FAILOVER_JSON} has all results, with intervals and targets.\n"));
         sections.join("\n")
     }
 }
@@ -188,10 +192,10 @@ impl PolicyResults {
 impl Harm {
     fn to_row(&self, name: &str) -> Vec<String> {
         let counts = [
-            self.missed,
+            self.undelivered,
             self.late,
             self.lost,
-            self.duplicated,
+            self.duplicates,
             self.unfinished,
             self.peak_backlog,
         ];

@@ -1,10 +1,11 @@
 //! The one module that knows the formats of earlier releases. Each reader of stored data calls it before it
-//! interprets anything, and then sees only today's form. Nothing here writes a file.
+//! interprets anything, and then sees only today's form. Opening rewrites no file.
 //!
 //! | Module | Data |
 //! |---|---|
 //! | `commands` | Stored command lines, and the keys of saved answers |
 //! | `failover` | The results of a failure analysis without a saved answer |
+//! | `folder` | The layout of output folders, and the results that have no hashes |
 //! | `golden` | Golden records |
 //! | `journal` | The journals and run logs of a study |
 //! | `live` | The journals of `faxsim live` |
@@ -12,12 +13,13 @@
 //! | `scenario` | The keys and defaults of scenarios |
 //! | `story` | The sentences of `.story` files |
 //! | `study` | `study.json` and `origin.json` |
-//! | `words` | The older words in scenarios, options, action logs and tables |
+//! | `words` | The older words in scenarios, options and action logs |
 //!
 //! `tests/suite/docs/layers.rs` lists the readers, and `tests/stored` has files of every release.
 
 pub(crate) mod commands;
 pub(crate) mod failover;
+pub(crate) mod folder;
 pub(crate) mod golden;
 pub(crate) mod journal;
 pub(crate) mod live;

@@ -1,4 +1,4 @@
-//! The words that releases up to 0.1.5 had for keys, parts, metrics, policies and columns.
+//! The words that releases up to 0.1.5 had for keys, parts, metrics and policies.
 //!
 //! Scenarios and options may still have them. The keys of saved answers and the digests of golden records are
 //! hashes of the older words, which is why some of the functions here convert in that direction.
@@ -39,7 +39,6 @@ pub(super) const OUTCOMES: Words =
     Words(&[("rejected", "refused"), ("failed", "abandoned"), ("duplicated", "doubled")]);
 
 const POLICIES: Words = Words(&[("patent", "seed")]);
-const COLUMNS: Words = Words(&[("policy", "rules"), ("client", "terminal"), ("disk", "storage")]);
 
 /// The words within the values of the `VALUE_KEYS`: effects, mutants and the variables of expressions.
 const VALUES: Words = Words(&[
@@ -142,12 +141,6 @@ impl Spelling {
         }
         respelt
     }
-}
-
-/// Returns today's heading for a column or a JSON key of a result file.
-pub(crate) fn upgrade_column(heading: &str) -> String {
-    let (word, rest) = heading.split_at(heading.find('.').unwrap_or(heading.len()));
-    format!("{}{rest}", COLUMNS.today(word))
 }
 
 /// Returns whether two paths of `--set` differ only in older words.

@@ -165,6 +165,8 @@ pub enum TraceEvent {
     CallComplete {
         /// The server in the call.
         server: ServerId,
+        /// The first server of the job's client.
+        home: ServerId,
         /// The document's direction.
         direction: Direction,
         /// The document's page count.
@@ -459,6 +461,7 @@ pub enum Annotation {
     NeverDelivered(Settlement, Time),
     /// Accompanies [`TraceEvent::Duplicated`].
     Duplicate {
+        job: JobId,
         direction: Direction,
         /// Whether only the result report was duplicated.
         is_result_only: bool,
@@ -699,6 +702,10 @@ pub struct Settlement {
     pub client: ClientId,
     /// The server that serves the job's client.
     pub home: ServerId,
+    /// The server that first confirmed the job to its client, and the time.
+    pub acceptance: Option<(ServerId, Time)>,
+    /// The server of the last call with a remote fax machine.
+    pub handled_by: Option<ServerId>,
     /// The document's page count.
     pub pages: u32,
     /// The time at which the job was offered.

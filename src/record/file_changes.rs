@@ -6,6 +6,7 @@ use crate::ordering::CompactSet;
 
 /// The differences of one file from the first that a command compares.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct FileChanges {
     pub(crate) baseline: String,
     pub(crate) file: String,
@@ -55,8 +56,9 @@ impl FileChanges {
     }
 }
 
-/// A key or part that differs. A side is `None` if its file lacks it.
+/// A key or part that differs. A side has no value if its file lacks it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct KeyChange {
     pub(crate) path: String,
     pub(crate) before: Option<String>,

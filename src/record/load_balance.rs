@@ -9,7 +9,7 @@ pub(crate) struct ServerLoad {
     pub(crate) line_utilisation: f64,
     /// The faxes that the server sent and received in a run.
     pub(crate) faxes: f64,
-    /// An estimate of the faxes among these that it sent for its peers, if the takeovers show that.
+    /// The faxes among these that it sent for the clients of other servers. Stored runs may lack the count.
     pub(crate) for_peers: Option<f64>,
 }
 

@@ -47,6 +47,8 @@ pub(crate) struct MetricSpec {
     pub(crate) kind: ValueKind,
     /// The preferred direction, if there is one.
     pub(crate) better: Option<Better>,
+    /// What the metric counts, if it is a count.
+    counted: &'static str,
     /// Whether the metric is meaningless in a run without jobs.
     needs_jobs: bool,
     /// Whether the metric is the largest or the smallest of many values.
@@ -144,6 +146,20 @@ pub(crate) fn specs() -> impl Iterator<Item = &'static MetricSpec> {
 /// Returns all metrics, in output order.
 pub fn all() -> impl Iterator<Item = Metric> {
     specs().map(|spec| spec.metric)
+}
+
+/// Returns the unit of the metric `name` as tables and JSON name it, such as `faxes`, `fraction` or `s`. The
+/// name may have the suffix of a window.
+pub(crate) fn unit_name(name: &str) -> &'static str {
+    let Some(spec) = name.split('@').next().and_then(MetricSpec::find) else { return "" };
+    match spec.kind {
+        ValueKind::Count => spec.counted,
+        ValueKind::Fraction => "fraction",
+        ValueKind::Index => "index",
+        ValueKind::Time(_) => "s",
+        ValueKind::Bytes => "bytes",
+        ValueKind::Erlang => "erlang",
+    }
 }
 
 /// Returns the preferred direction of the metric `name`, or `None` if it has none, like

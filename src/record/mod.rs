@@ -363,6 +363,8 @@ pub struct ServerRecord {
     pub lines: u32,
     /// Documents sent to facsimiles.
     pub sent: u64,
+    /// Those of `sent` whose client has another first server.
+    pub sent_for_peers: u64,
     /// Documents received from facsimiles.
     pub received: u64,
     /// Pages sent and received.

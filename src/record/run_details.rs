@@ -21,8 +21,6 @@ pub(crate) struct RunDetails {
     /// Whether the charts of undelivered faxes and of a fax's time are drawn, from the study's context.
     pub(crate) has_losses: bool,
     pub(crate) has_times: bool,
-    /// Whether the chart of a sweep's ranges is also written as a file.
-    pub(crate) has_ranges_file: bool,
 }
 
 /// The [`PERCENTILES`] of a delivery time, in seconds.

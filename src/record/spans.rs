@@ -15,9 +15,6 @@ pub(crate) struct SpanSample {
     sum_of_squares: f64,
 }
 
-/// The number of steps in which a cumulative distribution rises from 0 to 1.
-const CDF_STEPS: usize = 200;
-
 impl SpanSample {
     #[inline(never)]
     pub(crate) fn record(&mut self, span: Span) {
@@ -25,10 +22,6 @@ impl SpanSample {
         self.total += u128::from(span.as_nanos());
         self.longest = self.longest.max(span);
         self.sum_of_squares += span.as_secs_f64() * span.as_secs_f64();
-    }
-
-    pub(crate) fn is_empty(&self) -> bool {
-        self.sketch.count() == 0
     }
 
     pub(crate) fn statistics(&self) -> TimeStats {
@@ -50,15 +43,6 @@ impl SpanSample {
             p99,
             max: self.longest.as_secs_f64(),
         }
-    }
-
-    /// Returns the cumulative distribution: pairs of a duration in seconds and the fraction of the
-    /// sample that is at most that long.
-    pub(crate) fn cdf(&self) -> Vec<(f64, f64)> {
-        let basis_points: [u32; CDF_STEPS + 1] =
-            std::array::from_fn(|point| (point * 10_000 / CDF_STEPS) as u32);
-        let quantiles = self.sketch.quantiles(basis_points).map(nanos_to_seconds);
-        quantiles.into_iter().zip(basis_points.map(|level| f64::from(level) / 10_000.0)).collect()
     }
 }
 

@@ -6,41 +6,31 @@ use super::events::Direction;
 use crate::ordering::CompactMap;
 use crate::units::Span;
 
-/// One part of a sum. It is known by its `name` in a table of data, and by its `label` in a chart.
+/// One part of a sum.
 pub(crate) struct Segment<P: 'static> {
-    pub(crate) name: &'static str,
     pub(crate) label: &'static str,
     pub(crate) parts: &'static [P],
 }
 
 /// The reasons why a fax is undelivered, with the metrics that count them.
 pub(crate) const LOSS_SEGMENTS: [Segment<&str>; 4] = [
-    Segment { name: "caller_gave_up", label: "caller gave up", parts: &["incoming.rejected"] },
-    Segment {
-        name: "client_rejected",
-        label: "client turned away",
-        parts: &["outgoing.rejected", "internal.rejected"],
-    },
-    Segment { name: "failed", label: "accepted, then failed", parts: &["failed"] },
-    Segment { name: "lost", label: "lost", parts: &["lost"] },
+    Segment { label: "caller gave up", parts: &["incoming.rejected"] },
+    Segment { label: "client turned away", parts: &["outgoing.rejected", "internal.rejected"] },
+    Segment { label: "accepted, then failed", parts: &["failed"] },
+    Segment { label: "lost", parts: &["lost"] },
 ];
 
 /// The uses of a fax's time until it is sent or stored.
 pub(crate) const TIME_SEGMENTS: [Segment<Cause>; 6] = [
-    Segment { name: "calls", label: "in calls", parts: &[Cause::Call] },
+    Segment { label: "in calls", parts: &[Cause::Call] },
     Segment {
-        name: "other",
         label: "other",
         parts: &[Cause::Transfer, Cause::Coding, Cause::Later, Cause::Peers, Cause::SecondCopy],
     },
-    Segment { name: "line", label: "waiting for a line", parts: &[Cause::Line, Cause::Channel] },
-    Segment {
-        name: "retries",
-        label: "retries",
-        parts: &[Cause::Number, Cause::Pause, Cause::Caller],
-    },
-    Segment { name: "outages", label: "outages", parts: &[Cause::Down] },
-    Segment { name: "disk", label: "waiting for disk space", parts: &[Cause::Disk] },
+    Segment { label: "waiting for a line", parts: &[Cause::Line, Cause::Channel] },
+    Segment { label: "retries", parts: &[Cause::Number, Cause::Pause, Cause::Caller] },
+    Segment { label: "outages", parts: &[Cause::Down] },
+    Segment { label: "waiting for disk space", parts: &[Cause::Disk] },
 ];
 
 /// A value for each segment, by alternative.

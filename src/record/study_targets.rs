@@ -19,6 +19,17 @@ pub(crate) enum Bound {
     AtLeast,
 }
 
+impl Bound {
+    pub(crate) const fn symbol(self) -> &'static str {
+        match self {
+            Self::Below => "<",
+            Self::AtMost => "<=",
+            Self::Above => ">",
+            Self::AtLeast => ">=",
+        }
+    }
+}
+
 /// A limit on one metric of a study.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct StudyTarget {

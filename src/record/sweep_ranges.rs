@@ -20,14 +20,6 @@ impl Attainment {
         Self { is_met: value.is_met(), is_borderline: value.is_borderline() }
     }
 
-    pub(crate) const fn name(self) -> &'static str {
-        match self {
-            Self { is_borderline: true, .. } => "borderline",
-            Self { is_met: true, .. } => "met",
-            Self { is_met: false, .. } => "missed",
-        }
-    }
-
     /// Returns whether all of `parts` are met, or `None` if there are none.
     fn of_all(parts: impl Iterator<Item = Self>) -> Option<Self> {
         parts.reduce(|first, second| match (first.is_met, second.is_met) {

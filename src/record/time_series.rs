@@ -20,14 +20,10 @@ pub(crate) struct TimeSeries {
     pub in_system: Vec<f64>,
     /// The earliest outages, up to a fixed number, in chronological order.
     pub outages: Vec<OutagePeriod>,
-    /// The number of further outages omitted from `outages`.
-    pub(crate) more_outages: u64,
-    /// The distribution of delivery times, for each direction that had deliveries.
-    pub delivery_times: Vec<DeliveryTimeCdf>,
+    /// The outages that follow those in `outages`, which charts leave out.
+    pub(crate) further_outages: Vec<OutagePeriod>,
     /// Notable jobs: failed ones, and the slowest.
     pub(crate) remarkable: Vec<NotableJob>,
-    /// The topology of servers, LANs and bridges.
-    pub network: NetworkLayout,
 }
 
 /// The time series of a server.
@@ -88,16 +84,6 @@ pub(crate) struct OutagePeriod {
     pub until: Option<f64>,
 }
 
-/// The cumulative distribution of delivery times in one direction.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct DeliveryTimeCdf {
-    /// The direction: `outgoing`, `incoming` or `internal`.
-    pub direction: &'static str,
-    /// Pairs of a time in seconds and the fraction of deliveries that took at most that long, in
-    /// ascending order.
-    pub points: Vec<(f64, f64)>,
-}
-
 /// A job that failed or was among the slowest.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct NotableJob {
@@ -111,17 +97,6 @@ pub(crate) struct NotableJob {
     pub took: f64,
     /// The job's event log, one line per event.
     pub story: Vec<String>,
-}
-
-/// The network's topology, by name.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct NetworkLayout {
-    /// For each LAN: its name, its servers, and its number of clients.
-    pub lans: Vec<(String, Vec<String>, usize)>,
-    /// For each bridge: its name and the LANs that it joins.
-    pub bridges: Vec<(String, Vec<String>)>,
-    /// The number of facsimiles (remote fax machines) on the PSTN.
-    pub facsimiles: usize,
 }
 
 impl TimeSeries {

@@ -1,30 +1,26 @@
-//! Renders the findings of a study as tables, CSV and JSON. A finding is the mean of one metric in
+//! Renders the findings of a study as tables. A finding is the mean of one metric in
 //! one variation under one policy, with its difference from the baseline policy. Its field `at`
 //! holds the indices `[variation, policy, metric]`. The plan's field `policies` lists the policies. A
 //! variation is one combination of parameter values.
 //!
 //! Intervals and verdicts are reported as given, never recomputed.
 
-use std::io;
-
 use anstyle::Style;
 
 use super::conclusion::RANKING_HEADINGS;
-use super::csv::text_cell;
 use super::format;
-use super::json::round_portably;
 pub(crate) use super::json::verdict_name;
 use super::metric_labels::direction_hint;
 use super::tables::render_table;
-use crate::record::service::is_unrecovered;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::alternatives::{Alternative, Dimension};
+use crate::record::conclusion::FindingsTable;
 pub(crate) use crate::record::conclusion::constant_value;
-use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::{Better, MAX_LEFT_OUT, is_time_of_faxes, population_suffix};
 use crate::record::ranking::RankedStudy;
-use crate::record::study::{Finding, ReplicationValues, StudyMetric, StudyPlan};
+use crate::record::service::is_unrecovered;
+use crate::record::study::{Finding, StudyPlan};
 use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
 use crate::statistics::significance::PairedVerdict;
 use crate::words::capitalise;
@@ -195,7 +191,7 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
                 let row = rows.entry(gap.own).or_default();
                 row.resize(headings.len(), String::new());
                 row.extend(format_estimate_in(
-study_metric.unit,
+                    study_metric.unit,
                     gap.difference.value,
                     gap.difference.interval.as_ref(),
                     "+",
@@ -280,166 +276,6 @@ pub(crate) fn format_estimate(value: f64, interval: Option<&Interval>, sign: &st
     let is_zero = text.chars().all(|c| "+-0.".contains(c));
     let text = if is_zero { text.trim_start_matches(['+', '-']).to_owned() } else { text };
     [text, half_width.map_or_else(String::new, |half_width| format!("± {half_width:.decimals$}"))]
-}
-
-/// Returns a variation's values of the varied parameters, at most `columns` of them. They fill the
-/// last columns of a CSV row.
-fn varied_values(plan: &StudyPlan, variation: usize, columns: usize) -> impl Iterator<Item = &str> {
-    plan.variations[variation].varied().map(|(_, value)| value).take(columns)
-}
-
-/// Writes the findings as CSV, one row per variation, policy and metric. A time is not better for
-/// an alternative that leaves out more faxes.
-pub(crate) fn summary_csv(study: &RankedStudy<'_>, out: impl io::Write) -> csv::Result<()> {
-    write_findings(study.table.plan, study.table.findings, &|at| study.better(at), out)
-}
-
-/// `better` returns the preferred direction of a finding's difference.
-fn write_findings(
-    plan: &StudyPlan,
-    findings: &[Finding],
-    better: &dyn Fn(FindingIndex) -> Option<Better>,
-    out: impl io::Write,
-) -> csv::Result<()> {
-    let mut out = csv::Writer::from_writer(out);
-    let paths = plan.varied();
-    let columns = [
-        "variation",
-        "policy",
-        "metric",
-        "unit",
-        "replications",
-        "mean",
-        "mean_low",
-        "mean_high",
-        "baseline",
-        "difference",
-        "difference_low",
-        "difference_high",
-        "verdict",
-        "correlation",
-        "exact",
-    ];
-    out.write_record(columns.iter().chain(&paths))?;
-    for &Finding { at: [variation, policy, metric], mean, difference, correlation } in findings {
-        let StudyMetric { name, unit, exact, .. } = &plan.metrics[metric];
-        let better = better([variation, policy, metric]);
-        let bounds = |interval: Option<Interval>| {
-            [interval.map(|it| it.low), interval.map(|it| it.high)].map(cell)
-        };
-        let [low, high] = bounds(mean.and_then(|mean| mean.interval));
-        let [difference_low, difference_high] = bounds(difference.and_then(|it| it.interval));
-        let cells = [
-            plan.variations[variation].name.as_str(),
-            plan.policy(variation, policy),
-            name,
-            unit,
-            &mean.map_or(0, |mean| mean.count).to_string(),
-            &cell(mean.map(|mean| mean.value)),
-            &low,
-            &high,
-            plan.policy(variation, plan.baseline),
-            &cell(difference.map(|it| it.value)),
-            &difference_low,
-            &difference_high,
-            difference.map_or("", |it| verdict_name(it.verdict, better)),
-            &cell(correlation.map(|it| it.value)),
-            &cell(exact.as_ref().and_then(|exact| exact.values[variation])),
-        ];
-        let cells = cells.into_iter().chain(varied_values(plan, variation, paths.len()));
-        out.write_record(cells.map(text_cell))?;
-    }
-    Ok(out.flush()?)
-}
-
-const DIFFERENCES_HEADER: &str = "variation,policy,metric,unit,baseline_variation,difference,difference_low,difference_high,verdict";
-
-/// Writes the paired differences between variations as CSV.
-pub(crate) fn differences_csv(study: &RankedStudy<'_>, out: impl io::Write) -> csv::Result<()> {
-    let (plan, mut out) = (study.table.plan, csv::Writer::from_writer(out));
-    let paths = plan.varied();
-    out.write_record(DIFFERENCES_HEADER.split(',').chain(paths.iter().copied()))?;
-    for gap in study
-        .rankings(Dimension::Variation)
-        .iter()
-        .flat_map(|ranking| ranking.from_baseline.values())
-    {
-        let (Alternative { variation, policy }, metric) = (gap.own, &plan.metrics[gap.metric]);
-        let (low, high) =
-            gap.difference.interval.map(|interval| (interval.low, interval.high)).unzip();
-        let cells = [
-            plan.variations[variation].name.as_str(),
-            plan.policy(variation, policy),
-            &metric.name,
-            metric.unit,
-            &plan.variations[gap.other.variation].name,
-            &cell(Some(gap.difference.value)),
-            &cell(low),
-            &cell(high),
-            verdict_name(gap.difference.verdict, gap.better),
-        ];
-        out.write_record(
-            cells.into_iter().chain(varied_values(plan, variation, paths.len())).map(text_cell),
-        )?;
-    }
-    Ok(out.flush()?)
-}
-
-fn cell(value: Option<f64>) -> String {
-    value.map_or_else(String::new, |value| round_portably(value).to_string())
-}
-
-/// Writes every metric of every run as CSV, in long format: one row per value.
-pub(crate) struct RunsWriter<W: io::Write> {
-    out: csv::Writer<W>,
-    /// The number of columns for varied parameters.
-    varied_columns: usize,
-}
-
-impl<W: io::Write> RunsWriter<W> {
-    /// Writes the header, with a column for each parameter that `plan` varies.
-    pub(crate) fn for_plan(plan: &StudyPlan, out: W) -> csv::Result<Self> {
-        Self::with_columns(&plan.varied(), out)
-    }
-
-    fn with_columns(varied: &[&str], out: W) -> csv::Result<Self> {
-        let mut out = csv::Writer::from_writer(out);
-        let columns = ["variation", "policy", "replication", "metric", "value"];
-        out.write_record(columns.iter().chain(varied))?;
-        Ok(Self { out, varied_columns: varied.len() })
-    }
-
-    /// Writes the rows for one replication of a variation. `replication` counts from 1. If runs are
-    /// divided into batches, each batch is numbered as a separate replication.
-    pub(crate) fn write(
-        &mut self,
-        plan: &StudyPlan,
-        variation: usize,
-        replication: u32,
-        value_rows: &ReplicationValues,
-    ) -> csv::Result<()> {
-        let first_number = u64::from(replication - 1) * u64::from(plan.batches) + 1;
-        for (number, batch) in (first_number..).zip(value_rows.chunks(plan.policies.len())) {
-            let number = number.to_string();
-            for (policy, values) in batch.iter().enumerate() {
-                let policy = plan.policy(variation, policy);
-                for (metric, value) in plan.metrics.iter().zip(values) {
-                    // Do not round: this is the shortest text that parses back to the same number.
-                    let value = value.map_or_else(String::new, |value| value.to_string());
-                    let name = &plan.variations[variation].name;
-                    let cells = [name.as_str(), policy, &number, &metric.name, &value];
-                    let varied = varied_values(plan, variation, self.varied_columns);
-                    self.out.write_record(cells.into_iter().chain(varied).map(text_cell))?;
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Flushes the output.
-    pub(crate) fn finish(mut self) -> csv::Result<()> {
-        Ok(self.out.flush()?)
-    }
 }
 
 #[cfg(test)]

@@ -1,60 +1,49 @@
-//! The names of the tables and charts in the folder of a study.
+//! The paths of the tables in an output folder, and the names of its charts.
 
-use super::page::load_balance;
+use crate::record::metrics::LOAD_BALANCE;
 
 pub(crate) const SUMMARY_JSON_FILE: &str = "summary.json";
-pub(crate) const RUNS_FILE: &str = "runs.csv";
-pub(crate) const SUMMARY_FILE: &str = "summary.csv";
-pub(crate) const DIFFERENCES_FILE: &str = "differences.csv";
-pub(crate) const LOAD_FILE: &str = "load-balance.csv";
-pub(crate) const PERCENTILES_NAME: &str = "delivery-percentiles";
-pub(crate) const PERCENTILES_FILE: &str = "delivery-percentiles.csv";
-pub(crate) const FIRST_RUN_NAME: &str = "first-run-backlog";
-pub(crate) const FIRST_RUN_FILE: &str = "first-run-backlog.csv";
-pub(crate) const LOSSES_NAME: &str = "undelivered-causes";
-pub(crate) const LOSSES_FILE: &str = "undelivered-causes.csv";
-pub(crate) const TIMES_NAME: &str = "time-causes";
-pub(crate) const TIMES_FILE: &str = "time-causes.csv";
-pub(crate) const RANGES_NAME: &str = "ranges";
-pub(crate) const RANGES_FILE: &str = "ranges.csv";
+
+pub(crate) const CALLS_FILE: &str = "data/xferfaxlog";
+pub(crate) const COMPARED_TIMELINE_FILE: &str = "data/comparison-timeline.csv";
+pub(crate) const COMPARISON_FILE: &str = "data/comparison.csv";
+pub(crate) const FAILURES_FILE: &str = "data/failures.csv";
+pub(crate) const FAXES_FILE: &str = "data/faxes.csv";
+pub(crate) const METRICS_FILE: &str = "data/metrics.csv";
+pub(crate) const OUTAGES_FILE: &str = "data/outages.csv";
+pub(crate) const RERUNS_FILE: &str = "data/reruns.csv";
+pub(crate) const RUNS_FILE: &str = "data/runs.csv";
+pub(crate) const SERVERS_FILE: &str = "data/servers.csv";
+pub(crate) const SUMMARY_FILE: &str = "data/summary.csv";
+pub(crate) const TAKEOVERS_FILE: &str = "data/takeovers.csv";
+pub(crate) const TARGETS_FILE: &str = "data/targets.csv";
+pub(crate) const TIMELINE_FILE: &str = "data/timeline.csv";
+
+pub(crate) const DELIVERY_TIME_CHART: &str = "delivery-time";
+pub(crate) const LOAD_BALANCE_CHART: &str = "load-balance";
+pub(crate) const PROPOSED_SITE_CHART: &str = "proposed-site";
+pub(crate) const RANKING_CHART: &str = "ranking";
+pub(crate) const SERVER_LOAD_CHART: &str = "server-load";
+pub(crate) const SITE_CHART: &str = "site";
+pub(crate) const TIME_SPENT_CHART: &str = "time-spent";
+pub(crate) const TIMELINE_CHART: &str = "timeline";
+
 /// Follows a chart's name, with a number, in the file names of its further parts.
 pub(crate) const PART_SUFFIX: &str = "-part";
 
-pub(super) fn chart_name(metric_index: usize, metric: &str, kind: &str) -> String {
-    format!("{:02}-{metric}-{kind}", metric_index + 1)
+/// Returns the name of the chart of the means of `metric`.
+pub(crate) fn metric_chart(metric: &str) -> &str {
+    if metric == LOAD_BALANCE { LOAD_BALANCE_CHART } else { metric }
 }
 
-/// Returns the names of all charts that a study of `metrics` may have, without the extension.
-pub(crate) fn chart_names(metrics: &[String]) -> Vec<String> {
-    let mut names = vec![load_balance::NAME.to_owned()];
-    for (index, metric) in metrics.iter().enumerate() {
-        names.extend(
-            ["means", "differences", "variation-differences", "runs"]
-                .map(|kind| chart_name(index, metric, kind)),
-        );
-    }
+/// Returns the names of all charts that a study of `metrics` may have.
+pub(crate) fn study_charts(metrics: &[String]) -> Vec<&str> {
+    let mut names =
+        vec![RANKING_CHART, SERVER_LOAD_CHART, DELIVERY_TIME_CHART, TIME_SPENT_CHART, SITE_CHART];
+    names.extend(metrics.iter().map(|metric| metric_chart(metric)));
     names
 }
 
-pub(crate) const FAILURES_FILE: &str = "failures.csv";
-pub(crate) const BACKLOG_FILE: &str = "backlog.csv";
-pub(crate) const FAILOVER_JSON_FILE: &str = "failover.json";
-
-/// The name of the map's file. A study's charts start with a number.
-pub(crate) const MAP_NAME: &str = "00-network";
-pub(crate) const PROPOSED_MAP_NAME: &str = "00-proposed";
-pub(crate) const OUTCOMES_NAME: &str = "comparison";
-pub(crate) const BACKLOG_NAME: &str = "comparison-backlog";
-
-/// Returns the names of the charts of an analysis of `failures` failures, without the extension.
-pub(crate) fn failover_chart_names(failures: usize) -> Vec<String> {
-    (0..failures)
-        .map(backlog_chart_name)
-        .chain([MAP_NAME, PROPOSED_MAP_NAME, OUTCOMES_NAME, BACKLOG_NAME].map(str::to_owned))
-        .collect()
-}
-
-/// Returns the file name, without the extension, for the failure with the 0-based `rank`.
-pub(crate) fn backlog_chart_name(rank: usize) -> String {
-    format!("{:02}-backlog", rank + 1)
-}
+/// The names of all charts that a failure analysis may have.
+pub(crate) const FAILOVER_CHARTS: [&str; 4] =
+    [SITE_CHART, PROPOSED_SITE_CHART, RANKING_CHART, TIMELINE_CHART];

@@ -99,7 +99,8 @@ pub fn span(seconds: f64) -> String {
     if (9.95..59.5).contains(&seconds) {
         format!("{seconds:.0} s")
     } else {
-        precise_span(if (59.5..60.0).contains(&seconds) { 60.0 } else { seconds }).replace(".0 s", " s")
+        precise_span(if (59.5..60.0).contains(&seconds) { 60.0 } else { seconds })
+            .replace(".0 s", " s")
     }
 }
 

@@ -7,19 +7,16 @@
 use super::format;
 use super::tables::render_table;
 use crate::record::metrics::Metric;
+use crate::record::metrics::unit_name;
 use crate::scenario::CallEstimates;
 
 /// Renders the name, unit and definition of each metric. Definitions are wrapped to fit a line of
 /// `width` characters.
 pub(crate) fn metrics(metrics: impl Iterator<Item = Metric>, width: u16) -> String {
-    let rows = metrics
-        .map(|metric| [&metric.name, metric.unit, metric.definition].map(str::to_owned).to_vec());
-    render_table(
-        ["Metric", "unit", "definition"],
-        |_| false,
-        rows,
-        Some((width, &[2][..])),
-    )
+    let rows = metrics.map(|metric| {
+        [metric.name, unit_name(metric.name), metric.definition].map(str::to_owned).to_vec()
+    });
+    render_table(["Metric", "unit", "definition"], |_| false, rows, Some((width, &[2][..])))
 }
 
 /// Renders scenario keys, grouped under the headers of their TOML tables. Each key is
@@ -34,12 +31,7 @@ pub(crate) fn keys(keys: &[[String; 4]], width: u16) -> String {
         };
         header.into_iter().chain(table_keys.iter().map(row))
     });
-    render_table(
-        ["Key", "default", "meaning"],
-        |_| false,
-        rows,
-        Some((width, &[1, 2][..])),
-    )
+    render_table(["Key", "default", "meaning"], |_| false, rows, Some((width, &[1, 2][..])))
 }
 
 /// Renders the estimated duration of a call that sends the pages of an image file. There is a row

@@ -34,6 +34,7 @@ pub(crate) mod sequence_mermaid;
 pub(crate) mod sequence_svg;
 pub(crate) mod story;
 mod study_causes;
+pub(crate) mod study_csv;
 mod study_summary;
 mod sweep_verdict;
 pub(crate) mod tables;
@@ -57,6 +58,7 @@ fn sample_server() -> crate::record::ServerRecord {
         unhelped: 1,
         handed_over: 1,
         helped: 0,
+        sent_for_peers: 0,
         lines_busy_mean: 0.5,
         carried_share: Some(1.0),
         lines_busy_variance: 0.75,

@@ -14,7 +14,7 @@ use crate::record::Record;
 use crate::record::revision::REVISION;
 
 /// The name of the provenance file.
-pub(crate) const FILE: &str = "origin.json";
+pub(crate) const FILE: &str = ".faxsim/origin.json";
 
 /// The value of [`Origin::program`].
 const PROGRAM: &str = "faxsim";

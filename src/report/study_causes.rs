@@ -2,10 +2,10 @@
 
 use super::format::{self, shell_quote};
 use super::screen::numbers;
-use crate::report::format::short_span;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::study_context::{Breakdown, Collapse, LOSS_SEGMENTS, TIME_SEGMENTS};
+use crate::report::format::short_span;
 use crate::words::capitalise;
 
 /// A sentence names a segment only if its difference is this fraction of the larger sum.
@@ -114,4 +114,3 @@ impl RankedStudy<'_> {
         ))
     }
 }
-

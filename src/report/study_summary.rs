@@ -127,7 +127,9 @@ impl RankedStudy<'_> {
         note.extend(
             target.filter(|&target| ranges.has_peak_hours(target)).map(|_| " in the worst hour"),
         );
-        note.extend((!unit.name.is_empty() && !unit.is_time()).then(|| format!(", in {}", unit.name)));
+        note.extend(
+            (!unit.name.is_empty() && !unit.is_time()).then(|| format!(", in {}", unit.name)),
+        );
         let marks = [(MISS_MARK, "misses the target"), ("?", "borderline")];
         let used = marks.into_iter().filter(|(mark, _)| table.contains(mark));
         let legend: Vec<_> = used.map(|(mark, meaning)| format!("{mark} {meaning}")).collect();

@@ -15,9 +15,7 @@ use crate::ids::Part;
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::metrics::MetricValue;
 use crate::record::service::is_unrecovered;
-use crate::record::{
-    BridgeRecord, LanRecord, Record, Results, ServerRecord, TrafficRecord, TrunkRecord,
-};
+use crate::record::{Record, Results, ServerRecord, TrafficRecord};
 use crate::units::Span;
 use crate::words::pluralise;
 
@@ -33,9 +31,13 @@ pub(crate) fn render_results(results: &Results) -> String {
     let mut outages = results.record.findings.outages.iter();
     metrics.has_lan_outage = outages.any(|it| matches!(it.component.part, Part::Lan(_)));
     let tables = render_tables(&results.record, &metrics);
-    let (header, tables) = tables.split_once("
+    let (header, tables) = tables
+        .split_once(
+            "
 
-").unwrap_or(("", &tables));
+",
+        )
+        .unwrap_or(("", &tables));
     let (bold, findings) = (Style::new().bold(), &results.record.findings);
     let limits = SentenceLimits { harms: usize::MAX, outages: usize::MAX, reruns: usize::MAX };
     let (mut causes, _) = headline::describe_findings(results, limits);
@@ -218,8 +220,7 @@ impl MetricTables {
         ];
         let has_calls = |source: &&TrafficRecord| self.value(&source.name, "calls.made") > 0.0;
         let sources = record.traffic.iter().filter(has_calls);
-        let rows =
-            sources.map(|it| self.row(&it.name, &format!("{}.", it.name), &columns));
+        let rows = sources.map(|it| self.row(&it.name, &format!("{}.", it.name), &columns));
         let rows = rows.chain([self.row("all", "", &columns)]);
         let [overall, busy_hour] =
             ["calls.incoming.answered", "calls.incoming.answered.busiest_hour"]
@@ -327,8 +328,8 @@ impl MetricTables {
         let columns: [(&str, &str, FormatFn); 1] =
             [("availability", "running", format::percentage)];
         let shown = with_downtime.iter();
-        let rows = shown
-            .map(|server| self.row(&server.name, &format!("{}.", server.name), &columns));
+        let rows =
+            shown.map(|server| self.row(&server.name, &format!("{}.", server.name), &columns));
         let table = Self::table("Outages", &columns, rows);
         let mut summary = Vec::new();
         // `record.servers` also lists the shared queue, if the policy has one. If only that queue
@@ -463,8 +464,7 @@ impl MetricTables {
             columns.push(("with other traffic", "load", format::percentage));
         }
         let shown = record.lans.iter();
-        let rows =
-            shown.map(|lan| self.row(&lan.name, &format!("{}.", lan.name), &columns));
+        let rows = shown.map(|lan| self.row(&lan.name, &format!("{}.", lan.name), &columns));
         let lan_table = Self::table("LANs", &columns, rows);
         if record.bridges.is_empty() {
             return lan_table;
@@ -472,8 +472,8 @@ impl MetricTables {
         // Bridges get only the utilisation column.
         let columns = [columns[0]];
         let shown = record.bridges.iter();
-        let rows = shown
-            .map(|bridge| self.row(&bridge.name, &format!("{}.", bridge.name), &columns));
+        let rows =
+            shown.map(|bridge| self.row(&bridge.name, &format!("{}.", bridge.name), &columns));
         lan_table + "\n" + &Self::table("Bridges", &columns, rows)
     }
 

@@ -65,6 +65,7 @@ pub(crate) use metrics::waits::WaitFacts;
 pub(crate) use metrics::windows::{
     Checkpoints, measure_probes, measure_with_checkpoints, run_with_probes,
 };
+pub(crate) use metrics::{medium_label, takeover_cause_label};
 pub(crate) use reachability::{Served, ServiceModel, is_service_down};
 pub(crate) use reactions::{ReactionReplay, Reactions};
 pub(crate) use state_summary::StateSummary;

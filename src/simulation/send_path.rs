@@ -157,6 +157,7 @@ impl Core<'_, '_> {
     pub(super) fn mark_accepted(&mut self, server: ServerId, id: JobId) {
         let job = self.faxes.get_mut(id);
         let is_newly_accepted = !std::mem::replace(&mut job.accepted, true);
+        job.acceptance.get_or_insert((server, self.context.now));
         let counted = job.counted;
         let may_lack_copy =
             self.context.assumptions.accepts_one_copy && self.context.assumptions.copies > 1;
@@ -543,6 +544,7 @@ impl Core<'_, '_> {
         let now = self.context.now;
         let job = self.faxes.get_mut(id);
         job.deliveries += 1;
+        job.handled_by = sender.or(job.handled_by);
         let (direction, is_duplicate) = (job.direction, job.deliveries > 1);
         let latency = now.since(job.arrived);
         self.annotate(id, Annotation::Call(id, CallFact::Delivered(sender)));
@@ -571,6 +573,7 @@ impl Core<'_, '_> {
         match (kind, call.try_job(), remote) {
             (CallKind::Outgoing, Some(job), _) => {
                 self.emit_call_record(&call, end);
+                self.faxes.get_mut(job).handled_by = Some(server);
                 self.faxes.detach_call(call_id, job);
                 self.record_call_failure_cause(&call, end);
                 if end == CallEnd::Complete {
@@ -614,9 +617,16 @@ impl Core<'_, '_> {
     }
 
     pub(super) fn emit_call_complete(&mut self, server: ServerId, job: JobId) {
-        let job = self.faxes.get(job);
-        let (direction, pages) = (job.direction, job.page_count());
-        self.emit_if_counted(job.counted, TraceEvent::CallComplete { server, direction, pages });
+        let job = self.faxes.get_mut(job);
+        job.handled_by = Some(server);
+        let event = TraceEvent::CallComplete {
+            server,
+            home: self.context.scenario.clients[job.client.index()].servers[0],
+            direction: job.direction,
+            pages: job.page_count(),
+        };
+        let counted = job.counted;
+        self.emit_if_counted(counted, event);
     }
 
     /// Handles the arrival of a send result (message **m** in the patent) at the client. A client

@@ -9,10 +9,14 @@ use serde::{Deserialize, Serialize};
 
 use super::StoreError;
 use super::result_files::ResultFiles;
+use crate::migrate::folder::state_file;
 use crate::user_files::staging::is_read_only;
 use crate::user_files::{hashes, inputs};
 
-pub(super) const FILE: &str = "answers.json";
+/// Returns the path of the answers within `folder`.
+pub(super) fn file_in(folder: &Path) -> String {
+    state_file(folder, "answers.json")
+}
 
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct SavedAnswer {
@@ -56,7 +60,8 @@ fn hash_of_data(path: &Path) -> Option<String> {
 
 /// Returns the answers in `folder`, by the keys of their requests.
 pub(crate) fn read(folder: &Path) -> BTreeMap<String, SavedAnswer> {
-    serde_json::from_slice(&fs::read(folder.join(FILE)).unwrap_or_default()).unwrap_or_default()
+    let text = fs::read(folder.join(file_in(folder))).unwrap_or_default();
+    serde_json::from_slice(&text).unwrap_or_default()
 }
 
 /// Saves `answer`, unless the folder is read-only. Searches share a folder, and so keep the other answers.
@@ -73,6 +78,6 @@ pub(crate) fn save(
     let mut answers = if keeps_others { read(folder) } else { BTreeMap::new() };
     answers.insert(request.to_owned(), answer);
     let text = serde_json::to_string_pretty(&answers).expect("answers are serializable") + "\n";
-    files.stage_bytes(FILE, text.as_bytes())?;
+    files.stage_bytes(&file_in(folder), text.as_bytes())?;
     files.publish()
 }

@@ -1,9 +1,6 @@
 //! Reads from a study's journal why faxes were undelivered, where their time went, and whether a run collapsed.
 
-use std::io::Write;
-
 use super::StoreError;
-use super::chart_data::key_cells;
 use super::journal::Journal;
 use crate::experiment::design::WorkUnit;
 use crate::ordering::StableSort as _;
@@ -13,7 +10,7 @@ use crate::record::events::Direction;
 use crate::record::metrics::{self, DELIVERED_SHARE};
 use crate::record::study::{ReplicationValues, SAVED_SUFFIX, StudyPlan};
 use crate::record::study_context::{
-    Breakdown, Collapse, LOSS_SEGMENTS, Segment, StudyContext, TIME_SEGMENTS,
+    Breakdown, Collapse, LOSS_SEGMENTS, StudyContext, TIME_SEGMENTS,
 };
 
 /// A run has collapsed if it fails to deliver this fraction of its faxes, this many times as many as the
@@ -151,23 +148,4 @@ impl BreakdownReader<'_> {
         }
         Ok(Runs { names, rows })
     }
-}
-
-/// Writes a row for each alternative and segment. `quantity` names the last column.
-pub(super) fn write_csv<P>(
-    plan: &StudyPlan,
-    segments: &[Segment<P>],
-    breakdown: &Breakdown,
-    quantity: &str,
-    out: impl Write,
-) -> csv::Result<()> {
-    let mut out = csv::Writer::from_writer(out);
-    out.write_record(["variation", "policy", "cause", quantity])?;
-    for (&member, values) in breakdown {
-        let keys = key_cells(plan, member);
-        for (segment, value) in segments.iter().zip(values) {
-            out.write_record(keys.iter().chain(&[segment.name.to_owned(), format!("{value:.3}")]))?;
-        }
-    }
-    Ok(out.flush()?)
 }

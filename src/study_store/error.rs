@@ -8,13 +8,14 @@ use std::path::{Path, PathBuf};
 use crate::user_files::inputs;
 
 /// A failure to read, write or reuse a study's folder.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub(crate) enum StoreError {
-    /// A file or folder cannot be read.
+    #[error("cannot read {}: {error}", path.display())]
     Read { path: PathBuf, error: io::Error },
-    /// A file cannot be written.
+    #[error("cannot write {}: {error}", path.display())]
     Write { path: PathBuf, error: Box<dyn Error + Send + Sync> },
     /// The folder is corrupt, in use, or does not match the request. The message is for the user.
+    #[error("{0}")]
     Unusable(String),
 }
 

@@ -20,6 +20,7 @@ use super::builds::Build;
 use super::shard::Shard;
 use crate::experiment::design::WorkUnit;
 use crate::migrate;
+use crate::migrate::folder::state_folder;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyMetric, StudyPlan};
@@ -533,11 +534,15 @@ pub(crate) fn read_headers(
 
 /// Returns the path of the file to which `shard` appends.
 pub(super) fn journal_path(folder: &Path, shard: Shard) -> PathBuf {
-    folder.join(format!("journal-{}-of-{}.csv", shard.number, shard.count))
+    state_folder(folder).join(format!("journal-{}-of-{}.csv", shard.number, shard.count))
 }
 
 /// Returns the journal files in `folder`, sorted by name.
 pub(super) fn journal_paths(folder: &Path) -> Result<Vec<PathBuf>, StoreError> {
+    let folder = &state_folder(folder);
+    if !folder.is_dir() {
+        return Ok(Vec::new());
+    }
     let mut paths: Vec<PathBuf> = fs::read_dir(folder)
         .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect::<io::Result<_>>())
         .map_err(|error| StoreError::reading(folder, error))?;

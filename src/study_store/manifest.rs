@@ -16,6 +16,7 @@ use super::journal::read_headers;
 use super::originals::{Original, load};
 use crate::experiment::design::Design;
 use crate::migrate;
+use crate::migrate::folder::state_folder;
 use crate::record::alternatives::Focus;
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics;
@@ -28,6 +29,7 @@ use crate::report::page::study::StudyProvenance;
 use crate::scenario::syntax::equivalence::are_equivalent;
 use crate::scenario::{LoadedScenario, Overrides};
 use crate::systems;
+use crate::user_files::layout::create_parent;
 use crate::user_files::text::decode_lossy;
 use crate::user_files::{hashes, inputs, staging};
 use crate::words::by_count;
@@ -274,8 +276,9 @@ impl StudyManifest {
         self.variations.iter().any(|variation| variation.set.contains(option))
     }
 
-    pub(super) const fn variation_count(&self) -> usize {
-        self.variations.len()
+    /// Returns the command that repeats the study in its folder.
+    pub(crate) fn command(&self) -> Option<&str> {
+        self.command.as_deref()
     }
 
     /// Returns a key of the file that faxsim does not write.
@@ -439,10 +442,14 @@ impl StudyManifest {
 
     /// Reads the manifest in `folder`; `None` if there is none.
     pub(crate) fn read(folder: &Path) -> Result<Option<Self>, StoreError> {
-        let path = folder.join(MANIFEST_FILE);
+        let path = state_folder(folder).join(MANIFEST_FILE);
         let text = match fs::read_to_string(&path) {
             Ok(text) => text,
-            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
+            Err(error)
+                if [ErrorKind::NotFound, ErrorKind::NotADirectory].contains(&error.kind()) =>
+            {
+                return Ok(None);
+            }
             Err(error) => return Err(StoreError::reading(&path, error)),
         };
         let document = serde_json::from_str(&text).map(migrate::study::upgrade_manifest);
@@ -462,7 +469,7 @@ impl StudyManifest {
     /// Writes the manifest and a copy of each scenario into `folder`, each atomically.
     pub(crate) fn write(&self, folder: &Path, scenario_texts: &[String]) -> Result<(), StoreError> {
         let text = serde_json::to_string_pretty(self).expect("the manifest is serializable") + "\n";
-        write_atomically(&folder.join(MANIFEST_FILE), &text)?;
+        write_atomically(&state_folder(folder).join(MANIFEST_FILE), &text)?;
         for ((name, _), text) in self.files().zip(scenario_texts) {
             let path = folder.join(name);
             // An input differs at most in its line endings.
@@ -598,7 +605,7 @@ fn text_hash(loaded: &LoadedScenario) -> Option<String> {
 
 /// Writes a file atomically, replacing any existing one.
 pub(super) fn write_atomically(path: &Path, text: &str) -> Result<(), StoreError> {
-    let staged = staging::file_with(path, text.as_bytes());
+    let staged = create_parent(path).and_then(|()| staging::file_with(path, text.as_bytes()));
     staged
         .and_then(|file| staging::publish(file.path(), path))
         .map_err(|error| StoreError::writing(path, error))

@@ -14,14 +14,15 @@
 pub(crate) mod answers;
 pub(crate) mod breakdowns;
 pub(crate) mod builds;
-mod chart_data;
 mod error;
 pub(crate) mod fingerprint;
 pub(crate) mod journal;
 mod load_balance;
 pub(crate) mod manifest;
+pub(crate) mod origin_file;
 pub(crate) mod originals;
 pub(crate) mod ownership;
+mod percentiles;
 pub(crate) mod pooling;
 pub(crate) mod proposed_file;
 pub(crate) mod result_files;

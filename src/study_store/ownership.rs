@@ -8,19 +8,19 @@ use std::path::{Path, PathBuf};
 
 use super::journal::{self, journal_path, journal_paths};
 use super::manifest::{MANIFEST_FILE, StudyManifest};
+use super::origin_file::OriginFile;
 use super::result_files::{ResultFiles, remove_if_present};
 use super::shard::Shard;
 use super::{StoreError, answers, proposed_file, run_log};
+use crate::migrate::folder::{flat_results, is_flat, remove_flat_state, state_folder};
 use crate::record::revision::REVISION;
 use crate::report::file_names::{
-    BACKLOG_FILE, DIFFERENCES_FILE, FAILOVER_JSON_FILE, FAILURES_FILE, FIRST_RUN_FILE,
-    FIRST_RUN_NAME, LOAD_FILE, PERCENTILES_FILE, PERCENTILES_NAME, RUNS_FILE, SUMMARY_FILE,
-    SUMMARY_JSON_FILE, chart_names, failover_chart_names,
+    FAILOVER_CHARTS, FAILURES_FILE, RUNS_FILE, SERVERS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE,
+    TIMELINE_FILE, study_charts,
 };
-use crate::report::{diagram, page};
+use crate::report::page;
+use crate::user_files::layout::converted_chart_file;
 use crate::user_files::{self, hashes, inputs, staging};
-
-const FIGURE_EXTENSIONS: [&str; 3] = ["svg", "pdf", "png"];
 
 /// The results that a command writes into a study's folder.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -44,14 +44,18 @@ pub(crate) fn check_results(
     }
     let files = ResultFiles::open(folder)?;
     let mut names = main_tables(manifest);
-    names.extend(files.recorded_names().find(|name| *name == answers::FILE).cloned());
+    names.extend(files.recorded_names().find(|name| **name == answers::file_in(folder)).cloned());
     if let Outputs::Report(converted) = outputs {
-        let mut extensions = vec!["svg"];
-        extensions.extend(converted);
-        names.push(page::FILE.to_owned());
-        names.extend(file_names(&charts(folder, manifest, &files), &extensions));
-        // A report does without this chart if its name is taken.
-        names.retain(|name| name.strip_suffix(".svg") != Some(page::load_balance::NAME));
+        names.extend([page::FILE, TIMELINE_FILE].map(str::to_owned));
+        let metrics = manifest.metric_names();
+        let charts = if manifest.failover.is_some() {
+            FAILOVER_CHARTS.into()
+        } else {
+            study_charts(&metrics)
+        };
+        for extension in std::iter::once("svg").chain(converted) {
+            names.extend(charts.iter().map(|chart| converted_chart_file(chart, extension)));
+        }
     }
     names.iter().try_for_each(|name| files.check(name))
 }
@@ -80,7 +84,7 @@ pub(crate) fn has_search(folder: &Path) -> bool {
 
 /// Fails if a user's file has the name of the log of a search.
 pub(crate) fn check_run_log(folder: &Path) -> Result<(), StoreError> {
-    let log = folder.join(run_log::FILE);
+    let log = state_folder(folder).join(run_log::FILE);
     if user_files::is_replaceable(&log, &[], run_log::SIGNATURE) {
         Ok(())
     } else {
@@ -93,7 +97,7 @@ pub(crate) fn check_manifest(folder: &Path, existing: &StudyManifest) -> Result<
     let Some(key) = existing.unknown_key() else { return Ok(()) };
     Err(StoreError::unusable(format_args!(
         "{} has the key `{key}`, which would be lost; remove that key, or choose another folder",
-        folder.join(MANIFEST_FILE).display()
+        state_folder(folder).join(MANIFEST_FILE).display()
     )))
 }
 
@@ -113,22 +117,47 @@ pub(crate) fn check_scenario_copies(
                     && existing
                         .is_some_and(|study| study.could_be_scenario(name, &copy, fingerprint))
         });
-        if path.symlink_metadata().is_ok() && !is_known {
+        if path.symlink_metadata().is_ok() && !is_known && !is_copy_of_report(folder, name) {
             return Err(StoreError::in_the_way(&path));
         }
     }
     Ok(())
 }
 
+/// Returns whether `name` is the unedited copy of a scenario in a report that has no study.
+fn is_copy_of_report(folder: &Path, name: &str) -> bool {
+    let recorded =
+        OriginFile::read(folder).and_then(|mut report| report.origin.hashes.remove(name));
+    recorded.is_some_and(|hash| {
+        user_files::is_replaceable(&folder.join(name), &[hash], user_files::Signature::Any)
+    })
+}
+
 /// Removes the journals and unedited results of the study that `manifest` describes. Its copy of the
 /// scenario stays, because that may be the file that the user works with. The journals must have
 /// passed [`check_journals`].
 pub(crate) fn remove_study(folder: &Path, manifest: &StudyManifest) -> Result<(), StoreError> {
+    let was_flat = is_flat(folder);
     remove_results(folder, manifest)?;
-    for log in run_logs(folder) {
-        remove_if_present(&log)?;
+    for path in journal_paths(folder)?.into_iter().chain(run_logs(folder)) {
+        remove_if_present(&path)?;
     }
-    journal_paths(folder)?.iter().try_for_each(|path| remove_if_present(path))
+    if was_flat {
+        remove_flat_state(folder).map_err(|error| StoreError::writing(folder, error))?;
+    }
+    Ok(())
+}
+
+/// Removes the runs and the answers of a search that an earlier release made in `folder`. Returns whether
+/// there was one.
+pub(crate) fn remove_flat_search(folder: &Path) -> Result<bool, StoreError> {
+    if !is_flat(folder) {
+        return Ok(false);
+    }
+    ResultFiles::open(folder)?.remove(vec![answers::file_in(folder)])?;
+    run_logs(folder).iter().try_for_each(|log| remove_if_present(log))?;
+    remove_flat_state(folder).map_err(|error| StoreError::writing(folder, error))?;
+    Ok(true)
 }
 
 /// Removes the unedited results of the study that `manifest` describes.
@@ -179,7 +208,7 @@ pub(crate) fn discard_unverified_runs(
     }
     let Some(manifest) = manifest else {
         if has_discarded {
-            ResultFiles::open(folder)?.remove(vec![answers::FILE.to_owned()])?;
+            ResultFiles::open(folder)?.remove(vec![answers::file_in(folder)])?;
         }
         return Ok(has_discarded);
     };
@@ -194,7 +223,8 @@ pub(crate) fn discard_unverified_runs(
 
 /// Returns the logs of runs that `folder` has.
 fn run_logs(folder: &Path) -> Vec<PathBuf> {
-    let mut logs = Vec::from([run_log::FILE, run_log::DESIGN_FILE].map(|name| folder.join(name)));
+    let state = state_folder(folder);
+    let mut logs = Vec::from([run_log::FILE, run_log::DESIGN_FILE].map(|name| state.join(name)));
     logs.retain(|log| log.exists() && user_files::is_replaceable(log, &[], run_log::SIGNATURE));
     logs
 }
@@ -214,7 +244,7 @@ pub(crate) fn publish_answer(
         let written: Vec<_> = written.iter().filter_map(|path| path.canonicalize().ok()).collect();
         let mut names = result_names(folder, manifest, &files);
         // A saved answer names its request.
-        names.retain(|name| name != answers::FILE);
+        names.retain(|name| *name != answers::file_in(folder));
         names.retain(|name| {
             folder.join(name).canonicalize().is_ok_and(|path| !written.contains(&path))
         });
@@ -233,77 +263,34 @@ fn has_outdated_results(folder: &Path, manifest: &StudyManifest, files: &ResultF
     let repeats_request = saved_answers.is_empty()
         || manifest.request.as_ref().is_some_and(|request| saved_answers.contains_key(request));
     files.is_staged(page::FILE)
+        || files.has_other_report()
         || !files.is_unchanged(&main_tables(manifest)[0])
         || is_current && !repeats_request
 }
 
 /// Returns the names that the results of the study in `folder` may have.
 fn result_names(folder: &Path, manifest: &StudyManifest, files: &ResultFiles<'_>) -> Vec<String> {
-    let mut names = main_tables(manifest);
-    let mut charts = charts(folder, manifest, files);
+    let mut names: Vec<_> = files.recorded_names().cloned().collect();
+    names.push(page::FILE.to_owned());
     if manifest.failover.is_some() {
         names.push(proposed_file::name_in_report(&manifest.scenario).to_owned());
-    } else {
-        names.extend(
-            [LOAD_FILE, DIFFERENCES_FILE, PERCENTILES_FILE, FIRST_RUN_FILE].map(str::to_owned),
-        );
-        charts.extend([diagram::NAME, PERCENTILES_NAME, FIRST_RUN_NAME].map(str::to_owned));
     }
-    // Charts may have no recorded hashes. An edited page may link to the user's own charts.
-    if files.is_replaceable(page::FILE) {
-        charts.extend(linked_charts(folder));
+    if is_flat(folder) {
+        // An edited page may link to the user's own charts.
+        let page = fs::read_to_string(folder.join(page::FILE)).unwrap_or_default();
+        names.extend(flat_results(if files.is_replaceable(page::FILE) { &page } else { "" }));
     }
-    names.extend(file_names(&charts, &FIGURE_EXTENSIONS));
-    names.extend(files.recorded_names().cloned());
-    names.push(page::FILE.to_owned());
+    // A report that this study replaces may have listed the copy.
+    names.retain(|name| manifest.files().all(|(copy, _)| copy != name));
     names
 }
 
 /// Returns the names of the tables that every finished study of this kind has. The first has the most
 /// detail.
 fn main_tables(manifest: &StudyManifest) -> Vec<String> {
-    let names = match manifest.failover {
-        Some(_) => [FAILURES_FILE, BACKLOG_FILE, FAILOVER_JSON_FILE],
-        None => [RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE],
+    let names: &[_] = match manifest.failover {
+        Some(_) => &[FAILURES_FILE, TIMELINE_FILE, SUMMARY_JSON_FILE],
+        None => &[RUNS_FILE, SUMMARY_FILE, SERVERS_FILE, SUMMARY_JSON_FILE],
     };
-    names.map(str::to_owned).into()
-}
-
-/// Returns the names, without extensions, of the charts that the study's report may have.
-fn charts(folder: &Path, manifest: &StudyManifest, files: &ResultFiles<'_>) -> Vec<String> {
-    if manifest.failover.is_none() {
-        return chart_names(&manifest.metric_names());
-    }
-    // Not every failure has a chart. Numbers that no report has used are the user's.
-    let mut mentions = read_page(folder);
-    mentions.extend(files.recorded_names().map(String::as_str));
-    let mut charts = failover_chart_names(manifest.variation_count());
-    charts.retain(|chart| mentions.contains(&format!("{chart}.svg")));
-    charts
-}
-
-/// Returns the names, without extensions, of the charts to which the page links.
-fn linked_charts(folder: &Path) -> Vec<String> {
-    let mut charts = Vec::new();
-    for link in read_page(folder).split("<a href=\"").skip(1) {
-        let target = link.split('"').next().unwrap_or_default();
-        if let Some(name) = target.strip_suffix(".svg")
-            && !name.contains(['/', '\\', ':'])
-        {
-            charts.push(name.to_owned());
-        }
-    }
-    charts
-}
-
-fn file_names(charts: &[String], extensions: &[&str]) -> Vec<String> {
-    let mut names = Vec::new();
-    for chart in charts {
-        names.extend(extensions.iter().map(|extension| format!("{chart}.{extension}")));
-    }
-    names
-}
-
-fn read_page(folder: &Path) -> String {
-    fs::read_to_string(folder.join(page::FILE)).unwrap_or_default()
+    names.iter().map(|&name| name.to_owned()).collect()
 }

@@ -7,20 +7,24 @@
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{ErrorKind, Write as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use tempfile::{NamedTempFile, TempPath};
 
 use super::StoreError;
 use super::manifest::{MANIFEST_FILE, write_atomically};
-use crate::report::origin::{self, Origin};
-use crate::user_files::{self, Signature, hashes, staging};
+use super::origin_file::OriginFile;
+use crate::migrate::folder::{signature_in_study, state_folder};
+use crate::user_files::layout;
+use crate::user_files::{self, hashes, staging};
 
 const HASHES_FILE: &str = "result-hashes.json";
 
 /// The results of a study. Others who open them wait until this is dropped.
 pub(crate) struct ResultFiles<'f> {
     folder: &'f Path,
+    /// The file that records the `hashes`.
+    record: PathBuf,
     /// The hashes that each result may have. Not every result is listed.
     hashes: BTreeMap<String, Vec<String>>,
     staged: Vec<(String, TempPath)>,
@@ -29,7 +33,7 @@ pub(crate) struct ResultFiles<'f> {
 
 impl<'f> ResultFiles<'f> {
     pub(crate) fn open(folder: &'f Path) -> Result<Self, StoreError> {
-        let (lock, path) = (lock(folder), folder.join(HASHES_FILE));
+        let (lock, path) = (lock(folder), state_folder(folder).join(HASHES_FILE));
         let mut hashes: BTreeMap<String, Vec<String>> = match fs::read(&path) {
             Ok(bytes) => {
                 serde_json::from_slice(&bytes).map_err(|_| StoreError::in_the_way(&path))?
@@ -40,11 +44,13 @@ impl<'f> ResultFiles<'f> {
         for (name, hash) in files_of_other_report(folder) {
             hashes.entry(name).or_insert(vec![hash]);
         }
-        // The folder may come from someone else, and must not name files outside itself.
-        hashes.retain(|name, _| {
-            Path::new(name).file_name() == Some(name.as_ref()) && folder.join(name).exists()
-        });
-        Ok(Self { folder, hashes, staged: Vec::new(), _lock: lock })
+        hashes.retain(|name, _| layout::is_within(folder, name) && folder.join(name).exists());
+        Ok(Self { folder, record: path, hashes, staged: Vec::new(), _lock: lock })
+    }
+
+    /// Returns whether the folder has the output of a command without a study, such as `run`.
+    pub(super) fn has_other_report(&self) -> bool {
+        !files_of_other_report(self.folder).is_empty()
     }
 
     pub(super) fn recorded_names(&self) -> impl Iterator<Item = &String> {
@@ -53,7 +59,7 @@ impl<'f> ResultFiles<'f> {
 
     pub(super) fn is_replaceable(&self, name: &str) -> bool {
         let recorded = self.hashes.get(name).map_or(&[][..], Vec::as_slice);
-        user_files::is_replaceable(&self.folder.join(name), recorded, Signature::in_study(name))
+        user_files::is_replaceable(&self.folder.join(name), recorded, signature_in_study(name))
     }
 
     pub(super) fn check(&self, name: &str) -> Result<(), StoreError> {
@@ -71,8 +77,8 @@ impl<'f> ResultFiles<'f> {
     ) -> Result<(), StoreError> {
         self.check(name)?;
         let path = self.folder.join(name);
-        let mut file =
-            staging::file_for(&path).map_err(|error| StoreError::writing(&path, error))?;
+        let file = layout::create_parent(&path).and_then(|()| staging::file_for(&path));
+        let mut file = file.map_err(|error| StoreError::writing(&path, error))?;
         write(&mut file).map_err(|error| StoreError::writing(&path, error))?;
         self.staged.push((name.to_owned(), file.into_temp_path()));
         Ok(())
@@ -123,31 +129,31 @@ impl<'f> ResultFiles<'f> {
             remove_if_present(&self.folder.join(&name))?;
             self.hashes.remove(&name);
         }
+        layout::remove_empty_subfolders(self.folder);
         self.save(&self.hashes)
     }
 
     fn save(&self, hashes: &BTreeMap<String, Vec<String>>) -> Result<(), StoreError> {
-        let path = self.folder.join(HASHES_FILE);
         if hashes.is_empty() {
-            return remove_if_present(&path);
+            return remove_if_present(&self.record);
         }
         let text = serde_json::to_string_pretty(hashes).expect("strings are serializable") + "\n";
-        write_atomically(&path, &text)
+        write_atomically(&self.record, &text)
     }
 }
 
 /// Returns the names and hashes of the files that a command without a study has written into `folder`. The
 /// study's results replace them.
 fn files_of_other_report(folder: &Path) -> BTreeMap<String, String> {
-    let text = fs::read_to_string(folder.join(origin::FILE)).unwrap_or_default();
     // The report of a plan belongs to the runs beside it.
-    let is_of_plan =
-        |report: &Origin| report.command.words.first().is_some_and(|word| word == "plan");
-    let Some(mut report) = Origin::from_json(&text).filter(|report| !is_of_plan(report)) else {
-        return BTreeMap::new();
-    };
-    report.hashes.insert(origin::FILE.to_owned(), hashes::of_text(&text));
-    report.hashes
+    match OriginFile::read(folder) {
+        Some(report) if report.origin.command.words.first().is_none_or(|word| word != "plan") => {
+            let mut hashes = report.origin.hashes;
+            hashes.insert(report.name.to_owned(), report.hash);
+            hashes
+        }
+        _ => BTreeMap::new(),
+    }
 }
 
 /// Waits for other processes that work on the results, where the file system supports locks.
@@ -156,11 +162,11 @@ fn lock(folder: &Path) -> Option<File> {
     if cfg!(windows) {
         return None;
     }
-    let file = File::open(folder.join(MANIFEST_FILE)).ok()?;
+    let file = File::open(state_folder(folder).join(MANIFEST_FILE)).ok()?;
     file.lock().is_ok().then_some(file)
 }
 
-pub(super) fn remove_if_present(path: &Path) -> Result<(), StoreError> {
+pub(crate) fn remove_if_present(path: &Path) -> Result<(), StoreError> {
     match fs::remove_file(path) {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(StoreError::writing(path, error)),
         _ => Ok(()),

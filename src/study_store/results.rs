@@ -6,63 +6,58 @@ use std::io;
 use super::StoreError;
 use super::journal::Journal;
 use super::result_files::ResultFiles;
-use super::{breakdowns, chart_data, load_balance};
+use super::{load_balance, percentiles};
 use crate::experiment::design::{Design, WorkUnit};
 use crate::record::alternatives::Dimension;
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::RankedStudy;
 use crate::record::run_details::{FirstRun, RunDetails};
-use crate::record::study_context::{LOSS_SEGMENTS, TIME_SEGMENTS};
-use crate::record::sweep_ranges::SweepRanges;
-use crate::report::diagram::{self, Diagram};
+use crate::report::diagram::Diagram;
 use crate::report::figure::Size;
 use crate::report::figure::study::{Placement, StudyCharts, shown_members};
 use crate::report::file_names::{
-    DIFFERENCES_FILE, FIRST_RUN_FILE, LOAD_FILE, LOSSES_FILE, PERCENTILES_FILE, RANGES_FILE,
-    RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, TIMES_FILE,
+    RUNS_FILE, SERVERS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, TIMELINE_FILE,
 };
 use crate::report::page::{FILE, study as page};
-use crate::report::{comparison, json};
+use crate::report::study_csv::{self, RunTable};
+use crate::user_files::layout::chart_file;
 
-/// Stages the result tables. `journal` holds the values of the finished runs, and `replications` the
-/// number of replications of each variation. Returns whether the table of differences is left out,
-/// because the user has a file of its name.
+/// Stages the result tables and the `summary` in JSON. `journal` holds the values of the finished runs, and
+/// `replications` the number of replications of each variation.
 pub(crate) fn stage_tables(
     files: &mut ResultFiles<'_>,
     study: &RankedStudy<'_>,
     journal: &mut Journal,
     replications: &[u32],
-    warnings: &[String],
-) -> Result<bool, StoreError> {
+    summary: &str,
+) -> Result<(), StoreError> {
     let plan = study.table.plan;
-    let mut journal_error = None;
-    let write_result = files.stage(RUNS_FILE, &mut |out| {
-        let mut rows = comparison::RunsWriter::for_plan(plan, out)?;
-        for (variation, count) in replications.iter().enumerate() {
-            for replication in 1..=*count {
-                let unit = WorkUnit { variation: variation as u32, replication };
-                match journal.outcome(unit) {
-                    Ok(outcome) => rows.write(plan, variation, replication, &outcome)?,
-                    Err(failure) => {
-                        journal_error = Some(failure);
-                        return Err(io::Error::other("the journal can't be read").into());
-                    }
-                }
-            }
+    let servers = load_balance::server_names(journal);
+    files.stage(RUNS_FILE, &mut |out| {
+        write_runs(RunTable::of_metrics(plan, out)?, journal, replications)
+    })?;
+    files.stage(SERVERS_FILE, &mut |out| {
+        write_runs(RunTable::of_servers(plan, &servers, out)?, journal, replications)
+    })?;
+    files.stage(SUMMARY_FILE, &mut |out| study_csv::summary(study, out))?;
+    files.stage_bytes(SUMMARY_JSON_FILE, summary.as_bytes())
+}
+
+fn write_runs(
+    mut table: RunTable<'_, impl io::Write>,
+    journal: &mut Journal,
+    replications: &[u32],
+) -> csv::Result<()> {
+    let metrics: Vec<_> = table.metrics().into_iter().map(Some).collect();
+    for (variation, &count) in replications.iter().enumerate() {
+        for replication in 1..=count {
+            let unit = WorkUnit { variation: variation as u32, replication };
+            let values = journal.named_values(unit, &metrics);
+            let values = values.map_err(io::Error::other)?;
+            table.write(variation, replication, &values)?;
         }
-        rows.finish()
-    });
-    journal_error.map_or(write_result, Err)?;
-    files.stage(SUMMARY_FILE, &mut |out| comparison::summary_csv(study, out))?;
-    let json = json::study::render(journal.revision(), study, warnings);
-    files.stage_bytes(SUMMARY_JSON_FILE, json.as_bytes())?;
-    if plan.variations.len() > 1 {
-        if !files.is_replaceable(DIFFERENCES_FILE) {
-            return Ok(true);
-        }
-        files.stage(DIFFERENCES_FILE, &mut |out| comparison::differences_csv(study, out))?;
     }
-    Ok(false)
+    table.finish()
 }
 
 /// The maximum number of replications whose individual values the report plots.
@@ -76,23 +71,6 @@ pub(crate) struct ReportContext<'a> {
     /// For the diagram. `None` if the scenario cannot be loaded, as in a folder without its logs.
     pub(crate) design: Option<&'a Design>,
     pub(crate) first_runs: Vec<FirstRun>,
-}
-
-/// Returns whether the files `names` of an optional `figure` may be written, and adds a warning if
-/// not. Users may have taken these names for their own files.
-fn has_free_names(
-    files: &ResultFiles<'_>,
-    names: &[&str],
-    figure: &str,
-    warnings: &mut Vec<String>,
-) -> bool {
-    let taken = names.iter().find(|name| !files.is_replaceable(name));
-    warnings.extend(taken.map(|name| {
-        format!(
-            "This page has no {figure}, because the folder has a {name} that faxsim did not write, or that was edited."
-        )
-    }));
-    taken.is_none()
 }
 
 /// Returns the variations whose sites the report shows: one for each file, or else the worst.
@@ -137,67 +115,11 @@ fn read_details(
     };
     details.loads =
         load_balance::read(plan, journal, replications, &variations).unwrap_or_default();
-    details.percentiles = chart_data::read_percentiles(study, journal, replications)?;
-    Ok(details)
-}
-
-/// Stages the data file of each optional chart. Drops its `details` if a user's file is in its way.
-fn stage_details(
-    files: &mut ResultFiles<'_>,
-    study: &RankedStudy<'_>,
-    details: &mut RunDetails,
-    warnings: &mut Vec<String>,
-) -> Result<(), StoreError> {
-    let plan = study.table.plan;
-    let mut is_free = |files: &ResultFiles<'_>, data_file: &str, figure: &str| {
-        has_free_names(files, &[data_file, &data_file.replace(".csv", ".svg")], figure, warnings)
-    };
-    let RunDetails { loads, percentiles, first_runs, .. } = details;
-    if !loads.is_empty() && is_free(files, LOAD_FILE, "chart of load balance") {
-        files.stage(LOAD_FILE, &mut |out| load_balance::write_csv(plan, loads, out))?;
-    } else {
-        loads.clear();
-    }
-    match percentiles {
-        Some(times) if is_free(files, PERCENTILES_FILE, "chart of percentiles") => {
-            files.stage(PERCENTILES_FILE, &mut |out| {
-                chart_data::write_percentiles(plan, times, out)
-            })?;
-        }
-        _ => *percentiles = None,
-    }
-    if !first_runs.is_empty() && is_free(files, FIRST_RUN_FILE, "chart of the first run") {
-        files.stage(FIRST_RUN_FILE, &mut |out| {
-            chart_data::write_first_runs(plan, first_runs, out)
-        })?;
-    } else {
-        first_runs.clear();
-    }
-    let losses = &study.context.losses;
+    details.percentiles = percentiles::read_percentiles(study, journal, replications)?;
     // The chart would only show noise for less than a fax in twenty runs.
-    if losses.values().flatten().any(|&faxes| faxes >= 0.05)
-        && is_free(files, LOSSES_FILE, "chart of undelivered faxes")
-    {
-        files.stage(LOSSES_FILE, &mut |out| {
-            breakdowns::write_csv(plan, &LOSS_SEGMENTS, losses, "faxes", out)
-        })?;
-        details.has_losses = true;
-    }
-    if let Some((_, times)) = &study.context.times
-        && is_free(files, TIMES_FILE, "chart of a fax's time")
-    {
-        files.stage(TIMES_FILE, &mut |out| {
-            breakdowns::write_csv(plan, &TIME_SEGMENTS, times, "seconds", out)
-        })?;
-        details.has_times = true;
-    }
-    if let Some(ranges) = SweepRanges::of(study).filter(|ranges| ranges.main_metric().is_some())
-        && is_free(files, RANGES_FILE, "file of its first chart")
-    {
-        files.stage(RANGES_FILE, &mut |out| chart_data::write_ranges(study, &ranges, out))?;
-        details.has_ranges_file = true;
-    }
-    Ok(())
+    details.has_losses = study.context.losses.values().flatten().any(|&faxes| faxes >= 0.05);
+    details.has_times = study.context.times.is_some();
+    Ok(details)
 }
 
 /// Stages the HTML report and its charts.
@@ -212,12 +134,13 @@ pub(crate) fn stage_report<E: From<StoreError>>(
 ) -> Result<(), E> {
     let mut details = read_details(study, journal, replications)?;
     details.first_runs.clone_from(&context.first_runs);
-    let mut warnings = context.warnings.to_vec();
-    stage_details(files, study, &mut details, &mut warnings)?;
+    if !details.first_runs.is_empty() {
+        let plan = study.table.plan;
+        files
+            .stage(TIMELINE_FILE, &mut |out| study_csv::timeline(plan, &details.first_runs, out))?;
+    }
     let mut sites = Vec::new();
-    if let Some(design) = context.design
-        && has_free_names(files, &[&format!("{}.svg", diagram::NAME)], "diagram", &mut warnings)
-    {
+    if let Some(design) = context.design {
         for variation in shown_variations(study) {
             sites.push((
                 study.variation_name(variation).to_owned(),
@@ -233,12 +156,12 @@ pub(crate) fn stage_report<E: From<StoreError>>(
         figures: &figures,
         sites: &sites,
         changes: context.changes,
-        warnings: &warnings,
+        warnings: context.warnings,
         provenance: &context.provenance,
     };
     for figure in &figures {
         stage_conversion(files, &figure.name, &figure.svg)?;
-        files.stage_bytes(&format!("{}.svg", figure.name), figure.svg.as_bytes())?;
+        files.stage_bytes(&chart_file(&figure.name), figure.svg.as_bytes())?;
     }
     if let Some((name, svg)) = sites.last().map(|(_, diagram)| diagram.file()) {
         files.stage_bytes(&name, svg.as_bytes())?;

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::{TestError, TestSuite};
 use crate::call_logs::Mapping;
+use crate::migrate::folder::{FLAT_ORIGIN, is_own_manifest, state_file};
 use crate::ordering::StableSort as _;
 use crate::report::origin;
 use crate::scenario::ActionLog;
@@ -157,9 +158,8 @@ fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io
 
 /// Returns whether faxsim wrote `folder`. Such a folder is not tested: its scenario is a copy.
 fn is_output_folder(folder: &Path) -> bool {
-    let manifests = [MANIFEST_FILE, origin::FILE].map(|name| fs::read_to_string(folder.join(name)));
-    let mut parsed = manifests.iter().flatten().filter_map(|text| serde_json::from_str(text).ok());
-    parsed.any(|manifest: serde_json::Value| manifest["program"] == "faxsim")
+    let manifests = [&state_file(folder, MANIFEST_FILE), origin::FILE, FLAT_ORIGIN];
+    manifests.iter().any(|name| is_own_manifest(&folder.join(name)))
 }
 
 /// Returns whether a TOML file appears to define servers or expectations. The file is scanned, not

@@ -2,21 +2,23 @@
 //!
 //! - `hashes` detects edits, by a hash in a folder's manifest or a checksum in the file itself.
 //! - `inputs` lists the files that the command has read, which always stay.
+//! - `layout` names the places in an output folder.
 //! - `signature` recognises the files that have neither.
 //! - `staging` replaces a file in one step.
 //! - `text` decodes the files that users supply.
 
 pub(crate) mod hashes;
 pub(crate) mod inputs;
+pub(crate) mod layout;
 mod signature;
 pub(crate) mod staging;
 pub(crate) mod text;
 
 use std::path::Path;
 
-pub(crate) use signature::Signature;
 #[cfg(feature = "pictures")]
 pub(crate) use signature::{PNG_DPI, SVG_UNITS_PER_INCH};
+pub(crate) use signature::{SVG_START, Signature};
 
 /// Returns whether the user loses nothing if `path` is replaced or removed. A file with contents must
 /// have one of the hashes that a manifest has `recorded` for it, or else, if there are none, the

@@ -1,7 +1,6 @@
-//! Recognises faxsim's files by their contents, where no manifest has their hashes. The headers are
-//! spelled out, because they must go on matching the files of every release.
+//! Recognises faxsim's files by their contents, where no manifest has their hashes.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, BufRead as _, BufReader, Read as _};
 use std::path::Path;
@@ -9,14 +8,13 @@ use std::path::Path;
 use serde::de::IgnoredAny;
 
 use super::hashes::{self, XML_MARK, has_valid_checksum};
-use crate::migrate::words::upgrade_column;
 
 /// The resolution of PNG figures.
 pub(crate) const PNG_DPI: f32 = 300.0;
 pub(crate) const SVG_UNITS_PER_INCH: f32 = 96.0;
 const MILLIMETRES_PER_INCH: f32 = 25.4;
 
-const SVG_START: &str = r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox=""#;
+pub(crate) const SVG_START: &str = r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox=""#;
 
 /// What the contents of a kind of file must look like. Lists of names are separated by commas.
 #[derive(Clone, Copy)]
@@ -60,93 +58,11 @@ impl Signature {
     };
     pub(crate) const DIAGRAM: Self =
         Self::Markup { start: SVG_START, marks: &["Diagram of the site"], end: "</svg></svg>" };
-    const CHART: Self = Self::Markup {
-        start: SVG_START,
-        marks: &["<style>.figure text{", "<style>:root{color-scheme:light dark;--bg:"],
-        end: "</svg>",
-    };
-    const PAGE: Self = Self::Markup {
+    pub(crate) const PAGE: Self = Self::Markup {
         start: "<!DOCTYPE html><html lang=\"en\"><head>",
         marks: &[r#"<meta name="generator" content="faxsim">"#],
         end: "</body></html>",
     };
-
-    const fn table(header: &'static str) -> Self {
-        Self::Table { header, added: "", last: None }
-    }
-
-    /// Returns the signature of the result `name` in a study's folder.
-    pub(crate) fn in_study(name: &str) -> Self {
-        match name.rsplit_once('.').unwrap_or_default() {
-            ("runs", "csv") => Self::table("variation,policy,replication,metric,value"),
-            ("summary", "csv") => Self::table(
-                "variation,policy,metric,unit,replications,mean,mean_low,mean_high,baseline,\
-                 difference,difference_low,difference_high,verdict,correlation,exact",
-            ),
-            ("differences", "csv") => Self::table(
-                "variation,policy,metric,unit,baseline_variation,difference,difference_low,\
-                 difference_high,verdict",
-            ),
-            ("load-balance", "csv") => Self::Table {
-                header: "variation,policy,server,line_utilisation,faxes",
-                added: "for_peers",
-                last: None,
-            },
-            ("delivery-percentiles", "csv") => {
-                Self::table("variation,policy,percentile,mean_s,mean_low_s,mean_high_s")
-            }
-            ("first-run-backlog", "csv") => Self::table("variation,policy,from_s,backlog"),
-            ("failures", "csv") => Self::table(
-                "policy,part,single_point,missed,missed_low,missed_high,late,late_low,late_high,lost,\
-                 lost_low,lost_high,duplicated,duplicated_low,duplicated_high,unfinished,\
-                 unfinished_low,unfinished_high,downtime_s,peak_backlog,recovery_s,verdict,\
-                 outage_from_s",
-            ),
-            ("backlog", "csv") => Self::table("part,from_s,backlog"),
-            ("summary", "json") => Self::Object {
-                required: "baseline,level,comparisons,found",
-                optional: "revision,variation_differences,warnings",
-            },
-            ("failover", "json") => Self::Object {
-                required: "revision,verdict,outage_s,outages_s,end_s,replications,runs,policy,\
-                           single_points,failures,baseline",
-                optional: "assumed_redundant,policies,year,proposal,comparisons,batch_advice,warnings",
-            },
-            (_, "html") => Self::PAGE,
-            (_, "svg") => Self::CHART,
-            (_, "pdf") => Self::Pdf,
-            (_, "png") => Self::Png,
-            _ => Self::Checksum,
-        }
-    }
-
-    /// Returns the signature of a file that an `origin.json` lists as `name`.
-    pub(crate) fn in_report(name: &str) -> Self {
-        match name.rsplit_once('.').unwrap_or_default() {
-            ("metrics", "csv") => Self::table("name,value,unit"),
-            ("causes", "csv") => Self::table("change,undelivered,late,duplicated,helps"),
-            ("takeovers", "csv") => Self::table("asker,helper,cause,way,count"),
-            ("jobs", "csv") => Self::Table {
-                header: "job,direction,client,server,pages,arrived_s,ended_s,outcome,dials",
-                added: "due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by",
-                last: Some("source"),
-            },
-            ("servers", "csv") => Self::Table {
-                header: "server,lines,disk,sent,received,pages,not_answered,asked,unhelped,\
-                         handed_over,helped,lines_busy.mean,lines_busy.max,lines_busy.variance,\
-                         lines_busy.none,lines_busy.all,carried_share,waiting.mean,lines_busy.share,\
-                         disk.mean,disk.max,disk.share,running,disk.short,\
-                         disk.time_to_short,imaging_busy",
-                added: "calls.made,calls.busy,calls.busy.busiest_hour,calls.incoming.made,\
-                        calls.incoming.busy,calls.incoming.busy.busiest_hour,calls.engaged",
-                last: None,
-            },
-            ("index", "html") => Self::PAGE,
-            // The first releases gave each kind of chart a style of its own.
-            (_, "svg") => Self::Markup { start: SVG_START, marks: &["<style>"], end: "</svg>" },
-            _ => Self::Any,
-        }
-    }
 
     pub(super) fn matches(self, path: &Path) -> io::Result<bool> {
         Ok(match self {
@@ -180,8 +96,8 @@ impl Signature {
 /// Fails if the rows differ in length.
 fn is_table(path: &Path, header: &str, added: &str, last: Option<&str>) -> csv::Result<bool> {
     let mut reader = csv::Reader::from_path(path)?;
-    let headings: Vec<_> = reader.headers()?.iter().map(upgrade_column).collect();
-    let headings: Vec<_> = headings.iter().map(String::as_str).collect();
+    let headings = reader.headers()?.clone();
+    let headings: Vec<_> = headings.iter().collect();
     let header: Vec<_> = header.split(',').collect();
     let added: Vec<_> = added.split_terminator(',').collect();
     let Some(further) = headings.strip_prefix(&header[..]) else { return Ok(false) };
@@ -204,12 +120,11 @@ fn varies(variation: &str, key: &str) -> bool {
 
 #[expect(clippy::zero_sized_map_values, reason = "only a map can be read from a JSON object")]
 fn is_object(path: &Path, required: &str, optional: &str) -> io::Result<bool> {
-    let object: BTreeMap<String, IgnoredAny> = serde_json::from_slice(&fs::read(path)?)?;
-    let mut keys: BTreeSet<_> = object.keys().map(|key| upgrade_column(key)).collect();
+    let mut object: BTreeMap<String, IgnoredAny> = serde_json::from_slice(&fs::read(path)?)?;
     for key in optional.split(',') {
-        keys.remove(key);
+        object.remove(key);
     }
-    Ok(required.split(',').all(|key| keys.remove(key)) && keys.is_empty())
+    Ok(required.split(',').all(|key| object.remove(key).is_some()) && object.is_empty())
 }
 
 /// Returns whether the PNG file at `path` was made by `--figure-format png`. Such a file names no

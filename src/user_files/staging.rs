@@ -72,9 +72,3 @@ pub(crate) fn is_read_only(folder: &Path) -> bool {
     let kinds = [ErrorKind::ReadOnlyFilesystem, ErrorKind::PermissionDenied];
     file_in(folder).is_err_and(|error| kinds.contains(&error.kind()))
 }
-
-/// Returns whether the directory entry `name` is a staging directory or `lost+found`, and so is not
-/// user data.
-pub(crate) fn is_ignorable(name: &str) -> bool {
-    name.starts_with(TEMP_PREFIX) || name == "lost+found"
-}

@@ -107,12 +107,7 @@ impl<'m> StudyResults<'m> {
     }
 
     pub(crate) fn to_json(&self, ranked: &RankedStudy<'_>) -> String {
-        json::study::render_with_conclusion(
-            self.revision,
-            ranked,
-            &self.manifest.file_changes,
-            &self.warnings,
-        )
+        json::study::render(self.revision, ranked, &self.manifest.file_changes, &self.warnings)
     }
 
     pub(crate) fn to_text(&self, ranked: &RankedStudy<'_>) -> String {

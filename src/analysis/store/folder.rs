@@ -8,12 +8,14 @@ use tempfile::TempDir;
 use super::study::merge_hint;
 use super::{RunStore, lock};
 use crate::analysis::error::{AnalysisError, invalid};
+use crate::migrate::folder::{is_flat, state_folder};
 use crate::record::revision::REVISION;
 use crate::scenario::LoadedScenario;
 use crate::study_store::StoreError;
 use crate::study_store::journal::{JournalSource, read_headers};
 use crate::study_store::manifest::{MANIFEST_FILE, StudyManifest};
 use crate::study_store::ownership::{self, Outputs};
+use crate::study_store::result_files::remove_if_present;
 use crate::study_store::run_log::{self, RunLog};
 use crate::study_store::shard::Shard;
 use crate::user_files::staging::is_read_only;
@@ -32,6 +34,12 @@ impl Storage {
     /// Returns the folder, unless its runs are to be replaced.
     fn reused_folder(&self) -> Option<&Path> {
         if self.force { None } else { self.folder.as_deref() }
+    }
+
+    /// Returns whether the folder's copy of a single scenario has the standard name. An earlier release kept
+    /// the name of the original.
+    pub(crate) fn has_standard_copy(&self) -> bool {
+        self.folder.is_some() && !self.reused_folder().is_some_and(is_flat)
     }
 
     /// Returns the study whose runs would be used, if another model revision started it. [`StudyDir::new`]
@@ -63,15 +71,19 @@ impl Storage {
             ownership::check_journals(folder)?;
             ownership::check_manifest(folder, &study)?;
             ownership::remove_study(folder, &study)?;
-            let path = folder.join(MANIFEST_FILE);
-            fs::remove_file(&path).map_err(|error| StoreError::writing(&path, error))?;
+            remove_if_present(&state_folder(folder).join(MANIFEST_FILE))?;
             lock(&store.saved_runs).has_discarded = true;
         }
         ownership::check_run_log(folder)?;
-        if self.force && ownership::discard_unverified_runs(folder, None)? {
+        if self.force
+            && (ownership::remove_flat_search(folder)?
+                || ownership::discard_unverified_runs(folder, None)?)
+        {
             lock(&store.saved_runs).has_discarded = true;
         }
-        Ok(Some(RunLog::read(&folder.join(run_log::FILE))?))
+        let state = state_folder(folder);
+        fs::create_dir_all(&state).map_err(|error| StoreError::writing(&state, error))?;
+        Ok(Some(RunLog::read(&state.join(run_log::FILE))?))
     }
 }
 
@@ -171,6 +183,8 @@ impl StudyDir {
             let temporary = TempDir::with_prefix("faxsim-")
                 .map_err(|error| StoreError::writing(&std::env::temp_dir(), error))?;
             store.monitor.remove_on_exit(temporary.path());
+            let state = state_folder(temporary.path());
+            fs::create_dir(&state).map_err(|error| StoreError::writing(&state, error))?;
             let dir = Self::of_study(temporary.path(), &manifest);
             return Ok(Self { temporary: Some(temporary), ..dir });
         };
@@ -209,7 +223,8 @@ impl StudyDir {
         let is_read_only_study = existing.is_some() && is_read_only(folder);
         let mut dir = Self::of_study(folder, &manifest);
         let texts = manifest.copies(scenarios);
-        let writes_manifest = existing.as_ref() != Some(&manifest) && !is_read_only_study;
+        let writes_manifest =
+            (is_replaced || existing.as_ref() != Some(&manifest)) && !is_read_only_study;
         ownership::check_results(folder, &manifest, outputs)?;
         if writes_manifest {
             existing.iter().try_for_each(|existing| ownership::check_manifest(folder, existing))?;

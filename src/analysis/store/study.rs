@@ -10,6 +10,7 @@ use super::{RunStore, label, lock, with_resume_hint};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::experiment::design::WorkUnit;
 use crate::experiment::run_source::{Measured, ShouldContinue};
+use crate::migrate::folder::state_folder;
 use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyPlan};
@@ -171,7 +172,7 @@ impl<'s> StudyRuns<'s> {
     /// from another model revision.
     pub(crate) fn attach_log(&self, name: &str) -> Result<(), AnalysisError> {
         if let Some(folder) = self.dir.folder().filter(|_| self.journal.revision() == REVISION) {
-            let mut log = RunLog::read(&folder.join(name))?;
+            let mut log = RunLog::read(&state_folder(folder).join(name))?;
             log.is_read_only = is_read_only(folder);
             self.store.use_log(log);
         }
@@ -309,7 +310,11 @@ pub(crate) fn revision_note(revision: u32, folder: &Path) -> String {
 /// Says that a request is answered from new runs, because its `folder` has those of another model
 /// `revision`.
 pub(crate) fn restart_note(revision: u32, folder: &Path) -> String {
-    let hint = if folder.join(MANIFEST_FILE).exists() { merge_hint(folder) } else { String::new() };
+    let hint = if state_folder(folder).join(MANIFEST_FILE).exists() {
+        merge_hint(folder)
+    } else {
+        String::new()
+    };
     format!(
         "the runs of model revision {revision} in {} do not answer this request, so it starts again \
          and writes nothing there; to save the new results, choose another folder or add --force{hint}",

@@ -25,7 +25,7 @@ use crate::record::revision::REVISION;
 use crate::record::study::StudyPlan;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::FILE;
-use crate::report::{self, comparison, json};
+use crate::report::{self, comparison};
 use crate::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::study_store::shard::Shard;
 use crate::systems;
@@ -146,20 +146,17 @@ pub(in crate::cli) enum OutputFormat {
 }
 
 impl OutputFormat {
-    /// Formats the results of a study. `revision` is the version of the simulation model that
-    /// produced them.
     pub(in crate::cli) fn render(
         self,
-        revision: u32,
+        results: &StudyResults<'_>,
         study: &RankedStudy<'_>,
-        warnings: &[String],
     ) -> Result<String, Failure> {
         Ok(match self {
             Self::Table => comparison::render_tables(study, true),
-            Self::Json => json::study::render(revision, study, warnings),
+            Self::Json => results.to_json(study),
             Self::Csv => {
                 let mut out = Vec::new();
-                comparison::summary_csv(study, &mut out)
+                report::study_csv::summary(study, &mut out)
                     .map_err(|error| Failure::new(Exit::Unwritable, error))?;
                 String::from_utf8_lossy(&out).into_owned()
             }
@@ -290,7 +287,7 @@ impl Compare {
                 }
                 text
             }
-            format => format.render(results.revision, &ranked, &results.warnings)?,
+            format => format.render(&results, &ranked)?,
         })?;
         if let Some(file) = fax_file {
             fax_records::write(file, &study.design, &results.replications, self.study.jobs)?;

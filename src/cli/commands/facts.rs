@@ -1,8 +1,6 @@
 //! `faxsim facts`: lists the variables ("facts") that the expression of a custom selection strategy
 //! can use. A selection strategy picks the peer that takes over a fax.
 
-use std::io::{IsTerminal, stdout};
-
 use clap::Args;
 
 use crate::cli::exit::Failure;

@@ -18,6 +18,8 @@ use crate::external;
 use crate::protocol::hardened::Mutant;
 use crate::report::format::{self, shell_quote};
 use crate::report::invariants;
+use crate::report::json;
+use crate::report::json::checks::{FuzzJson, ProtocolJson, ViolationJson};
 use crate::report::origin::Command;
 use crate::report::page::campaign as page;
 use crate::report::page::violation::ViolationReport;
@@ -348,29 +350,30 @@ impl Fuzz {
         })
     }
 
-    /// Adds the campaign to `output`. `paths` has the written files of each counterexample.
+    /// `paths` has the written files of each counterexample.
     fn format_json(
         &self,
-        mut output: serde_json::Value,
+        protocol: ProtocolJson,
         campaign_result: &CampaignResult,
         counterexamples: &[ViolationReport],
         paths: &[Vec<PathBuf>],
     ) -> String {
-        output["first_seed"] = self.seed.into();
-        output["runs"] = campaign_result.runs.into();
-        output["without"] = self.without.iter().map(|kind| kind.name()).collect();
-        output["failed_runs"] = campaign_result.broken.len().into();
-        output["marks"] = campaign_result.marks.counts().collect();
-        output["exemptions"] = campaign_result.marks.exemptions.used().collect();
         let mut violations = Vec::new();
         for (index, (_, seeds)) in campaign_result.by_invariant().into_iter().enumerate() {
             let log = paths.get(index).map(|files| files[0].as_path());
-            let mut violation = checker_findings::violation_json(&counterexamples[index], log);
-            violation["seeds"] = seeds.into();
-            violations.push(violation);
+            let violation = checker_findings::violation_json(&counterexamples[index], log);
+            violations.push(ViolationJson { seeds, ..violation });
         }
-        output["violations"] = violations.into();
-        format!("{output:#}\n")
+        json::pretty_print(&FuzzJson {
+            protocol,
+            first_seed: self.seed,
+            runs: campaign_result.runs,
+            without: self.without.iter().map(|kind| kind.name()).collect(),
+            failed_runs: campaign_result.broken.len(),
+            marks: campaign_result.marks.counts().collect(),
+            exemptions: campaign_result.marks.exemptions.used().collect(),
+            violations,
+        })
     }
 
     fn format_summary(&self, campaign_result: &CampaignResult, policy: &str) -> String {

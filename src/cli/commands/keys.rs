@@ -1,7 +1,5 @@
 //! `faxsim keys`: lists the keys of scenario files.
 
-use std::io::{IsTerminal, Write as _, stderr, stdout};
-
 use clap::Args;
 
 use crate::cli::exit::{Failure, usage};
@@ -63,11 +61,11 @@ impl Keys {
             format!("{name} {}", name.replace(".NAME", ""))
         };
         let keys = self.search.filter(scenario::keys(), names, |key| key.about.clone())?;
-            let row = |key: &ScenarioKey| {
-                let meaning = format!("{} Value: {}.", key.about, key.value);
-                [key.table.clone(), key.name.clone(), key.default_label().to_owned(), meaning]
-            };
-            let rows: Vec<_> = keys.iter().map(row).collect();
-            Ok(lists::keys(&rows, screen::width()))
+        let row = |key: &ScenarioKey| {
+            let meaning = format!("{} Value: {}.", key.about, key.value);
+            [key.table.clone(), key.name.clone(), key.default_label().to_owned(), meaning]
+        };
+        let rows: Vec<_> = keys.iter().map(row).collect();
+        Ok(lists::keys(&rows, screen::width()))
     }
 }

@@ -22,9 +22,10 @@ use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::output::{self, ReportRequest};
 use crate::cli::study::stored_runs;
 use crate::experiment::design::WorkUnit;
+use crate::migrate::folder::state_folder;
 use crate::record::ranking::RankedStudy;
 use crate::record::revision::REVISION;
-use crate::report::{comparison, format, page};
+use crate::report::{format, page};
 use crate::study_store::journal::Journal;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::{self, Outputs};
@@ -42,7 +43,7 @@ const MAX_MISSING_LISTED: usize = 10;
 
 /// Combine the shards of a study that ran on several machines
 ///
-/// Writes runs.csv, summary.csv and summary.json into the folder, exactly as `faxsim compare` does on one machine. Missing
+/// Writes summary.json and the tables into the folder, exactly as `faxsim compare` does on one machine. Missing
 /// runs are listed, and shards that contradict each other are rejected. For `faxsim failover`, also tries the remedies.
 #[derive(Debug, Args)]
 #[command(after_help = help_footer(EXAMPLES))]
@@ -71,7 +72,7 @@ impl Merge {
         let chart_options = self.figures.resolve()?;
         let folder = &self.folder;
         let Some(mut manifest) = StudyManifest::read(folder)? else {
-            return Err(self.refusal(if folder.join(run_log::FILE).exists() {
+            return Err(self.refusal(if state_folder(folder).join(run_log::FILE).exists() {
                 HOLDS_SEARCH
             } else {
                 "holds no study; give the folder of `faxsim compare --out`"
@@ -189,7 +190,7 @@ impl Merge {
     fn print(&self, results: &StudyResults<'_>, study: &RankedStudy<'_>) -> Result<(), Failure> {
         let is_comparison = self.format == OutputFormat::Table && !results.manifest.is_search();
         screen::print(&if !is_comparison {
-            self.format.render(results.revision, study, &results.warnings)?
+            self.format.render(results, study)?
         } else if self.all {
             results.to_text(study)
         } else {

@@ -1,7 +1,5 @@
 //! `faxsim metrics`: lists the available metrics.
 
-use std::io::{IsTerminal, stdout};
-
 use clap::Args;
 
 use crate::cli::exit::Failure;

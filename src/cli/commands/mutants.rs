@@ -1,7 +1,6 @@
 //! `faxsim mutants`: tests whether the model checker and the fuzzer detect bugs that are
 //! deliberately injected into the protocol.
 
-use std::io::{IsTerminal, stdout};
 use std::num::NonZeroUsize;
 use std::time::{Duration, Instant};
 

@@ -13,12 +13,11 @@ use crate::ids::ServerId;
 use crate::ordering::CompactMap;
 use crate::protocol::CallEnd;
 use crate::record::events::{Annotation, V34Rate};
+use crate::report::file_names::CALLS_FILE;
 use crate::report::xferfaxlog::{CallRecord, LogWriter};
 use crate::scenario::Scenario;
 use crate::simulation::{Direction, FinishedCall, Observer, TraceEvent};
 use crate::units::{Span, Time};
-
-const FILE_NAME: &str = "xferfaxlog";
 
 /// An observer that writes one log record for each call.
 pub(in crate::cli) struct CallLogWriter<'r, W: Write> {
@@ -45,8 +44,8 @@ impl<'r> CallLogWriter<'r, BufWriter<File>> {
         scenario: &'r Scenario,
         error_slot: &'r ErrorSlot,
     ) -> std::result::Result<Self, Failure> {
-        let file = BufWriter::with_capacity(1 << 16, folder.create(FILE_NAME)?);
-        Ok(Self::with_writer(file, folder.final_path(FILE_NAME), scenario, error_slot))
+        let file = BufWriter::with_capacity(1 << 16, folder.create(CALLS_FILE)?);
+        Ok(Self::with_writer(file, folder.final_path(CALLS_FILE), scenario, error_slot))
     }
 }
 

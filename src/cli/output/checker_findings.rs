@@ -3,11 +3,10 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use serde_json::{Value as Json, json};
-
 use crate::cli::exit::{Exit, Failure};
 use crate::protocol::PropertyKind;
 use crate::report::invariants;
+use crate::report::json::checks::{ProtocolJson, ViolationJson};
 use crate::report::page::violation::ViolationReport;
 use crate::systems::Policy;
 use crate::trace::counterexample;
@@ -55,32 +54,36 @@ pub(in crate::cli) fn protocol_json(
     (name, policy): (&str, &Policy),
     marks: &OwnMarks,
     verdict: &Result<(), Failure>,
-) -> Json {
+) -> ProtocolJson {
     let verdict = match verdict.as_ref().map_err(Failure::exit) {
         Ok(()) => "passed",
         Err(Exit::Vacuous) => "vacuous",
         Err(Exit::Undecided | Exit::Interrupted) => "undecided",
         Err(_) => "failed",
     };
-    json!({
-        "policy": name,
-        "verdict": verdict,
-        "own_invariants": policy.own_properties(PropertyKind::Always),
-        "eventually": policy.own_properties(PropertyKind::Eventually),
-        "sometimes": marks.counts(MarkKind::Situation, policy),
-        "messages": marks.counts(MarkKind::Message, policy),
-        "timers": marks.counts(MarkKind::Timer, policy),
-    })
+    ProtocolJson {
+        policy: name.to_owned(),
+        verdict,
+        own_invariants: policy.own_properties(PropertyKind::Always),
+        eventually: policy.own_properties(PropertyKind::Eventually),
+        sometimes: marks.counts(MarkKind::Situation, policy),
+        messages: marks.counts(MarkKind::Message, policy),
+        timers: marks.counts(MarkKind::Timer, policy),
+    }
 }
 
 /// `log_file` is where its log was written, if anywhere.
-pub(in crate::cli) fn violation_json(report: &ViolationReport, log_file: Option<&Path>) -> Json {
-    let events = counterexample::events(&report.story).iter().map(|line| line.trim_start());
-    json!({
-        "invariant": report.invariant,
-        "description": report.what,
-        "events": events.collect::<Vec<_>>(),
-        "log": report.files[0].1,
-        "log_file": log_file.map(Path::to_string_lossy),
-    })
+pub(in crate::cli) fn violation_json(
+    report: &ViolationReport,
+    log_file: Option<&Path>,
+) -> ViolationJson {
+    let events = counterexample::events(&report.story).iter();
+    ViolationJson {
+        invariant: report.invariant.to_owned(),
+        description: report.what.clone(),
+        events: events.map(|line| line.trim_start().to_owned()).collect(),
+        log: report.files[0].1.clone(),
+        log_file: log_file.map(|path| path.to_string_lossy().into_owned()),
+        seeds: Vec::new(),
+    }
 }

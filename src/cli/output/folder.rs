@@ -3,7 +3,7 @@
 //! Files are written to a temporary directory first. A new folder is then renamed into place. An
 //! existing folder is kept and only its files are replaced, because it may be a mount point or a
 //! shell's working directory. Only faxsim's own unedited files are replaced or removed, and any others
-//! stay. To tell them apart, each output folder has an origin file, `origin.json`, which records the
+//! stay. To tell them apart, each output folder has an origin file, `.faxsim/origin.json`, which records the
 //! command that wrote it and lists its files with their hashes.
 
 use std::fs::{self, File};
@@ -14,12 +14,14 @@ use tempfile::TempDir;
 
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::{interrupts, runner};
-use crate::ordering::StableSort as _;
+use crate::migrate::folder::signature_in_report;
 use crate::report::origin::{self, Command, Origin};
+use crate::scenario::{LoadedScenario, Relocation};
 use crate::study_store::manifest::StudyManifest;
-use crate::user_files::staging::is_ignorable;
+use crate::study_store::origin_file::OriginFile;
+use crate::user_files::layout::{self, SCENARIO_FILE};
 use crate::user_files::staging::{self, TEMP_PREFIX};
-use crate::user_files::{self, Signature, hashes, inputs};
+use crate::user_files::{self, hashes, inputs};
 
 /// An output folder whose files are staged until [`Self::publish`] is called.
 pub(in crate::cli) struct StagedFolder {
@@ -57,7 +59,9 @@ impl StagedFolder {
     /// Creates the file `name` in the folder.
     pub(in crate::cli) fn create(&self, name: &str) -> Result<File, Failure> {
         let _deferral = interrupts::defer_exit();
-        File::create(self.staged_path().join(name))
+        let path = self.staged_path().join(name);
+        layout::create_parent(&path)
+            .and_then(|()| File::create(&path))
             .map_err(|error| Failure::writing(&self.final_path(name), error))
     }
 
@@ -71,37 +75,42 @@ impl StagedFolder {
             .map_err(|error| Failure::writing(&self.final_path(name), error))
     }
 
+    pub(in crate::cli) fn write_text(&self, name: &str, text: &str) -> Result<(), Failure> {
+        self.write(name, &|mut out| Ok(out.write_all(text.as_bytes())?))
+    }
+
+    /// Writes a copy of `loaded` whose paths work from the folder. Returns `false` if that file is the
+    /// command's own input.
+    pub(in crate::cli) fn copy_scenario(&self, loaded: &LoadedScenario) -> Result<bool, Failure> {
+        let path = self.final_path(SCENARIO_FILE);
+        if inputs::contains(&path) {
+            return Ok(false);
+        }
+        let text = Relocation::between(loaded.file().name.as_ref(), &path).apply(loaded.text());
+        self.write_text(SCENARIO_FILE, &text)?;
+        Ok(true)
+    }
+
     /// Returns the path that the file `name` will have once published, for use in messages.
-    pub(super) fn final_path(&self, name: &str) -> PathBuf {
+    pub(in crate::cli) fn final_path(&self, name: &str) -> PathBuf {
         self.destination.join(name)
     }
 
-    /// Moves the staged files to the destination.
-    pub(in crate::cli) fn publish(self) -> Result<(), Failure> {
-        self.record_hashes()?;
-        let _deferral = interrupts::defer_exit();
-        let staged = file_names(&self.staged_path())
-            .map_err(|error| Failure::writing(&self.destination, error))?;
-        check_replaceable(
-            &self.destination,
-            &staged.iter().map(String::as_str).collect::<Vec<_>>(),
-        )?;
-        if self.destination.exists() {
-            return self.replace_files();
-        }
-        self.rename_into_place().map_err(|error| Failure::writing(&self.destination, error))
-    }
-
-    /// Adds the hash of each staged file to the staged origin file.
-    fn record_hashes(&self) -> Result<(), Failure> {
-        let folder = self.staged_path();
-        let Some(mut origin) = read_origin(&folder) else { return Ok(()) };
+    /// Moves the staged files, which `origin` lists, to the destination.
+    pub(in crate::cli) fn publish(self, mut origin: Origin) -> Result<(), Failure> {
         for name in &origin.files {
-            let hash = hashes::of_file(&folder.join(name));
+            let hash = hashes::of_file(&self.staged_path().join(name));
             let hash = hash.map_err(|error| Failure::writing(&self.final_path(name), error))?;
             origin.hashes.insert(name.clone(), hash);
         }
-        self.write(origin::FILE, &|mut out| Ok(out.write_all(origin.to_json().as_bytes())?))
+        self.write_text(origin::FILE, &origin.to_json())?;
+        let _deferral = interrupts::defer_exit();
+        let names: Vec<_> = origin.files.iter().map(String::as_str).collect();
+        check_replaceable(&self.destination, &names)?;
+        if self.destination.exists() {
+            return self.replace_files(&origin.files);
+        }
+        self.rename_into_place().map_err(|error| Failure::writing(&self.destination, error))
     }
 
     fn rename_into_place(&self) -> io::Result<()> {
@@ -112,28 +121,26 @@ impl StagedFolder {
     /// Replaces the files of an existing folder. While this is under way, a temporary origin file
     /// with an empty command marks the folder as unfinished. That file lists both the old and the
     /// new files, so that a later command may overwrite them after a crash.
-    fn replace_files(&self) -> Result<(), Failure> {
+    fn replace_files(&self, new_files: &[String]) -> Result<(), Failure> {
         let (staged_dir, destination) = (self.staged_path(), &self.destination);
-        let staged_origin_path = staged_dir.join(origin::FILE);
-        let new_files =
-            fs::read_to_string(&staged_origin_path).ok().and_then(|text| Origin::from_json(&text));
-        let new_files = new_files.map_or_else(Vec::new, |origin| origin.files);
-        // The user may have removed some of the old files.
-        let existing =
-            file_names(destination).map_err(|error| Failure::writing(destination, error))?;
-        let mut old_files = read_origin(destination).map_or_else(Vec::new, |origin| origin.files);
-        old_files.retain(|name| existing.contains(name));
+        let earlier = OriginFile::read(destination);
+        let mut old_files =
+            earlier.as_ref().map_or_else(Vec::new, |file| old_files(destination, file));
+        old_files
+            .extend(earlier.map(|file| file.name.to_owned()).filter(|name| name != origin::FILE));
         let all_files = new_files.iter().chain(&old_files).cloned().collect();
-        let unfinished_origin_path = self.staging.path().join(origin::FILE);
+        let unfinished_origin_path = self.staging.path().join("unfinished");
         let text = Origin::new(Command::new([], None), None, all_files).to_json();
         fs::write(&unfinished_origin_path, text)
             .map_err(|error| Failure::writing(&unfinished_origin_path, error))?;
         let replace = |source: &Path, name: &str| {
             let target = destination.join(name);
-            staging::publish(source, &target).map_err(|error| Failure::writing(&target, error))
+            layout::create_parent(&target)
+                .and_then(|()| staging::publish(source, &target))
+                .map_err(|error| Failure::writing(&target, error))
         };
         replace(&unfinished_origin_path, origin::FILE)?;
-        for name in &new_files {
+        for name in new_files {
             replace(&staged_dir.join(name), name)?;
         }
         for name in old_files.iter().filter(|name| !new_files.contains(name)) {
@@ -141,7 +148,8 @@ impl StagedFolder {
             fs::remove_file(&obsolete_path)
                 .map_err(|error| Failure::writing(&obsolete_path, error))?;
         }
-        replace(&staged_origin_path, origin::FILE)
+        layout::remove_empty_subfolders(destination);
+        replace(&staged_dir.join(origin::FILE), origin::FILE)
     }
 }
 
@@ -152,14 +160,21 @@ pub(in crate::cli) fn absolute_path(path: &Path) -> io::Result<PathBuf> {
     canonical.or_else(|_| path::absolute(path))
 }
 
-fn read_origin(folder: &Path) -> Option<Origin> {
-    let text = fs::read_to_string(folder.join(origin::FILE)).ok()?;
-    Origin::from_json(&text)
+/// Returns the files that the `earlier` command wrote into `folder` and that are still there. Its copy of the
+/// scenario is the user's once a command reads it.
+fn old_files(folder: &Path, earlier: &OriginFile) -> Vec<String> {
+    let mut names = earlier.origin.files.clone();
+    names.retain(|name| {
+        let path = folder.join(name);
+        let is_read = name == SCENARIO_FILE && inputs::contains(&path);
+        layout::is_within(folder, name) && path.symlink_metadata().is_ok() && !is_read
+    });
+    names
 }
 
 /// Returns whether `folder` has the output of `command`, with the same input.
 pub(in crate::cli) fn is_output_of(folder: &Path, command: &Command) -> bool {
-    read_origin(folder).is_some_and(|origin| command.repeats(&origin.command))
+    OriginFile::read(folder).is_some_and(|file| command.repeats(&file.origin.command))
 }
 
 /// Fails if writing `new_files` to `destination` would replace or remove a file that faxsim did not write,
@@ -168,24 +183,23 @@ fn check_replaceable(destination: &Path, new_files: &[&str]) -> Result<(), Failu
     let refuse = |reason: &str| {
         Err(Failure::new(Exit::Usage, format!("{} {reason}", destination.display())))
     };
-    let names = match file_names(destination) {
-        Ok(names) => names,
+    match fs::read_dir(destination) {
+        Ok(_) => {}
         Err(_) if fs::symlink_metadata(destination).is_err() => return Ok(()),
         Err(error) if error.kind() == ErrorKind::NotADirectory => {
             return refuse("is not a folder; choose a new folder name");
         }
         Err(error) => return Err(Failure::writing(destination, error)),
-    };
+    }
     if matches!(StudyManifest::read(destination), Ok(Some(_))) {
         return refuse("holds the runs of a study; choose another folder");
     }
-    let origin = read_origin(destination);
-    let old_files = origin.as_ref().map_or(&[][..], |origin| &origin.files);
-    let present_old_files =
-        names.iter().filter(|name| old_files.contains(name)).map(String::as_str);
-    let foreign_origin = if origin.is_none() { Some(origin::FILE) } else { None };
-    let new_files = new_files.iter().copied().filter(|name| *name != origin::FILE);
-    for name in present_old_files.chain(new_files).chain(foreign_origin) {
+    let earlier = OriginFile::read(destination);
+    let old_files = earlier.as_ref().map_or_else(Vec::new, |file| old_files(destination, file));
+    let has_own_origin = earlier.as_ref().is_some_and(|file| file.name == origin::FILE);
+    let foreign_origin = if has_own_origin { None } else { Some(origin::FILE) };
+    let names = old_files.iter().map(String::as_str).chain(new_files.iter().copied());
+    for name in names.chain(foreign_origin) {
         let path = destination.join(name);
         let Ok(metadata) = path.symlink_metadata() else { continue };
         if inputs::contains(&path) {
@@ -194,14 +208,14 @@ fn check_replaceable(destination: &Path, new_files: &[&str]) -> Result<(), Failu
                 inputs::REFUSAL
             ));
         }
-        let recorded = origin.as_ref().and_then(|origin| origin.hashes.get(name));
+        let recorded = earlier.as_ref().and_then(|file| file.origin.hashes.get(name));
         let recorded = recorded.map_or(&[][..], std::slice::from_ref);
         let problem = if !old_files.iter().any(|old| old == name) {
             if metadata.is_file() && metadata.len() == 0 {
                 continue;
             }
             "faxsim did not write or which was edited"
-        } else if user_files::is_replaceable(&path, recorded, Signature::in_report(name)) {
+        } else if user_files::is_replaceable(&path, recorded, signature_in_report(name)) {
             continue;
         } else {
             "has been changed since faxsim wrote it"
@@ -211,19 +225,4 @@ fn check_replaceable(destination: &Path, new_files: &[&str]) -> Result<(), Failu
         ));
     }
     Ok(())
-}
-
-/// Returns the sorted names in `folder`, except for ignorable ones. Names of subfolders end in `/`.
-fn file_names(folder: &Path) -> io::Result<Vec<String>> {
-    let mut names = Vec::new();
-    for entry in fs::read_dir(folder)? {
-        let entry = entry?;
-        let name = entry.file_name().to_string_lossy().into_owned();
-        let slash = if entry.file_type()?.is_file() { "" } else { "/" };
-        if !is_ignorable(&name) {
-            names.push(name + slash);
-        }
-    }
-    names.stable_sort();
-    Ok(names)
 }

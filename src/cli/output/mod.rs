@@ -4,9 +4,9 @@ pub(super) mod call_file;
 pub(super) mod check_results;
 pub(super) mod checker_findings;
 pub(super) mod counterexample_files;
+pub(super) mod fax_table;
 pub(super) mod folder;
 pub(super) mod github;
-pub(super) mod job_file;
 pub(super) mod output_file;
 pub(super) mod progress_lines;
 pub(super) mod recipes;
@@ -14,6 +14,7 @@ pub(super) mod reporting;
 pub(super) mod scenario_notes;
 pub(super) mod screen;
 pub(super) mod skipped_rows;
+pub(super) mod takeover_table;
 pub(super) mod what_if;
 #[cfg(windows)]
 pub(super) mod window;

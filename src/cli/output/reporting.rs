@@ -11,9 +11,11 @@ use crate::cli::exit::Failure;
 use crate::cli::study::output::report_location;
 use crate::report::diagram::Diagram;
 use crate::report::figure::Figure;
-use crate::report::origin::{self, Command, Origin};
+use crate::report::origin::{Command, Origin};
 use crate::report::page;
+use crate::scenario::LoadedScenario;
 use crate::scenario::Scenario;
+use crate::user_files::layout::{SCENARIO_FILE, chart_file};
 
 /// The options of commands that can write a report.
 #[derive(Debug, Args)]
@@ -89,6 +91,18 @@ impl ReportWriter<'_> {
         self.add(name, &|out| Ok(out.write_all(text.as_bytes())?))
     }
 
+    /// Adds a copy of the scenario.
+    pub(in crate::cli) fn add_scenario(&mut self, loaded: &LoadedScenario) -> Result<(), Failure> {
+        if self.folder.copy_scenario(loaded)? {
+            self.files.push(SCENARIO_FILE.to_owned());
+        }
+        Ok(())
+    }
+
+    pub(in crate::cli) const fn command(&self) -> &Command {
+        self.command
+    }
+
     /// Adds the diagram of the site of `scenario`, and returns it for the page.
     pub(in crate::cli) fn add_diagram(&mut self, scenario: &Scenario) -> Result<Diagram, Failure> {
         let diagram = Diagram::of_site(scenario);
@@ -106,14 +120,12 @@ impl ReportWriter<'_> {
         render_html: impl FnOnce((&Command, &[&str])) -> String,
     ) -> Result<(), Failure> {
         for figure in figures {
-            self.add_text(&format!("{}.svg", figure.name), &figure.svg)?;
+            self.add_text(&chart_file(&figure.name), &figure.svg)?;
         }
         let file_names: Vec<_> = self.files.iter().map(String::as_str).collect();
         let html = render_html((self.command, &file_names));
         self.add_text(page::FILE, &html)?;
         let Self { folder, command, files } = self;
-        let origin_json = Origin::new(command.clone(), None, files).to_json();
-        folder.write(origin::FILE, &|mut out| Ok(out.write_all(origin_json.as_bytes())?))?;
-        folder.publish()
+        folder.publish(Origin::new(command.clone(), None, files))
     }
 }

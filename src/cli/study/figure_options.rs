@@ -6,6 +6,7 @@ use super::figure_format::FigureFormat;
 use crate::cli::exit::{Exit, Failure};
 use crate::report::figure::Size;
 use crate::study_store::result_files::ResultFiles;
+use crate::user_files::layout::converted_chart_file;
 
 /// The default font size, in points.
 const DEFAULT_FONT_SIZE: f64 = 8.0;
@@ -41,7 +42,8 @@ impl FigureOptions {
         svg: &str,
     ) -> Result<(), Failure> {
         let Some(format) = self.format else { return Ok(()) };
-        Ok(files.stage_bytes(&format!("{name}.{}", format.extension()), &format.convert(svg)?)?)
+        Ok(files
+            .stage_bytes(&converted_chart_file(name, format.extension()), &format.convert(svg)?)?)
     }
 }
 

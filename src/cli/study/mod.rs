@@ -25,6 +25,7 @@ use crate::analysis::store::folder::Storage;
 use crate::cli::options::arguments::load_for_study;
 use crate::study_store::ownership::Outputs;
 use crate::study_store::shard::Shard;
+use crate::user_files::layout::SCENARIO_FILE;
 
 /// Options for running a study and storing its results.
 #[derive(Debug, Args)]
@@ -65,7 +66,7 @@ impl StudyArguments {
         storage: Storage,
     ) -> Result<Analysis, Failure> {
         runner::listen_for_interrupts()?;
-        let files = ComparedFile::load_all(paths, &|path: &Path| {
+        let mut files = ComparedFile::load_all(paths, &|path: &Path| {
             let loaded = load_for_study(path, set);
             if loaded.is_err() && paths.len() > 1 && !set.is_empty() {
                 scenario_notes::print_new(&[format!(
@@ -75,6 +76,11 @@ impl StudyArguments {
             }
             loaded
         })?;
+        if let [file] = &mut files[..]
+            && storage.has_standard_copy()
+        {
+            SCENARIO_FILE.clone_into(&mut file.name);
+        }
         Ok(Analysis::new(files, storage, RunStore::new(self.jobs, Box::<Console>::default())))
     }
 }

@@ -16,7 +16,8 @@ use crate::experiment::design::Design;
 use crate::record::ranking::RankedStudy;
 use crate::record::revision::REVISION;
 use crate::report::figure::study::shown_members;
-use crate::report::file_names::{DIFFERENCES_FILE, RUNS_FILE};
+use crate::report::file_names::RUNS_FILE;
+use crate::report::json;
 use crate::report::page;
 use crate::sizing::report::failover::render_warnings;
 use crate::study_store::ownership::{Outputs, publish_answer};
@@ -32,8 +33,7 @@ pub(in crate::cli) struct ReportRequest<'r> {
     pub(in crate::cli) figures: FigureOptions,
 }
 
-/// Writes the result tables, any `report` and the answer, if the runs have a folder. A file that cannot be
-/// written gets a note.
+/// Writes the result tables, any `report` and the answer, if the runs have a folder.
 pub(in crate::cli) fn write_results(
     runs: &mut StudyRuns<'_>,
     results: &StudyResults<'_>,
@@ -58,8 +58,9 @@ pub(in crate::cli) fn write_results(
     };
     let _deferral = interrupts::defer_exit();
     let mut files = ResultFiles::open(&folder)?;
-    let lacks_differences =
-        results::stage_tables(&mut files, ranked, &mut runs.journal, replications, warnings)?;
+    let json = results.to_json(ranked);
+    let summary = json::with_command(&json, manifest.command().unwrap_or_default());
+    results::stage_tables(&mut files, ranked, &mut runs.journal, replications, &summary)?;
     if let Some(ReportRequest { design, figures }) = report {
         let provenance = manifest.provenance(&runs.plan, replications, *revision);
         let changes = &manifest.file_changes;
@@ -73,15 +74,9 @@ pub(in crate::cli) fn write_results(
         )?;
     }
     publish(&folder, files, &[])?;
-    let render = || [results.to_text(ranked) + &render_warnings(warnings), results.to_json(ranked)];
+    let render = || [results.to_text(ranked) + &render_warnings(warnings), json.clone()];
     if *revision == REVISION {
         AnswerFile::of_study(&folder, manifest.request.as_ref()).save(&render, status)?;
-    }
-    if lacks_differences {
-        let note = format!(
-            "has a {DIFFERENCES_FILE} that faxsim did not write, or that was edited; it is unchanged"
-        );
-        note_about(&folder, &note);
     }
     Ok(())
 }

@@ -18,6 +18,7 @@ use maud::{Markup, PreEscaped, Render, html};
 
 use super::palette;
 use crate::report::format;
+use crate::user_files::layout::chart_file;
 
 /// The style sheet for charts. A page includes it once; a standalone file embeds its own copy.
 pub(crate) static STYLE: LazyLock<String> =
@@ -41,8 +42,8 @@ const FILE_MARGIN: i32 = 10;
 /// A responsive chart with its title, legend and data file.
 #[derive(Clone, Debug)]
 pub(crate) struct SvgChart {
-    /// The file name, without the extension.
-    pub(crate) name: String,
+    /// The name of the chart's file, or `None` if it is only in the page.
+    pub(crate) name: Option<&'static str>,
     /// The title shown in the standalone file.
     pub(crate) title: String,
     /// The text alternative, for screen readers.
@@ -116,7 +117,7 @@ impl SvgChart {
 
     /// Renders the chart for embedding in a page, with download links.
     pub(crate) fn to_html(&self) -> Markup {
-        html! { (inline_svg(&self.to_svg())) (download_links(&self.name, self.data_file)) }
+        html! { (inline_svg(&self.to_svg())) (download_links(self.name, self.data_file)) }
     }
 }
 
@@ -176,11 +177,13 @@ pub(crate) fn inline_svg(document: &str) -> PreEscaped<&str> {
     )
 }
 
-/// Renders links to a chart's data and to its SVG and PNG versions. The PNG link also points to the
-/// SVG file, which the page's script converts.
-pub(crate) fn download_links(name: &str, data_file: &str) -> Markup {
-    let file = format!("{name}.svg");
-    html! { div.get { a href=(data_file) { "data" } a href=(file) { "SVG" } a.png href=(file) { "PNG" } } }
+/// Renders links to a chart's data and, if it has a file of this `name`, to its SVG and PNG versions. The PNG
+/// link also points to the SVG file, which the page's script converts.
+pub(crate) fn download_links(name: Option<&str>, data_file: &str) -> Markup {
+    html! { div.get {
+        a href=(data_file) { "data" }
+        @if let Some(file) = name.map(chart_file) { a href=(file) { "SVG" } a.png href=(file) { "PNG" } }
+    } }
 }
 
 /// Estimates an upper bound on the width of `label` at font size `size`.

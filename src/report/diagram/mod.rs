@@ -19,10 +19,9 @@ use self::groups::Groups;
 use self::layout::{Dimensions, Layout};
 pub(crate) use self::wiring::{Kind, Wiring};
 use super::chart::svg::{self, LegendEntry};
+use crate::report::file_names::SITE_CHART;
 use crate::scenario::Scenario;
-
-/// The name of a report's diagram, without the extension.
-pub(crate) const NAME: &str = "site";
+use crate::user_files::layout::chart_file;
 
 /// A result that is shown as a row in the box of a group.
 #[derive(Clone, Debug, Default)]
@@ -75,7 +74,7 @@ impl Diagram {
 
     /// Returns the name and contents of the diagram's file in a report.
     pub(crate) fn file(&self) -> (String, String) {
-        (format!("{NAME}.svg"), self.svg.clone())
+        (chart_file(SITE_CHART), self.svg.clone())
     }
 
     /// Renders the legend and both sizes. The page's style sheet shows the one that fits.

@@ -1,8 +1,6 @@
 //! The elements of a site and the links between them.
 
 use crate::ids::{Part, ServerId};
-use crate::record::Record;
-use crate::record::time_series::NetworkLayout;
 use crate::scenario::{FaxNumber, Name, Routing, Scenario};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -140,29 +138,6 @@ impl Wiring {
             wiring
                 .links
                 .extend(offsets.element_of(part).map(|element| (element, relation, element)));
-        }
-        wiring
-    }
-
-    /// Returns the little that a run's record says about its site.
-    pub(in crate::report) fn of_record(record: &Record, network: &NetworkLayout) -> Self {
-        let mut wiring = Self::default();
-        for (name, ..) in &network.lans {
-            wiring.add(Kind::Lan, name, None);
-        }
-        for (name, joined) in &network.bridges {
-            let element = wiring.add(Kind::Bridge, name, None);
-            let lans = (0..network.lans.len()).filter(|&it| joined.contains(&network.lans[it].0));
-            wiring.link(element, Relation::Wire, lans);
-        }
-        for server in &record.servers {
-            let element = wiring.add(Kind::Server, &server.name, Some(server.lines));
-            let lan = network.lans.iter().position(|(_, names, _)| names.contains(&server.name));
-            wiring.link(element, Relation::Wire, lan);
-        }
-        for (lan, (.., clients)) in network.lans.iter().enumerate().filter(|(_, it)| it.2 > 0) {
-            let element = wiring.add(Kind::Client, &format!("{clients} ×"), None);
-            wiring.link(element, Relation::Wire, [lan]);
         }
         wiring
     }

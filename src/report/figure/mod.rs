@@ -25,7 +25,6 @@ pub(super) mod stacked_bars;
 mod strips;
 #[cfg(feature = "figures")]
 pub(crate) mod study;
-pub(crate) mod topology;
 
 pub(crate) use super::chart::size::Size;
 

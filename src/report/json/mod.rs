@@ -1,25 +1,56 @@
-//! Renders the results of `run` and `compare` as JSON for scripts. `docs/output.md` describes the fields.
+//! The results of commands as JSON for scripts. `faxsim schema` is generated from these types, so their
+//! comments are written for users.
 
+pub(crate) mod checks;
 pub(crate) mod run;
 pub(crate) mod study;
 
-use serde_json::{Value as Json, json};
+use serde::{Serialize, Serializer};
 
 use crate::record::metrics::{self, Better};
+use crate::record::service::if_known;
 use crate::statistics::interval::Interval;
 use crate::statistics::significance::PairedVerdict;
 
-/// Serialises `document` with indentation and a final newline.
-pub(crate) fn pretty_print(document: &Json) -> String {
-    serde_json::to_string_pretty(document).expect("a JSON value always serialises") + "\n"
+/// An object whose keys are data, in the order of their insertion.
+pub(crate) struct Keyed<T>(Vec<(String, T)>);
+
+impl<K: Into<String>, T> FromIterator<(K, T)> for Keyed<T> {
+    fn from_iter<I: IntoIterator<Item = (K, T)>>(entries: I) -> Self {
+        Self(entries.into_iter().map(|(key, value)| (key.into(), value)).collect())
+    }
 }
 
-/// Adds `warnings` to `document`, if there are any.
-pub(crate) fn with_warnings(mut document: Json, warnings: &[String]) -> Json {
-    if !warnings.is_empty() {
-        document["warnings"] = json!(warnings);
+impl<T: Serialize> Serialize for Keyed<T> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.0.iter().map(|(key, value)| (key, value)))
     }
-    document
+}
+
+#[cfg(test)]
+impl<T: schemars::JsonSchema> schemars::JsonSchema for Keyed<T> {
+    fn inline_schema() -> bool {
+        true
+    }
+
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        format!("Keyed{}", T::schema_name()).into()
+    }
+
+    fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        std::collections::BTreeMap::<String, T>::json_schema(generator)
+    }
+}
+
+/// Serialises `document` with indentation and a final newline.
+pub(crate) fn pretty_print(document: &impl Serialize) -> String {
+    serde_json::to_string_pretty(document).expect("all keys are text") + "\n"
+}
+
+/// Returns the text of `summary.json`: a [printed](pretty_print) `document` that starts with its command.
+pub(crate) fn with_command(document: &str, command_line: &str) -> String {
+    let field = format!("{{\n  \"command\": {},", serde_json::Value::from(command_line));
+    document.replacen('{', &field, 1)
 }
 
 /// Names the way in which the runs' values of `metric` are combined.
@@ -32,9 +63,13 @@ pub(crate) fn round_portably(value: f64) -> f64 {
     format!("{value:.9e}").parse().expect("a formatted float parses back")
 }
 
-/// Returns `[low, high]`, or `null` if there is no interval.
-pub(crate) fn interval_json(interval: Option<Interval>) -> Json {
-    interval.map_or(Json::Null, |it| json!([round_portably(it.low), round_portably(it.high)]))
+/// Returns the rounded `value` of a metric, unless it stands for something that never happened.
+pub(crate) fn metric_value(value: f64) -> Option<f64> {
+    if_known(value).map(round_portably)
+}
+
+pub(crate) fn bounds(interval: Option<Interval>) -> Option<[f64; 2]> {
+    Some([metric_value(interval?.low)?, metric_value(interval?.high)?])
 }
 
 /// Returns the name that CSV and JSON use for the verdict of a comparison. If the metric has a

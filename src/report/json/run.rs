@@ -1,8 +1,8 @@
-//! Renders the results of `faxsim run` as JSON.
+//! The results of `faxsim run` as JSON.
 
-use serde_json::{Map, Value as Json, json};
+use serde::Serialize;
 
-use super::{pretty_print, round_portably, with_warnings};
+use super::{Keyed, metric_value, pretty_print, round_portably};
 use crate::record::Results;
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
@@ -10,115 +10,239 @@ use crate::record::findings::{Component, Harm, OutageFinding, PartState, TimeBre
 use crate::record::reruns::{Effect, Relief, Rerun};
 use crate::record::revision::REVISION;
 
-/// Renders the analysis of a run (fax counts, outages, and the causes of losses and delays), and
-/// every metric keyed by name.
+/// The output of `faxsim run --json`.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(crate) struct RunJson {
+    /// The revision of the model.
+    revision: u32,
+    policy: String,
+    /// The random seed.
+    seed: u64,
+    faxes: FaxCountsJson,
+    /// The time after which a fax without a deadline is late.
+    late_after_s: f64,
+    /// The problems, worst first.
+    harms: Vec<HarmJson>,
+    causes: CausesJson,
+    outages: Vec<OutageJson>,
+    /// Where the time went, for each direction.
+    times: Vec<TimeBreakdownJson>,
+    /// The main cause of waiting, named as in the `spent` metrics.
+    main_delay: Option<&'static str>,
+    /// What kept the faxes on disks that became full.
+    disks_filled_by: Option<&'static str>,
+    /// Every metric by its name.
+    metrics: Keyed<Option<f64>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct FaxCountsJson {
+    /// The sum of `delivered`, `unread`, `in_progress`, `lost`, `rejected` and `failed`.
+    offered: u64,
+    delivered: u64,
+    /// Received, but not yet fetched.
+    unread: u64,
+    /// Not yet due when the run ended.
+    in_progress: u64,
+    lost: u64,
+    duplicates: u64,
+    /// Results that a sender got more than once.
+    duplicate_results: u64,
+    rejected: u64,
+    failed: u64,
+    late: u64,
+}
+
+/// Faxes that were undelivered, duplicated or late for the same reason.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct HarmJson {
+    kind: &'static str,
+    direction: &'static str,
+    count: u64,
+    /// The immediate reason.
+    reason: &'static str,
+    /// The part whose outage is the cause.
+    failed_part: Option<String>,
+    /// The part whose capacity is the cause.
+    full_part: Option<String>,
+    /// Whether reruns found the two parts.
+    tested: bool,
+    /// The count for each traffic source.
+    sources: Keyed<u64>,
+    /// The start and end of the period in which these faxes were offered.
+    window_s: Option<[f64; 2]>,
+}
+
+/// The search for causes, which repeats the run without a fault or with more capacity.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct CausesJson {
+    /// `complete`, `over_budget`, `external_nodes` or `not_requested`.
+    status: &'static str,
+    runs: u64,
+    reruns: Vec<RerunJson>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct RerunJson {
+    changes: Vec<ReliefJson>,
+    effects: Vec<EffectJson>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct ReliefJson {
+    kind: &'static str,
+    names: Vec<String>,
+    parts: Vec<String>,
+}
+
+/// The count of one harm before and after the changes of a rerun.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct EffectJson {
+    harm: &'static str,
+    direction: &'static str,
+    before: u64,
+    after: u64,
+    gain_with_other_seeds: Option<f64>,
+    /// `helps`, `inconclusive`, `no_help` or `harms`.
+    verdict: &'static str,
+}
+
+/// All outages of one part.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct OutageJson {
+    part: String,
+    /// `down`, `drained` or `slow`.
+    state: &'static str,
+    count: u64,
+    first_s: f64,
+    downtime_s: f64,
+    /// The faxes that were delayed by at least 10 s, by direction.
+    delayed: Keyed<u64>,
+    total_delay_s: f64,
+    /// The faxes that had no second copy because of the outage.
+    lacked_second_copy: u64,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct TimeBreakdownJson {
+    direction: &'static str,
+    faxes: u64,
+    mean_s: f64,
+    /// The mean time by the categories of the `spent` metrics.
+    causes_s: Keyed<f64>,
+}
+
 pub(crate) fn render(results: &Results) -> String {
     let (record, findings) = (&results.record, &results.record.findings);
     let (faxes, causes) = (findings.faxes, &findings.causes);
     let harms = if causes.harms.is_empty() { &findings.harms } else { &causes.harms };
-    let metrics =
-        results.values().into_iter().map(|it| (it.name, json!(it.value.map(round_portably))));
-    let document = json!({
-        "revision": REVISION,
-        "policy": record.policy,
-        "seed": record.seed,
-        "faxes": {
-            "offered": faxes.offered,
-            "delivered": faxes.delivered,
-            "unread": faxes.unread,
-            "under_way": faxes.not_due,
-            "lost": faxes.lost,
-            "duplicates": faxes.duplicates,
-            "duplicate_results": faxes.duplicate_results,
-            "rejected": faxes.rejected,
-            "failed": faxes.failed,
-            "late": faxes.late,
+    let metrics = results.values().into_iter().map(|it| (it.name, it.value.and_then(metric_value)));
+    pretty_print(&RunJson {
+        revision: REVISION,
+        policy: record.policy.clone(),
+        seed: record.seed,
+        faxes: FaxCountsJson {
+            offered: faxes.offered,
+            delivered: faxes.delivered,
+            unread: faxes.unread,
+            in_progress: faxes.not_due,
+            lost: faxes.lost,
+            duplicates: faxes.duplicates,
+            duplicate_results: faxes.duplicate_results,
+            rejected: faxes.rejected,
+            failed: faxes.failed,
+            late: faxes.late,
         },
-        "late_after_s": findings.late_limits.late_after.as_secs_f64(),
-        "harms": harms.iter().map(harm_json).collect::<Vec<_>>(),
-        "causes": {
-            "status": causes.status.name(),
-            "runs": causes.runs,
-            "reruns": causes.reruns.iter().map(rerun_json).collect::<Vec<_>>(),
+        late_after_s: findings.late_limits.late_after.as_secs_f64(),
+        harms: harms.iter().map(harm_json).collect(),
+        causes: CausesJson {
+            status: causes.status.name(),
+            runs: causes.runs,
+            reruns: causes.reruns.iter().map(rerun_json).collect(),
         },
-        "outages": findings.outages.iter().map(outage_json).collect::<Vec<_>>(),
-        "times": findings.times.iter().map(time_breakdown_json).collect::<Vec<_>>(),
-        "main_delay": findings.main_delay().map(Cause::name),
-        "disks_filled_by": findings.disks_filled_by.map(Cause::name),
-        "metrics": metrics.collect::<Map<_, _>>(),
-    });
-    pretty_print(&with_warnings(document, &findings.caveats))
-}
-
-/// Renders a group of faxes that were lost, duplicated, failed or late for the same reason.
-fn harm_json(harm: &Harm) -> Json {
-    json!({
-        "kind": harm.kind.name(),
-        "direction": harm.direction.name(),
-        "count": harm.count,
-        "reason": harm.reason.name(),
-        "failed_part": harm.failed_component.as_ref().map(Component::path),
-        "full_part": harm.saturated_component.as_ref().map(Component::path),
-        "tested": harm.is_tested,
-        "sources": harm.sources.iter().map(|(source, count)| (source.clone(), json!(count))).collect::<Map<_, _>>(),
-        "window_s": harm.window.map(|window| [window.from.as_secs_f64(), window.until.as_secs_f64()]),
+        outages: findings.outages.iter().map(outage_json).collect(),
+        times: findings.times.iter().map(time_breakdown_json).collect(),
+        main_delay: findings.main_delay().map(Cause::name),
+        disks_filled_by: findings.disks_filled_by.map(Cause::name),
+        metrics: metrics.collect(),
+        warnings: findings.caveats.clone(),
     })
 }
 
-fn rerun_json(rerun: &Rerun) -> Json {
-    json!({
-        "changes": rerun.reliefs.iter().map(relief_json).collect::<Vec<_>>(),
-        "effects": rerun.effects.iter().map(effect_json).collect::<Vec<_>>(),
-    })
+fn harm_json(harm: &Harm) -> HarmJson {
+    HarmJson {
+        kind: harm.kind.name(),
+        direction: harm.direction.name(),
+        count: harm.count,
+        reason: harm.reason.name(),
+        failed_part: harm.failed_component.as_ref().map(Component::path),
+        full_part: harm.saturated_component.as_ref().map(Component::path),
+        tested: harm.is_tested,
+        sources: harm.sources.iter().map(|(source, count)| (source, *count)).collect(),
+        window_s: harm.window.map(|window| [window.from.as_secs_f64(), window.until.as_secs_f64()]),
+    }
 }
 
-fn relief_json(relief: &Relief) -> Json {
-    json!({
-        "kind": relief.kind.name(),
-        "names": relief.names,
-        "parts": relief.parts.iter().map(Component::path).collect::<Vec<_>>(),
-    })
+fn rerun_json(rerun: &Rerun) -> RerunJson {
+    RerunJson {
+        changes: rerun.reliefs.iter().map(relief_json).collect(),
+        effects: rerun.effects.iter().map(effect_json).collect(),
+    }
 }
 
-fn effect_json(effect: &Effect) -> Json {
-    json!({
-        "harm": effect.class.outcome.name(),
-        "direction": effect.class.direction.name(),
-        "before": effect.before,
-        "after": effect.after,
-        "gain_with_other_seeds": effect.usual_gain.map(round_portably),
-        "verdict": effect.verdict.name(),
-    })
+fn relief_json(relief: &Relief) -> ReliefJson {
+    ReliefJson {
+        kind: relief.kind.name(),
+        names: relief.names.clone(),
+        parts: relief.parts.iter().map(Component::path).collect(),
+    }
 }
 
-fn outage_json(outage: &OutageFinding) -> Json {
-    let delayed = Direction::ALL.into_iter().zip(outage.delayed);
-    let delayed = delayed.map(|(direction, count)| (direction.name().to_owned(), json!(count)));
-    json!({
-        "part": outage.component.path(),
-        "state": match outage.downtime.state {
+fn effect_json(effect: &Effect) -> EffectJson {
+    EffectJson {
+        harm: effect.class.outcome.name(),
+        direction: effect.class.direction.name(),
+        before: effect.before,
+        after: effect.after,
+        gain_with_other_seeds: effect.usual_gain.map(round_portably),
+        verdict: effect.verdict.name(),
+    }
+}
+
+fn outage_json(outage: &OutageFinding) -> OutageJson {
+    OutageJson {
+        part: outage.component.path(),
+        state: match outage.downtime.state {
             PartState::Down | PartState::Paused => "down",
             PartState::Drained => "drained",
             PartState::Slow => "slow",
         },
-        "count": outage.downtime.count,
-        "first_s": outage.downtime.first_start,
-        "downtime_s": outage.downtime.seconds,
-        "delayed": delayed.collect::<Map<_, _>>(),
-        "total_delay_s": round_portably(outage.delay),
-        "lacked_second_copy": outage.lacked_second_copy,
-    })
+        count: outage.downtime.count,
+        first_s: outage.downtime.first_start,
+        downtime_s: outage.downtime.seconds,
+        delayed: Direction::ALL.map(Direction::name).into_iter().zip(outage.delayed).collect(),
+        total_delay_s: round_portably(outage.delay),
+        lacked_second_copy: outage.lacked_second_copy,
+    }
 }
 
-fn time_breakdown_json(breakdown: &TimeBreakdown) -> Json {
-    let causes = breakdown
-        .causes
-        .iter()
-        .map(|(cause, seconds)| (cause.name().to_owned(), json!(round_portably(*seconds))));
-    json!({
-        "direction": breakdown.direction.name(),
-        "faxes": breakdown.faxes,
-        "mean_s": round_portably(breakdown.mean),
-        "causes_s": causes.collect::<Map<_, _>>(),
-    })
+fn time_breakdown_json(breakdown: &TimeBreakdown) -> TimeBreakdownJson {
+    let causes = breakdown.causes.iter();
+    TimeBreakdownJson {
+        direction: breakdown.direction.name(),
+        faxes: breakdown.faxes,
+        mean_s: round_portably(breakdown.mean),
+        causes_s: causes.map(|(cause, seconds)| (cause.name(), round_portably(*seconds))).collect(),
+    }
 }

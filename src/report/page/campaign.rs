@@ -13,7 +13,7 @@ use crate::report::origin::Command;
 use crate::words::{by_count, format_thousands, pluralise};
 
 /// The name of the CSV file with the coverage counts.
-pub(crate) const COVERAGE_FILE: &str = "marks.csv";
+pub(crate) const COVERAGE_FILE: &str = "data/marks.csv";
 
 /// The summary of a fuzzing campaign: many random runs of one network.
 #[derive(Clone, Debug)]

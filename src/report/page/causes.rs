@@ -7,11 +7,11 @@ use maud::{PreEscaped, html};
 use crate::record::findings::RunFindings;
 use crate::record::reruns::HarmOutcome;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent};
+use crate::report::file_names::RERUNS_FILE;
 use crate::report::format::wrap;
 use crate::report::reruns;
 use crate::words::format_thousands;
 
-pub(crate) const FILE: &str = "causes.csv";
 pub(super) const CAPTION: &str = "The same run with one thing removed, or with plenty of it. Bold changes help by more than chance explains.";
 
 /// In the order of [`HarmOutcome::ALL`].
@@ -88,13 +88,13 @@ pub(super) fn chart(findings: &RunFindings) -> Option<SvgChart> {
         }
     }
     Some(SvgChart {
-        name: "causes".to_owned(),
+        name: None,
         title: "Harmed faxes after each change".to_owned(),
         alt_text: "The undelivered, late and duplicated faxes of this run and of each rerun"
             .to_owned(),
         legend,
         height: y,
         body: PreEscaped(body),
-        data_file: FILE,
+        data_file: RERUNS_FILE,
     })
 }

@@ -6,6 +6,7 @@ use maud::{Markup, PreEscaped, html};
 use crate::report::figure::study::Chart;
 use crate::report::figure::{Figure, Size};
 use crate::report::file_names::PART_SUFFIX;
+use crate::user_files::layout::chart_file;
 
 /// The part of a page's width that a chart takes.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,16 +51,17 @@ pub(super) fn render_small(charts: &[Chart], figures: &[Figure]) -> Markup {
 
 /// Renders the links to the data of `chart`, and to its files among `figures`.
 fn render_links(chart: &Chart, figures: &[Figure]) -> Markup {
-    let file = format!("{}.svg", chart.name);
+    let file = chart_file(&chart.name);
     let prefix = format!("{}{PART_SUFFIX}", chart.name);
-    // A chart has no files if a user's file has one of their names.
-    let has_files = figures.is_empty() || figures.iter().any(|figure| figure.name == chart.name);
-    html! { @if has_files { div.get {
+    let has_file = figures.iter().any(|figure| figure.name == chart.name);
+    html! { div.get {
         a href=(chart.data_file) { "data" }
-        a href=(file) { "SVG" }
-        @for figure in figures {
-            @if let Some(number) = figure.name.strip_prefix(&prefix) { a href={ (figure.name) ".svg" } { "part " (number) } }
+        @if has_file {
+            a href=(file) { "SVG" }
+            @for figure in figures {
+                @if let Some(number) = figure.name.strip_prefix(&prefix) { a href=(chart_file(&figure.name)) { "part " (number) } }
+            }
+            a.png href=(file) { "PNG" }
         }
-        a.png href=(file) { "PNG" }
-    } } }
+    } }
 }

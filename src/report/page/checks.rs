@@ -16,10 +16,10 @@ use crate::report::origin::Command;
 use crate::words::{by_count, pluralise};
 
 /// The name of the CSV file with all checks.
-pub(crate) const CHECKS_FILE: &str = "checks.csv";
+pub(crate) const CHECKS_FILE: &str = "data/checks.csv";
 
 /// The name of the CSV file with the exact values.
-pub(crate) const EXACT_VALUES_FILE: &str = "exact-values.csv";
+pub(crate) const EXACT_VALUES_FILE: &str = "data/exact-values.csv";
 
 /// A sequence chart that explains a failed check. It shows either a run that differs from its
 /// golden record (the stored result of an earlier run), or a fax that violates an expectation (an

@@ -10,11 +10,9 @@ use crate::record::timeline::LatencyHistogram;
 use crate::report::chart::lines::HEIGHT;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent};
 use crate::report::figure::distributions::{TIME_TICKS, render_cdfs};
+use crate::report::file_names::{DELIVERY_TIME_CHART, FAXES_FILE, METRICS_FILE, TIME_SPENT_CHART};
 use crate::report::format::{self, span};
 use crate::report::headline;
-
-/// The name of the CSV file with the distribution of delivery times.
-pub(crate) const DELIVERY_CDF_FILE: &str = "arrivals.csv";
 
 /// The segments of a breakdown bar, as `(CSS class, label, causes covered)`. The class is a colour,
 /// or `out` for hatching.
@@ -101,14 +99,14 @@ pub(super) fn breakdown_chart(
         colour => LegendEntry::swatch(colour, label),
     });
     let chart = SvgChart {
-        name: "spent".to_owned(),
+        name: Some(TIME_SPENT_CHART),
         title: "Breakdown of delivery time".to_owned(),
         alt_text: "Breakdown of delivery time for outgoing and incoming faxes: the mean and the slowest 5 %"
             .to_owned(),
         legend: legend.collect(),
         height: y,
         body: PreEscaped(body),
-        data_file: "metrics.csv",
+        data_file: METRICS_FILE,
     };
     Some((chart, headline::main_delay_heading(findings)))
 }
@@ -122,14 +120,14 @@ pub(super) fn distribution_chart(histograms: &[LatencyHistogram; 2]) -> Option<(
     }
     let (body, legend) = render_cdfs(&[("outgoing", &points[0]), ("incoming", &points[1])]);
     let chart = SvgChart {
-        name: "soon".to_owned(),
+        name: Some(DELIVERY_TIME_CHART),
         title: "Percentage of faxes delivered within a given time".to_owned(),
         alt_text: "Percentage of outgoing and incoming faxes delivered within a given time"
             .to_owned(),
         legend,
         height: HEIGHT,
         body,
-        data_file: DELIVERY_CDF_FILE,
+        data_file: FAXES_FILE,
     };
     Some((chart, distribution_heading(histograms)))
 }

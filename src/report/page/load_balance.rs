@@ -6,10 +6,8 @@ use maud::{Markup, html};
 use crate::ordering::StableSort as _;
 use crate::record::load_balance::ServerLoad;
 use crate::report::chart::svg::{SvgChart, css_percent};
+use crate::report::file_names::SERVER_LOAD_CHART;
 use crate::report::format::{abbreviate, number, short_percentage};
-
-/// The chart's file name, without the extension.
-pub(crate) const NAME: &str = "load-balance";
 
 /// Of more servers, only the busiest and the least busy are shown.
 const MAX_SERVERS: usize = 10;
@@ -60,7 +58,7 @@ pub(super) fn chart(servers: &[ServerLoad], data_file: &'static str) -> SvgChart
         @for row in rows { (row) }
     };
     SvgChart {
-        name: NAME.to_owned(),
+        name: Some(SERVER_LOAD_CHART),
         alt_text: ALT_TEXT.to_owned(),
         title: title(servers),
         legend: Vec::new(),

@@ -28,12 +28,14 @@ pub(crate) mod violation;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use super::chart::svg::{self, LegendEntry, SvgChart};
-use super::diagram::{self, Diagram};
+use super::diagram::Diagram;
 use super::figure::Figure;
 use super::format::warning;
 use super::origin::Command;
 use super::{format, sequence_svg};
 use crate::record::revision::REVISION;
+use crate::report::file_names::SITE_CHART;
+use crate::user_files::layout::chart_file;
 use crate::words::pluralise;
 
 /// The file name of a report's main page.
@@ -146,7 +148,7 @@ pub(crate) fn site_figure(diagram: &Diagram, caption: &str) -> Markup {
         h2 { "The site" }
         @if !caption.is_empty() { p { (caption) } }
         (diagram.to_html())
-        div.get { a href={ (diagram::NAME) ".svg" } { "SVG" } }
+        div.get { a href=(chart_file(SITE_CHART)) { "SVG" } }
     } }
 }
 
@@ -192,12 +194,17 @@ pub(crate) fn collapsible(summary: &str, hint: &str, body: &Markup) -> Markup {
 
 /// Renders `figure` with its heading, caption and download links.
 fn render_figure(figure: &Figure) -> Markup {
+    render_figure_with_file(figure, Some(&figure.name))
+}
+
+/// Like [`render_figure`]. Without a `file_name`, the figure is only in the page.
+fn render_figure_with_file(figure: &Figure, file_name: Option<&str>) -> Markup {
     html! {
         figure id=(figure.name) {
             h2 { (figure.title) }
             p { (figure.reading) }
             div.wide { (svg::inline_svg(&figure.svg)) }
-            (svg::download_links(&figure.name, figure.values))
+            (svg::download_links(file_name, figure.values))
         }
     }
 }

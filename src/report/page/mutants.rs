@@ -13,7 +13,7 @@ use crate::report::origin::Command;
 use crate::words::format_thousands;
 
 /// The name of the CSV file with the results for all mutants.
-pub(crate) const MUTANTS_FILE: &str = "mutants.csv";
+pub(crate) const MUTANTS_FILE: &str = "data/mutants.csv";
 
 /// The result of testing one mutant by exhaustive search (model checking) and by random runs.
 #[derive(Clone, Copy, Debug)]

@@ -26,7 +26,7 @@ for (const link of document.querySelectorAll('a.png')) link.onclick = () => {
     });
     const save = document.createElement('a');
     save.href = canvas.toDataURL('image/png');
-    save.download = link.getAttribute('href').replace('.svg', '.png');
+    save.download = link.getAttribute('href').replace('charts/', '').replace('.svg', '.png');
     save.click();
   };
   image.src = 'data:image/svg+xml,' + encodeURIComponent(text);

@@ -1,15 +1,12 @@
 //! The report of a single run: its results, charts over time, takeovers (faxes that a server
 //! handled for a peer), and notable jobs (faxes that were slow or not delivered).
 
-use std::io::Write;
-
 use maud::{Markup, html};
 
-pub(crate) use super::delivery_times::DELIVERY_CDF_FILE;
 use super::{
     animation, captioned_chart, causes, collapsible, delivery_times, load_balance, numeric_table,
-    page_header, prose, provenance, render_figure, render_page, render_warning, status_icon,
-    timeline, what_if_link,
+    page_header, prose, provenance, render_page, render_warning, status_icon, timeline,
+    what_if_link,
 };
 use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::findings::PartState;
@@ -20,7 +17,8 @@ use crate::record::verdict::CheckVerdict;
 use crate::record::{OnTimeCounts, Record, Results, ServerRecord, TakeoverCount};
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::diagram::{Diagram, Wiring, utilisation};
-use crate::report::figure::{Figure, over_time, topology};
+use crate::report::figure::{Figure, over_time};
+use crate::report::file_names::{SERVERS_FILE, SITE_CHART, TAKEOVERS_FILE, TIMELINE_FILE};
 use crate::report::format;
 use crate::report::headline::{self, Headline, SentenceLimits};
 use crate::report::origin::Command;
@@ -29,17 +27,6 @@ use crate::scenario::calendar::WEEK;
 use crate::units::Span;
 use crate::words::{by_count, format_thousands};
 
-/// The name of the CSV file with the time series.
-pub(crate) const TIME_SERIES_FILE: &str = "over-time.csv";
-/// The name of the CSV file with the outages.
-pub(crate) const OUTAGES_FILE: &str = "outages.csv";
-/// The name of the CSV file with the distributions of delivery times.
-pub(crate) const DISTRIBUTIONS_FILE: &str = "delivery-times.csv";
-/// The name of the CSV file with each server's metrics.
-const SERVERS_FILE: &str = "servers.csv";
-
-/// The file name of the site's diagram, without the extension.
-pub(crate) const DIAGRAM_NAME: &str = "network";
 const DIAGRAM_TITLE: &str = "Mean utilisation";
 const DIAGRAM_CAPTION: &str =
     "Figures are the mean utilisation by faxes. A group shows its busiest member.";
@@ -58,24 +45,17 @@ pub(crate) struct ExpectationResult {
     pub verdict: CheckVerdict,
 }
 
-/// Returns the three figures of `run`: the network map, the disk usage over time, and the queue
-/// lengths and LAN utilisation over time.
+/// Returns the figures of the disk usage, and of the queues and LANs, over time.
 pub(crate) fn figures(run: RunData<'_>) -> Vec<Figure> {
     let RunData { record, course: series } = run;
-    let mut figures = vec![Figure {
-        name: DIAGRAM_NAME.to_owned(),
-        title: "The site".to_owned(),
-        reading: DIAGRAM_CAPTION,
-        svg: topology::draw(DIAGRAM_TITLE, record, &series.network),
-        values: SERVERS_FILE,
-    }];
+    let mut figures = Vec::new();
     let time_axis =
         over_time::TimeAxis { from: series.from, until: series.until(), start: record.start };
     let mut add_figure = |name: &str, title: &str, caption, panels: &[over_time::Panel<'_>]| {
         let svg =
             over_time::draw(&alt_text(&format!("{title} over time"), record), time_axis, panels);
         let (name, title) = (name.to_owned(), title.to_owned());
-        figures.push(Figure { name, title, reading: caption, svg, values: TIME_SERIES_FILE });
+        figures.push(Figure { name, title, reading: caption, svg, values: TIMELINE_FILE });
     };
     let fullest_servers = top_servers_by(run, |server| {
         sum(&series.servers[server].stored) / record.servers[server].disk.get() as f64
@@ -99,7 +79,7 @@ pub(crate) fn figures(run: RunData<'_>) -> Vec<Figure> {
     figures
 }
 
-/// Draws the whole site of `scenario`, which the first of the [`figures`] shows only in part.
+/// Draws the whole site of `scenario`.
 pub(crate) fn diagram(scenario: &Scenario, record: &Record, timeline: &RunTimeline) -> Diagram {
     let mut faxes = record.clone();
     for (trunk, voice) in faxes.trunks.iter_mut().zip(&timeline.voice_channels) {
@@ -205,22 +185,6 @@ pub(crate) struct RunReport<'a> {
 /// A chart with its heading and caption. A chart with an empty heading is shown at full width.
 type CaptionedChart = (SvgChart, String, String);
 
-/// Writes the distribution of delivery times as CSV: seconds, and the fraction of all faxes
-/// delivered by then.
-pub(crate) fn write_delivery_cdf_csv(
-    run_timeline: &RunTimeline,
-    out: impl Write,
-) -> csv::Result<()> {
-    let mut out = csv::Writer::from_writer(out);
-    out.write_record(["direction", "seconds", "share"])?;
-    for (histogram, direction) in run_timeline.latencies.iter().zip(["outgoing", "incoming"]) {
-        for (seconds, fraction) in histogram.cdf() {
-            out.write_record([direction, &format!("{seconds:.3}"), &format!("{fraction:.6}")])?;
-        }
-    }
-    Ok(out.flush()?)
-}
-
 impl RunReport<'_> {
     /// Returns the page's main charts, omitting those for which the run has no data.
     pub(crate) fn charts(&self) -> Vec<CaptionedChart> {
@@ -259,7 +223,7 @@ impl RunReport<'_> {
         for server in record.servers.iter().filter(|it| it.lines > 0) {
             let line_utilisation = server.lines_busy_mean / f64::from(server.lines);
             let load = ServerLoad {
-                for_peers: None,
+                for_peers: Some(server.sent_for_peers as f64),
                 name: server.name.clone(),
                 line_utilisation,
                 faxes: (server.sent + server.received) as f64,
@@ -272,8 +236,7 @@ impl RunReport<'_> {
         let chart = load_balance::chart(&servers, SERVERS_FILE);
         let fairness =
             record.values().into_iter().find(|metric| metric.name == "load_balance")?.value?;
-        let caption =
-            format!("Fairness of line utilisation: {}, where 1 is even.", format::index(fairness));
+        let caption = format!("Load balance: {}, where 1 is even.", format::index(fairness));
         Some((chart.clone(), chart.title, caption))
     }
 
@@ -319,7 +282,7 @@ impl RunReport<'_> {
                 h2 { "The site" }
                 p { (DIAGRAM_CAPTION) }
                 (diagram.to_html())
-                (svg::download_links(DIAGRAM_NAME, SERVERS_FILE))
+                (svg::download_links(Some(SITE_CHART), SERVERS_FILE))
             } } }
             section {
                 @if !causes.is_empty() {
@@ -335,14 +298,14 @@ impl RunReport<'_> {
                     (collapsible("Takeovers", "by server and reason", &takeover_tables(&record.takeovers)))
                 }
                 (collapsible("Disks, queues and LANs", "over time", &html! {
-                    @for figure in figures { (render_figure(figure)) }
+                    @for figure in figures { (super::render_figure_with_file(figure, None)) }
                     @if series.servers.len() > MAX_PANELS {
                         p.pale { "The charts over time show the " (MAX_PANELS) " busiest of " (series.servers.len())
                             " servers; the data files cover all of them." }
                     }
-                    @if series.more_outages > 0 {
+                    @if !series.further_outages.is_empty() {
                         p.pale { "Only the first " (series.outages.len()) " outages are shown; "
-                            (series.more_outages) " more followed." }
+                            (series.further_outages.len()) " more followed." }
                     }
                 }))
                 (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {
@@ -476,7 +439,7 @@ fn takeover_tables(takeovers: &[TakeoverCount]) -> Markup {
     let shade = |count: u64| format!("--share:{:.0}%", count as f64 / max_count * 55.0);
     html! {
             p.pale { "Faxes handed over by the server in each row to the server in each column. "
-                a href="takeovers.csv" { "data" } }
+                a href=(TAKEOVERS_FILE) { "data" } }
             div.wide { table {
                 thead { tr {
                     th { "from" }

@@ -11,7 +11,7 @@ use crate::report::origin::Command;
 use crate::words::format_thousands;
 
 /// The name of the CSV file with the number of states by depth.
-pub(crate) const DEPTHS_FILE: &str = "depths.csv";
+pub(crate) const DEPTHS_FILE: &str = "data/depths.csv";
 
 /// The statistics of a model checker's search through the state space.
 #[derive(Clone, Debug)]

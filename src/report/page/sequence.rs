@@ -9,9 +9,9 @@ use crate::report::headline::Headline;
 use crate::report::origin::Command;
 
 /// The name of the SVG file with the sequence chart.
-pub(crate) const CHART_FILE: &str = "chart.svg";
+pub(crate) const CHART_FILE: &str = "charts/sequence.svg";
 /// The name of the CSV file with the messages.
-pub(crate) const MESSAGES_FILE: &str = "messages.csv";
+pub(crate) const MESSAGES_FILE: &str = "data/messages.csv";
 /// The name of the text file with the story (the event log in sentences).
 pub(crate) const STORY_FILE: &str = "story.txt";
 

@@ -23,6 +23,7 @@ use crate::report::chart::svg::{
     self, LegendEntry, SvgChart, cross_at, css_percent, label_row, stretch_to_width,
 };
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
+use crate::report::file_names::{TIMELINE_CHART, TIMELINE_FILE};
 use crate::report::format::{abbreviate, instant, short_span, time_in_run};
 use crate::units::{Span, Time};
 use crate::words::{format_thousands, pluralise};
@@ -533,7 +534,7 @@ impl TimelineBuilder<'_> {
         let legend =
             entries.into_iter().filter(|(is_used, _)| *is_used).map(|(_, entry)| entry).collect();
         SvgChart {
-            name: "day".to_owned(),
+            name: Some(TIMELINE_CHART),
             title: if record.title.is_empty() {
                 "Simulation run".to_owned()
             } else {
@@ -546,7 +547,7 @@ impl TimelineBuilder<'_> {
             legend,
             height: bottom + 18,
             body: html! { (grid) (PreEscaped(self.body)) (axis) },
-            data_file: "over-time.csv",
+            data_file: TIMELINE_FILE,
         }
     }
 }

@@ -1,6 +1,5 @@
 //! Rounds numbers to the digits that their confidence intervals support.
 
-use crate::report::format;
 use crate::statistics::interval::MeanEstimate;
 use crate::words::format_thousands;
 

@@ -98,6 +98,10 @@ pub(crate) struct Job {
     pub(crate) is_withheld: bool,
     /// Whether the servers have taken responsibility for the job.
     pub(crate) accepted: bool,
+    /// The server that first told the client so, and the time.
+    pub(crate) acceptance: Option<(ServerId, Time)>,
+    /// The server of the last call with a remote fax machine.
+    pub(crate) handled_by: Option<ServerId>,
     submission: SubmissionState,
     pub(crate) outcome: Option<Outcome>,
     /// The job's time so far, broken down by cause.
@@ -421,6 +425,8 @@ impl JobTable {
             counted: new.counted,
             is_withheld: false,
             accepted: false,
+            acceptance: None,
+            handled_by: None,
             submission: SubmissionState::Released,
             outcome: None,
             time_account: CauseTracker::new(new.arrived, new.due, initial_cause(new.direction)),

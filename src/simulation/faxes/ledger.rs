@@ -112,6 +112,8 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
         direction: job.direction,
         client: job.client,
         home: job.home,
+        acceptance: job.acceptance,
+        handled_by: job.handled_by,
         pages: job.page_count(),
         arrived: job.arrived,
         outcome: job.outcome,
@@ -242,7 +244,10 @@ impl Core<'_, '_> {
         self.emit_for_job(id, TraceEvent::Duplicated(id));
         let job = self.faxes.get(id);
         let (direction, failed_part) = (job.direction, self.outages.suspected_part(job));
-        self.annotate(id, Annotation::Duplicate { direction, is_result_only, failed_part });
+        self.annotate(
+            id,
+            Annotation::Duplicate { job: id, direction, is_result_only, failed_part },
+        );
     }
 
     /// Sends an annotation of `kind` to the observer if job `id` arrived after the warm-up.

@@ -37,7 +37,6 @@ use crate::record::events::Annotation;
 use crate::record::findings::{Downtime, HarmKind, RunFindings};
 use crate::record::service::ServiceRecord;
 use crate::record::spans::{SpanSample, by_direction};
-use crate::record::time_series::DeliveryTimeCdf;
 use crate::record::{self, CallStats, Record, Results};
 use crate::scenario::{LanSpec, Scenario};
 use crate::units::{Bytes, Span, Time};
@@ -126,6 +125,7 @@ pub struct MetricsCollector {
 struct ServerCounts {
     /// Completed calls, indexed by direction: outgoing, then incoming.
     calls: [u64; 2],
+    sent_for_peers: u64,
     pages: u64,
     not_answered: u64,
     help_requests: u64,
@@ -360,7 +360,7 @@ impl Observer for MetricsCollector {
             Annotation::TookOver(job, kind) => self.taken_over.add(job, kind),
             Annotation::Returned(job, server) => self.taken_over.withdraw(job, server),
             Annotation::Unanswered(ref call) => self.blocking.record_unanswered(call),
-            Annotation::Duplicate { direction, is_result_only: is_result, failed_part } => {
+            Annotation::Duplicate { direction, is_result_only: is_result, failed_part, .. } => {
                 self.harm.add_duplicate(direction, is_result, failed_part);
             }
         }
@@ -399,8 +399,10 @@ impl Observer for MetricsCollector {
             TraceEvent::NotAnswered { server, .. } => {
                 self.servers[server.index()].not_answered += 1;
             }
-            TraceEvent::CallComplete { server, direction, pages } => {
+            TraceEvent::CallComplete { server, home, direction, pages } => {
+                let is_for_peer = direction == Direction::Outgoing && server != home;
                 let server = &mut self.servers[server.index()];
+                server.sent_for_peers += u64::from(is_for_peer);
                 server.calls[direction as usize] += 1;
                 server.pages += u64::from(pages);
             }
@@ -604,7 +606,7 @@ fn empty_traffic_record(name: &str) -> record::TrafficRecord {
     record::TrafficRecord { name: name.to_owned(), ..record::TrafficRecord::default() }
 }
 
-const fn takeover_cause_label(part: Option<Part>) -> &'static str {
+pub(crate) const fn takeover_cause_label(part: Option<Part>) -> &'static str {
     match part {
         Some(Part::Disk) => "disk",
         Some(Part::Line) => "line",
@@ -614,7 +616,7 @@ const fn takeover_cause_label(part: Option<Part>) -> &'static str {
     }
 }
 
-const fn medium_label(medium: Medium) -> &'static str {
+pub(crate) const fn medium_label(medium: Medium) -> &'static str {
     match medium {
         Medium::Lan => "lan",
         Medium::Pstn => "pstn",
@@ -634,16 +636,6 @@ impl FinishedRun<MetricsCollector> {
 }
 
 impl MetricsCollector {
-    /// Returns the distribution of delivery times for each direction that had deliveries.
-    pub(super) fn delivery_times(&self) -> Vec<DeliveryTimeCdf> {
-        let samples = self.outcomes.directions.iter().map(|totals| &totals.delivery_time);
-        let directions = ["outgoing", "incoming", "internal"].into_iter().zip(samples);
-        let non_empty = directions.filter(|(_, spans)| !spans.is_empty());
-        non_empty
-            .map(|(direction, spans)| DeliveryTimeCdf { direction, points: spans.cdf() })
-            .collect()
-    }
-
     /// Combines the collected metrics with the resource metrics into [`Results`].
     pub(super) fn results(
         &self,
@@ -697,6 +689,7 @@ impl MetricsCollector {
                 name: spec.name.clone(),
                 lines: spec.lines,
                 sent: counts.calls[Direction::Outgoing as usize],
+                sent_for_peers: counts.sent_for_peers,
                 received: counts.calls[Direction::Incoming as usize],
                 pages: counts.pages,
                 not_answered: counts.not_answered,

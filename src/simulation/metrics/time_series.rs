@@ -9,7 +9,7 @@ use crate::ordering::CompactMap;
 use crate::record::Results;
 use crate::record::state_history::StateHistory;
 use crate::record::time_series::{
-    LanSeries, NetworkLayout, NotableJob, OutagePeriod, ServerSeries, TimeSeries, TrunkSeries,
+    LanSeries, NotableJob, OutagePeriod, ServerSeries, TimeSeries, TrunkSeries,
 };
 use crate::scenario::{Drain, Scenario};
 use crate::simulation::faxes::jobs::Outcome;
@@ -20,7 +20,7 @@ use crate::units::Time;
 /// The number of intervals in a time series.
 pub(crate) const INTERVAL_COUNT: usize = 360;
 
-/// The maximum number of outages recorded individually.
+/// The maximum number of outages that charts show.
 const MAX_OUTAGES: usize = 200;
 
 /// The maximum number of example jobs recorded for each outcome.
@@ -36,11 +36,10 @@ struct TimeSeriesRecorder<'s> {
     /// For each trunk, the number of calls rejected in each interval.
     rejected_calls: Vec<Vec<u32>>,
     outages: Vec<OutagePeriod>,
-    omitted_outages: u64,
-    /// The ongoing outages, oldest first, as indices into `outages`, or `None` for an omitted
-    /// outage. The key is `(device, kind)`: the name of the server or other device, and the kind of
+    /// The ongoing outages, oldest first, as indices into `outages`.
+    /// The key is `(device, kind)`: the name of the server or other device, and the kind of
     /// part that failed or "slow imaging".
-    ongoing: CompactMap<(String, &'static str), Vec<Option<usize>>>,
+    ongoing: CompactMap<(String, &'static str), Vec<usize>>,
     /// The delivered jobs that took longest, slowest first.
     slowest: Vec<NotableJob>,
     /// For each outcome other than delivery, the first few jobs with that outcome. Jobs still in
@@ -57,7 +56,6 @@ impl<'s> TimeSeriesRecorder<'s> {
             takeovers: (0..site_count).map(|_| zeros()).collect(),
             rejected_calls: vec![vec![0; INTERVAL_COUNT]; scenario.trunks.len()],
             outages: Vec::new(),
-            omitted_outages: 0,
             ongoing: CompactMap::new(),
             slowest: Vec::new(),
             undelivered: CompactMap::new(),
@@ -73,20 +71,11 @@ impl<'s> TimeSeriesRecorder<'s> {
         (elapsed <= total).then_some((index as usize).min(INTERVAL_COUNT - 1))
     }
 
-    /// Stores `outage` and returns its index, or `None` if `MAX_OUTAGES` are already stored.
-    fn push_outage(&mut self, outage: OutagePeriod) -> Option<usize> {
-        if self.outages.len() == MAX_OUTAGES {
-            self.omitted_outages += 1;
-            return None;
-        }
-        self.outages.push(outage);
-        Some(self.outages.len() - 1)
-    }
-
     fn on_outage_start(&mut self, now: Time, device: &str, kind: &'static str) {
         let device = device.to_owned();
         let key = (device.clone(), kind);
-        let index = self.push_outage(OutagePeriod {
+        let index = self.outages.len();
+        self.outages.push(OutagePeriod {
             of: device,
             what: kind,
             from: now.as_secs_f64(),
@@ -98,7 +87,7 @@ impl<'s> TimeSeriesRecorder<'s> {
     fn on_outage_end(&mut self, now: Time, device: &str, kind: &'static str) {
         let ongoing =
             self.ongoing.get_mut(&(device.to_owned(), kind)).filter(|ongoing| !ongoing.is_empty());
-        if let Some(index) = ongoing.and_then(|ongoing| ongoing.remove(0)) {
+        if let Some(index) = ongoing.map(|ongoing| ongoing.remove(0)) {
             self.outages[index].until = Some(now.as_secs_f64());
         }
     }
@@ -112,7 +101,7 @@ impl<'s> TimeSeriesRecorder<'s> {
         let until = end.filter(|end| *end <= Time::ZERO + scenario.length);
         let device = scenario.server_name(server).to_owned();
         let until = until.map(Time::as_secs_f64);
-        self.push_outage(OutagePeriod {
+        self.outages.push(OutagePeriod {
             of: device,
             what: "drain",
             from: now.as_secs_f64(),
@@ -327,6 +316,8 @@ fn run_sampled(
     });
     let trunks = trunks.collect();
     let undelivered = recorder.undelivered.into_values().flatten();
+    let mut outages = recorder.outages;
+    let further_outages = outages.split_off(outages.len().min(MAX_OUTAGES));
     let time_series = TimeSeries {
         from: scenario.warm_up.as_secs_f64(),
         stretch: interval_nanos / 1e9,
@@ -334,32 +325,9 @@ fn run_sampled(
         lans: lans.collect(),
         trunks,
         in_system: interval_means(&snapshots, interval_nanos, |snapshot| snapshot.in_system),
-        outages: recorder.outages,
-        more_outages: recorder.omitted_outages,
-        delivery_times: finished.observer.delivery_times(),
+        outages,
+        further_outages,
         remarkable: undelivered.chain(recorder.slowest).collect(),
-        network: network_topology(scenario),
     };
     Ok((results, time_series))
-}
-
-fn network_topology(scenario: &Scenario) -> NetworkLayout {
-    let sites = scenario.sites();
-    let lan_id = |index: usize| crate::ids::LanId::from(index);
-    let lans = scenario.lans.iter().enumerate().map(|(index, lan)| {
-        let servers = sites.iter().filter(|site| site.lan.id() == lan_id(index));
-        let client_count =
-            scenario.clients.iter().filter(|client| client.lan.id() == lan_id(index)).count();
-        (lan.name.clone(), servers.map(|server| server.name.clone()).collect(), client_count)
-    });
-    let bridges = scenario.bridges.iter().map(|bridge| {
-        let joined_lans =
-            bridge.joins.iter().map(|lan| scenario.lans[lan.id().index()].name.clone());
-        (bridge.name.clone(), joined_lans.collect())
-    });
-    NetworkLayout {
-        lans: lans.collect(),
-        bridges: bridges.collect(),
-        facsimiles: scenario.facsimiles.len(),
-    }
 }

@@ -43,7 +43,7 @@ fn first_200_outages_are_listed_and_the_rest_only_counted() {
         fault_times.join(", ")
     );
     let series = run_time_series(&faults);
-    assert_eq!((series.outages.len(), series.more_outages), (200, 50));
+    assert_eq!((series.outages.len(), series.further_outages.len()), (200, 50));
     let last = series.outages.last().unwrap();
     assert_eq!((last.from, last.until), (1_991.0, Some(1_996.0)));
 }

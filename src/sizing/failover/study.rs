@@ -25,6 +25,7 @@ use crate::sizing::results::failover::FailoverFindings;
 use crate::study_store::manifest::{FailoverEntry, StudyManifest};
 use crate::study_store::ownership::Outputs;
 use crate::study_store::shard::Shard;
+use crate::user_files::layout::STATE_FOLDER;
 
 /// More runs than this for pairs of failures get a warning.
 const MANY_RUNS: u64 = 50_000;
@@ -46,7 +47,7 @@ impl Analysis {
         let policies: Vec<_> =
             request.options.policies.iter().map(|name| vec![format!("policy={name}")]).collect();
         let mut subfolders: Vec<_> =
-            (1..self.files.len()).map(|number| format!("file-{number}")).collect();
+            (1..self.files.len()).map(|number| format!("{STATE_FOLDER}/file-{number}")).collect();
         let mut planned = Vec::new();
         for (index, file) in self.files.iter().enumerate() {
             self.store.monitor.notes_for_choices(&file.loaded, &policies);

@@ -1,6 +1,6 @@
 //! The result of a plan, in the shape that its request calls for.
 
-use serde_json::Value as Json;
+use std::io::Write;
 
 use super::search::KeySearch;
 use crate::report::screen::Summary;
@@ -8,9 +8,10 @@ use crate::report::{format, json};
 use crate::scenario::LoadedScenario;
 use crate::sizing::design::{add_changes, change_for};
 use crate::sizing::report::capacity::{self, advice, days, summary};
-use crate::sizing::report::json::plan;
+use crate::sizing::report::json::plan::PlanJson;
 use crate::sizing::report::sizing;
-use crate::sizing::results::capacity::CapacityPlan;
+use crate::sizing::report::target_table;
+use crate::sizing::results::capacity::{Assessment, CapacityPlan, SituationKind};
 use crate::sizing::results::designs::DesignPlan;
 use crate::sizing::results::plan_advice::PlanAdvice;
 
@@ -59,9 +60,12 @@ impl Plan {
     }
 
     pub(crate) fn render_json(&self) -> String {
-        let mut document = self.answer.to_json();
-        plan::add_advice(&mut document, &self.advice);
-        json::pretty_print(&document)
+        json::pretty_print(&self.answer.to_json().with_advice(&self.advice))
+    }
+
+    /// Writes the table of each target in each situation.
+    pub(crate) fn write_targets(&self, out: &mut dyn Write) -> csv::Result<()> {
+        target_table::write(&self.answer.assessments(), out)
     }
 
     pub(crate) fn summary(&self) -> Summary {
@@ -125,14 +129,32 @@ impl Answer {
         }
     }
 
-    fn to_json(&self) -> Json {
+    fn assessments(&self) -> Vec<(&SituationKind, &Assessment)> {
+        let situations = match self {
+            Self::Capacity(plan) => {
+                return plan
+                    .situations
+                    .iter()
+                    .map(|it| (&it.kind, &it.at_current_capacity))
+                    .collect();
+            }
+            Self::Designs(plan) => &plan.situations,
+            Self::KeySearch(search) => match &search.page {
+                Some(page) => return page.assessments(),
+                None => &search.as_written,
+            },
+        };
+        situations.iter().map(|(kind, assessment, _)| (kind, assessment)).collect()
+    }
+
+    fn to_json(&self) -> PlanJson<'_> {
         match self {
-            Self::Capacity(plan) => plan::plan_json(plan),
-            Self::Designs(plan) => plan::designs_json(plan),
+            Self::Capacity(plan) => PlanJson::of_capacity(plan),
+            Self::Designs(plan) => PlanJson::of_designs(plan),
             Self::KeySearch(search) => {
                 let KeySearch { sizing, as_written, busy_day, warnings, page, .. } = &**search;
-                let own = plan::search_json(sizing, as_written, busy_day.as_ref(), warnings);
-                plan::with_page(own, page.as_ref().map(Self::to_json))
+                let own = PlanJson::of_search(sizing, as_written, busy_day.as_ref(), warnings);
+                own.with_page(page.as_ref().map(Self::to_json))
             }
         }
     }

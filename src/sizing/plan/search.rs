@@ -126,7 +126,7 @@ impl PlanSearch<'_> {
         let (loaded, store, plan) = (self.site, &self.analysis.store, study.design.plan.clone());
         let command = self.request.command_line(&self.analysis.files[0]);
         let mut manifest = StudyManifest::new(
-            loaded.file().name.as_ref(),
+            self.analysis.files[0].name.as_ref(),
             loaded,
             &plan,
             self.limit.most,

@@ -1,7 +1,5 @@
 //! Words the advice on batches that have no deadline.
 
-use serde_json::{Value as Json, json};
-
 use crate::report::format::shell_quote;
 use crate::sizing::results::batch_advice::{AdvisedChange, BatchAdvice, RelaxedBatch};
 use crate::words::join_with_and;
@@ -62,27 +60,4 @@ pub(crate) fn sentences(advice: Option<&BatchAdvice>) -> Vec<String> {
         }
     }
     sentences
-}
-
-/// Adds the advice, if there is any, to the JSON `document` of an answer. The warnings stay last.
-pub(crate) fn add_to_json(document: &mut Json, advice: Option<&BatchAdvice>) {
-    let (Some(fields), Some(BatchAdvice { batches, change, design })) =
-        (document.as_object_mut(), advice)
-    else {
-        return;
-    };
-    let batch_json = |RelaxedBatch { source, deadline, priority }: &RelaxedBatch| json!({ "source": source, "deadline_s": deadline.as_secs_f64(), "priority": priority });
-    let targets = match change {
-        AdvisedChange::Deadlines => None,
-        AdvisedChange::FileTargets(targets) | AdvisedChange::CommandTargets(targets) => {
-            Some(targets)
-        }
-    };
-    let warnings = fields.shift_remove("warnings");
-    let batches: Json = batches.iter().map(batch_json).collect();
-    fields.insert(
-        "batch_advice".to_owned(),
-        json!({ "batches": batches, "targets": targets, "design": design }),
-    );
-    fields.extend(warnings.map(|warnings| ("warnings".to_owned(), warnings)));
 }

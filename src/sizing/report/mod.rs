@@ -7,4 +7,5 @@ pub(crate) mod figure;
 pub(crate) mod json;
 pub(crate) mod page;
 pub(crate) mod sizing;
+pub(crate) mod target_table;
 pub(crate) mod year;

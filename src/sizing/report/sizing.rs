@@ -122,7 +122,12 @@ fn tried_values_table(Sizing { path, tried, .. }: &Sizing, is_single_target: boo
             |mean| {
                 let scaled =
                     |it: Interval| Interval { low: it.low * factor, high: it.high * factor };
-                format_estimate_in(trial.unit, mean.value * factor, mean.interval.map(scaled).as_ref(), "")
+                format_estimate_in(
+                    trial.unit,
+                    mean.value * factor,
+                    mean.interval.map(scaled).as_ref(),
+                    "",
+                )
             },
         );
         let verdict = match trial.met {

@@ -121,9 +121,12 @@ pub(crate) struct Change {
 
 /// A key or table with its values in the user's file and in the proposed one.
 #[derive(Clone, Debug, serde::Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct ChangedKey {
     pub(crate) path: String,
+    #[cfg_attr(test, schemars(with = "serde_json::Value"))]
     pub(crate) before: Option<toml::Value>,
+    #[cfg_attr(test, schemars(with = "serde_json::Value"))]
     pub(crate) after: Option<toml::Value>,
 }
 

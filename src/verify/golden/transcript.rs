@@ -4,7 +4,6 @@
 use std::fmt;
 
 use super::{Checkpoints, Divergence, GoldenRecord};
-use crate::record::service::if_known;
 use crate::engine::{Digest, DigestLevel};
 use crate::ids::JobId;
 use crate::migrate::golden::{digested_outcome, is_redefined, upgrade_line};
@@ -12,6 +11,7 @@ use crate::ordering::CompactMap;
 use crate::record::Results;
 use crate::record::metrics::MetricValue;
 use crate::record::revision::REVISION;
+use crate::record::service::if_known;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Outcome, Settlement, TraceEvent};
 use crate::units::Time;

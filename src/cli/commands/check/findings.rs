@@ -4,12 +4,12 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use serde_json::json;
-
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::reporting::ReportWriter;
 use crate::cli::output::{checker_findings, counterexample_files};
 use crate::cli::runner;
+use crate::report::json;
+use crate::report::json::checks::{BoundsJson, CheckJson};
 use crate::report::page::search as page;
 use crate::report::page::violation::ViolationReport;
 use crate::report::{format, invariants};
@@ -178,31 +178,31 @@ impl<'s> Findings<'s> {
         let System { policy, servers, faxes, services, room, faults, losses, .. } =
             self.space.system;
         let named_policy = (&*canonical_policy_name(self.policy_name), &policy);
-        let mut output =
-            checker_findings::protocol_json(named_policy, &self.marks, &self.verdict());
-        output["bounds"] = json!({
-            "servers": servers,
-            "faxes": faxes,
-            "faults": faults,
-            "losses": losses,
-            "room": room,
-            "services": services,
-            "stop_within_steps": self.space.extra_faults.stops_within_steps,
-            "pauses": self.space.extra_faults.pauses,
-            "timed": self.space.is_timed(),
-        });
-        output["complete"] = self.report.is_exhausted.into();
-        output["states"] = self.report.states.into();
-        output["transitions"] = self.report.transitions.into();
-        output["depth"] = self.report.depth.into();
-        output["not_covered"] = self.uncovered().into();
-        output["exemptions"] = self.report.reached.exemptions.used().collect();
         let mut log_paths = self.log_paths.iter().map(PathBuf::as_path);
         let violations = self.violations.iter();
-        output["violations"] = violations
-            .map(|report| checker_findings::violation_json(report, log_paths.next()))
-            .collect();
-        format!("{output:#}\n")
+        json::pretty_print(&CheckJson {
+            protocol: checker_findings::protocol_json(named_policy, &self.marks, &self.verdict()),
+            bounds: BoundsJson {
+                servers: servers.into(),
+                faxes: faxes.into(),
+                faults: faults.into(),
+                losses: losses.into(),
+                room: room.into(),
+                services,
+                stop_within_steps: self.space.extra_faults.stops_within_steps,
+                pauses: self.space.extra_faults.pauses,
+                timed: self.space.is_timed(),
+            },
+            complete: self.report.is_exhausted,
+            states: self.report.states,
+            transitions: self.report.transitions,
+            depth: self.report.depth,
+            not_covered: self.uncovered(),
+            exemptions: self.report.reached.exemptions.used().collect(),
+            violations: violations
+                .map(|report| checker_findings::violation_json(report, log_paths.next()))
+                .collect(),
+        })
     }
 
     /// Writes the HTML report and its files.

@@ -332,7 +332,7 @@ impl Failover {
         if let Some(folder) = folder {
             let _deferral = interrupts::defer_exit();
             let mut files = ResultFiles::open(folder)?;
-            output::stage_data(&mut files, &result)?;
+            output::stage_data(&mut files, &result, command)?;
             if self.report.is_some() {
                 output::stage_page(
                     &mut files,

@@ -10,7 +10,10 @@ use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::figure_options::FigureOptions;
 use crate::cli::study::output::report_location;
 use crate::report::diagram::Diagram;
-use crate::report::file_names::{BACKLOG_FILE, FAILOVER_JSON_FILE, FAILURES_FILE};
+use crate::report::file_names::{
+    COMPARED_TIMELINE_FILE, COMPARISON_FILE, FAILURES_FILE, SUMMARY_JSON_FILE, TIMELINE_FILE,
+};
+use crate::report::json;
 use crate::report::origin::Command;
 use crate::report::page;
 use crate::sizing::report::failover::{csv, render_text, render_warnings, summary};
@@ -19,6 +22,7 @@ use crate::sizing::report::page::failover::ComparisonView;
 use crate::sizing::results::failover::FailoverFindings;
 use crate::sizing::results::failover_comparison::FailoverComparison;
 use crate::study_store::result_files::ResultFiles;
+use crate::user_files::layout::chart_file;
 
 /// Formats `result` for standard output. `report` is the folder of the page.
 pub(super) fn render(
@@ -68,10 +72,15 @@ pub(super) fn text(result: &Failover, findings: &FailoverFindings) -> String {
     }
 }
 
-pub(super) fn stage_data(files: &mut ResultFiles<'_>, result: &Failover) -> Result<(), Failure> {
+pub(super) fn stage_data(
+    files: &mut ResultFiles<'_>,
+    result: &Failover,
+    command: &Command,
+) -> Result<(), Failure> {
     files.stage(FAILURES_FILE, &mut |out| csv::failures(result.findings(), out))?;
-    files.stage(BACKLOG_FILE, &mut |out| csv::backlog(result.findings(), out))?;
-    files.stage_bytes(FAILOVER_JSON_FILE, result.render_json().as_bytes())?;
+    files.stage(TIMELINE_FILE, &mut |out| csv::timeline(result.findings(), out))?;
+    let summary = json::with_command(&result.render_json(), &command.line());
+    files.stage_bytes(SUMMARY_JSON_FILE, summary.as_bytes())?;
     Ok(())
 }
 
@@ -97,12 +106,12 @@ pub(super) fn stage_page(
         failover::files(result.findings(), decision, view.as_ref(), sites, &result.file, command)
     };
     if let Some(ComparisonView { comparison, figures }) = &view {
-        results.stage(csv::COMPARISON_FILE, &mut |out| csv::comparison(comparison, out))?;
+        results.stage(COMPARISON_FILE, &mut |out| csv::comparison(comparison, out))?;
         results
-            .stage(csv::COMPARED_BACKLOG_FILE, &mut |out| csv::compared_backlog(comparison, out))?;
+            .stage(COMPARED_TIMELINE_FILE, &mut |out| csv::compared_timeline(comparison, out))?;
         for figure in figures {
             options.stage_conversion(results, &figure.name, &figure.svg)?;
-            results.stage_bytes(&format!("{}.svg", figure.name), figure.svg.as_bytes())?;
+            results.stage_bytes(&chart_file(&figure.name), figure.svg.as_bytes())?;
         }
     }
     for (name, text) in files {

@@ -9,6 +9,7 @@ use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::{answers, stored_runs};
 use crate::migrate::failover::FailoverResults;
+use crate::migrate::folder::{FLAT_FAILURES, is_flat};
 use crate::record::sizing::TargetVerdict;
 use crate::report::file_names::FAILURES_FILE;
 use crate::study_store::manifest::StudyManifest;
@@ -40,7 +41,7 @@ pub(super) fn print(
         OutputFormat::Table => screen::print(&results.to_text())?,
         OutputFormat::Json => screen::print(&results.json)?,
         OutputFormat::Csv => {
-            let path = folder.join(FAILURES_FILE);
+            let path = folder.join(if is_flat(folder) { FLAT_FAILURES } else { FAILURES_FILE });
             let table = fs::read_to_string(&path)
                 .map_err(|error| usage(format_args!("cannot read {}: {error}", path.display())))?;
             screen::print(&table)?;

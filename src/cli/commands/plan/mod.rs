@@ -19,6 +19,8 @@ use crate::cli::output::{folder, scenario_notes, screen};
 use crate::cli::study::StudyArguments;
 use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::output::report_location;
+use crate::report::file_names::{SUMMARY_JSON_FILE, TARGETS_FILE};
+use crate::report::json;
 use crate::report::page;
 use crate::scenario::LoadedScenario;
 use crate::sizing::plan::Answer;
@@ -167,7 +169,7 @@ impl Plan {
             price_options: self.prices.to_args().collect(),
             sliders: self.sliders.vary.clone(),
             wants_page: self.report.is_some(),
-            skips_json: !self.json && self.study.out.is_none(),
+            skips_json: !self.json && self.study.out.is_none() && self.report.is_none(),
         })
     }
 
@@ -183,6 +185,10 @@ impl Plan {
             answer => Some(answer),
         };
         let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
+        report.add_scenario(loaded)?;
+        let summary = json::with_command(&plan.render_json(), &report.command().line());
+        report.add_text(SUMMARY_JSON_FILE, &summary)?;
+        report.add(TARGETS_FILE, &|out| plan.write_targets(out))?;
         let diagram = report.add_diagram(&loaded.scenario)?;
         let source = ScenarioSource {
             title: &loaded.scenario.title,

@@ -1,34 +1,36 @@
 //! `faxsim run`: simulates a scenario once, prints the result tables and optionally writes files to
 //! a folder.
 
+mod data;
 mod notes;
 mod report;
 mod stories;
 
-use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 
-use self::report::RESULT_FILES;
+use self::data::{RESULT_FILES, RunTables};
 use crate::analysis::AnalysisError;
 use crate::analysis::store::RunStore;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::call_file::CallLogWriter;
+use crate::cli::output::fax_table::FaxTable;
 use crate::cli::output::folder::StagedFolder;
-use crate::cli::output::job_file::JobCsvWriter;
+use crate::cli::output::takeover_table::TakeoverTable;
 use crate::cli::output::what_if::SliderArguments;
 use crate::cli::output::{screen, what_if};
 use crate::cli::runner::ErrorSlot;
 use crate::cli::study::console::Console;
 use crate::cli::study::output::report_location;
 use crate::cli::{ScenarioArguments, help_footer, option_args, runner};
+use crate::experiment::backlog::BacklogSeries;
 use crate::experiment::causes;
 use crate::record::reruns::TestStatus;
 use crate::record::{Record, Results};
-use crate::report::origin::{self, Origin};
+use crate::report::origin::Origin;
 use crate::report::tables;
-use crate::report::{csv, json, page, run_summary};
+use crate::report::{json, page, run_summary};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::simulation::TimelineRecorder;
 use crate::sizing::what_if::PageInput;
@@ -66,12 +68,12 @@ pub(in crate::cli) struct Run {
     #[arg(long)]
     json: bool,
     // The clap group "place" holds the two alternative output folders, `--out` and `--report`.
-    /// Write the results to this folder: metrics.csv, servers.csv, takeovers.csv, jobs.csv, a call log in HylaFAX
-    /// format (xferfaxlog), and origin.json, which records the command. Other files in the folder are kept
+    /// Write the results to this folder: summary.json, the scenario, and in data/ the faxes, servers, outages,
+    /// takeovers, timeline and metrics as CSV, and a call log in HylaFAX format. Other files in the folder are kept
     #[arg(long, value_name = "DIR", group = "place")]
     out: Option<PathBuf>,
     /// Write the files of --out plus a report: index.html (summary and charts), film.html (an animation of the run),
-    /// what-if.html (in a build with the feature `what-if`), and each chart as SVG with its data as CSV
+    /// what-if.html (in a build with the feature `what-if`), and the main charts in charts/
     #[arg(long, value_name = "DIR", group = "place")]
     report: Option<PathBuf>,
     #[command(flatten)]
@@ -152,8 +154,7 @@ impl Run {
         let has_all_metrics = self.json || self.out.is_some() || self.report.is_some();
         let mut availability = results.values_of(&["availability.weighted"]).into_iter();
         has_all_metrics
-            || self.all
-                && availability.any(|metric| metric.value.is_some_and(|value| value < 1.0))
+            || self.all && availability.any(|metric| metric.value.is_some_and(|value| value < 1.0))
     }
 
     /// Runs the scenario and writes its output files to the folder `path`.
@@ -165,42 +166,40 @@ impl Run {
         let certain_files: Vec<_> = RESULT_FILES.into_iter().chain(page_file).collect();
         let folder = StagedFolder::new(path, &certain_files)?;
         let error_slot = ErrorSlot::default();
-        let job_writer = JobCsvWriter::new(&folder, scenario, &error_slot)?;
+        let tables = (FaxTable::new(scenario), TakeoverTable::default());
         let timeline_recorder = self.report.as_ref().map(|_| TimelineRecorder::new(scenario));
+        let recorders = (BacklogSeries::new(scenario.measured_window()), timeline_recorder);
         let mut observers =
-            (job_writer, (CallLogWriter::new(&folder, scenario, &error_slot)?, timeline_recorder));
+            (CallLogWriter::new(&folder, scenario, &error_slot)?, (tables, recorders));
         let (results, series) =
             runner::run_with_time_series(scenario, &mut observers, &error_slot)?;
-        let (job_writer, (call_writer, timeline_recorder)) = observers;
-        job_writer.finish()?;
+        let (call_writer, ((faxes, takeovers), (backlog, timeline_recorder))) = observers;
         call_writer.finish()?;
         let results = self.with_causes(loaded, results)?;
-        let mut files: Vec<String> = RESULT_FILES.map(str::to_owned).into();
-        let record = &results.record;
-        check_not_vacuous(record)?;
-        folder.write("metrics.csv", &|out| csv::write_values(results.values(), out))?;
-        folder
-            .write("servers.csv", &|out| csv::servers_with_values(record, results.values(), out))?;
-        folder.write("takeovers.csv", &|out| csv::takeovers(record, out))?;
+        check_not_vacuous(&results.record)?;
+
+        let mut with_warnings = results.clone();
+        with_warnings.record.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
+        let tables = RunTables { faxes, takeovers, backlog: backlog.finish(), series: &series };
+        let mut files = tables.write(&folder, loaded, &with_warnings, &command)?;
         if let Some(timeline_recorder) = timeline_recorder {
             let timeline = timeline_recorder.finish();
             let page_options =
                 PageInput { vary: self.sliders.vary.clone(), ..PageInput::default() };
-            let what_if_html = what_if::page(&self.scenario.file, loaded, page_options);
-            let extra_page = what_if_html.map(|page| (page::WHAT_IF_FILE, page));
-            let mut results = results.clone();
-            results.record.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
-            files.extend(report::write(
+            if let Some(html) = what_if::page(&self.scenario.file, loaded, page_options) {
+                folder.write_text(page::WHAT_IF_FILE, &html)?;
+                files.push(page::WHAT_IF_FILE.to_owned());
+            }
+            report::write(
                 &folder,
                 scenario,
-                &results,
+                &with_warnings,
                 (series, &timeline),
-                (&command, extra_page),
-            )?);
+                &command,
+                &mut files,
+            )?;
         }
-        let origin_json = Origin::new(command.clone(), Some(record), files).to_json();
-        folder.write(origin::FILE, &|mut out| Ok(out.write_all(origin_json.as_bytes())?))?;
-        folder.publish()?;
+        folder.publish(Origin::new(command, Some(&results.record), files))?;
         Ok(results)
     }
 }

@@ -6,9 +6,9 @@ use crate::report::chart::series::{
     BASELINE_STYLE, HARM_STYLE, NEUTRAL_STYLE, OTHER_STYLE, OWN_STYLE,
 };
 use crate::report::figure::stacked_bars::{Fill, StackedBars, StackedRow};
-use crate::report::file_names::{LOSSES_FILE, LOSSES_NAME, TIMES_FILE, TIMES_NAME};
-use crate::report::screen::numbers;
+use crate::report::file_names::{SUMMARY_FILE, TIME_SPENT_CHART};
 use crate::report::format::short_span;
+use crate::report::screen::numbers;
 
 /// Neighbours differ in shade, and each is light enough for text.
 const LOSS_FILLS: [Fill; LOSS_SEGMENTS.len()] = [
@@ -33,11 +33,11 @@ impl StudyCharts<'_> {
         let segments: Vec<_> =
             LOSS_SEGMENTS.iter().map(|segment| segment.label).zip(LOSS_FILLS).collect();
         Some(Chart {
-            name: LOSSES_NAME.to_owned(),
+            name: "undelivered-causes".to_owned(),
             title: title.to_owned(),
             caption: "Faxes per run.",
             finding: self.study.describe_losses(),
-            data_file: LOSSES_FILE,
+            data_file: SUMMARY_FILE,
             parts: self.draw_breakdown(
                 breakdown,
                 &segments,
@@ -56,11 +56,11 @@ impl StudyCharts<'_> {
             TIME_SEGMENTS.iter().map(|segment| segment.label).zip(TIME_FILLS).collect();
         let quantity = format!("Mean time of an {} fax", direction.name());
         Some(Chart {
-            name: TIMES_NAME.to_owned(),
+            name: TIME_SPENT_CHART.to_owned(),
             title: format!("Where an {} fax\u{2019}s time goes", direction.name()),
             caption: "The mean time per fax.",
             finding: self.study.describe_times(),
-            data_file: TIMES_FILE,
+            data_file: SUMMARY_FILE,
             parts: self.draw_breakdown(breakdown, &segments, &quantity, short_span)?,
         })
     }

@@ -7,13 +7,13 @@ use crate::record::alternatives::Dimension;
 use crate::record::load_balance::{AlternativeLoad, ServerLoad};
 use crate::record::metrics::percentile_family;
 use crate::record::run_details::{FirstRun, PERCENTILES};
-use crate::report::chart::series::{BASELINE_STYLE, NEUTRAL_STYLE, OWN_STYLE, PEER_STYLE};
+use crate::report::chart::series::{BASELINE_STYLE, OWN_STYLE, PEER_STYLE};
 use crate::report::figure::backlog_cells::{Backlog, BacklogCells};
 use crate::report::figure::grid::{ColumnHeading, Grid};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
 use crate::report::figure::row_plot::{Marks, Row, RowPlot};
 use crate::report::file_names::{
-    FIRST_RUN_FILE, FIRST_RUN_NAME, LOAD_FILE, PERCENTILES_FILE, PERCENTILES_NAME,
+    DELIVERY_TIME_CHART, SERVER_LOAD_CHART, SERVERS_FILE, SUMMARY_FILE, TIMELINE_FILE,
 };
 use crate::report::format::{number, short_percentage, short_span};
 use crate::report::metric_labels::metric_title;
@@ -38,17 +38,12 @@ impl StudyCharts<'_> {
         });
         for AlternativeLoad { alternative, servers } in loads {
             let group = &study.rankings(Dimension::Policy)[alternative.variation].group;
-            let mut heading = match study.series() {
+            let heading = match study.series() {
                 Dimension::Policy => study.policy_name(*alternative) + &study.condition(group),
                 Dimension::Variation => study.variation_name(alternative.variation).to_owned(),
             };
-            let mut style = OWN_STYLE;
-            if is_split && servers.iter().all(|server| server.for_peers.is_none()) {
-                heading += " (not split)";
-                style = NEUTRAL_STYLE;
-            }
             for server in load_balance::shown(servers) {
-                rows.push(Row { heading: heading.clone(), style, ..load_row(server) });
+                rows.push(Row { heading: heading.clone(), style: OWN_STYLE, ..load_row(server) });
             }
         }
         let legend: &[_] =
@@ -61,15 +56,11 @@ impl StudyCharts<'_> {
             rows: &rows,
         };
         Some(Chart {
-            name: load_balance::NAME.to_owned(),
+            name: SERVER_LOAD_CHART.to_owned(),
             title: load_balance::title(&largest_site.servers),
-            caption: if is_split {
-                "Mean line utilisation. The split is estimated from the takeovers."
-            } else {
-                "Mean line utilisation."
-            },
+            caption: "Mean line utilisation.",
             finding: None,
-            data_file: LOAD_FILE,
+            data_file: SERVERS_FILE,
             parts: plot.draw_parts(),
         })
     }
@@ -109,12 +100,12 @@ impl StudyCharts<'_> {
             rows: &rows,
         };
         Some(Chart {
-            name: PERCENTILES_NAME.to_owned(),
+            name: DELIVERY_TIME_CHART.to_owned(),
             parts: plot.draw_parts(),
             title,
             caption: self.means_caption(metric),
             finding: None,
-            data_file: PERCENTILES_FILE,
+            data_file: SUMMARY_FILE,
         })
     }
 
@@ -166,12 +157,12 @@ impl StudyCharts<'_> {
             cells: &cells,
         };
         Some(Chart {
-            name: FIRST_RUN_NAME.to_owned(),
+            name: "first-run".to_owned(),
             parts: grid.draw_parts(),
             title,
             caption: "One example, with the same random numbers for each alternative. Rejected and lost faxes do not wait.",
             finding: None,
-            data_file: FIRST_RUN_FILE,
+            data_file: TIMELINE_FILE,
         })
     }
 }
@@ -186,9 +177,7 @@ fn describe_shading(runs: &[&FirstRun]) -> String {
             run.outages.iter().filter(|outage| outage.until.is_none_or(|until| until > from))
         {
             let part = match outage.what {
-                "modem" => format!("{} modem", outage.of),
-                "disk" => format!("{} disk", outage.of),
-                "line" | "drain" | "imaging" | "slow imaging" => {
+                "modem" | "disk" | "line" | "drain" | "imaging" | "slow imaging" => {
                     format!("{} {}", outage.of, outage.what)
                 }
                 _ => outage.of.clone(),

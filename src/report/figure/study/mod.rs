@@ -15,11 +15,13 @@ use crate::record::metrics::{self, Better, MAX_LEFT_OUT, MetricSpec};
 use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::run_details::RunDetails;
 use crate::record::service::is_unrecovered;
+use crate::record::study::StudyMetric;
 use crate::record::sweep_ranges::SweepRanges;
 use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::series::{BASELINE_STYLE, REFERENCE_STYLE, nth_style};
 use crate::report::file_names::{
-    DIFFERENCES_FILE, PART_SUFFIX, RUNS_FILE, SUMMARY_FILE, chart_name,
+    DELIVERY_TIME_CHART, PART_SUFFIX, RANKING_CHART, RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE,
+    metric_chart,
 };
 use crate::report::format::short_percentage;
 use crate::report::metric_labels::{DisplayUnit, metric_heading};
@@ -93,18 +95,46 @@ pub(crate) struct StudyCharts<'a> {
 }
 
 impl StudyCharts<'_> {
+    /// Returns the charts that are written as files. The others are only in the page.
     pub(crate) fn figures(&self) -> Vec<Figure> {
-        let mut charts = Vec::from_iter(self.constant_metric().map(|metric| self.means(metric)));
-        for metric in self.varying_metrics() {
-            charts.push(self.means(metric));
-            charts.extend(self.differences(metric));
+        let table = self.study.table;
+        let mut charts = Vec::from_iter(self.ranking());
+        for (metric, StudyMetric { name, .. }) in table.plan.metrics.iter().enumerate() {
+            let is_wanted = !table.has_default_metrics()
+                || name == metrics::LOAD_BALANCE
+                || self.is_chart_of_delivery_time(metric);
+            if is_wanted && table.for_metric(metric).any(|finding| finding.mean.is_some()) {
+                charts.push(self.means(metric));
+            }
         }
-        charts.extend(
-            [self.load_balance(), self.percentiles(), self.first_run()].into_iter().flatten(),
+        charts
+            .extend([self.load_balance(), self.percentiles(), self.times()].into_iter().flatten());
+        charts.into_iter().flat_map(Chart::into_figures).collect()
+    }
+
+    /// Returns whether the means of `metric` take the place of the chart of percentiles.
+    fn is_chart_of_delivery_time(&self, metric: usize) -> bool {
+        let table = self.study.table;
+        table.has_default_metrics()
+            && self.details.percentiles.is_none()
+            && table.delivery_time() == Some(metric)
+    }
+
+    /// Returns the ranges of a sweep, or else the metric that decides the ranking, from the best down.
+    fn ranking(&self) -> Option<Chart> {
+        if self.study.x_axis.is_some() {
+            return self.ranges();
+        }
+        let metric = *self.study.detailed(self.study.series()).deciding_metrics().first()?;
+        let alt_text = format!(
+            "{}: the alternatives from the best down.",
+            metric_heading(self.metric_name(metric))
         );
-        let ranges = self.details.has_ranges_file.then(|| self.ranges()).flatten();
-        charts.extend([ranges, self.losses(), self.times()].into_iter().flatten());
-        charts.into_iter().chain(self.of_runs()).flat_map(Chart::into_figures).collect()
+        Some(Chart {
+            name: RANKING_CHART.to_owned(),
+            parts: self.draw_mean_rows(metric, &alt_text, shown_in_order),
+            ..self.means(metric)
+        })
     }
 
     /// Returns the metric to chart although it is constant, if the runs of a study give no other chart.
@@ -277,14 +307,19 @@ impl StudyCharts<'_> {
         let name = self.metric_name(metric);
         let alt_text = format!("{}: means of each alternative.", metric_heading(name));
         Chart {
-            name: chart_name(metric, name, "means"),
+            name: if self.is_chart_of_delivery_time(metric) {
+                DELIVERY_TIME_CHART
+            } else {
+                metric_chart(name)
+            }
+            .to_owned(),
             title: metric_heading(name),
             caption: self.means_caption(metric),
             finding: None,
             data_file: SUMMARY_FILE,
             parts: match &SweepRanges::of(self.study) {
                 Some(ranges) => SweepCharts { charts: self, ranges }.means(metric, &alt_text),
-                None => self.draw_mean_rows(metric, &alt_text),
+                None => self.draw_mean_rows(metric, &alt_text, shown_members),
             },
         }
     }
@@ -294,11 +329,17 @@ impl StudyCharts<'_> {
         SweepCharts { charts: self, ranges: &SweepRanges::of(self.study)? }.verdict()
     }
 
-    fn draw_mean_rows(&self, metric: usize, alt_text: &str) -> Vec<String> {
+    /// `members` returns the rows of a ranking in their order.
+    fn draw_mean_rows(
+        &self,
+        metric: usize,
+        alt_text: &str,
+        members: fn(&RankedStudy<'_>, &Ranking) -> Vec<Alternative>,
+    ) -> Vec<String> {
         let unit = self.study.display_unit(metric);
         let mut rows = Vec::new();
         for ranking in self.shown_rankings(self.study.series()) {
-            for member in shown_members(self.study, ranking) {
+            for member in members(self.study, ranking) {
                 let at = member.at(metric);
                 rows.push(Row {
                     value: self.point(at, unit),
@@ -335,7 +376,7 @@ impl StudyCharts<'_> {
             SUMMARY_FILE,
         )));
         if study.subject == Dimension::Variation && !self.details.runs.is_empty() {
-            kinds.push((Dimension::Variation, "variation-differences", DIFFERENCES_FILE));
+            kinds.push((Dimension::Variation, "variation-differences", SUMMARY_JSON_FILE));
         }
         for (dimension, kind, data_file) in kinds {
             let (main, mut rows) = (&study.detailed(dimension).group, Vec::new());
@@ -372,7 +413,7 @@ impl StudyCharts<'_> {
             .draw_parts();
             let caption = "Dots are paired differences, with joint 95\u{a0}% confidence intervals. A filled dot is significant.";
             charts.push(Chart {
-                name: chart_name(metric, name, kind),
+                name: format!("{name}-{kind}"),
                 title,
                 caption,
                 finding: None,
@@ -420,7 +461,7 @@ impl StudyCharts<'_> {
         }
         .draw_parts();
         Some(Chart {
-            name: chart_name(metric, name, "runs"),
+            name: format!("{name}-runs"),
             title,
             caption: "Each mark is one run.",
             finding: None,

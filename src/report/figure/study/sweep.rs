@@ -9,7 +9,7 @@ use crate::report::chart::series::nth_style;
 use crate::report::figure::curve_plot::{CurvePanel, CurvePlot, Series};
 use crate::report::figure::curves::Axes;
 use crate::report::figure::strips::{Shading, Strip, StripRange};
-use crate::report::file_names::{RANGES_FILE, RANGES_NAME};
+use crate::report::file_names::{RANKING_CHART, SUMMARY_FILE};
 use crate::report::metric_labels::metric_heading;
 use crate::report::scoreboard::MISS_MARK;
 use crate::report::sweep_verdict::SweepWording;
@@ -69,12 +69,12 @@ impl SweepCharts<'_> {
         };
         let has_peak_hour = target.is_some_and(|target| self.ranges.has_peak_hours(target));
         Some(Chart {
-            name: RANGES_NAME.to_owned(),
+            name: RANKING_CHART.to_owned(),
             parts: plot.draw_parts(&panels),
             title: if has_peak_hour { title + ", in the worst hour" } else { title },
             caption: self.charts.means_caption(metric),
             finding: None,
-            data_file: RANGES_FILE,
+            data_file: SUMMARY_FILE,
         })
     }
 

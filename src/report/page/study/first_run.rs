@@ -4,7 +4,7 @@ use maud::{Markup, html};
 
 use crate::record::ranking::RankedStudy;
 use crate::record::run_details::FirstRun;
-use crate::report::file_names::{FIRST_RUN_FILE, FIRST_RUN_NAME};
+use crate::report::file_names::TIMELINE_FILE;
 use crate::report::film::{self, FilmRun};
 
 /// Renders the animation of the baseline beside its best rival, together with the `chart` of all
@@ -41,10 +41,7 @@ pub(super) fn render_animated(
             h2 { (heading) (study.condition(&ranking.group)) }
             p { (caption) " Drag the chart of waiting faxes, or press Play." }
             (film::render(&runs, from_ms))
-            @if !has_further_runs { div.get {
-                a href=(FIRST_RUN_FILE) { "data" }
-                a href={ (FIRST_RUN_NAME) ".svg" } { "SVG" }
-            } }
+            @if !has_further_runs { div.get { a href=(TIMELINE_FILE) { "data" } } }
         }
         @if has_further_runs { (chart) }
     })

@@ -24,7 +24,7 @@ use crate::report::comparison::partial_values_warning;
 use crate::report::diagram::Diagram;
 use crate::report::figure::study::{MAX_SHOWN, Placement, StudyCharts, shown_members};
 use crate::report::figure::{Figure, Size};
-use crate::report::file_names::{DIFFERENCES_FILE, RUNS_FILE, SUMMARY_FILE};
+use crate::report::file_names::{RUNS_FILE, SERVERS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE};
 use crate::report::format::per_run_note;
 use crate::report::metric_labels::{direction_hint, metric_heading};
 use crate::report::scoreboard::{BoardBuilder, BoardSize, MAX_COLUMNS, Scoreboard};
@@ -274,11 +274,7 @@ impl StudyPage<'_> {
 
     fn method(&self) -> Markup {
         let provenance = self.provenance;
-        let has_differences =
-            self.study.table.plan.variations.len() > 1 && !self.details.runs.is_empty();
-        let files = ["summary.json", RUNS_FILE, "study.json"]
-            .into_iter()
-            .chain(has_differences.then_some(DIFFERENCES_FILE));
+        let files = [RUNS_FILE, SERVERS_FILE, SUMMARY_JSON_FILE, &provenance.scenario];
         html! {
             p {
                 "faxsim " (provenance.version) ", " (provenance.scenario) " (BLAKE3 " (provenance.blake3.get(..16).unwrap_or_default()) "…). "

@@ -4,14 +4,12 @@ use std::io::Write;
 
 use csv::{Result, Writer};
 
+use crate::record::window::Window;
 use crate::report::csv::text_cell;
 use crate::report::json::round_portably;
-use crate::sizing::report::json::plan::verdict_name;
+use crate::sizing::report::json::situation::verdict_name;
 use crate::sizing::results::failover::{FailoverFindings, HarmEstimates, Impact};
 use crate::sizing::results::failover_comparison::FailoverComparison;
-
-pub(crate) const COMPARISON_FILE: &str = "comparison.csv";
-pub(crate) const COMPARED_BACKLOG_FILE: &str = "comparison-backlog.csv";
 
 fn number(value: f64) -> String {
     round_portably(value).to_string()
@@ -22,7 +20,7 @@ fn number(value: f64) -> String {
 pub(crate) fn failures(findings: &FailoverFindings, out: &mut dyn Write) -> Result<()> {
     let mut writer = Writer::from_writer(out);
     let mut headings = ["policy", "part", "single_point"].map(str::to_owned).to_vec();
-    for name in HarmEstimates::NAMES {
+    for name in super::tables::COUNT_HEADINGS {
         headings.extend(["", "_low", "_high"].map(|suffix| format!("{name}{suffix}")));
     }
     headings.extend(["downtime_s", "peak_backlog", "recovery_s", "verdict"].map(str::to_owned));
@@ -56,16 +54,39 @@ pub(crate) fn failures(findings: &FailoverFindings, out: &mut dyn Write) -> Resu
     Ok(writer.flush()?)
 }
 
-/// Writes the mean backlog over time under the first policy. The part is empty in the rows of the
-/// runs without a failure.
-pub(crate) fn backlog(findings: &FailoverFindings, out: &mut dyn Write) -> Result<()> {
+/// The last columns of the tables of the backlog over time.
+const TIMELINE_COLUMNS: [&str; 5] = ["from_s", "until_s", "quantity", "value", "unit"];
+
+/// Writes a row with the cells `keys` for each interval of the mean backlog of `impact`.
+fn write_backlog(
+    writer: &mut Writer<&mut dyn Write>,
+    keys: &[String],
+    impact: &Impact,
+    measured: Window,
+) -> Result<()> {
+    let mut intervals = impact.backlog_over(measured).into_iter().peekable();
+    while let Some((from, mean)) = intervals.next() {
+        let until = intervals.peek().map_or(measured.until.as_secs_f64(), |&(next, _)| next);
+        let cells = [&number(from), &number(until), "backlog", &number(mean), "faxes"];
+        writer.write_record(keys.iter().map(String::as_str).chain(cells))?;
+    }
+    Ok(())
+}
+
+/// Writes the mean backlog over time under each policy. The part is empty in the rows of the runs without
+/// a failure.
+pub(crate) fn timeline(findings: &FailoverFindings, out: &mut dyn Write) -> Result<()> {
     let mut writer = Writer::from_writer(out);
-    writer.write_record(["part", "from_s", "backlog"])?;
-    let (main, measured) = (findings.main(), findings.measured);
-    let failures = main.failures.iter().map(|failure| (failure.name(), &failure.impact));
-    for (part, impact) in failures.chain([(String::new(), &main.baseline)]) {
-        for (from, mean) in impact.backlog_over(measured) {
-            writer.write_record([&part, &number(from), &number(mean)])?;
+    writer.write_record(["policy", "part"].into_iter().chain(TIMELINE_COLUMNS))?;
+    for policy in &findings.policies {
+        let failures = policy.failures.iter().map(|failure| (failure.name(), &failure.impact));
+        for (part, impact) in failures.chain([(String::new(), &policy.baseline)]) {
+            write_backlog(
+                &mut writer,
+                &[policy.policy.to_owned(), part],
+                impact,
+                findings.measured,
+            )?;
         }
     }
     Ok(writer.flush()?)
@@ -110,16 +131,14 @@ pub(crate) fn comparison(comparison: &FailoverComparison<'_>, out: &mut dyn Writ
 }
 
 /// Writes the mean backlog over time of each alternative in each failure.
-pub(crate) fn compared_backlog(
+pub(crate) fn compared_timeline(
     comparison: &FailoverComparison<'_>,
     out: &mut dyn Write,
 ) -> Result<()> {
     let mut writer = Writer::from_writer(out);
-    writer.write_record(COMPARISON_KEYS.into_iter().chain(["from_s", "backlog"]))?;
+    writer.write_record(COMPARISON_KEYS.into_iter().chain(TIMELINE_COLUMNS))?;
     for (keys, findings, impact) in compared_impacts(comparison) {
-        for (from, mean) in impact.backlog_over(findings.measured) {
-            writer.write_record(keys.iter().chain(&[from, mean].map(number)))?;
-        }
+        write_backlog(&mut writer, &keys, impact, findings.measured)?;
     }
     Ok(writer.flush()?)
 }

@@ -9,8 +9,9 @@ use crate::report::figure::grid::{ColumnHeading, Grid};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
 use crate::report::figure::study::Chart;
 use crate::report::figure::{Figure, Size};
-use crate::report::file_names::{BACKLOG_NAME, OUTCOMES_NAME};
-use crate::sizing::report::failover::csv;
+use crate::report::file_names::{
+    COMPARED_TIMELINE_FILE, COMPARISON_FILE, RANKING_CHART, TIMELINE_CHART,
+};
 use crate::sizing::results::failover::Impact;
 use crate::sizing::results::failover_comparison::{FailoverComparison, FailureSummary};
 
@@ -66,11 +67,11 @@ impl FailoverCharts<'_> {
             cells: &OutcomeCells::new(&failures),
         };
         Chart {
-            name: OUTCOMES_NAME.to_owned(),
+            name: RANKING_CHART.to_owned(),
             title: title.to_owned(),
             caption: "",
             finding: None,
-            data_file: csv::COMPARISON_FILE,
+            data_file: COMPARISON_FILE,
             parts: grid.draw_parts(),
         }
     }
@@ -131,11 +132,11 @@ impl FailoverCharts<'_> {
             cells: &cells,
         };
         Chart {
-            name: BACKLOG_NAME.to_owned(),
+            name: TIMELINE_CHART.to_owned(),
             title: TITLE.to_owned(),
             caption: "Means of all runs; the outage is shaded. Rejected and lost faxes do not wait, so a short backlog alone is not better.",
             finding: None,
-            data_file: csv::COMPARED_BACKLOG_FILE,
+            data_file: COMPARED_TIMELINE_FILE,
             parts: grid.draw_parts(),
         }
     }

@@ -1,206 +1,439 @@
 //! The findings of `faxsim failover` as JSON.
 
-use serde_json::{Value as Json, json};
+use serde::Serialize;
 
-use super::plan::{target_json, verdict_name, window_json};
+use super::batch_advice::{BatchAdviceJson, batch_advice_json};
+use super::situation::{TargetJson, target_json, verdict_name, window_json};
+use super::year::{YearJson, year_json};
+use crate::record::file_changes::FileChanges;
 use crate::record::metrics::Better;
 use crate::record::revision::REVISION;
-use crate::report::json::{interval_json, pretty_print, round_portably, study, with_warnings};
+use crate::report::json::study::{DifferenceJson, difference_json};
+use crate::report::json::{Keyed, bounds, pretty_print, round_portably};
 use crate::sizing::report::failover::{changes, proposal, replay_command, set_options};
 use crate::sizing::results::decision::Decision;
 use crate::sizing::results::failover::{
-    FailoverFindings, FailureFinding, HarmEstimates, Impact, PolicyFindings, RemedyFinding,
-    failure_name,
+    FailoverFindings, FailureFinding, Impact, PolicyFindings, RemedyFinding, failure_name,
 };
 use crate::sizing::results::failover_comparison::FailoverComparison;
-use crate::sizing::results::failure_changes::PairComparison;
-use crate::sizing::results::proposal::{Change, Item};
+use crate::sizing::results::failure_changes::{FailureChange, PairComparison};
+use crate::sizing::results::proposal::{Change, ChangedKey, Item};
 
-/// Renders the findings. The top level has those of the first policy. `file` is the path of the
-/// scenario, for commands.
+/// The output of `faxsim failover --json`. The top level describes the first policy and the last file.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(crate) struct FailoverJson<'a> {
+    /// The revision of the model.
+    revision: u32,
+    /// `met`, `missed` or `inconclusive`, or null if the targets cover no traffic. It decides the exit code.
+    verdict: Option<&'static str>,
+    /// The start and end of the first outage.
+    outage_s: [f64; 2],
+    /// The same for all outages.
+    outages_s: Vec<[f64; 2]>,
+    /// The end of a run.
+    end_s: f64,
+    /// The runs behind the counts of each failure.
+    replications: u32,
+    runs: usize,
+    #[serde(flatten)]
+    first_policy: PolicyJson<'a>,
+    assumed_redundant: Vec<&'a String>,
+    /// Present if there are several.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    policies: Vec<PolicyJson<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    year: Option<YearJson<'a>>,
+    /// With `--propose` or `--report`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    proposal: Option<ProposalJson<'a>>,
+    /// With several files, each against the first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    comparisons: Vec<FileComparisonJson<'a>>,
+    /// With several policies or files, the alternatives from the best down.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    places: Option<Vec<PlacingJson<'a>>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    batch_advice: Option<BatchAdviceJson<'a>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct PolicyJson<'a> {
+    policy: &'a str,
+    /// The names of all single points of failure.
+    single_points: Vec<String>,
+    /// Worst first.
+    failures: Vec<ReplayableFailureJson<'a>>,
+    /// The figures without a failure, whose counts are totals.
+    baseline: ImpactJson<'a>,
+}
+
+/// A value for each count of faxes.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct ByCount<T> {
+    undelivered: T,
+    late: T,
+    lost: T,
+    duplicates: T,
+    unfinished: T,
+}
+
+impl<T> From<[T; 5]> for ByCount<T> {
+    fn from([undelivered, late, lost, duplicates, unfinished]: [T; 5]) -> Self {
+        Self { undelivered, late, lost, duplicates, unfinished }
+    }
+}
+
+/// Means over the runs. The counts of faxes are in addition to those without the failure.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct ImpactJson<'a> {
+    #[serde(flatten)]
+    faxes: ByCount<f64>,
+    peak_backlog: f64,
+    /// Null if the backlog is not cleared by the end, which happened in `uncleared_runs`.
+    recovery_s: Option<f64>,
+    intervals: IntervalsJson,
+    /// The outage that these figures describe: the worst, if several times are tried.
+    outage_s: [f64; 2],
+    /// The received faxes that the outage keeps from their readers for a minute or more.
+    unreadable: f64,
+    /// The faxes that are not offered because their clients are down, at the outage time with the most.
+    not_submitted: f64,
+    moved_numbers: Vec<MovedNumberJson<'a>>,
+    uncleared_runs: u32,
+    /// Whether a whole direction stops throughout the outage.
+    single_point: bool,
+    /// The directions that stop.
+    stopped: Vec<&'static str>,
+    /// The time until service resumes.
+    downtime_s: f64,
+    /// The fraction of the traffic that cannot get through.
+    cut_off: f64,
+    /// `met`, `missed` or `inconclusive`, at the worst of the times.
+    verdict: Option<&'static str>,
+    targets: Vec<TargetJson<'a>>,
+    /// In a comparison of files, the counts including those without the failure.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    totals: Option<ByCount<f64>>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct IntervalsJson {
+    #[serde(flatten)]
+    faxes: ByCount<Option<[f64; 2]>>,
+    peak_backlog: Option<[f64; 2]>,
+    recovery_s: Option<[f64; 2]>,
+}
+
+/// A number whose calls must arrive over another trunk than usual.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct MovedNumberJson<'a> {
+    number: &'a str,
+    /// `SERVER.lines` stands for direct lines.
+    trunk: &'a str,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct FailureJson<'a> {
+    /// What fails. A pair is `a + b`.
+    part: String,
+    parts: &'a [String],
+    kind: &'static str,
+    /// The other parts that it stands for.
+    identical: Vec<String>,
+    #[serde(flatten)]
+    impact: ImpactJson<'a>,
+    /// If it has no sample of its own, the first of the similar failures with which it shares one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    copied_from: Option<&'a str>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct ReplayableFailureJson<'a> {
+    #[serde(flatten)]
+    failure: FailureJson<'a>,
+    /// The command that replays the failure.
+    replay: String,
+    /// Its values of `--set`.
+    set: &'a [String],
+    remedies: Vec<FailureRemedyJson<'a>>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct FailureRemedyJson<'a> {
+    remedy: &'a str,
+    /// The values of `--set` that apply it.
+    set: &'a [String],
+    #[serde(flatten)]
+    impact: ImpactJson<'a>,
+    undelivered_without_failure: f64,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct ProposalJson<'a> {
+    /// The changed scenario.
+    file: &'a str,
+    /// False if the search was interrupted. The proposal then has no results.
+    confirmed: bool,
+    verdict: Option<&'static str>,
+    summary: String,
+    changes: Vec<ChangeJson<'a>>,
+    /// The same changes as values of `--set` that follow yours.
+    set: &'a [String],
+    /// The parts that must be made redundant.
+    assumed_redundant: Vec<String>,
+    /// The additional cost.
+    cost: f64,
+    /// Whether the search spent its budget while it looked for a cheaper design.
+    cut_short: bool,
+    prices: Keyed<f64>,
+    /// The items whose price is yours.
+    given_prices: Vec<&'static str>,
+    remarks: Vec<String>,
+    policy_note: Option<String>,
+    /// The command that checks the file.
+    command: Option<String>,
+    #[serde(flatten)]
+    results: Option<ProposedSiteJson<'a>>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct ProposedSiteJson<'a> {
+    policy: &'a str,
+    baseline: ImpactJson<'a>,
+    failures: Vec<FailureJson<'a>>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct ChangeJson<'a> {
+    /// `policy`, `setting`, `wiring`, `capacity`, `new_part` or `assumption`.
+    kind: &'static str,
+    description: String,
+    keys: &'a [ChangedKey],
+    cost: f64,
+    reason: String,
+    /// The failure in which a target is not met without this change.
+    needed_for: Option<&'a str>,
+    /// The result of that target.
+    without: Option<TargetJson<'a>>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct FileComparisonJson<'a> {
+    #[serde(flatten)]
+    files: &'a FileChanges,
+    /// The policies of the two files.
+    policy: [&'a str; 2],
+    failures: Vec<FailureChangeJson<'a>>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct FailureChangeJson<'a> {
+    /// Empty without a failure, and for the `worst` failures.
+    parts: &'a [String],
+    /// Whether this compares the worst failure of each file.
+    worst: bool,
+    /// `worse`, `mixed`, `added`, `better`, `removed` or `no clear change`.
+    change: &'static str,
+    before: Option<ImpactJson<'a>>,
+    after: Option<ImpactJson<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    differences: Option<ByCount<DifferenceJson>>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct PlacingJson<'a> {
+    alternative: &'a str,
+    policy: &'a str,
+    place: usize,
+}
+
+/// `file` is the path of the scenario, for commands.
 pub(crate) fn render(
     findings: &FailoverFindings,
     decision: Option<&Decision>,
     comparison: Option<&FailoverComparison<'_>>,
     file: &str,
 ) -> String {
-    let mut document = json!({
-        "revision": REVISION,
-        "verdict": findings.verdict().map(verdict_name),
-        "outage_s": window_json(findings.outages[0]),
-        "outages_s": findings.outages.iter().copied().map(window_json).collect::<Json>(),
-        "end_s": findings.measured.until.as_secs_f64(),
-        "replications": findings.replications,
-        "runs": findings.runs,
-    });
-    extend(&mut document, policy_json(findings.main(), file));
-    document["assumed_redundant"] =
-        json!([&findings.assumed_redundant[..], &findings.load_balancers].concat());
-    if findings.policies.len() > 1 {
-        document["policies"] = findings.policies.iter().map(|it| policy_json(it, file)).collect();
-    }
-    if let Some(year) = &findings.year {
-        document["year"] = super::year::to_json(year);
-    }
-    if let Some(decision) = decision {
-        document["proposal"] = proposal_json(findings, decision);
-    }
+    let policies = if findings.policies.len() > 1 { &findings.policies[..] } else { &[] };
     let pairs = comparison.map_or(&[][..], |comparison| &comparison.pairs);
-    let of_files = pairs.iter().filter(|pair| pair.files.is_some());
-    if of_files.clone().next().is_some() {
-        document["comparisons"] = of_files.map(comparison_json).collect();
-    }
-    if let Some(places) = comparison.and_then(places_json) {
-        document["places"] = places;
-    }
-    crate::sizing::report::batch_advice::add_to_json(&mut document, findings.batch_advice.as_ref());
-    pretty_print(&with_warnings(document, &findings.caveats))
+    pretty_print(&FailoverJson {
+        revision: REVISION,
+        verdict: findings.verdict().map(verdict_name),
+        outage_s: window_json(findings.outages[0]),
+        outages_s: findings.outages.iter().copied().map(window_json).collect(),
+        end_s: findings.measured.until.as_secs_f64(),
+        replications: findings.replications,
+        runs: findings.runs,
+        first_policy: policy_json(findings.main(), file),
+        assumed_redundant: findings
+            .assumed_redundant
+            .iter()
+            .chain(&findings.load_balancers)
+            .collect(),
+        policies: policies.iter().map(|policy| policy_json(policy, file)).collect(),
+        year: findings.year.as_ref().map(year_json),
+        proposal: decision.map(|decision| proposal_json(findings, decision)),
+        comparisons: pairs.iter().filter_map(file_comparison_json).collect(),
+        places: comparison.and_then(places_json),
+        batch_advice: findings.batch_advice.as_ref().map(batch_advice_json),
+        warnings: findings.caveats.clone(),
+    })
 }
 
-/// Returns the alternatives from the best down, if they have an order.
-fn places_json(comparison: &FailoverComparison<'_>) -> Option<Json> {
+fn places_json<'a>(comparison: &'a FailoverComparison<'_>) -> Option<Vec<PlacingJson<'a>>> {
     let mut places = Vec::new();
     for placing in &comparison.ranking.as_ref()?.order {
         let alternative = &comparison.alternatives[placing.alternative];
-        places.push(json!({
-            "alternative": alternative.name,
-            "policy": alternative.design.policy,
-            "place": placing.place,
-        }));
+        places.push(PlacingJson {
+            alternative: &alternative.name,
+            policy: alternative.design.policy,
+            place: placing.place,
+        });
     }
-    Some(places.into())
+    Some(places)
 }
 
-/// Adds the fields of the object `more` to `object`.
-fn extend(object: &mut Json, more: Json) {
-    if let (Json::Object(object), Json::Object(more)) = (object, more) {
-        object.extend(more);
-    }
-}
-
-fn proposal_json(findings: &FailoverFindings, decision: &Decision) -> Json {
+fn proposal_json<'a>(findings: &FailoverFindings, decision: &'a Decision) -> ProposalJson<'a> {
     let Decision { proposal, file, .. } = decision;
     let prices = Item::WEIGHTS.map(|(item, _)| (item.noun(), proposal.prices.of(item)));
-    let mut object = json!({
-        "file": file,
-        "confirmed": proposal.outcome.is_some(),
-        "verdict": proposal.outcome.as_ref().and_then(PolicyFindings::verdict).map(verdict_name),
-        "summary": proposal::heading(findings, proposal),
-        "changes": proposal.changes.iter().map(change_json).collect::<Json>(),
-        "set": proposal.set,
-        "assumed_redundant": proposal.assumed_redundant(),
-        "cost": round_portably(proposal.cost()),
-        "cut_short": proposal.is_cut_short,
-        "prices": Json::from_iter(prices),
-        "given_prices": proposal.prices.given.iter().map(|item| item.noun()).collect::<Json>(),
-        "remarks": proposal::remarks(findings, proposal),
-        "policy_note": proposal::policy_note(proposal),
-        "command": proposal::check_command(decision),
-    });
-    if let Some(outcome) = &proposal.outcome {
-        object["policy"] = json!(outcome.policy);
-        object["baseline"] = impact_json(&outcome.baseline);
-        object["failures"] = outcome.failures.iter().map(finding_json).collect();
+    ProposalJson {
+        file,
+        confirmed: proposal.outcome.is_some(),
+        verdict: proposal.outcome.as_ref().and_then(PolicyFindings::verdict).map(verdict_name),
+        summary: proposal::heading(findings, proposal),
+        changes: proposal.changes.iter().map(change_json).collect(),
+        set: &proposal.set,
+        assumed_redundant: proposal.assumed_redundant(),
+        cost: round_portably(proposal.cost()),
+        cut_short: proposal.is_cut_short,
+        prices: prices.into_iter().collect(),
+        given_prices: proposal.prices.given.iter().map(|item| item.noun()).collect(),
+        remarks: proposal::remarks(findings, proposal),
+        policy_note: proposal::policy_note(proposal),
+        command: proposal::check_command(decision),
+        results: proposal.outcome.as_ref().map(|outcome| ProposedSiteJson {
+            policy: outcome.policy,
+            baseline: impact_json(&outcome.baseline),
+            failures: outcome.failures.iter().map(failure_json).collect(),
+        }),
     }
-    object
 }
 
-fn change_json(change: &Change) -> Json {
-    json!({
-        "kind": change.kind.category().1,
-        "description": changes::describe(change),
-        "keys": change.keys,
-        "cost": round_portably(change.cost),
-        "reason": changes::describe_reason(change),
-        "needed_for": change.reason.as_ref().map(|miss| &miss.failure),
-        "without": change.reason.as_ref().map(|miss| target_json(&miss.result)),
+fn change_json(change: &Change) -> ChangeJson<'_> {
+    ChangeJson {
+        kind: change.kind.category().1,
+        description: changes::describe(change),
+        keys: &change.keys,
+        cost: round_portably(change.cost),
+        reason: changes::describe_reason(change),
+        needed_for: change.reason.as_ref().and_then(|miss| miss.failure.as_deref()),
+        without: change.reason.as_ref().map(|miss| target_json(&miss.result)),
+    }
+}
+
+fn file_comparison_json<'a>(pair: &'a PairComparison<'_>) -> Option<FileComparisonJson<'a>> {
+    Some(FileComparisonJson {
+        files: pair.files?,
+        policy: pair.designs.map(|design| design.policy),
+        failures: pair.failures.iter().map(failure_change_json).collect(),
     })
 }
 
-fn comparison_json(comparison: &PairComparison<'_>) -> Json {
-    let mut failures = Vec::new();
-    for change in &comparison.failures {
-        let mut object = json!({ "parts": change.names, "worst": change.is_worst, "change": change.trend().name() });
-        for (side, impact) in ["before", "after"].into_iter().zip(change.impacts) {
-            object[side] = json!(impact.map(impact_json));
-            let Some(impact) = impact else { continue };
-            for (count, name) in HarmEstimates::NAMES.into_iter().enumerate() {
-                object[side]["totals"][name] = json!(round_portably(impact.total(count)));
-            }
-        }
-        for (name, difference) in HarmEstimates::NAMES.into_iter().zip(&change.differences) {
-            object["differences"][name] = study::difference_json(*difference, Some(Better::Less));
-        }
-        failures.push(object);
+fn failure_change_json<'a>(change: &'a FailureChange<'_>) -> FailureChangeJson<'a> {
+    let [before, after] = change.impacts.map(|impact| impact.map(impact_with_totals_json));
+    let differences = change.differences.iter().map(|it| difference_json(*it, Some(Better::Less)));
+    let differences = <[_; 5]>::try_from(differences.collect::<Vec<_>>()).ok();
+    FailureChangeJson {
+        parts: &change.names,
+        worst: change.is_worst,
+        change: change.trend().name(),
+        before,
+        after,
+        differences: differences.map(ByCount::from),
     }
-    let mut object = json!(comparison.files);
-    extend(
-        &mut object,
-        json!({ "policy": comparison.designs.map(|design| design.policy), "failures": failures }),
-    );
-    object
 }
 
-fn policy_json(policy: &PolicyFindings, file: &str) -> Json {
-    json!({
-        "policy": policy.policy,
-        "single_points": policy.single_points().flat_map(FailureFinding::all_names).collect::<Json>(),
-        "failures": policy.failures.iter().map(|it| failure_json(it, file)).collect::<Json>(),
-        "baseline": impact_json(&policy.baseline),
-    })
+fn impact_with_totals_json(impact: &Impact) -> ImpactJson<'_> {
+    let totals = std::array::from_fn(|count| round_portably(impact.total(count)));
+    ImpactJson { totals: Some(totals.into()), ..impact_json(impact) }
 }
 
-fn finding_json(failure: &FailureFinding) -> Json {
-    let mut object = json!({
-        "part": failure.name(),
-        "parts": failure.parts,
-        "kind": failure.kind,
-        "identical": failure.identical.iter().map(|parts| failure_name(parts)).collect::<Json>(),
+fn policy_json<'a>(policy: &'a PolicyFindings, file: &str) -> PolicyJson<'a> {
+    let failures = policy.failures.iter().map(|failure| ReplayableFailureJson {
+        failure: failure_json(failure),
+        replay: replay_command(file, &set_options(&failure.replay)),
+        set: &failure.replay,
+        remedies: failure.remedies.iter().flatten().map(remedy_json).collect(),
     });
-    extend(&mut object, impact_json(&failure.impact));
-    if let Some(source) = &failure.copied_from {
-        object["copied_from"] = json!(source);
+    PolicyJson {
+        policy: policy.policy,
+        single_points: policy.single_points().flat_map(FailureFinding::all_names).collect(),
+        failures: failures.collect(),
+        baseline: impact_json(&policy.baseline),
     }
-    object
 }
 
-fn failure_json(failure: &FailureFinding, file: &str) -> Json {
-    let mut object = finding_json(failure);
-    object["replay"] = json!(replay_command(file, &set_options(&failure.replay)));
-    object["set"] = json!(failure.replay);
-    object["remedies"] = failure.remedies.iter().flatten().map(remedy_json).collect();
-    object
-}
-
-fn remedy_json(remedy: &RemedyFinding) -> Json {
-    let mut object = json!({ "remedy": remedy.description, "set": remedy.set });
-    extend(&mut object, impact_json(&remedy.impact));
-    object["missed_without_failure"] = json!(round_portably(remedy.missed_without_failure.value));
-    object
-}
-
-fn impact_json(impact: &Impact) -> Json {
-    let (mut object, mut intervals) = (json!({}), json!({}));
-    let counts = HarmEstimates::NAMES.into_iter().zip(impact.faxes.all().map(Some));
-    let others = [("peak_backlog", Some(impact.peak_backlog)), ("recovery_s", impact.recovery)];
-    for (name, mean) in counts.chain(others) {
-        object[name] = json!(mean.map(|it| round_portably(it.value)));
-        intervals[name] = interval_json(mean.and_then(|it| it.interval));
+fn failure_json(failure: &FailureFinding) -> FailureJson<'_> {
+    FailureJson {
+        part: failure.name(),
+        parts: &failure.parts,
+        kind: failure.kind,
+        identical: failure.identical.iter().map(|parts| failure_name(parts)).collect(),
+        impact: impact_json(&failure.impact),
+        copied_from: failure.copied_from.as_deref(),
     }
-    let more = json!({
-        "intervals": intervals,
-        "outage_s": window_json(impact.outage),
-        "unreadable": round_portably(impact.unreadable),
-        "not_submitted": round_portably(impact.not_submitted),
-        "moved_numbers": impact.moved_numbers.iter().map(|moved| json!({ "number": moved.number, "trunk": moved.trunk })).collect::<Json>(),
-        "uncleared_runs": impact.uncleared_runs,
-        "single_point": impact.stops_service(),
-        "stopped": impact.stopped.iter().map(|direction| direction.name()).collect::<Json>(),
-        "downtime_s": round_portably(impact.service_stop),
-        "cut_off": round_portably(impact.cut_off),
-        "verdict": impact.verdict().map(verdict_name),
-        "targets": impact.targets.iter().map(target_json).collect::<Json>(),
-    });
-    extend(&mut object, more);
-    object
+}
+
+fn remedy_json(remedy: &RemedyFinding) -> FailureRemedyJson<'_> {
+    FailureRemedyJson {
+        remedy: &remedy.description,
+        set: &remedy.set,
+        impact: impact_json(&remedy.impact),
+        undelivered_without_failure: round_portably(remedy.missed_without_failure.value),
+    }
+}
+
+fn impact_json(impact: &Impact) -> ImpactJson<'_> {
+    let moved_numbers = impact.moved_numbers.iter();
+    ImpactJson {
+        faxes: impact.faxes.all().map(|count| round_portably(count.value)).into(),
+        peak_backlog: round_portably(impact.peak_backlog.value),
+        recovery_s: impact.recovery.map(|mean| round_portably(mean.value)),
+        intervals: IntervalsJson {
+            faxes: impact.faxes.all().map(|count| bounds(count.interval)).into(),
+            peak_backlog: bounds(impact.peak_backlog.interval),
+            recovery_s: bounds(impact.recovery.and_then(|mean| mean.interval)),
+        },
+        outage_s: window_json(impact.outage),
+        unreadable: round_portably(impact.unreadable),
+        not_submitted: round_portably(impact.not_submitted),
+        moved_numbers: moved_numbers
+            .map(|it| MovedNumberJson { number: &it.number, trunk: &it.trunk })
+            .collect(),
+        uncleared_runs: impact.uncleared_runs,
+        single_point: impact.stops_service(),
+        stopped: impact.stopped.iter().map(|direction| direction.name()).collect(),
+        downtime_s: round_portably(impact.service_stop),
+        cut_off: round_portably(impact.cut_off),
+        verdict: impact.verdict().map(verdict_name),
+        targets: impact.targets.iter().map(target_json).collect(),
+        totals: None,
+    }
 }

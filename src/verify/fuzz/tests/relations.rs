@@ -289,7 +289,15 @@ pub(super) fn add_unused_parts(
         "unused-trunk",
         value("{ channels = 9, servers = ['unused-server'] }"),
     );
-    let ignored = &["servers_up.", "time_to_outage", "load_balance", "jain.", "cv.", "max_to_mean.", "events"];
+    let ignored = &[
+        "servers_up.",
+        "time_to_outage",
+        "load_balance",
+        "jain.",
+        "cv.",
+        "max_to_mean.",
+        "events",
+    ];
     Some(SitePair { ignored, ..SitePair::new(site, after, Agreement::Exact) })
 }
 

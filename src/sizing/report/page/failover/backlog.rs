@@ -8,7 +8,7 @@ use maud::html;
 use crate::record::window::Window;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
-use crate::report::file_names::{BACKLOG_FILE, backlog_chart_name};
+use crate::report::file_names::TIMELINE_FILE;
 use crate::report::format;
 use crate::sizing::results::failover::{FailoverFindings, FailureFinding};
 
@@ -56,7 +56,7 @@ pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
         [&failure.impact, &main.baseline].map(|impact| &impact.backlog[shown_for(failure)])
     });
     let top = values.flatten().copied().fold(1.0, f64::max).ceil();
-    let charts = main.failures.iter().enumerate().map(|(rank, failure)| {
+    let charts = main.failures.iter().map(|failure| {
         let (shown, outage) = (shown_for(failure), failure.impact.outage);
         let [from, until] =
             [shown.start, shown.end].map(|index| measured.from.as_secs_f64() + step * index as f64);
@@ -78,13 +78,13 @@ pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
             (label_row(TOP + HEIGHT + 22, true, ticks.iter().map(|(at, label)| (position(*at), label.as_str()))))
         };
         SvgChart {
-            name: backlog_chart_name(rank),
+            name: None,
             title: format!("Backlog without {}", failure.name()),
             alt_text: format!("Without {}, the backlog peaks at {peak} faxes", failure.name()),
             legend: legend(),
             height: TOP + HEIGHT + 26,
             body,
-            data_file: BACKLOG_FILE,
+            data_file: TIMELINE_FILE,
         }
     });
     charts.collect()

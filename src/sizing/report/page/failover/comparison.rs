@@ -5,7 +5,7 @@ use maud::{Markup, PreEscaped, html};
 use super::{STYLE, table};
 use crate::report::diagram::Diagram;
 use crate::report::figure::{Figure, Size};
-use crate::report::file_names::FAILOVER_JSON_FILE;
+use crate::report::file_names::SUMMARY_JSON_FILE;
 use crate::report::origin::Command;
 use crate::report::page::charts::{Width, render_responsive};
 use crate::report::page::{
@@ -72,7 +72,7 @@ impl<'a> ComparisonView<'a> {
     /// Renders the page of several files, whose diagrams are `sites`.
     pub(crate) fn page_of_files(&self, sites: &[(String, Diagram)], command: &Command) -> String {
         const TITLE: &str = "Failures before and after";
-        let mut data_files = vec![FAILOVER_JSON_FILE];
+        let mut data_files = vec![SUMMARY_JSON_FILE];
         data_files.extend(sites.last().map(|(name, _)| name.as_str()));
         let differences = html! {
             @for changes in self.comparison.file_changes { (changes.to_html()) }

@@ -12,7 +12,7 @@ use maud::{Markup, PreEscaped, html};
 pub(crate) use self::comparison::ComparisonView;
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::file_names::{
-    BACKLOG_FILE, FAILOVER_JSON_FILE, FAILURES_FILE, MAP_NAME, PROPOSED_MAP_NAME,
+    FAILURES_FILE, PROPOSED_SITE_CHART, SITE_CHART, SUMMARY_JSON_FILE, TIMELINE_FILE,
 };
 use crate::report::origin::Command;
 use crate::report::page::{
@@ -24,6 +24,7 @@ use crate::sizing::report::failover as text;
 use crate::sizing::report::failover::tables::{self, TextTable};
 use crate::sizing::results::decision::Decision;
 use crate::sizing::results::failover::{FailoverFindings, FailureFinding};
+use crate::user_files::layout::chart_file;
 use crate::words::capitalise;
 
 const OTHER_MODEL: &str = "These results are from another version of faxsim, and may be out of \
@@ -49,7 +50,7 @@ pub(crate) fn files(
     let context = html! {
         b { (title) } span { "Failure analysis" } span { "Policy " (main.policy) }
     };
-    let data_files = [FAILURES_FILE, BACKLOG_FILE, FAILOVER_JSON_FILE, file];
+    let data_files = [FAILURES_FILE, TIMELINE_FILE, SUMMARY_JSON_FILE, file];
     let (headline, sentences) = text::conclusions(findings);
     let [verdict, lead] = text::decision::opening(findings);
     let has_remedies =
@@ -87,9 +88,9 @@ pub(crate) fn files(
             h2 { "Where a failure hurts" }
             p { "Each part shows the undelivered and the late faxes that its failure adds. A group shows its worst member." }
             div.grid.sites {
-                figure { h3 { "The site now" } (map.to_html()) (svg::download_links(MAP_NAME, FAILURES_FILE)) }
+                figure { h3 { "The site now" } (map.to_html()) (svg::download_links(Some(SITE_CHART), FAILURES_FILE)) }
                 @if let Some(map) = &proposed_map {
-                    figure { h3 { "With the changes" } (map.to_html()) (svg::download_links(PROPOSED_MAP_NAME, FAILOVER_JSON_FILE)) }
+                    figure { h3 { "With the changes" } (map.to_html()) (svg::download_links(Some(PROPOSED_SITE_CHART), SUMMARY_JSON_FILE)) }
                 }
             }
         }
@@ -114,10 +115,9 @@ pub(crate) fn files(
     };
     let head = html! { style { (PreEscaped(STYLE)) } };
     let page = render_page_with_head(&format!("{title}: failure analysis"), &head, &body);
-    let charts = charts.iter().map(|chart| (format!("{}.svg", chart.name), chart.to_svg()));
-    let charts =
-        charts.chain(proposed_map.map(|map| (format!("{PROPOSED_MAP_NAME}.svg"), map.svg)));
-    charts.chain([(format!("{MAP_NAME}.svg"), map.svg), (FILE.to_owned(), page)]).collect()
+    let mut files = vec![(chart_file(SITE_CHART), map.svg), (FILE.to_owned(), page)];
+    files.extend(proposed_map.map(|map| (chart_file(PROPOSED_SITE_CHART), map.svg)));
+    files
 }
 
 /// Returns the ID of the element that shows the failure with the zero-based `rank`.
