@@ -41,6 +41,7 @@ jobs:
         with:
           name: reference
           path: dist/reference
+          include-hidden-files: true
           if-no-files-found: error
 
   try:

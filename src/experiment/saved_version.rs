@@ -50,7 +50,7 @@ pub(super) fn pair_with_saved(plan: &StudyPlan) -> StudyPlan {
     paired.variations.clear();
     for variation in &plan.variations {
         for policy in &plan.policies {
-            let choice = format!("{POLICY_CHOICE}{}", policy);
+            let choice = format!("{POLICY_CHOICE}{policy}");
             let name = match variation.varied().next() {
                 Some(_) => format!("{}, {choice}", variation.name),
                 None => choice.clone(),

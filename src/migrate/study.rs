@@ -61,8 +61,17 @@ fn upgrade_policies(manifest: &mut Json) {
     }
     for variation in manifest["variations"].as_array_mut().into_iter().flatten() {
         if let Some(set) = variation.get_mut("set") {
-            respell_texts(set, Spelling::option);
+            respell_texts(set, respell_generated_option);
         }
+    }
+}
+
+/// faxsim itself adds the policy to a variation, so its name is never the user's text.
+fn respell_generated_option(spelling: Spelling, option: &str) -> String {
+    let option = spelling.option(option);
+    match option.strip_prefix("policy=") {
+        Some(name) => format!("policy={}", spelling.policy(name)),
+        None => option,
     }
 }
 

@@ -151,14 +151,26 @@ pub fn all() -> impl Iterator<Item = Metric> {
 /// Returns the unit of the metric `name` as tables and JSON name it, such as `faxes`, `fraction` or `s`. The
 /// name may have the suffix of a window.
 pub(crate) fn unit_name(name: &str) -> &'static str {
-    let Some(spec) = name.split('@').next().and_then(MetricSpec::find) else { return "" };
-    match spec.kind {
-        ValueKind::Count => spec.counted,
-        ValueKind::Fraction => "fraction",
-        ValueKind::Index => "index",
-        ValueKind::Time(_) => "s",
-        ValueKind::Bytes => "bytes",
-        ValueKind::Erlang => "erlang",
+    name.split('@').next().and_then(MetricSpec::find).map_or("", |spec| spec.unit_name())
+}
+
+impl MetricSpec {
+    const fn unit_name(&self) -> &'static str {
+        match self.kind {
+            ValueKind::Count => self.counted,
+            ValueKind::Fraction => "fraction",
+            ValueKind::Index => "index",
+            ValueKind::Time(_) => "s",
+            ValueKind::Bytes => "bytes",
+            ValueKind::Erlang => "erlang",
+        }
+    }
+}
+
+impl Metric {
+    /// Returns the unit as tables and JSON name it.
+    pub fn unit_name(&self) -> &'static str {
+        specs().find(|spec| spec.metric.name == self.name).map_or("", |spec| spec.unit_name())
     }
 }
 

@@ -7,14 +7,13 @@
 use super::format;
 use super::tables::render_table;
 use crate::record::metrics::Metric;
-use crate::record::metrics::unit_name;
 use crate::scenario::CallEstimates;
 
 /// Renders the name, unit and definition of each metric. Definitions are wrapped to fit a line of
 /// `width` characters.
 pub(crate) fn metrics(metrics: impl Iterator<Item = Metric>, width: u16) -> String {
     let rows = metrics.map(|metric| {
-        [metric.name, unit_name(metric.name), metric.definition].map(str::to_owned).to_vec()
+        [metric.name, metric.unit_name(), metric.definition].map(str::to_owned).to_vec()
     });
     render_table(["Metric", "unit", "definition"], |_| false, rows, Some((width, &[2][..])))
 }
@@ -38,7 +37,7 @@ pub(crate) fn keys(keys: &[[String; 4]], width: u16) -> String {
 /// for each resolution and encoding, and a column for each modem mode.
 pub(crate) fn call_durations(calls: &CallEstimates) -> String {
     let rows = calls.rows.iter().map(|(resolution_and_encoding, bytes, times)| {
-        let times = times.map(|time| format::span(time.as_secs_f64()));
+        let times = times.map(|time| format::precise_span(time.as_secs_f64()));
         let resolution_and_encoding = resolution_and_encoding.map(str::to_owned);
         resolution_and_encoding.into_iter().chain([bytes.get().to_string()]).chain(times).collect()
     });

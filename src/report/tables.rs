@@ -511,7 +511,9 @@ mod tests {
     fn missing_values_show_a_dash_and_empty_tables_say_none() {
         let mut record = sample_record();
         let text = plain_text(&record);
-        assert!(text.contains("\noutgoing result         -       -"), "{text}");
+        let result_row =
+            text.lines().find_map(|line| line.strip_prefix("outgoing result")).unwrap();
+        assert!(result_row.split_whitespace().all(|cell| cell == "-"), "{text}");
         assert!(text.contains("including a warm-up of 1 min\n"), "{text}");
         assert!(!text.contains("lower cost"), "{text}");
         // The sample record has a single takeover.
@@ -582,7 +584,7 @@ mod tests {
         );
         let narrow = anstream::adapter::strip_str(&metrics(all(), 72)).to_string();
         assert!(narrow.lines().all(|line| line.chars().count() <= 72), "{narrow}");
-        assert!(all().all(|metric| narrow.contains(&metric.name)), "{narrow}");
+        assert!(all().all(|metric| narrow.contains(metric.name)), "{narrow}");
     }
 
     #[test]

@@ -14,6 +14,7 @@ use tempfile::{NamedTempFile, TempPath};
 use super::StoreError;
 use super::manifest::{MANIFEST_FILE, write_atomically};
 use super::origin_file::OriginFile;
+use super::run_log;
 use crate::migrate::folder::{signature_in_study, state_folder};
 use crate::user_files::layout;
 use crate::user_files::{self, hashes, staging};
@@ -146,8 +147,12 @@ impl<'f> ResultFiles<'f> {
 /// study's results replace them.
 fn files_of_other_report(folder: &Path) -> BTreeMap<String, String> {
     // The report of a plan belongs to the runs beside it.
+    let has_search = state_folder(folder).join(run_log::FILE).exists();
+    let is_plan = |report: &OriginFile| {
+        report.origin.command.words.first().is_some_and(|word| word == "plan")
+    };
     match OriginFile::read(folder) {
-        Some(report) if report.origin.command.words.first().is_none_or(|word| word != "plan") => {
+        Some(report) if !(has_search && is_plan(&report)) => {
             let mut hashes = report.origin.hashes;
             hashes.insert(report.name.to_owned(), report.hash);
             hashes

@@ -10,6 +10,7 @@ use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::checks as page;
 use crate::systems::crash;
 use crate::trace::{ScenarioRun, chart_image};
+use crate::user_files::layout::chart_file;
 
 /// Maximum number of charts in a report.
 const MAX_CHARTS: usize = 20;
@@ -46,7 +47,7 @@ pub(crate) fn failure_charts(
             None => None,
         };
         if let Some(svg) = svg {
-            let file = format!("run-{}.svg", charts.len() + 1);
+            let file = chart_file(&format!("run-{}", charts.len() + 1));
             charts.push(page::FailureChart { check: check.full_name(), svg, file });
         }
     }

@@ -207,7 +207,7 @@ impl ClaimCheck<'_> {
         let Self { suite, claim, .. } = *self;
         let options = suite.options(self.spec.variant);
         let policy = options.iter().find_map(|option| option.strip_prefix("policy="));
-        let policy_text = policy.map_or(String::new(), |policy| format!(", under {}", policy));
+        let policy_text = policy.map_or(String::new(), |policy| format!(", under {policy}"));
         let (condition, runs_text) = (&claim.to_string(), self.sampling.describe(count));
         let mut lines = vec![
             format!("expected  {condition}{runs_text}{policy_text}"),
@@ -289,8 +289,8 @@ mod tests {
                 value,
             )
         };
-        assert_eq!(formatted("s", 143.217_4), "143.217 s");
-        assert_eq!(formatted("s", 120.0), "120 s");
+        assert_eq!(formatted("s", 143.217_4), "2 min 23 s");
+        assert_eq!(formatted("s", 120.0), "2 min");
         assert_eq!(formatted("B", 1_000.0), "1000 B");
         assert_eq!(formatted("1", 100.0), "100");
         assert_eq!(formatted("1", 0.123_45), "0.1235");

@@ -230,7 +230,7 @@ pub(super) fn replay_command(file: &str, seed: Option<u64>, options: &[String]) 
 pub(super) fn run_arguments(file: &str, seed: Option<u64>, options: &[String]) -> String {
     let seed = seed.map_or(String::new(), |seed| format!(" --seed {seed}"));
     let display_option = |option: &String| match option.strip_prefix("policy=") {
-        Some(policy) => format!("policy={}", policy),
+        Some(policy) => format!("policy={policy}"),
         None => option.clone(),
     };
     let options =

@@ -190,7 +190,7 @@ impl TestSuite {
     fn name_suffix(&self, variant: Option<usize>, policy: &str) -> String {
         let mut options = self.options(variant);
         options.retain(|option| !option.starts_with("policy=") && !self.overrides.contains(option));
-        options.push(format!("under {}", policy));
+        options.push(format!("under {policy}"));
         format!(", {}", options.join(", "))
     }
 

@@ -45,7 +45,7 @@ fn check_search_log(
         return Ok(CaseResult::passed(format!("{steps} replayed under {name}")));
     }
     let space = SearchSpace::around_log(&start, &lines);
-    let (mut result, _) = protocol_checks::search(host, &space, &name, SizeLimit::DEFAULT)?;
+    let (mut result, _) = protocol_checks::search(host, &space, name, SizeLimit::DEFAULT)?;
     result.summary = format!(
         "{} of {steps} skipped under {name}, so searched {} again: {}",
         outcome.skipped.len(),

@@ -294,7 +294,8 @@ def run_faxsim(faxsim: str, scenario: str) -> Results:
             message = process.stderr.decode("utf-8", errors="replace").strip()
             raise FaxsimError(f"{faxsim} exited with code {process.returncode}: {message}")
         try:
-            return Results(read_senders(output / "xferfaxlog"), read_end_times(output / "jobs.csv"))
+            data = output / "data"
+            return Results(read_senders(data / "xferfaxlog"), read_end_times(data / "faxes.csv"))
         except OSError as error:
             raise FaxsimError(f"cannot read the results of {faxsim}: {error}") from error
 
@@ -310,11 +311,11 @@ def read_senders(path: Path) -> dict[int, int]:
 
 
 def read_end_times(path: Path) -> dict[int, float]:
-    """Returns the time at which each job in jobs.csv ended, or infinity if it never did."""
+    """Returns the time at which each fax in faxes.csv ended, or infinity if it never did."""
     end_times: dict[int, float] = {}
     with path.open(encoding="utf-8", newline="") as file:
         for row in csv.DictReader(file):
-            end_times[int(row["job"])] = float(row["ended_s"] or math.inf)
+            end_times[int(row["fax"])] = float(row["finished_s"] or math.inf)
     return end_times
 
 

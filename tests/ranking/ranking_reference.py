@@ -317,7 +317,7 @@ def read_sample(row: dict[str, str], column: str) -> Sample | None:
 
 def read_runs(folder: Path, study: dict[str, Any], metrics: set[str], first_run: int) -> dict[str, Runs]:
     """Reads the journal, because runs.csv has neither the weights nor the peak hours."""
-    header, *lines = csv.reader((folder / "journal-0-of-1.csv").read_text().splitlines())
+    header, *lines = csv.reader((folder / ".faxsim" / "journal-0-of-1.csv").read_text().splitlines())
     names = header[header.index("metrics") + 1 :]
     columns = [name for name in names if re.sub(r"^peak\d+:", "", name) in metrics]
     policies = study["policies"]
@@ -335,7 +335,7 @@ def read_runs(folder: Path, study: dict[str, Any], metrics: set[str], first_run:
 
 
 def main(folder: Path, first_run: int) -> None:
-    study = json.loads((folder / "study.json").read_text())
+    study = json.loads((folder / ".faxsim" / "study.json").read_text())
     criteria = read_criteria(folder, study)
     runs = read_runs(folder, study, {PAGE_BALANCE} | {criterion.metric for criterion in criteria}, first_run)
     gaps = {pair: find_gaps(criteria, runs[pair[0]], runs[pair[1]]) for pair in permutations(runs, 2)}

@@ -86,7 +86,6 @@ impl CompareRequest {
         };
         let baseline_index =
             policies.iter().position(|policy| *policy == baseline).ok_or_else(|| {
-                let baseline = baseline;
                 invalid(format!(
                     "the baseline `{baseline}` is not among the policies; add it to --policy"
                 ))

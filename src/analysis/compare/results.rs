@@ -146,7 +146,7 @@ fn describe_study(title: &str, plan: &StudyPlan, runs: &str) -> String {
         title => format!("{title}: "),
     };
     let policies = match &plan.policies()[..] {
-        [policy] => format!("policy {}", policy),
+        [policy] => format!("policy {policy}"),
         _ if plan.policies.len() == 1 => "each under its own policy".to_owned(),
         several => format!("{} policies", several.len()),
     };

@@ -144,7 +144,6 @@ impl SavedBaseline {
     }
 
     fn mismatch(&self, policy: &str) -> AnalysisError {
-        let policy = policy;
         if self.policies().iter().all(|saved| saved != policy) {
             return refusal(
                 &self.folder,

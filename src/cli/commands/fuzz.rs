@@ -397,7 +397,7 @@ impl Fuzz {
         if !missing.is_empty() {
             let _ = writeln!(text, "not reached: {}", missing.join("; "));
         }
-        let _ = writeln!(text, "Policy {}.", policy);
+        let _ = writeln!(text, "Policy {policy}.");
         text.extend(self.omitted_kinds().map(|kinds| format!("Left out: {kinds}.\n")));
         let fixed: Vec<_> = self
             .set

@@ -158,7 +158,7 @@ impl<'s> FaxTable<'s> {
             accepted_s: acceptance.map(|(_, time)| time.as_secs_f64()),
             finished_s: finished.map(Time::as_secs_f64),
             read_s: is_read.then(|| now.as_secs_f64()),
-            delivery_time_s: delivery.map(|span| span.as_secs_f64()),
+            delivery_time_s: delivery.map(crate::units::Span::as_secs_f64),
             calls: fax.dials,
             outcome,
             reason: harm.map(|(_, reason)| reason.name()),

@@ -28,6 +28,7 @@ pub(crate) struct CheckJson {
 /// The options of the same names.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
+#[expect(clippy::struct_excessive_bools, reason = "each is an option")]
 pub(crate) struct BoundsJson {
     pub(crate) servers: u32,
     pub(crate) faxes: u32,

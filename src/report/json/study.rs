@@ -202,7 +202,7 @@ pub(crate) fn render(
             .then(|| gaps.map(|gap| gap_json(plan, gap)).collect()),
         findings: conclusion_json(study),
         rankings: rankings.map(|ranking| ranking_json(study, ranking)).collect(),
-        warm_up_s: plan.warm_up().map(|warm_up| warm_up.as_secs_f64()),
+        warm_up_s: plan.warm_up().map(crate::units::Span::as_secs_f64),
         file_changes: changes.iter().collect(),
         warnings: warnings.iter().cloned().chain(partial_values_warning(table)).collect(),
     })

@@ -46,8 +46,7 @@ pub(crate) fn write_coverage_csv(campaign: &Campaign<'_>, out: impl Write) -> cs
 
 /// Returns a list with one figure, a bar chart of the coverage.
 pub(crate) fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
-    let bar =
-        |&(name, runs): &(&'static str, u32)| bars::Bar { name: name, count: Some(runs.into()) };
+    let bar = |&(name, runs): &(&'static str, u32)| bars::Bar { name, count: Some(runs.into()) };
     vec![Figure {
         name: "marks".to_owned(),
         title: "Coverage".to_owned(),

@@ -47,7 +47,7 @@ const CONSEQUENCES: [(&str, &str); 10] = [
 fn consequence(invariant: &str) -> (usize, String) {
     let rank = CONSEQUENCES.iter().position(|(name, _)| *name == invariant);
     rank.map_or_else(
-        || (CONSEQUENCES.len(), format!("an invariant can be violated: {}", invariant)),
+        || (CONSEQUENCES.len(), format!("an invariant can be violated: {invariant}")),
         |rank| (rank, CONSEQUENCES[rank].1.to_owned()),
     )
 }

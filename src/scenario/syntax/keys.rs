@@ -26,7 +26,7 @@ pub struct ScenarioKey {
 impl ScenarioKey {
     /// Returns the text for the "default" column: the word `required` for a required key, and
     /// otherwise the default as TOML, or an empty string if there is no fixed default.
-    pub(crate) fn default_label(&self) -> &'static str {
+    pub fn default_label(&self) -> &'static str {
         if self.required { "required" } else { self.default.unwrap_or("") }
     }
 }

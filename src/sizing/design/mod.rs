@@ -101,7 +101,7 @@ pub(crate) fn propose(
     let mut findings = findings.clone();
     findings.failures.retain(|failure| !failure.is_pair());
     let loaded = request.source.load(design.options(design.policies[0].baseline[0]).to_vec())?;
-    let policy = request.policies.first().map(|policy| format!("policy={}", policy));
+    let policy = request.policies.first().map(|policy| format!("policy={policy}"));
     let mut servers_that_fail_faxes = Vec::new();
     for (index, server) in loaded.scenario.servers.iter().enumerate() {
         if loaded.scenario.behaviour_of(index.into()).after_crash == CrashRecovery::Hylafax {

@@ -15,7 +15,7 @@ use crate::words::{by_count, join_with_and};
 /// thumb. The `warnings` go directly below the result, and the `notes` above the table.
 pub(crate) fn text_with_notes(sizing: &Sizing, warnings: &str, notes: &str) -> String {
     let target = &sizing.target;
-    let mut text = describe_minimum(sizing, &target, Style::new().bold()) + warnings;
+    let mut text = describe_minimum(sizing, target, Style::new().bold()) + warnings;
     // `tried` has one entry (a trial) for each value tried and each target.
     let is_single_target = sizing.tried.iter().all(|trial| trial.target == sizing.target);
     if !is_single_target {
@@ -103,7 +103,7 @@ fn describe_limiting_targets(
     let mut text = String::new();
     for SizingTrial { value, target, met: verdict, .. } in tried {
         if Some(value) == max_insufficient.as_ref() && *verdict == TargetVerdict::No {
-            let _ = writeln!(text, "Limiting target: {}, missed with {path} = {value}.", target);
+            let _ = writeln!(text, "Limiting target: {target}, missed with {path} = {value}.");
         }
     }
     text

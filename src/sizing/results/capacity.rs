@@ -615,7 +615,7 @@ pub(crate) enum Counter {
     CallerGaveUp,
     /// The subset of `CallerGaveUp` whose call was dropped by the outage.
     CallerDropped,
-    /// Outbound faxes that were rejected or abandoned.
+    /// Outbound faxes that were rejected or failed.
     SendFailed,
     /// The subset of `SendFailed` that expired.
     Expired,

@@ -409,7 +409,8 @@ impl SituationGenerator<'_> {
             return;
         }
         self.actions.retain(|action| {
-            let is_disk = string_value(action, "part").is_some_and(|part| part.ends_with(".disk"));
+            let is_disk = string_value(action, "part")
+                .is_some_and(|part| matches!(part.split_once('.'), Some((_, "disk"))));
             let loses_copies = is_disk || !action.keys.contains_key("repair-after");
             !(action.kind == PlanActionKind::Fault && loses_copies
                 || action.keys.contains_key("neighbours"))

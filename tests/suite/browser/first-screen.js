@@ -10,7 +10,8 @@ addEventListener('load', () => {
   // Two pages draw their chart as a table with bars or shaded cells.
   const charts = document.querySelectorAll('figure svg[role=img], figure table:has(.bar, .cell)');
   const board = document.querySelector('.board table');
-  const sweep = document.querySelector('figure:has(a[href="ranges.csv"])');
+  // A sweep has its ranking as a chart, and no scoreboard.
+  const sweep = board ? null : document.querySelector('figure:has(a[href="charts/ranking.svg"]):has(a[href="data/summary.csv"])');
   if (sweep) {
     // Every strip has a mark or a name in it.
     const texts = [...sweep.querySelectorAll('text')].filter(text => text.checkVisibility());

@@ -15,6 +15,7 @@ use rand_chacha::ChaCha8Rng;
 use serde_json::{Value as Json, json};
 
 use crate::cli::TestDir;
+use crate::support::folders::file_names;
 use crate::support::size::{first_if_quick, quick_or_full};
 
 /// A site without a policy, for which commands print a note.
@@ -111,18 +112,15 @@ fn analysis_can_be_cancelled() {
 
 /// Returns the text of each file in `folder`.
 fn contents(dir: &TestDir, folder: &str) -> BTreeMap<String, String> {
-    let entries = fs::read_dir(dir.path(folder)).unwrap().map(Result::unwrap);
-    entries
-        .map(|entry| {
-            (entry.file_name().into_string().unwrap(), fs::read_to_string(entry.path()).unwrap())
-        })
-        .collect()
+    let read =
+        |name: String| (name.clone(), fs::read_to_string(dir.path(folder).join(name)).unwrap());
+    file_names(&dir.path(folder)).into_iter().map(read).collect()
 }
 
 fn saved_runs(dir: &TestDir, folder: &str) -> String {
     let files = contents(dir, folder).into_iter();
     files
-        .filter(|(name, _)| name.starts_with("journal-") || name.contains("-runs."))
+        .filter(|(name, _)| name.starts_with(".faxsim/journal-") || name.contains("-runs."))
         .map(|(_, text)| text)
         .collect()
 }
@@ -198,19 +196,21 @@ fn another_model_revision_prints_the_saved_answer() {
         let lines = [line.clone(), format!("{line} --json")];
         let originals = lines.each_ref().map(|line| dir.faxsim(line));
         let mut answers: BTreeMap<String, Json> =
-            serde_json::from_str(&contents(&dir, "out")["answers.json"]).unwrap();
+            serde_json::from_str(&contents(&dir, "out")[".faxsim/answers.json"]).unwrap();
         for answer in answers.values_mut() {
             answer["revision"] = json!(REVISION + 1);
         }
-        fs::write(dir.path("out/answers.json"), json!(answers).to_string()).unwrap();
+        fs::write(dir.path("out/.faxsim/answers.json"), json!(answers).to_string()).unwrap();
         // The answer needs none of the runs.
-        for name in ["journal-0-of-1.csv", "plan-runs.jsonl"] {
+        for name in [".faxsim/journal-0-of-1.csv", ".faxsim/plan-runs.jsonl"] {
             let _ = fs::remove_file(dir.path("out").join(name));
         }
         let before = contents(&dir, "out");
         for (line, original) in lines.iter().zip(originals) {
             let again = dir.faxsim(line);
-            assert_eq!((again.code, again.stdout), (original.code, original.stdout), "{line}");
+            // A saved answer names the folder's copy of the scenario.
+            let expected = original.stdout.replace("run office.toml", "run scenario.toml");
+            assert_eq!((again.code, again.stdout), (original.code, expected), "{line}");
             assert!(again.stderr.contains("saved answer"), "{}", again.stderr);
         }
         assert!(contents(&dir, "out") == before);
@@ -290,7 +290,7 @@ fn only_a_run_that_no_seed_changes_is_exact() {
             "compare office.toml --set {set} --policy conventional --vary fax.lines=2,3 --metric calls.busy --replications 10 --out out --force"
         );
         dir.faxsim(&compare);
-        let table = &contents(&dir, "out")["summary.csv"];
+        let table = &contents(&dir, "out")["data/summary.csv"];
         let mut rows = table.lines().skip(1).map(|row| row.split(',').collect::<Vec<_>>());
         assert_eq!(rows.all(|row| row[6] == row[7]), is_exact, "{table}");
     }
@@ -302,8 +302,8 @@ fn key_of_a_request_never_changes() {
     let (dir, _) = replayed_site(&mut ChaCha8Rng::seed_from_u64(4));
     dir.faxsim("plan office.toml --choose fax.lines=9 --out out");
     let answers: BTreeMap<String, Json> =
-        serde_json::from_str(&contents(&dir, "out")["answers.json"]).unwrap();
-    assert_eq!(answers.keys().collect::<Vec<_>>(), ["7acc4dbf521e0e707530af1821161640"]);
+        serde_json::from_str(&contents(&dir, "out")[".faxsim/answers.json"]).unwrap();
+    assert_eq!(answers.keys().collect::<Vec<_>>(), ["f8c7f7927b857c8bc0a046613a9cf2f5"]);
 }
 
 #[test]

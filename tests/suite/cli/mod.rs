@@ -15,13 +15,14 @@ mod sizing;
 mod studies;
 
 use std::ffi::{OsStr, OsString};
-use std::path::{MAIN_SEPARATOR_STR, Path, PathBuf};
+use std::path::{MAIN_SEPARATOR_STR, PathBuf};
 use std::process::{Command, Output};
 use std::sync::LazyLock;
 use std::{env, fs};
 
 use tempfile::TempDir;
 
+use crate::support::folders::{entry_names, file_names};
 use crate::support::programs;
 
 /// Returns the part of a standalone SVG file that HTML pages inline: everything between the first
@@ -93,24 +94,47 @@ static SEARCH_PATH: LazyLock<OsString> = LazyLock::new(|| {
 });
 
 /// A temporary working directory that contains `office.toml` and is deleted on drop.
-struct TestDir(TempDir);
+struct TestDir {
+    folder: TempDir,
+    /// Whether the commands that have the option `--all` get it.
+    has_details: bool,
+}
+
+/// The commands that answer on one screen unless they have the option `--all`.
+const BRIEF_COMMANDS: [&str; 5] = ["run", "compare", "plan", "failover", "merge"];
 
 impl TestDir {
     /// Creates the directory and writes `scenario` to `office.toml`.
     fn new(scenario: &str) -> Self {
-        let dir = Self(TempDir::new().unwrap());
+        let dir = Self { folder: TempDir::new().unwrap(), has_details: false };
         fs::write(dir.path("office.toml"), scenario).unwrap();
         dir
     }
 
+    /// Makes the commands in this directory print their detailed text.
+    fn with_details(self) -> Self {
+        Self { has_details: true, ..self }
+    }
+
     fn path(&self, name: &str) -> PathBuf {
-        self.0.path().join(name)
+        self.folder.path().join(name)
     }
 
     /// Builds a `faxsim` command that runs in this directory. The command does not inherit the
     /// environment variables that control colour, output width and CI behaviour.
     fn command<I: AsRef<OsStr>>(&self, arguments: impl IntoIterator<Item = I>) -> Command {
-        self.command_for(programs::faxsim_path(), arguments)
+        let mut command = self.command_for(programs::faxsim_path(), arguments);
+        let is_brief = command
+            .get_args()
+            .next()
+            .is_some_and(|name| BRIEF_COMMANDS.iter().any(|brief| name == *brief));
+        let has_format = command
+            .get_args()
+            .any(|word| ["--all", "--json", "--format"].iter().any(|option| word == *option));
+        if self.has_details && is_brief && !has_format {
+            command.arg("--all");
+        }
+        command
     }
 
     /// Like [`TestDir::command`], but for another program.
@@ -120,7 +144,7 @@ impl TestDir {
         arguments: impl IntoIterator<Item = I>,
     ) -> Command {
         let mut command = Command::new(program);
-        command.args(arguments).current_dir(self.0.path()).env("PATH", &*SEARCH_PATH);
+        command.args(arguments).current_dir(self.folder.path()).env("PATH", &*SEARCH_PATH);
         let terminal_variables = ["COLUMNS", "NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE"];
         for variable in terminal_variables.into_iter().chain([
             "CI",
@@ -145,30 +169,14 @@ impl TestDir {
 
     /// Returns the sorted names of the entries in this directory.
     fn file_names(&self) -> Vec<String> {
-        file_names(self.0.path())
+        entry_names(self.folder.path())
     }
-}
-
-/// Removes the paragraph that states the number of runs from the output of `compare`. That
-/// paragraph ends in " each". The rest is what `merge` prints for the same study.
-pub(crate) fn strip_run_count(compare_output: &str) -> String {
-    let paragraphs = compare_output.split("\n\n").filter(|paragraph| !paragraph.ends_with(" each"));
-    paragraphs.collect::<Vec<_>>().join("\n\n")
 }
 
 /// Replaces each `/` in `text` with the platform's path separator, which faxsim prints between a
 /// folder and a name that it has added. The part of a path that the user gave is printed as given.
 fn native(text: &str) -> String {
     text.replace('/', MAIN_SEPARATOR_STR)
-}
-
-/// Returns the sorted names of the entries in `folder`.
-fn file_names(folder: &Path) -> Vec<String> {
-    let entries = fs::read_dir(folder).unwrap();
-    let mut names: Vec<_> =
-        entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
-    names.sort();
-    names
 }
 
 /// Sends SIGINT to `child`, as Ctrl-C does, and waits for it to exit.

@@ -54,7 +54,7 @@ fn run_compare_and_test_agree_in_every_metric() {
             // All faxes of this site come later.
             continue;
         }
-        let of_run = read_metrics(&read("run/metrics.csv"), [0, 1], |_| true);
+        let of_run = read_metrics(&read("run/data/metrics.csv"), [0, 1], |_| true);
         sites_with_backlog += u32::from(of_run["in_flight"] > of_run["pending"]);
         let outcomes = ["delivered", "undelivered", "pending"].map(|name| of_run[name]);
         assert_eq!(outcomes.iter().sum::<f64>() as u64, of_run["offered"] as u64, "{site}");
@@ -64,7 +64,7 @@ fn run_compare_and_test_agree_in_every_metric() {
             ["compare", "office.toml", "--policy", policy, "--replications", "2", "--out", "study"];
         let output = dir.run(study.into_iter().chain(["--metric", &names.join(",")]));
         assert_eq!(output.code, 0, "{output:?}");
-        let of_study = read_metrics(&read("study/runs.csv"), [3, 4], |row| &row[2] == "1");
+        let of_study = read_metrics(&read("study/data/runs.csv"), [2, 3], |row| &row[1] == "1");
         assert_eq!(of_study, of_run, "{site}");
 
         // A golden record has the metrics that `test` has measured, to four digits and twelve decimals.
@@ -295,15 +295,15 @@ fn study_shares_its_folder_with_other_files() {
         let output = dir.faxsim(&format!("{name} office.toml {options} --report out{index}"));
         assert!([0, 1, 5].contains(&output.code), "{output:?}");
         assert_eq!(fs::read_to_string(note).unwrap(), "mine");
-        assert!(!dir.path(&format!("out{index}/jobs.csv")).exists(), "{command}");
+        assert!(!dir.path(&format!("out{index}/data/faxes.csv")).exists(), "{command}");
     }
     dir.faxsim("compare office.toml --replications 2 --out .").expect_success();
     assert_eq!(fs::read_to_string(dir.path("office.toml")).unwrap(), BUSY);
 
     fs::create_dir(dir.path("mine")).unwrap();
-    fs::write(dir.path("mine/office.toml"), "# Another site.").unwrap();
+    fs::write(dir.path("mine/scenario.toml"), "# Another site.").unwrap();
     dir.faxsim("compare office.toml --replications 2 --out mine --force").expect_error(2);
-    assert_eq!(super::file_names(&dir.path("mine")), ["office.toml"]);
+    assert_eq!(super::file_names(&dir.path("mine")), ["scenario.toml"]);
 }
 
 #[test]

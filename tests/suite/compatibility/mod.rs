@@ -3,3 +3,4 @@
 mod releases;
 mod revisions;
 mod stored;
+mod tables;

@@ -8,6 +8,8 @@ use std::process::Command;
 use faxsim::internals::record::revision::REVISION;
 use tempfile::TempDir;
 
+use super::tables::{DIFFERENCES, FAXES, MEANS, RUNS, assert_same_values, cells};
+use crate::support::folders::entry_names;
 use crate::support::{programs, repository, tools};
 
 /// The commit hash of each release, which also names its folder under `tests/stored`.
@@ -86,7 +88,7 @@ impl ReleaseFiles {
         fs::write(self.path(name), text).expect("the file can be written");
     }
 
-    /// Returns the value of a metric from a `folder` written by `faxsim run --out`.
+    /// Returns the value of a metric from the `metrics.csv` in `folder`.
     fn metric(&self, folder: &str, name: &str) -> String {
         let table = self.read(&format!("{folder}/metrics.csv"));
         let row = table.lines().find_map(|row| row.strip_prefix(name)?.strip_prefix(','));
@@ -108,7 +110,7 @@ fn released_scenarios_still_run() {
         files.state_equipment("explained.toml");
         files.faxsim("run site.toml --out short", 0);
         files.faxsim("run explained.toml --out explained", 0);
-        assert_eq!(files.read("explained/jobs.csv"), files.read("short/jobs.csv"));
+        assert_eq!(files.read("explained/data/faxes.csv"), files.read("short/data/faxes.csv"));
     }
 }
 
@@ -128,24 +130,13 @@ fn released_golden_files_pass_and_still_detect_changes() {
 }
 
 #[test]
-fn result_tables_keep_their_columns_and_metrics() {
+fn released_metrics_keep_their_names() {
     for files in releases() {
-        files.faxsim("run site.toml --out now", 0);
-        // The release wrote the folder `run`, and the current program has written `now`.
-        for table in ["jobs.csv", "metrics.csv", "servers.csv", "takeovers.csv"] {
-            let [old, new] = ["run", "now"].map(|it| files.read(&format!("{it}/{table}")));
-            let [old_columns, new_columns] = [&old, &new]
-                .map(|it| it.lines().next().expect("the table has a header").split(','));
-            // The old columns keep their order, though new ones may appear between them.
-            let mut new_columns = new_columns;
-            for column in old_columns {
-                assert!(new_columns.any(|it| it == column), "{}, {table}: {column}", files.release);
-            }
-        }
-        // `metric` panics if one of the release's metrics no longer exists.
-        for row in files.read("run/metrics.csv").lines().skip(1) {
-            files.metric("now", row.split(',').next().expect("the row starts with a metric name"));
-        }
+        let names = cells(&files.read("run/metrics.csv"), &["name"]).concat();
+        // `--list` fails for a metric that the scenario lacks.
+        let options: Vec<_> =
+            names.iter().map(|name| format!("--metric {}", name.replace(' ', "\u{a0}"))).collect();
+        files.faxsim(&format!("compare site.toml --list {}", options.join(" ")), 0);
     }
 }
 
@@ -153,7 +144,14 @@ fn result_tables_keep_their_columns_and_metrics() {
 fn folder_of_an_earlier_version_is_replaced() {
     for files in releases() {
         files.faxsim("run site.toml --out run", 0);
-        assert_eq!(files.json("run/origin.json")["command"]["version"], env!("CARGO_PKG_VERSION"));
+        assert_eq!(
+            files.json("run/.faxsim/origin.json")["command"]["version"],
+            env!("CARGO_PKG_VERSION")
+        );
+        assert_eq!(
+            entry_names(&files.path("run")),
+            [".faxsim", "data", "scenario.toml", "summary.json"]
+        );
     }
 }
 
@@ -167,7 +165,11 @@ fn xferfaxlogs_are_replayed() {
         fs::write(files.path("replay.toml"), replay).expect("the file can be written");
         files.faxsim("run replay.toml --out replayed", 0);
         for metric in ["outgoing.delivered", "incoming.delivered"] {
-            assert_eq!(files.metric("replayed", metric), files.metric("run", metric), "{metric}");
+            assert_eq!(
+                files.metric("replayed/data", metric),
+                files.metric("run", metric),
+                "{metric}"
+            );
         }
     }
 }
@@ -178,7 +180,7 @@ fn studies_are_merged_to_the_same_results() {
         let original = files.read("study/runs.csv");
         fs::remove_file(files.path("study/runs.csv")).expect("the file exists");
         files.faxsim("merge study", 0);
-        assert_eq!(files.read("study/runs.csv"), original, "{}", files.release);
+        assert_same_values(&original, &files.read("study/data/runs.csv"), RUNS);
     }
 }
 
@@ -188,7 +190,7 @@ fn study_gives_the_default_metrics_from_its_saved_runs() {
     let journal = files.read("study/journal-0-of-1.csv");
     files
         .faxsim("compare site.toml --policy conventional,hardened --replications 2 --out study", 0);
-    assert!(files.read("study/runs.csv").contains(",undelivered,0"));
+    assert!(files.read("study/data/runs.csv").contains(",undelivered,0"));
     assert_eq!(files.read("study/journal-0-of-1.csv"), journal);
 }
 
@@ -204,7 +206,7 @@ fn studies_are_extended_unless_their_revision_differs() {
         files.faxsim("merge study", 0);
         // There are two policies, with two stored replications each, or three if the study was
         // extended.
-        let runs = files.read("study/runs.csv").lines().skip(1).count();
+        let runs = files.read("study/data/runs.csv").lines().skip(1).count();
         assert_eq!(runs, if has_old_revision { 4 } else { 6 }, "{}", files.release);
     }
 }
@@ -318,7 +320,7 @@ fn search_along_one_key_shows_its_journal() {
         assert!(printed.contains("fax.lines=3") && printed.contains("model revision"), "{printed}");
         let metrics = files.json("plan/study.json")["metrics"].as_array().unwrap().len();
         let runs = journal.lines().skip(1).count();
-        assert_eq!(files.read("plan/runs.csv").lines().skip(1).count(), runs * metrics);
+        assert_eq!(files.read("plan/data/runs.csv").lines().skip(1).count(), runs * metrics);
         assert_eq!(files.read("plan/journal-0-of-1.csv"), journal);
         // A search leaves out the runs that it does not need.
         remove_last_line(&files, "plan/journal-0-of-1.csv");
@@ -536,7 +538,9 @@ fn study_that_replays_a_log_is_recognised_by_its_rows() {
     fs::remove_file(files.path("replay/answers.json")).unwrap();
     let command = format!("{REPLAY_COMMAND} --format csv");
     let summary = files.read("replay/summary.csv");
-    assert!(files.faxsim(&command, 0).starts_with(&summary));
+    let printed = files.faxsim(&command, 0);
+    assert_same_values(&summary, &printed, MEANS);
+    assert_same_values(&summary, &printed, DIFFERENCES);
     remove_last_line(&files, "run/xferfaxlog");
     assert!(files.faxsim(&command, 2).contains("a different scenario"));
 }
@@ -582,7 +586,7 @@ fn command_stored_with_rules_is_shown_with_policy() {
     files.faxsim(&format!("{command} --report study"), 0);
     assert!(!files.read("study/index.html").contains("--rules"));
     files.faxsim(&format!("{command} --out new"), 0);
-    assert!(files.read("new/study.json").contains("--policy conventional,hardened"));
+    assert!(files.read("new/.faxsim/study.json").contains("--policy conventional,hardened"));
 }
 
 #[test]
@@ -590,7 +594,7 @@ fn study_of_478abab4_opens_with_the_default_metrics_of_its_time() {
     let files = ReleaseFiles::new("478abab4");
     let command = "compare site.toml --policy conventional,hardened --replications 2 --out study";
     let printed = files.faxsim(&format!("{command} --format csv"), 0);
-    let last_row = printed.lines().rfind(|line| line.starts_with("as it is,")).unwrap();
+    let last_row = printed.lines().rfind(|line| line.starts_with("hardened,")).unwrap();
     assert!(last_row.contains(",undelivered,"), "{printed}");
 }
 
@@ -619,15 +623,17 @@ fn comparison_of_two_files_is_merged_to_the_same_results() {
     for files in ["852759ee", "478abab4", "e5eba6e1", "e2e835d8"].map(ReleaseFiles::new) {
         let tables =
             ["runs.csv", "summary.csv", "differences.csv"].map(|name| format!("two-files/{name}"));
-        let read_tables = || tables.each_ref().map(|table| files.read(table));
-        let originals = read_tables();
+        let [runs, means, differences] = tables.each_ref().map(|table| files.read(table));
         // The folder has its own copies of both scenarios.
         for name in tables.iter().map(String::as_str).chain(["busy.toml", "larger.toml"]) {
             fs::remove_file(files.path(name)).expect("the file exists");
         }
-        let printed = files.faxsim("merge two-files", 0);
+        let printed = files.faxsim("merge two-files --all", 0);
         assert!(printed.contains("servers.fax.lines: 2 → 3"), "{printed}");
-        assert_eq!(read_tables(), originals);
+        assert_same_values(&runs, &files.read("two-files/data/runs.csv"), RUNS);
+        let summary = files.read("two-files/data/summary.csv");
+        assert_same_values(&means, &summary, MEANS);
+        assert_same_values(&differences, &summary, DIFFERENCES);
     }
 }
 
@@ -681,9 +687,9 @@ fn earlier_comparison_of_files_keeps_its_default_policy_and_metrics() {
     fs::copy(files.path("no-policy.toml"), files.path("other.toml")).unwrap();
     let command = "compare no-policy.toml other.toml --replications 2 --out both --format csv";
     files.faxsim(command, 0);
-    let summary = files.read("both/summary.csv").replace("conventional", "seed");
+    let summary = files.read("both/data/summary.csv").replace("conventional", "patent");
     let summary = summary.replace(",late,", ",late_results,");
-    for name in ["both/study.json", "both/journal-0-of-1.csv"] {
+    for name in ["both/.faxsim/study.json", "both/.faxsim/journal-0-of-1.csv"] {
         let mut text = files.read(name).replace("conventional", "seed");
         for label in ["\"revision\": ", "revision,"] {
             text = text.replace(&format!("{label}{REVISION},"), &format!("{label}9,"));
@@ -691,7 +697,8 @@ fn earlier_comparison_of_files_keeps_its_default_policy_and_metrics() {
         fs::write(files.path(name), text).unwrap();
     }
     let printed = files.faxsim(command, 0);
-    assert!(printed.starts_with(&summary), "{printed}");
+    let columns = ["file", "policy", "metric", "mean"];
+    assert_eq!(cells(&printed, &columns), cells(&summary, &columns));
 }
 
 /// A journal is the log of steps that a server writes under `faxsim live`.
@@ -805,7 +812,21 @@ fn nodes_of_e5eba6e1_keep_their_results_on_a_stressed_site() {
         let node = format!("--node mine=python3\u{a0}{script} --policy mine");
         files.faxsim(&format!("run stressed/site.toml {node} --causes none --out {name}"), 0);
         let expected = files.read(&format!("stressed/{name}-jobs.csv"));
-        assert!(files.read(&format!("{name}/jobs.csv")) == expected, "{name} has other results");
+        let faxes = files.read(&format!("{name}/data/faxes.csv"));
+        let mut in_order: Vec<_> = expected.lines().collect();
+        in_order.sort_by_key(|line| line.split(',').next().unwrap().parse::<u32>().ok());
+        let expected = in_order.join("\n");
+        assert_same_values(&expected, &faxes, FAXES);
+        let ends = cells(&faxes, &["fax", "outcome", "finished_s", "read_s"]);
+        for (older, today) in cells(&expected, &["job", "outcome", "ended_s"]).iter().zip(ends) {
+            let (outcome, end) = match &*today[1] {
+                "unread" | "in_progress" => ("in_flight", ""),
+                "rejected" => ("refused", &*today[2]),
+                "failed" => ("abandoned", &*today[2]),
+                same => (same, &*today[if today[3].is_empty() { 2 } else { 3 }]),
+            };
+            assert_eq!(older[1..], [outcome, end], "{name}, fax {}", older[0]);
+        }
     }
 }
 
@@ -835,5 +856,5 @@ fn folders_of_servers_that_share_a_number_open_with_their_own_runs() {
     let original = files.read("study/runs.csv");
     fs::remove_file(files.path("study/runs.csv")).unwrap();
     assert!(files.faxsim("merge study", 0).contains("revision 6"));
-    assert_eq!(files.read("study/runs.csv"), original);
+    assert_same_values(&original, &files.read("study/data/runs.csv"), RUNS);
 }

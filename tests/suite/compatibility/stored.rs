@@ -11,6 +11,7 @@ use assert_cmd::Command;
 use faxsim::internals::record::revision::REVISION;
 use tempfile::TempDir;
 
+use super::tables::{DIFFERENCES, MEANS, RUNS, assert_same_values};
 use crate::support::{programs, repository};
 
 fn faxsim(arguments: &[&str], folder: &TempDir) -> assert_cmd::assert::Assert {
@@ -56,12 +57,15 @@ fn study_opens_from_its_folder() {
             .collect::<Vec<_>>();
     args.extend(["--metric", "delivered,delivery_time.mean"]);
     let assert_unchanged = || {
-        for name in ["runs.csv", "summary.csv"] {
-            let actual = fs::read_to_string(folder.path().join("study").join(name)).expect(name);
+        for (name, columns) in
+            [("runs.csv", RUNS), ("summary.csv", MEANS), ("summary.csv", DIFFERENCES)]
+        {
+            let actual =
+                fs::read_to_string(folder.path().join("study/data").join(name)).expect(name);
             let original =
                 fs::read_to_string(repository().join(format!("tests/stored/study/{name}")))
                     .expect(name);
-            assert_eq!(actual, original, "{name}");
+            assert_same_values(&original, &actual, columns);
         }
     };
     faxsim(&args, &folder).success();
@@ -103,7 +107,7 @@ fn stderr_of(assert: &assert_cmd::assert::Assert) -> String {
 
 /// Applies `edit` to the study's file `name`, and asserts that the text changes.
 fn edit_study_file(folder: &TempDir, name: &str, edit: impl Fn(String) -> String) {
-    let path = folder.path().join("study").join(name);
+    let path = folder.path().join("study/.faxsim").join(name);
     let text = fs::read_to_string(&path).expect("the file is readable");
     let changed = edit(text.clone());
     assert_ne!(changed, text);
@@ -153,7 +157,7 @@ fn shards_of_different_revisions_are_not_merged() {
     let revision_header = format!("revision,{REVISION},");
     // Convert one shard's journal to the old format, which has no header and only the requested
     // metrics. Merging verifies such a journal by repeating some of its runs.
-    let first_journal = folder.path().join("study/journal-0-of-2.csv");
+    let first_journal = folder.path().join("study/.faxsim/journal-0-of-2.csv");
     let original = fs::read_to_string(&first_journal).expect("the journal is readable");
     edit_study_file(&folder, "journal-0-of-2.csv", |journal| {
         let (header, runs) = journal.split_once('\n').expect("the journal has a header");

@@ -9,19 +9,25 @@ use faxsim::internals::scenario::limits::Limit;
 
 use crate::support::{doc_figures, programs};
 
-/// Runs a listing command and returns its tab-separated rows, without the header.
+/// Runs a listing command on a screen so wide that no cell wraps, and returns its rows without the header.
 fn list_rows(arguments: &[&str]) -> Vec<Vec<String>> {
-    let output = programs::faxsim().args(arguments).output().expect("faxsim runs");
+    let output =
+        programs::faxsim().args(arguments).env("COLUMNS", "5000").output().expect("faxsim runs");
     assert!(output.status.success(), "{output:?}");
     let text = String::from_utf8(output.stdout).expect("the output is UTF-8");
-    text.lines().skip(1).map(|line| line.split('\t').map(str::to_owned).collect()).collect()
+    text.lines().skip(1).map(split_cells).collect()
+}
+
+fn split_cells(line: &str) -> Vec<String> {
+    line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()).map(str::to_owned).collect()
 }
 
 #[test]
 fn keywords_filter_the_list() {
     let rows = list_rows(&["keys", "hardened", "LEASE"]);
-    assert_eq!(rows.len(), 1, "{rows:?}");
-    assert_eq!(rows[0][..3], ["[settings.hardened]", "lease", "\"2 min\""]);
+    assert_eq!(rows.len(), 2, "{rows:?}");
+    assert_eq!(rows[0], ["[settings.hardened]"]);
+    assert_eq!(rows[1][..2], ["lease", "\"2 min\""]);
     let rows = list_rows(&["metrics", "detection", "maximum"]);
     assert_eq!(rows.iter().map(|row| &row[0]).collect::<Vec<_>>(), ["detection_time.max"]);
     let mut command = programs::faxsim();
@@ -33,7 +39,8 @@ fn keywords_filter_the_list() {
 
 #[test]
 fn key_that_refuses_the_usual_example_shows_its_range() {
-    assert_eq!(list_rows(&["keys", "loss-burst"])[0][3], r#"a duration from "40 ms" to "500 ms""#);
+    let meaning = &list_rows(&["keys", "loss-burst"])[1][1];
+    assert!(meaning.ends_with(r#"Value: a duration from "40 ms" to "500 ms"."#), "{meaning}");
 }
 
 #[test]
@@ -52,12 +59,10 @@ fn published_reference_lists_every_key_and_metric() {
     };
     let mut text = String::new();
     // The columns are: TOML table, key, default, type of value, and meaning.
-    let mut keys = list_rows(&["keys"]);
-    for (row, key) in keys.iter_mut().zip(faxsim::internals::scenario::keys()) {
-        if let Some(default) = key.default {
-            default.clone_into(&mut row[2]);
-        }
-        (row[0], row[1]) = (key.table, key.name);
+    let mut keys = Vec::new();
+    for key in faxsim::internals::scenario::keys() {
+        let default = key.default.unwrap_or_else(|| key.default_label()).to_owned();
+        keys.push([key.table, key.name, default, key.value, key.about]);
     }
     // Tables that most files have come first, and the settings of policies last.
     let common =
@@ -82,10 +87,15 @@ fn published_reference_lists_every_key_and_metric() {
     doc_figures::check_section("docs/keys.md", "keys", text.trim());
     // The columns are: metric, unit, and meaning.
     let mut text = "| metric | unit | what it measures |\n|---|---|---|\n".to_owned();
-    for (row, metric) in
-        list_rows(&["metrics"]).iter().zip(faxsim::internals::record::metrics::all())
-    {
-        writeln!(text, "| `{}` | {} | {} |", metric.name, row[1], escape(&row[2])).unwrap();
+    for metric in faxsim::internals::record::metrics::all() {
+        writeln!(
+            text,
+            "| `{}` | {} | {} |",
+            metric.name,
+            metric.unit_name(),
+            escape(metric.definition)
+        )
+        .unwrap();
     }
     doc_figures::check_section("docs/metrics.md", "metrics", text.trim());
 }

@@ -31,9 +31,26 @@ const WITHOUT_IO: [&str; 7] = [
 ];
 
 /// Each part of `migrate` with the files that may call it, which are the readers of its data.
-const MIGRATE_CALLERS: [(&str, &[&str]); 10] = [
+const MIGRATE_CALLERS: [(&str, &[&str]); 11] = [
     ("commands", &["analysis/mod.rs", "cli/study/answers.rs", "study_store/manifest.rs"]),
     ("failover", &["cli/commands/failover/mod.rs", "cli/commands/failover/saved.rs"]),
+    (
+        "folder",
+        &[
+            "analysis/store/folder.rs",
+            "analysis/store/study.rs",
+            "cli/commands/failover/saved.rs",
+            "cli/commands/merge.rs",
+            "cli/output/folder.rs",
+            "study_store/answers.rs",
+            "study_store/journal.rs",
+            "study_store/manifest.rs",
+            "study_store/origin_file.rs",
+            "study_store/ownership.rs",
+            "study_store/result_files.rs",
+            "test_runner/find.rs",
+        ],
+    ),
     ("golden", &["verify/golden/file.rs", "verify/golden/transcript.rs"]),
     ("journal", &["study_store/journal.rs", "study_store/run_log.rs", "study_store/run_values.rs"]),
     ("live", &["cli/commands/replay/journals.rs"]),
@@ -59,7 +76,6 @@ const MIGRATE_CALLERS: [(&str, &[&str]); 10] = [
             "sizing/failover/request.rs",
             "systems/registry.rs",
             "test_runner/cases.rs",
-            "user_files/signature.rs",
         ],
     ),
 ];
@@ -138,8 +154,8 @@ const LAYERS: &[(&str, &[&str])] = &[
             "experiment",
         ],
     ),
-    ("report", &["units", "ids", "protocol", "statistics", "record", "scenario"]),
-    ("migrate", &["units", "protocol", "record", "scenario", "report"]),
+    ("report", &["units", "ids", "user_files", "protocol", "statistics", "record", "scenario"]),
+    ("migrate", &["units", "user_files", "protocol", "record", "scenario", "report"]),
     (
         "study_store",
         &[

@@ -224,7 +224,7 @@ fn published_readme_and_worked_example_work_in_one_empty_folder() {
     let mut shell = Shell::in_empty_folder();
     shell.follow(Path::new("docs/worked-example.md"));
     shell.check_picture("site.svg", "docs/images/two-offices.svg");
-    shell.check_picture("decision/00-proposed.svg", "docs/images/proposed.svg");
+    shell.check_picture("decision/charts/proposed-site.svg", "docs/images/proposed.svg");
     shell.follow(Path::new("README.md"));
 }
 
@@ -233,8 +233,8 @@ fn published_readme_and_worked_example_work_in_one_empty_folder() {
 fn published_charts_of_the_patent() {
     let mut shell = Shell::in_empty_folder();
     shell.follow(Path::new("docs/patent.md"));
-    shell.check_picture("balance/load-balance.svg", "docs/images/load-balance.svg");
-    shell.check_picture("failures/comparison.svg", "docs/images/failover.svg");
+    shell.check_picture("balance/charts/server-load.svg", "docs/images/load-balance.svg");
+    shell.check_picture("failures/charts/ranking.svg", "docs/images/failover.svg");
 }
 
 #[test]
@@ -259,7 +259,7 @@ fn published_sweep_of_load_and_imbalance() {
     shell.run("faxsim new office.toml");
     shell.follow(Path::new("docs/studies.md"));
     for name in ["load", "imbalance"] {
-        let chart = format!("by-{name}/01-outgoing.within(5 min)-means.svg");
+        let chart = format!("by-{name}/charts/outgoing.within(5 min).svg");
         shell.check_picture(&chart, &format!("docs/images/sweep-{name}.svg"));
     }
 }
@@ -269,7 +269,7 @@ fn published_sweep_of_load_and_imbalance() {
 fn published_study_of_routing_methods() {
     let mut shell = Shell::in_clone();
     shell.follow(Path::new("docs/redundancy.md"));
-    shell.check_picture("routing/01-calls.busy-means.svg", "docs/images/routing.svg");
+    shell.check_picture("routing/charts/calls.busy.svg", "docs/images/routing.svg");
 }
 
 /// Documented commands that are skipped here because other tests run them, in full or in a

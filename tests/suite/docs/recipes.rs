@@ -120,5 +120,5 @@ fn faxes_have_three_pages_on_average() {
 #[test]
 fn help_finds_a_key_by_its_path() {
     let output = programs::faxsim().args(["help", "servers.lines"]).output().unwrap();
-    assert!(String::from_utf8(output.stdout).unwrap().contains("[servers.NAME]\tlines\t"));
+    assert!(String::from_utf8(output.stdout).unwrap().contains("[servers.NAME]\n  lines  "));
 }

@@ -142,7 +142,7 @@ fn published_model_checking_of_the_patent() {
 #[ignore = "needs up to 20,000 random runs for each mutant"]
 fn published_mutant_campaign() {
     let report = generate_and_publish(&["mutants"], 0, "reports/mutants");
-    let table = fs::read_to_string(report.path().join("mutants.csv"))
+    let table = fs::read_to_string(report.path().join("data/mutants.csv"))
         .expect("the report contains the table");
     for row in table.lines().skip(1) {
         // The last column is the number of runs that the fuzzer needed to find the mutant.

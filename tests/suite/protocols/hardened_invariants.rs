@@ -14,11 +14,10 @@
 //!
 //! A failing case prints the shortest log found, one action per line, in the format that
 //! `faxsim replay` reads. The cases are the same in every run. To generate different cases for the
-//! `invariants_hold_...` tests, set the environment variable `FAXSIM_LAWS_SEED` ("laws" means
-//! invariants):
+//! `invariants_hold_...` tests, set the environment variable `FAXSIM_INVARIANTS_SEED`:
 //!
 //! ```sh
-//! for seed in $(seq 100); do FAXSIM_LAWS_SEED=$seed cargo test --release hardened_invariants::; done
+//! for seed in $(seq 100); do FAXSIM_INVARIANTS_SEED=$seed cargo test --release hardened_invariants::; done
 //! ```
 
 use faxsim::ids::ClientId;
@@ -155,8 +154,8 @@ fn check_walk(
 
 /// Returns the seed from which the cases of the `invariants_hold_...` tests are generated.
 fn seed() -> u64 {
-    match std::env::var("FAXSIM_LAWS_SEED") {
-        Ok(seed) => seed.parse().expect("FAXSIM_LAWS_SEED is a number"),
+    match std::env::var("FAXSIM_INVARIANTS_SEED") {
+        Ok(seed) => seed.parse().expect("FAXSIM_INVARIANTS_SEED is a number"),
         Err(_) => 1,
     }
 }

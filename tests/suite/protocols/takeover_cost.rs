@@ -173,7 +173,7 @@ fn published_cost_of_a_takeover_under_each_policy() {
             .iter()
             .any(|built_in| built_in.name == name);
         let policy = if is_strategy { format!("patent/{name}") } else { name.to_owned() };
-        write!(table, "| `{}` |", policy.replace("patent/", "patent/")).unwrap();
+        write!(table, "| `{policy}` |").unwrap();
         for peers in [3, 10, 100] {
             let MessageCounter { documents, control, .. } = count_messages(&policy, peers, "line");
             write!(table, " {} | {} |", documents + control, control * CONTROL_BYTES).unwrap();

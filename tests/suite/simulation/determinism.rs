@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::support::folders::file_names;
 use crate::support::{programs, repository};
 
 /// Runs `faxsim run --out` and returns the contents of the output files, by name.
@@ -20,10 +21,9 @@ fn output_files(scenario: &str, options: &[&str]) -> BTreeMap<String, Vec<u8>> {
         .output()
         .expect("faxsim runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let files = fs::read_dir(&out).expect("the output folder is readable").map(|entry| {
-        let entry = entry.expect("the directory entry is readable");
-        let name = entry.file_name().into_string().expect("the file name is UTF-8");
-        (name, fs::read(entry.path()).expect("the output file is readable"))
+    let files = file_names(&out).into_iter().map(|name| {
+        let contents = fs::read(out.join(&name)).expect("the output file is readable");
+        (name, contents)
     });
     files.collect()
 }
@@ -64,7 +64,7 @@ fn different_seed_changes_the_output() {
     let scenario = "office-1993.toml";
     let differing =
         differing_files(&output_files(scenario, &[]), &output_files(scenario, &["--seed", "7"]));
-    for name in ["jobs.csv", "metrics.csv", "origin.json"] {
+    for name in ["data/faxes.csv", "data/metrics.csv", ".faxsim/origin.json"] {
         assert!(differing.iter().any(|file| file == name), "only {differing:?} differ");
     }
 }

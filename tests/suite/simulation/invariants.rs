@@ -177,7 +177,7 @@ impl NetworkSpec {
     fn loses_no_disk(&self) -> bool {
         self.faults.iter().all(|fault| match fault.part {
             "s1" | "s2" | "s3" | "queue" => fault.repair_after_s.is_some(),
-            part => !part.ends_with(".disk"),
+            part => !matches!(part.split_once('.'), Some((_, "disk"))),
         })
     }
 

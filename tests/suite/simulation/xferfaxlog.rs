@@ -66,7 +66,7 @@ repair-after = "5 min"
 "#;
 
 /// Traffic that replays the log written by an earlier run.
-const REPLAY: &str = "[[traffic]]\nxferfaxlog = \"out/xferfaxlog\"\ndocuments = \"letter\"\n";
+const REPLAY: &str = "[[traffic]]\nxferfaxlog = \"out/data/xferfaxlog\"\ndocuments = \"letter\"\n";
 
 /// A fax: whether it is outgoing, its client, its facsimile (the remote fax
 /// machine), and its page count.
@@ -110,13 +110,14 @@ fn replaying_a_written_log_generates_the_same_faxes() {
     write("office.toml", format!("{NETWORK}{TRAFFIC}"));
     write("replay.toml", format!("{NETWORK}{REPLAY}"));
     run(dir.path(), "office.toml", "out");
-    let text = fs::read_to_string(dir.path().join("out/xferfaxlog")).expect("the run wrote a log");
+    let text =
+        fs::read_to_string(dir.path().join("out/data/xferfaxlog")).expect("the run wrote a log");
     let written_rows = parse_rows(&text);
 
-    // Reconstruct each fax that appears in the log. The page counts come from `jobs.csv`, which
+    // Reconstruct each fax that appears in the log. The page counts come from `faxes.csv`, which
     // lists all finished jobs with the ID in column 0 and the pages in column 4.
-    let jobs =
-        fs::read_to_string(dir.path().join("out/jobs.csv")).expect("the run wrote `jobs.csv`");
+    let jobs = fs::read_to_string(dir.path().join("out/data/faxes.csv"))
+        .expect("the run wrote `faxes.csv`");
     let pages_by_job: BTreeMap<_, _> = jobs
         .lines()
         .skip(1)
@@ -172,7 +173,7 @@ fn replaying_a_written_log_generates_the_same_faxes() {
     // The replayed run's log starts at the same date and time.
     run(dir.path(), "replay.toml", "again");
     let rewritten =
-        fs::read_to_string(dir.path().join("again/xferfaxlog")).expect("the run wrote a log");
+        fs::read_to_string(dir.path().join("again/data/xferfaxlog")).expect("the run wrote a log");
     let earliest_date = |text: &str| parse_rows(text).iter().map(|row| row[0].to_owned()).min();
     assert_eq!(earliest_date(&rewritten), earliest_date(&text));
 }
@@ -185,7 +186,8 @@ fn written_log_has_hylafax_format() {
     fs::write(dir.path().join("office.toml"), format!("{NETWORK}{TRAFFIC}"))
         .expect("the file can be written");
     run(dir.path(), "office.toml", "out");
-    let text = fs::read_to_string(dir.path().join("out/xferfaxlog")).expect("the run wrote a log");
+    let text =
+        fs::read_to_string(dir.path().join("out/data/xferfaxlog")).expect("the run wrote a log");
     let rows = parse_rows(&text);
     assert!(rows.iter().all(|row| row.len() == 19), "{text}");
     for (number, row) in (1..).zip(&rows) {
@@ -229,7 +231,8 @@ fn pages_of_all_attempts_add_up_to_the_fax() {
                     pages = ['itu1']\ncount = 6\n[[traffic]]\nrate = '30 /h'\nat-most = 40\n";
     fs::write(dir.path().join("office.toml"), scenario).expect("the file can be written");
     run(dir.path(), "office.toml", "out");
-    let text = fs::read_to_string(dir.path().join("out/xferfaxlog")).expect("the run wrote a log");
+    let text =
+        fs::read_to_string(dir.path().join("out/data/xferfaxlog")).expect("the run wrote a log");
     let rows = parse_rows(&text);
     assert!(rows.iter().any(|row| !row[13].is_empty() && row[10] != "0"), "{text}");
     let mut pages_by_job = BTreeMap::new();

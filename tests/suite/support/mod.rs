@@ -1,6 +1,8 @@
 //! Code that the tests of several folders share.
 
 pub(super) mod doc_figures;
+pub(super) mod durations;
+pub(super) mod folders;
 pub(super) mod generated_sites;
 pub(super) mod programs;
 pub(super) mod recipes;

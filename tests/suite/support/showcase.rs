@@ -9,6 +9,7 @@ use std::path::Path;
 use tempfile::TempDir;
 
 use super::doc_figures;
+use super::folders::{file_names, write_file};
 use super::repository;
 use crate::browser;
 
@@ -22,9 +23,8 @@ pub(crate) fn publish(generated: &Path, committed: &str) {
     let folder = repository().join(committed);
     if doc_figures::is_blessing() {
         let _ = fs::remove_dir_all(&folder);
-        fs::create_dir_all(&folder).expect("the folder can be created");
         for (name, contents) in published_files(generated) {
-            fs::write(folder.join(name), contents).expect("the file can be written");
+            write_file(&folder.join(name), contents);
         }
     }
     let stale = differing_files(generated, &folder);
@@ -34,14 +34,12 @@ pub(crate) fn publish(generated: &Path, committed: &str) {
 /// Reads a report without its journals, in which a study records the raw results of each run.
 fn published_files(folder: &Path) -> Files {
     let mut files = Files::new();
-    for entry in
-        fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()))
-    {
-        let entry = entry.expect("the directory entry is readable");
-        let name = entry.file_name().to_string_lossy().into_owned();
-        if !name.starts_with("journal-") && !["design-runs.jsonl", "answers.json"].contains(&&*name)
+    for name in file_names(folder) {
+        if !name.starts_with(".faxsim/journal-")
+            && ![".faxsim/design-runs.jsonl", ".faxsim/answers.json"].contains(&&*name)
         {
-            files.insert(name, fs::read(entry.path()).expect("the file is readable"));
+            let contents = fs::read(folder.join(&name)).expect("the file is readable");
+            files.insert(name, contents);
         }
     }
     files
@@ -59,11 +57,13 @@ fn changed_missing_and_extra_files_make_a_report_stale() {
     let folder_with = |files: [(&str, &str); 4]| {
         let folder = TempDir::new().unwrap();
         for (name, text) in files {
-            fs::write(folder.path().join(name), text).unwrap();
+            write_file(&folder.path().join(name), text);
         }
         folder
     };
-    let generated = folder_with([("same", "1"), ("changed", "1"), ("new", ""), ("journal-0", "1")]);
-    let committed = folder_with([("same", "1"), ("changed", "2"), ("old", ""), ("journal-0", "2")]);
+    let generated =
+        folder_with([("same", "1"), ("changed", "1"), ("new", ""), (".faxsim/journal-0", "1")]);
+    let committed =
+        folder_with([("same", "1"), ("changed", "2"), ("old", ""), (".faxsim/journal-0", "2")]);
     assert_eq!(differing_files(generated.path(), committed.path()), ["changed", "new", "old"]);
 }

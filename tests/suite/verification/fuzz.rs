@@ -419,7 +419,7 @@ const TABLE_INVARIANTS: [&str; 5] = [
 fn published_violations_of_each_policy() {
     let mut table = String::from("| policy |");
     for invariant in TABLE_INVARIANTS {
-        write!(table, " {} |", invariant).expect("writing to a string cannot fail");
+        write!(table, " {invariant} |").expect("writing to a string cannot fail");
     }
     table.push_str("\n|---|---:|---:|---:|---:|---:|\n");
     for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
@@ -444,7 +444,7 @@ fn published_violations_of_each_policy() {
             );
         }
     }
-    doc_figures::check_section("reports/policies.md", "laws", &table);
+    doc_figures::check_section("reports/policies.md", "invariants", &table);
 }
 
 #[test]

@@ -74,7 +74,7 @@ pub(super) fn assert_known(policy: &str, invariant: &str, triggers: &[Trigger], 
             && known.policies.contains(&policy)
             && triggers.contains(&known.trigger)
     });
-    assert!(is_known, "{policy} violates \"{}\" in {origin}", invariant);
+    assert!(is_known, "{policy} violates \"{invariant}\" in {origin}");
 }
 
 /// Returns `log` with its policy replaced.

@@ -183,11 +183,11 @@ impl<'s> Findings<'s> {
         json::pretty_print(&CheckJson {
             protocol: checker_findings::protocol_json(named_policy, &self.marks, &self.verdict()),
             bounds: BoundsJson {
-                servers: servers.into(),
-                faxes: faxes.into(),
+                servers,
+                faxes,
                 faults: faults.into(),
                 losses: losses.into(),
-                room: room.into(),
+                room,
                 services,
                 stop_within_steps: self.space.extra_faults.stops_within_steps,
                 pauses: self.space.extra_faults.pauses,

@@ -208,7 +208,7 @@ impl Check {
         let faxes = self.faxes();
         let default_disk_pages = if self.mutant.is_some() { setup.disk_pages() } else { faxes + 1 };
         Ok(System {
-            policy: policy,
+            policy,
             servers,
             faxes,
             services: self.services,

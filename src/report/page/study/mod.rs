@@ -106,7 +106,7 @@ impl StudyPage<'_> {
                 @for board in first_boards { (scoreboard::render(board, boards.len() > 1)) }
                 @for topic in first_row { (render_topic(topic)) }
                 @if !remarks.is_empty() { p.lead.full-width { (prose(&remarks)) } }
-                @if let Some(collapse) = study.describe_collapse() { p.harm.full-width { (prose(&collapse)) } }
+                @if let Some(collapse) = study.describe_collapse() { p.harm.full-width { (prose(&collapse)) ", in the folder of this page." } }
                 @if !warnings.is_empty() { div.full-width #warnings { @for warning in &warnings { (render_warning(warning)) } } }
                 @for board in further_boards { (scoreboard::render(board, boards.len() > 1)) }
                 @for topic in further_rows { (render_topic(topic)) }

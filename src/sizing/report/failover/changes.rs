@@ -13,7 +13,7 @@ pub(super) fn names(names: &[String]) -> String {
 /// Returns the instruction, as a sentence.
 pub(crate) fn describe(change: &Change) -> String {
     match &change.kind {
-        ChangeKind::Policy { from, to, .. } => format!("Change the policy from {} to {}.", from, to),
+        ChangeKind::Policy { from, to, .. } => format!("Change the policy from {from} to {to}."),
         ChangeKind::Failover => "Turn failover on, so that clients and callers move to a working server.".to_owned(),
         ChangeKind::ServiceCheck => "Let the health check test a server's modem, disk and trunks, instead of only its process.".to_owned(),
         ChangeKind::Delay { delay, from, to } => {
@@ -172,7 +172,7 @@ pub(crate) fn describe_reason(change: &Change) -> String {
         let state = if result.verdict == TargetVerdict::No { "is missed" } else { "is in doubt" };
         let case = failure.as_ref().map_or_else(
             || "even without a failure".to_owned(),
-            |name| format!("when {} fails", name),
+            |name| format!("when {name} fails"),
         );
         let interval = result.mean.and_then(|mean| labels.format_interval(&result.target, &mean));
         // A verdict needs more confidence than this interval has.

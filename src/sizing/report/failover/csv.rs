@@ -64,7 +64,7 @@ fn write_backlog(
     impact: &Impact,
     measured: Window,
 ) -> Result<()> {
-    let mut intervals = impact.backlog_over(measured).into_iter().peekable();
+    let mut intervals = impact.backlog_over(measured).peekable();
     while let Some((from, mean)) = intervals.next() {
         let until = intervals.peek().map_or(measured.until.as_secs_f64(), |&(next, _)| next);
         let cells = [&number(from), &number(until), "backlog", &number(mean), "faxes"];

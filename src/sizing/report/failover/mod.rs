@@ -75,7 +75,7 @@ fn single_point_sentence(findings: &FailoverFindings) -> Option<String> {
     Some(match &names[..] {
         [] if findings.verdict() != Some(TargetVerdict::Yes) => return None,
         [] => format!("There is no single point of failure{scope}."),
-        [name] => format!("{} is a single point of failure.", name),
+        [name] => format!("{name} is a single point of failure."),
         _ => format!("{} are single points of failure.", list(names, MAX_LISTED)),
     })
 }
@@ -263,7 +263,7 @@ fn describe_count(
     };
     let subject = match &worst[..] {
         [only] => only.clone(),
-        [first, second] => format!("{} or {}", first, second),
+        [first, second] => format!("{first} or {second}"),
         _ => format!("{} or one of {} others", &worst[0], worst.len() - 1),
     };
     Some(format!("{subject} fails, {}{others}", numbers::amount_of(mean, singular, plural)))
@@ -299,7 +299,7 @@ fn policy_clause(findings: &FailoverFindings, policy: &PolicyFindings) -> String
 fn target_sentence(policy: &PolicyFindings, under: &str) -> String {
     let in_failures = |verdict| match (&policy.names_with(verdict)[..], policy.failure_count()) {
         ([], _) => None,
-        ([name], _) => Some(format!("in the failure of {}", name)),
+        ([name], _) => Some(format!("in the failure of {name}")),
         (names, total) => Some(format!("in {} of {total} failures", names.len())),
     };
     let [missed, undecided] = [TargetVerdict::No, TargetVerdict::Undecided].map(in_failures);

@@ -107,7 +107,7 @@ impl<'a> PairComparison<'a> {
     fn describe_situation(&self, change: &FailureChange<'_>) -> String {
         let time = self.time_suffix(change);
         match tried_failure(&change.names, &self.designs) {
-            Some(name) => format!("If {} fails{time}", name),
+            Some(name) => format!("If {name} fails{time}"),
             None if change.is_worst => {
                 let [before, after] = self.designs.map(|design| design.failures[0].name());
                 format!("In its worst failure ({after}, against {before}){time}")

@@ -28,7 +28,7 @@ fn custom_policy_works_alongside_built_in_ones() {
             "compare office.toml --policy hardened,ring --replications 2 --metric takeovers --format csv",
         )
         .expect_success();
-    assert!(stdout.contains(",ring,takeovers,1,2,1,"), "{stdout}");
+    assert!(stdout.contains("\nring,takeovers,faxes taken over by a peer,faxes,2,1,"), "{stdout}");
     // In `OFFICE`, the second of two faxes finds the only line of `server14` busy, so the next
     // server in the ring sends that fax.
     let run_output = dir.run_example("run office.toml --set policy=ring").expect_success();
@@ -230,7 +230,7 @@ fn new_crate_is_complete_and_invalid_requests_are_rejected() {
     let readme = fs::read_to_string(dir.path("mine/README.md")).unwrap();
     assert!(readme.contains(&documented_fix("src/main.rs")), "{readme}");
     assert_eq!(
-        crate::cli::file_names(&dir.path("mine")),
+        crate::support::folders::entry_names(&dir.path("mine")),
         [".github", ".gitignore", "Cargo.toml", "README.md", "office.toml", "src"]
     );
     let manifest: toml::Table =

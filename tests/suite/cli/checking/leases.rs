@@ -189,7 +189,7 @@ fn plans_stay_valid_with_values_that_are_set() {
 fn strict_fencing_saves_isolated_sites_and_run_names_it() {
     const STRICT: &str = "--set settings.hardened.fencing=strict";
     for file in fs::read_dir(repository().join("tests/fixtures/isolation")).unwrap() {
-        let dir = TestDir::new(&fs::read_to_string(file.unwrap().path()).unwrap());
+        let dir = TestDir::new(&fs::read_to_string(file.unwrap().path()).unwrap()).with_details();
         assert_eq!(dir.faxsim("test office.toml").code, 1);
         dir.faxsim(&format!("test office.toml {STRICT}")).expect_success();
         let text = dir.faxsim("run office.toml").expect_success();

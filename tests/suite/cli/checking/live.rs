@@ -8,6 +8,7 @@
 use std::fs;
 
 use crate::cli::{CommandOutput, OFFICE, TestDir, file_names, office_under};
+use crate::support::folders::entry_names;
 
 /// The last line printed by a successful live run.
 const SUCCESS_LINE: &str =
@@ -108,7 +109,10 @@ fn injected_server_bugs_are_detected() {
 fn kept_server_files_can_be_replayed() {
     let dir = hardened_dir();
     dir.faxsim("live office.toml --stop server14:9 --keep lived").expect_success();
-    assert_eq!(file_names(&dir.path("lived")), ["arrived", "revision", "scenario.toml", "servers"]);
+    assert_eq!(
+        entry_names(&dir.path("lived")),
+        ["arrived", "revision", "scenario.toml", "servers"]
+    );
     assert_eq!(file_names(&dir.path("lived/arrived")), ["job-1.tif", "job-2.tif", "job-3.tif"]);
     let stdout = dir.faxsim("replay lived").expect_success();
     assert!(stdout.ends_with("and match the simulation. No invariant is violated.\n"), "{stdout}");
@@ -180,12 +184,12 @@ fn pages_from_image_files_arrive_unchanged() {
     assert!(stdout.ends_with(SUCCESS_LINE), "{stdout}");
     // Compare the encoded sizes at fine resolution, as `explain` reports them for the two image
     // files.
-    let [sent_sizes, arrived_sizes] = ["bill.pbm", "lived/arrived/job-1.tif"].map(|name| {
+    let [sent_sizes, offered_sizes] = ["bill.pbm", "lived/arrived/job-1.tif"].map(|name| {
         let stdout = dir.faxsim(&format!("explain {name}")).expect_success();
         stdout.lines().filter(|line| line.contains("fine")).map(str::to_owned).collect::<Vec<_>>()
     });
     assert!(
-        !sent_sizes.is_empty() && sent_sizes == arrived_sizes,
-        "{sent_sizes:?} {arrived_sizes:?}"
+        !sent_sizes.is_empty() && sent_sizes == offered_sizes,
+        "{sent_sizes:?} {offered_sizes:?}"
     );
 }

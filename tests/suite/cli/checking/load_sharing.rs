@@ -117,7 +117,7 @@ fn declined_offers_keep_no_caller_out() {
 
 #[test]
 fn run_names_lent_lines_and_their_remedy_works() {
-    let dir = TestDir::new(&read_fixture("batch-shuts-out-callers"));
+    let dir = TestDir::new(&read_fixture("batch-shuts-out-callers")).with_details();
     let summary = dir.faxsim("run office.toml").expect_success();
     assert!(summary.contains("own-lines"), "{summary}");
     assert_meets("batch-shuts-out-callers", "--set s.own-lines=2", &["incoming.rejected == 0"]);
@@ -227,7 +227,7 @@ fn drain_is_not_blamed_for_the_length_of_a_batch() {
 #[test]
 fn run_names_the_backlog_that_a_drained_server_leaves_to_its_mirror() {
     let drain = "drains = [{ server = 's1', at = '5 min', for = '30 min' }]";
-    let dir = TestDir::new(&format!("{BACKLOG_SITE}{drain}"));
+    let dir = TestDir::new(&format!("{BACKLOG_SITE}{drain}")).with_details();
     for copies in [1, 2] {
         let options = format!("--set s.own-lines=2 --set settings.hardened.copies={copies}");
         let summary = dir.faxsim(&format!("run office.toml {options}")).expect_success();

@@ -53,11 +53,10 @@ fn only_the_hardened_policy_has_mutants() {
 fn mutants_are_filtered_by_name() {
     let dir = TestDir::new(OFFICE);
     let text = dir.faxsim("mutants --filter page-confirmed-unstored").expect_success();
-    let rows: Vec<Vec<&str>> = text.lines().map(|line| line.split('\t').collect()).collect();
-    let column = |index: usize| rows.iter().map(|row| row[index]).collect::<Vec<_>>();
-    assert_eq!(column(0), ["Mutant", "page-confirmed-unstored"]);
-    assert_eq!(column(2), ["the law it breaks", "servers request only valid operations"]);
-    assert_eq!(column(3), ["steps", "4"]);
+    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.starts_with("Mutant ") && words.contains(" page-confirmed-unstored "), "{text}");
+    assert!(words.contains("servers request only") && words.contains(" 4"), "{text}");
+    assert_eq!(text.lines().filter(|line| !line.starts_with(' ')).count(), 2, "{text}");
     let stderr = dir.faxsim("mutants --filter nowhere").expect_error(4);
     assert_eq!(stderr, "error: no mutant has `nowhere` in its name\n");
 }
@@ -71,10 +70,10 @@ fn a_scenario_can_have_a_mutant() {
     let with_mutant =
         format!("{without_mutant}[settings.hardened]\nmutant = \"journal-not-read\"\n");
     let in_flight_row = |scenario: &str| {
-        let dir = TestDir::new(scenario);
+        let dir = TestDir::new(scenario).with_details();
         let text = dir.faxsim("run office.toml --out out").expect_success();
         assert!(text.contains("policy hardened"), "{text}");
-        let metrics = std::fs::read_to_string(dir.path("out/metrics.csv")).unwrap();
+        let metrics = std::fs::read_to_string(dir.path("out/data/metrics.csv")).unwrap();
         let metric_row = |name: &str| {
             let line = metrics.lines().find(|line| line.starts_with(&format!("{name},")));
             line.unwrap_or_else(|| panic!("{name}: {metrics}")).to_owned()
@@ -82,15 +81,18 @@ fn a_scenario_can_have_a_mutant() {
         metric_row("in_flight")
     };
     assert_ne!(in_flight_row(&without_mutant), in_flight_row(&with_mutant));
-    let explained = TestDir::new(&with_mutant).faxsim("explain office.toml").expect_success();
+    let explained =
+        TestDir::new(&with_mutant).with_details().faxsim("explain office.toml").expect_success();
     assert!(explained.contains("mutant = \"journal-not-read\""), "{explained}");
     assert!(
         !TestDir::new(&without_mutant)
+            .with_details()
             .faxsim("explain office.toml")
             .expect_success()
             .contains("mutant =")
     );
     let stderr = TestDir::new(&with_mutant.replace("not-read", "read"))
+        .with_details()
         .faxsim("run office.toml")
         .expect_error(2);
     assert!(stderr.contains("did you mean `journal-not-read`?"), "{stderr}");

@@ -536,7 +536,7 @@ fn stored_runs_are_used_only_with_the_same_node() {
     let failover = "failover office.toml --part server14 --at 0s --for 5min --replications 2 --shard 0/1 --out failures";
     let plan = "plan office.toml --target lost<1 --choose server14.lines=1..2 --choose server15.lines=1..2 --out plan";
     let stored_runs =
-        || fs::read_to_string(dir.path("plan/plan-runs.jsonl")).unwrap().lines().count();
+        || fs::read_to_string(dir.path("plan/.faxsim/plan-runs.jsonl")).unwrap().lines().count();
     for command in [compare, failover, compare, failover] {
         assert_eq!(dir.run_node(command).code, 0, "{command}");
     }
@@ -573,7 +573,7 @@ fn commands_of_a_new_python_project_work() {
     let Some(dir) = with_node("") else { return };
     let created = dir.faxsim("new mine --protocol my-ring --language python").expect_success();
     let files = [".github", ".gitignore", "README.md", "node.py", "office.toml"];
-    assert_eq!(crate::cli::file_names(&dir.path("mine")), files);
+    assert_eq!(crate::support::folders::entry_names(&dir.path("mine")), files);
     let read = |name: &str| fs::read_to_string(dir.path("mine").join(name)).unwrap();
     assert!(read("README.md").contains(&super::custom_protocol::documented_fix("node.py")));
     let text = created + &read("README.md") + &read(".github/workflows/protocol.yml");

@@ -110,8 +110,8 @@ fn mean_is_checked_by_confidence_interval_and_names_worst_seed() {
         failure_report.contains(&format!("  replay    faxsim run office.toml --seed {seed}\n"))
     );
     dir.faxsim(&format!("run office.toml --seed {seed} --out out")).expect_success();
-    let metrics = fs::read_to_string(dir.path("out/metrics.csv")).unwrap();
-    assert!(metrics.contains(&format!("\noffered,{value},1\n")), "{worst}\n{metrics}");
+    let metrics = fs::read_to_string(dir.path("out/data/metrics.csv")).unwrap();
+    assert!(metrics.contains(&format!("\noffered,{value},faxes\n")), "{worst}\n{metrics}");
     // With the mean itself as the limit, the result is inconclusive.
     let mean = failure_report.split("seen      ").nth(1).unwrap().split(',').next().unwrap();
     let inconclusive_expectation = format!("that = \"offered < {mean}\"\nreplications = 10");

@@ -8,6 +8,7 @@ use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
 
 use crate::cli::{CommandOutput, TestDir};
+use crate::support::durations::leading_value;
 use crate::support::size::quick_or_full;
 
 const DEAD_MODEM: &str = "policy = 'conventional'\nlength = '3 h'\nservers.fax.lines = 4\n\
@@ -23,7 +24,7 @@ fn check(site: &str, claim: &str) -> CommandOutput {
 fn seen_value(output: &CommandOutput) -> f64 {
     let line = output.stdout.lines().next().unwrap();
     let value = line.splitn(3, ": ").nth(2).expect(line);
-    value.split([' ', ';']).next().unwrap().parse().expect(line)
+    leading_value(value).expect(line)
 }
 
 #[test]
@@ -146,11 +147,11 @@ fn troubled_site(random: &mut ChaCha8Rng) -> String {
     )
 }
 
-/// A row of `jobs.csv`.
+/// A row of `faxes.csv`.
 #[derive(Deserialize)]
 struct Job {
-    arrived_s: f64,
-    ended_s: f64,
+    offered_s: f64,
+    finished_s: f64,
     outcome: String,
 }
 
@@ -161,26 +162,27 @@ fn followed_faxes_end_as_they_do_in_a_longer_run() {
         let site = troubled_site(&mut ChaCha8Rng::seed_from_u64(seed));
         let dir = TestDir::new(&site);
         dir.faxsim("run office.toml --set length=24h --causes none --out long").expect_success();
-        let mut log = csv::Reader::from_path(dir.path("long/jobs.csv")).unwrap();
+        let mut log = csv::Reader::from_path(dir.path("long/data/faxes.csv")).unwrap();
         let mut undelivered = 0.0;
         let mut times = Vec::new();
         for job in log.deserialize::<Job>().map(Result::unwrap) {
             let is_delivered = job.outcome == "delivered";
-            let is_followed = job.ended_s > 7_200.0;
+            let is_followed = job.finished_s > 7_200.0;
             undelivered += f64::from(!is_delivered);
             followed_failures += u32::from(is_followed && !is_delivered);
             if is_delivered || is_followed {
-                times.push(job.ended_s - job.arrived_s);
+                times.push(job.finished_s - job.offered_s);
             }
         }
         let mean = times.iter().sum::<f64>() / times.len() as f64;
         let max = times.iter().copied().fold(0.0, f64::max);
+        // A time is shown with all its digits if it is near its limit.
         for (claim, expected) in [
-            ("undelivered < 1000", undelivered),
-            ("delivery_time.mean < 100 h", mean),
-            ("delivery_time.max < 100 h", max),
+            ("undelivered < 1000".to_owned(), undelivered),
+            (format!("delivery_time.mean < {mean:.2} s"), mean),
+            (format!("delivery_time.max < {max:.2} s"), max),
         ] {
-            let seen = seen_value(&check(&site, claim));
+            let seen = seen_value(&check(&site, &claim));
             // A client reports an expired fax a moment after its server would have.
             assert!(
                 (seen - expected).abs() <= 0.001 * expected,
@@ -221,10 +223,18 @@ fn test_and_plan_measure_a_limit_alike() {
                 assert_eq!(planned["verdict"], "missed");
                 continue;
             }
+            let tested = if claim.ends_with("min") {
+                // A time is shown with all its digits if it is near its limit.
+                let metric = claim.split(' ').next().unwrap();
+                let near = expectation.replace(claim, &format!("{metric} < {:.2} s", value + 0.01));
+                fs::write(dir.path("tested.toml"), format!("{site}{near}")).unwrap();
+                dir.faxsim("test tested.toml")
+            } else {
+                tested
+            };
             let line = tested.stdout.lines().next().unwrap();
-            let seen = line.split("runs: ").nth(1).unwrap().split([' ', ',']).next().unwrap();
             let scale = if claim.ends_with('%') { 100.0 } else { 1.0 };
-            let seen = seen.parse::<f64>().unwrap() / scale;
+            let seen = leading_value(line.split("runs: ").nth(1).expect(line)).expect(line) / scale;
             if !planned["window_s"].is_null() {
                 // The plan shows a peak hour or an outage only if that is worse than the whole run.
                 let excess = if claim.contains('<') { value - seen } else { seen - value };

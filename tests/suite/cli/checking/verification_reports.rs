@@ -25,20 +25,21 @@ fn report_of_faxsim_test_leads_with_the_failed_checks() {
         (1, &(without_report.stdout + &native("Plots and report: page/index.html\n"))),
         "a report changes nothing else"
     );
-    let expected_files = ["checks.csv", "exact-values.csv", "index.html", "origin.json"];
+    let expected_files =
+        [".faxsim/origin.json", "data/checks.csv", "data/exact-values.csv", "index.html"];
     assert_eq!(file_names(&dir.path("page")), expected_files);
     let read = |name: &str| fs::read_to_string(dir.path("page").join(name)).unwrap();
     let page = read("index.html");
     assert!(page.contains("<h1>1\u{a0}of 2\u{a0}checks failed.</h1>"), "{page}");
     assert!(page.contains("expected  delivered == 7\nseen      3\n"), "{page}");
     assert!(page.contains("faxsim test office.toml --report DIR"), "{page}");
-    let rows = read("checks.csv");
+    let rows = read("data/checks.csv");
     let rows: Vec<_> = rows.lines().collect();
     assert_eq!(rows[0], "file,line,check,verdict,seen");
     assert!(rows[1].ends_with(",lost == 0,ok,0"), "{rows:?}");
     assert!(rows[2].ends_with(",delivered == 7,FAIL,3"), "{rows:?}");
     assert_eq!(dir.faxsim("test office.toml --filter lost --report page").code, 0);
-    assert!(!read("checks.csv").contains("FAIL"));
+    assert!(!read("data/checks.csv").contains("FAIL"));
 }
 
 /// `--bless` stores a run's results as the scenario's golden record, with which later runs are
@@ -48,13 +49,13 @@ fn golden_mismatch_gets_a_sequence_chart() {
     let dir = TestDir::new(OFFICE);
     assert_eq!(dir.faxsim("test office.toml --bless").code, 0);
     assert_eq!(dir.faxsim("test office.toml --report before").code, 0);
-    assert!(!dir.path("before/run-1.svg").exists(), "a matching run needs no chart");
+    assert!(!dir.path("before/charts/run-1.svg").exists(), "a matching run needs no chart");
     let delayed = OFFICE.replace("at = [\"0 s\", \"1 s\"]", "at = [\"0 s\", \"2 s\"]");
     fs::write(dir.path("office.toml"), delayed).unwrap();
     assert_eq!(dir.faxsim("test office.toml --report page").code, 1);
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
-    assert!(page.contains("FAIL golden") && page.contains("\"run-1.svg\""), "{page}");
-    let chart = fs::read_to_string(dir.path("page/run-1.svg")).unwrap();
+    assert!(page.contains("FAIL golden") && page.contains("\"charts/run-1.svg\""), "{page}");
+    let chart = fs::read_to_string(dir.path("page/charts/run-1.svg")).unwrap();
     assert_eq!(dir.faxsim("trace office.toml --format svg").stdout, chart);
 }
 
@@ -65,8 +66,8 @@ fn exact_values_are_plotted() {
     let random_arrivals = OFFICE.replace("at = [\"0 s\", \"1 s\"]", "rate = \"20 /h\"");
     let dir = TestDir::new(&(random_arrivals + expectation));
     dir.faxsim("test office.toml --report page");
-    assert!(dir.path("page/exact-values.svg").exists());
-    let values = fs::read_to_string(dir.path("page/exact-values.csv")).unwrap();
+    assert!(dir.path("page/charts/exact-values.svg").exists());
+    let values = fs::read_to_string(dir.path("page/data/exact-values.csv")).unwrap();
     let row = values.lines().nth(1).expect("one exact value");
     assert!(row.starts_with("office.toml,\"offered ~ 7.7, mean of 3 runs\",7.7,"), "{row}");
 }
@@ -83,7 +84,9 @@ fn fuzz_report_includes_counterexamples() {
     let files = file_names(&dir.path("page"));
     let log = files.iter().find(|name| is_action_log(name)).expect("a log");
     let stem = log.strip_suffix(".log").unwrap();
-    for expected in [format!("{stem}.toml"), "marks.csv".to_owned(), "marks.svg".to_owned()] {
+    for expected in
+        [format!("{stem}.toml"), "data/marks.csv".to_owned(), "charts/marks.svg".to_owned()]
+    {
         assert!(files.contains(&expected), "{expected}: {files:?}");
     }
     let suggestion = native(&format!("faxsim replay page/{log}"));
@@ -94,7 +97,7 @@ fn fuzz_report_includes_counterexamples() {
     for expected in ["<dd>60</dd>", "Violated: ", "can get ", "Event log", log] {
         assert!(page.contains(expected), "{expected}");
     }
-    let coverage = fs::read_to_string(dir.path("page/marks.csv")).unwrap();
+    let coverage = fs::read_to_string(dir.path("page/data/marks.csv")).unwrap();
     assert!(coverage.contains("\nfax accepted,"), "{coverage}");
     // `--report` and `--out` cannot be combined.
     assert_eq!(dir.faxsim(&format!("{command_line} --report page --out other")).code, 2);
@@ -127,7 +130,7 @@ fn check_report_includes_shortest_counterexamples() {
     for log in logs {
         assert_eq!(dir.faxsim(&format!("replay page/{log}")).code, 1, "{log}");
     }
-    let depths = fs::read_to_string(dir.path("page/depths.csv")).unwrap();
+    let depths = fs::read_to_string(dir.path("page/data/depths.csv")).unwrap();
     let printed_state_count = output
         .stdout
         .split(" states (search complete)")

@@ -62,14 +62,15 @@ fn read_rows(path: &Path) -> Vec<Row> {
     csv::Reader::from_path(path).unwrap().deserialize().map(Result::unwrap).collect()
 }
 
-/// Returns the values of `over-time.csv` for the middle of each interval, in milliseconds.
+/// Returns the values of `timeline.csv` for the middle of each interval, in milliseconds.
 fn read_intervals(path: &Path) -> BTreeMap<u64, BTreeMap<String, f64>> {
     let mut intervals = BTreeMap::<_, BTreeMap<_, _>>::new();
     for row in read_rows(path) {
         let [from, until, value] =
             ["from_s", "until_s", "value"].map(|column| row[column].parse::<f64>().unwrap());
         let middle = ((from + until) * 500.0).round() as u64;
-        intervals.entry(middle).or_default().insert(row["name"].clone(), value);
+        let name = format!("{}.{}", row["part"], row["quantity"]);
+        intervals.entry(middle).or_default().insert(name.trim_start_matches('.').to_owned(), value);
     }
     intervals
 }
@@ -83,7 +84,7 @@ fn call_on_line(trace: &Json, server: usize, line: usize, seconds: f64) -> Optio
     })
 }
 
-/// Compares the slots of `frame` with the calls in `trace`. `jobs` has the rows of `jobs.csv` by fax.
+/// Compares the slots of `frame` with the calls in `trace`. `jobs` has the rows of `faxes.csv` by fax.
 /// Returns the number of calls whose fax is not delivered yet. A call outlasts its delivery by a moment.
 fn check_slots(frame: &Frame, seconds: f64, trace: &Json, jobs: &BTreeMap<String, Row>) -> u64 {
     let mut undelivered = 0;
@@ -102,9 +103,13 @@ fn check_slots(frame: &Frame, seconds: f64, trace: &Json, jobs: &BTreeMap<String
                         format!("{tooltip} ").contains(&format!(" fax {fax} ")),
                         "{tooltip}: {call}"
                     );
-                    let ended = jobs[fax]["ended_s"].parse().unwrap_or(f64::INFINITY);
+                    let ended = jobs[fax]["finished_s"].parse().unwrap_or(f64::INFINITY);
                     undelivered += u64::from(ended > seconds);
-                    if jobs[fax]["server"] == format!("fax{}", server + 1) { "own" } else { "peer" }
+                    if jobs[fax]["home_server"] == format!("fax{}", server + 1) {
+                        "own"
+                    } else {
+                        "peer"
+                    }
                 }
             };
             assert_eq!(
@@ -125,14 +130,14 @@ fn count_pending_duplicates(seconds: f64, trace: &Json, jobs: &BTreeMap<String, 
         trace.as_array().unwrap().iter().filter(|event| event["args"]["facsimile"].is_string())
     {
         let job = jobs.get(call["name"].as_str().unwrap().trim_start_matches("job "));
-        let is_delivered =
-            job.is_some_and(|job| job["ended_s"].parse().is_ok_and(|ended: f64| ended <= seconds));
+        let is_delivered = job
+            .is_some_and(|job| job["finished_s"].parse().is_ok_and(|ended: f64| ended <= seconds));
         count += u64::from(is_delivered && call["ts"].as_f64().unwrap() / 1e6 > seconds);
     }
     count
 }
 
-/// Compares the piles of `frame` with the `levels` of `over-time.csv`. The file counts the faxes that wait
+/// Compares the piles of `frame` with the `levels` of `timeline.csv`. The file counts the faxes that wait
 /// for a line, including `duplicates`.
 fn check_piles(frame: &Frame, seconds: f64, levels: &BTreeMap<String, f64>, duplicates: u64) {
     let mut missing = 0;
@@ -142,7 +147,7 @@ fn check_piles(frame: &Frame, seconds: f64, levels: &BTreeMap<String, f64>, dupl
         // The file has no central queue. Once fax3 has stopped, a fax may wait for its answer in no queue, or
         // be in two. In these cases, only the sum of the piles can be compared.
         if frame.name != "ideal-pool" && name != "queue" && seconds < 360.0 {
-            let for_line = levels[&format!("{name}.waiting")] as u64;
+            let for_line = levels[&format!("{name}.waiting_for_line")] as u64;
             assert!(card.waiting <= for_line, "{levels:?}: {frame:?}");
             missing += for_line - card.waiting;
         }
@@ -162,14 +167,17 @@ fn piles_and_slots_match_the_run_under_every_policy() {
         let command =
             format!("trace office.toml --set policy={policy} --set length=1h --format chrome");
         let trace = dir.faxsim(&command).json();
-        let jobs = read_rows(&dir.path(&format!("{policy}/jobs.csv")));
-        let jobs = jobs.into_iter().map(|row| (row["job"].clone(), row)).collect();
+        let jobs = read_rows(&dir.path(&format!("{policy}/data/faxes.csv")));
+        let jobs = jobs.into_iter().map(|row| (row["fax"].clone(), row)).collect();
         // The file has means. Those of an interval without a change are whole numbers, and hold at its middle.
         let mut steady: Vec<_> =
-            read_intervals(&dir.path(&format!("{policy}/over-time.csv"))).into_iter().collect();
+            read_intervals(&dir.path(&format!("{policy}/data/timeline.csv"))).into_iter().collect();
         steady.retain(|(_, levels)| {
             levels.iter().all(|(name, level)| {
-                name.starts_with("lan.") || name.ends_with(".disk") || level.fract() == 0.0
+                name.starts_with("lan.")
+                    || name.ends_with(".disk_used")
+                    || name == "backlog"
+                    || level.fract() == 0.0
             })
         });
         assert!(steady.len() >= 100, "only {} intervals are steady", steady.len());
@@ -236,8 +244,8 @@ fn comparison_opens_where_the_backlogs_differ_most() {
     assert_eq!([&*baseline.name, &*rival.name], ["conventional", "shared-queue"], "{summary}");
     // The chart's data has the means of 288 intervals.
     let mut means = BTreeMap::<_, Vec<f64>>::new();
-    for row in read_rows(&dir.path("out/first-run-backlog.csv")) {
-        means.entry(row["policy"].clone()).or_default().push(row["backlog"].parse().unwrap());
+    for row in read_rows(&dir.path("out/data/timeline.csv")) {
+        means.entry(row["policy"].clone()).or_default().push(row["value"].parse().unwrap());
     }
     let gaps = means[&baseline.name].iter().zip(&means[&rival.name]);
     let largest_gap = gaps.map(|(first, second)| (first - second).abs()).fold(0.0, f64::max);
@@ -262,7 +270,7 @@ fn handover_is_shown_message_by_message_until_its_call_ends() {
         &fs::read_to_string(repository().join("scenarios/patent/embodiment-4.toml")).unwrap(),
     );
     dir.faxsim("trace office.toml --report out").expect_success();
-    let messages = read_rows(&dir.path("out/messages.csv"));
+    let messages = read_rows(&dir.path("out/data/messages.csv"));
     let sent_at = |letter: &str| {
         let message = messages.iter().find(|row| row["letter"] == letter).unwrap();
         message["at_s"].parse::<f64>().unwrap()

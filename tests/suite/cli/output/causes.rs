@@ -12,6 +12,7 @@ fn fixture(name: &str) -> TestDir {
         &fs::read_to_string(repository().join(format!("tests/fixtures/causes/{name}.toml")))
             .unwrap(),
     )
+    .with_details()
 }
 
 fn run(dir: &TestDir, options: &str) -> Value {
@@ -48,7 +49,7 @@ fn harmless_crash_is_not_blamed_for_a_small_trunk_in_any_output() {
     let [ample, healthy] = ["sip.channels=192", "faults=[]"]
         .map(|set| run(&dir, &format!("--causes none --set {set}"))["faxes"]["rejected"].clone());
     let text = dir.faxsim("run office.toml --report out").stdout;
-    let [page, data] = ["out/index.html", "out/causes.csv"]
+    let [page, data] = ["out/index.html", "out/data/reruns.csv"]
         .map(|file| fs::read_to_string(dir.path(file)).unwrap());
     for sentence in [
         format!("With more channels on sip, {ample} faxes are undelivered instead of {failed}."),
@@ -57,7 +58,7 @@ fn harmless_crash_is_not_blamed_for_a_small_trunk_in_any_output() {
         assert!(text.contains(&sentence) && page.contains(&sentence), "{sentence}\n{text}");
     }
     assert!(data.contains(&format!("With more channels on sip,{ample},0,0,true")), "{data}");
-    assert!(dir.path("out/causes.svg").exists());
+    assert!(page.contains("href=\"data/reruns.csv\""));
     assert_eq!(run(&dir, "--all --report out"), found);
 }
 
@@ -85,7 +86,7 @@ fn shortages_that_hide_each_other_are_removed_together() {
 
 #[test]
 fn largest_harm_comes_first() {
-    let dir = fixture("hidden-cause");
+    let dir = fixture("hidden-cause").with_details();
     let (late, text) = (&run(&dir, "")["faxes"]["late"], dir.faxsim("run office.toml").stdout);
     assert!(
         text.lines().nth(1).unwrap().starts_with(&format!("{late} outgoing faxes were late")),
@@ -110,13 +111,15 @@ fn voice_calls_are_a_cause_and_are_not_drawn_as_faxes() {
     let dir = fixture("morning-voice");
     let found = run(&dir, "--report out");
     assert_eq!(causes(&found)[0], "voice");
-    assert!(fs::read_to_string(dir.path("out/day.svg")).unwrap().contains("voice calls"));
+    assert!(
+        fs::read_to_string(dir.path("out/charts/timeline.svg")).unwrap().contains("voice calls")
+    );
     // A fax call holds a line for at least as long as a channel, and there are as many of each.
     let lines = ["fax1", "fax2"]
         .map(|server| found["metrics"][format!("{server}.lines_busy.share")].as_f64().unwrap());
     let most = 100.0 * lines[0].max(lines[1]) + 1.0;
     assert!(100.0 * found["metrics"]["sip.channels_busy.share"].as_f64().unwrap() > most);
-    let diagram = fs::read_to_string(dir.path("out/network.svg")).unwrap();
+    let diagram = fs::read_to_string(dir.path("out/charts/site.svg")).unwrap();
     let figures: Vec<f64> = diagram
         .split(['<', '>'])
         .filter_map(|text| text.trim().strip_suffix(" %")?.parse().ok())

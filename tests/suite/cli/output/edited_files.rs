@@ -6,6 +6,7 @@ use serde_json::Value as Json;
 
 use super::user_files::{contents, finish};
 use crate::cli::{TestDir, file_names};
+use crate::support::folders::write_file;
 use crate::support::repository;
 
 pub(super) const SITE: &str = "policy = 'conventional'\nlength = '15 min'\n\
@@ -81,11 +82,8 @@ fn edited_result_stops_a_study_before_its_runs() {
         let command = format!("{study} --report study --replications");
         finish(&dir, &format!("{command} 2"));
         let before = contents(&dir.path("study"));
-        let hashes: Json = serde_json::from_slice(&before["result-hashes.json"]).unwrap();
-        let mut names: Vec<_> = hashes.as_object().unwrap().keys().collect();
-        // A study does without these if their names are taken.
-        let optional = ["site.svg", "load-balance.svg", "load-balance.csv", "differences.csv"];
-        names.retain(|name| !optional.contains(&name.as_str()));
+        let hashes: Json = serde_json::from_slice(&before[".faxsim/result-hashes.json"]).unwrap();
+        let names: Vec<_> = hashes.as_object().unwrap().keys().collect();
         assert!(names.len() >= 5, "{names:?}");
         for name in names {
             let path = format!("study/{name}");
@@ -100,8 +98,8 @@ fn edited_result_stops_a_study_before_its_runs() {
                 assert!(contents(&dir.path("study")) == before, "{attempt}: {name}");
             }
         }
-        let edited = read(&dir, "study/study.json").replacen('{', "{\"note\": 1,", 1);
-        assert_protected(&dir, &format!("{command} 3"), "study/study.json", &edited);
+        let edited = read(&dir, "study/.faxsim/study.json").replacen('{', "{\"note\": 1,", 1);
+        assert_protected(&dir, &format!("{command} 3"), "study/.faxsim/study.json", &edited);
         for name in before.keys() {
             convert_to_crlf(&dir, &format!("study/{name}"));
         }
@@ -136,10 +134,19 @@ fn results_of_earlier_releases_need_their_exact_form() {
             fs::write(dir.path("old").join(name), bytes).unwrap();
         }
         for name in names {
-            let path = format!("old/{name}");
-            assert_protected(&dir, command, &path, &read(&dir, &path).replace('\n', ",note\n"));
+            let path = dir.path("old").join(name);
+            let edited = fs::read_to_string(&path).unwrap().replace('\n', ",note\n");
+            let other = TestDir::new(SITE);
+            for (name, bytes) in contents(&dir.path("old")) {
+                write_file(&other.path("old").join(name), bytes);
+            }
+            fs::write(other.path("old").join(name), &edited).unwrap();
+            // The command refuses only if it needs the name.
+            other.faxsim(command);
+            assert_eq!(read(&other, &format!("old/{name}")), edited, "{source}: {name}");
         }
         finish(&dir, command);
+        assert!(!dir.path("old").join(names[0]).exists(), "{source}: {} is stale", names[0]);
     }
 }
 
@@ -149,15 +156,18 @@ fn study_recovers_from_a_crash_among_its_results() {
     finish(&dir, &format!("{COMPARE} --replications 2 --out crashed"));
     finish(&dir, &format!("{COMPARE} --replications 3 --out whole"));
     // The record has both hashes of each result, and only the first has been replaced.
-    let mut hashes: Json = read(&dir, "crashed/result-hashes.json").parse().unwrap();
-    let new: Json = read(&dir, "whole/result-hashes.json").parse().unwrap();
+    let mut hashes: Json = read(&dir, "crashed/.faxsim/result-hashes.json").parse().unwrap();
+    let new: Json = read(&dir, "whole/.faxsim/result-hashes.json").parse().unwrap();
     for (name, accepted) in hashes.as_object_mut().unwrap() {
         accepted.as_array_mut().unwrap().push(new[name][0].clone());
     }
-    fs::write(dir.path("crashed/result-hashes.json"), hashes.to_string()).unwrap();
-    fs::copy(dir.path("whole/runs.csv"), dir.path("crashed/runs.csv")).unwrap();
+    fs::write(dir.path("crashed/.faxsim/result-hashes.json"), hashes.to_string()).unwrap();
+    fs::copy(dir.path("whole/data/runs.csv"), dir.path("crashed/data/runs.csv")).unwrap();
     finish(&dir, &format!("{COMPARE} --replications 3 --out crashed"));
-    assert_eq!(read(&dir, "crashed/result-hashes.json"), read(&dir, "whole/result-hashes.json"));
+    assert_eq!(
+        read(&dir, "crashed/.faxsim/result-hashes.json"),
+        read(&dir, "whole/.faxsim/result-hashes.json")
+    );
 }
 
 #[test]
@@ -178,7 +188,10 @@ fn concurrent_shards_and_merges_record_the_same_hashes() {
             assert!(child.wait().unwrap().success());
         }
     }
-    assert_eq!(read(&dir, "parts/result-hashes.json"), read(&dir, "whole/result-hashes.json"));
+    assert_eq!(
+        read(&dir, "parts/.faxsim/result-hashes.json"),
+        read(&dir, "whole/.faxsim/result-hashes.json")
+    );
 }
 
 #[test]
@@ -186,10 +199,10 @@ fn missing_copy_of_the_scenario_is_restored() {
     let (dir, command) = (TestDir::new(SITE), format!("{COMPARE} --replications 2 --out study"));
     finish(&dir, &command);
     let names = file_names(&dir.path("study"));
-    fs::remove_file(dir.path("study/office.toml")).unwrap();
+    fs::remove_file(dir.path("study/scenario.toml")).unwrap();
     finish(&dir, &command);
     assert_eq!(file_names(&dir.path("study")), names);
-    assert_eq!(read(&dir, "study/office.toml"), SITE);
+    assert_eq!(read(&dir, "study/scenario.toml"), SITE);
 }
 
 #[test]
@@ -200,6 +213,6 @@ fn edited_copy_of_a_scenario_that_replays_a_log_is_kept() {
     let command = format!("{COMPARE} --replications 2 --out study --force");
     finish(&dir, &command);
     fs::write(dir.path("office.toml"), office.replace("20 min", "25 min")).unwrap();
-    assert_protected(&dir, &command, "study/office.toml", &format!("# note\n{office}"));
+    assert_protected(&dir, &command, "study/scenario.toml", &format!("# note\n{office}"));
     finish(&dir, &command);
 }

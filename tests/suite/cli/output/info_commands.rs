@@ -92,11 +92,10 @@ fn listed_metrics_match_those_of_a_run() {
     let bridge_and_trunk = "[lans.lan2]\n[bridges.bridge13]\njoins = [\"lan1\", \"lan2\"]\n[trunks.sip]\nchannels = 9\n";
     let dir = TestDir::new(&format!("{OFFICE}{bridge_and_trunk}"));
     let text = dir.faxsim("metrics").expect_success();
-    let mut lines = text.lines();
-    assert_eq!(lines.next(), Some("name\tunit\tdefinition"));
-    let listed: Vec<_> = lines.map(|line| line.split('\t').next().unwrap()).collect();
+    let rows = text.lines().skip(1).filter(|line| !line.starts_with(' '));
+    let listed: Vec<_> = rows.map(|line| line.split("  ").next().unwrap()).collect();
     dir.faxsim("run office.toml --out out").expect_success();
-    let metrics_csv = fs::read_to_string(dir.path("out/metrics.csv")).unwrap();
+    let metrics_csv = fs::read_to_string(dir.path("out/data/metrics.csv")).unwrap();
     let names = metrics_csv.lines().skip(1).map(|line| line.split(',').next().unwrap());
     // `faxsim metrics` lists each metric once, with placeholders such as `SERVER`. A run has one
     // copy of the metric per server, LAN, traffic source or duration. Keep one of each (`server14`,

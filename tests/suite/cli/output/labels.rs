@@ -15,7 +15,7 @@ fn site_with_fault(part: &str, more: &str) -> TestDir {
 
 #[test]
 fn failed_lan_is_not_called_congested() {
-    let dir = site_with_fault("lan", "");
+    let dir = site_with_fault("lan", "").with_details();
     let animation = dir.faxsim("trace office.toml --format animation").expect_success();
     assert!(animation.contains("▨ failed") && !animation.contains("congested"));
     let tables = dir.faxsim("run office.toml --report out").expect_success();

@@ -5,6 +5,7 @@
 use std::fs;
 
 use crate::cli::{OFFICE, TestDir};
+use crate::support::folders::read_table;
 
 /// Ten faxes are submitted at once for a single line, and each needs a one-hour call.
 const TEN_CALLS: &str = r#"
@@ -57,7 +58,7 @@ fn metric_values<const N: usize>(
     let dir = TestDir::new(scenario);
     let options = overrides.iter().flat_map(|option| ["--set", option]);
     dir.run(["run", "office.toml", "--out", "out"].into_iter().chain(options)).expect_success();
-    let text = fs::read_to_string(dir.path("out/metrics.csv")).unwrap();
+    let text = fs::read_to_string(dir.path("out/data/metrics.csv")).unwrap();
     names.map(|name| {
         let mut rows = text.lines().filter_map(|row| row.strip_prefix(name)?.strip_prefix(','));
         let value_and_unit = rows.next().unwrap_or_else(|| panic!("{name} is not in {text}"));
@@ -106,7 +107,8 @@ fn incoming_fax_is_in_time_once_durably_stored() {
 
 #[test]
 fn test_compare_and_plan_accept_any_within_duration() {
-    let dir = TestDir::new(&format!("{TEN_CALLS}[[expect]]\nthat = \"within(61 min) == 10 %\"\n"));
+    let dir = TestDir::new(&format!("{TEN_CALLS}[[expect]]\nthat = \"within(61 min) == 10 %\"\n"))
+        .with_details();
     let test_output = dir.faxsim("test office.toml").expect_success();
     assert!(
         test_output.starts_with("ok    office.toml: within(61 min) == 10 %: 10 %\n"),
@@ -116,7 +118,7 @@ fn test_compare_and_plan_accept_any_within_duration() {
     let metric = ["--metric", "outgoing.within(3660 s)", "--out", "out"];
     let text = dir.run(study.into_iter().chain(metric)).expect_success();
     assert!(text.contains("outgoing.within(61 min): 0.100 in every run\n"), "{text}");
-    let summary = fs::read_to_string(dir.path("out/summary.csv")).unwrap();
+    let summary = fs::read_to_string(dir.path("out/data/summary.csv")).unwrap();
     assert!(summary.contains("outgoing.within(61 min)"), "{summary}");
     let target = ["--target", "within(61 min) >= 95 %", "--choose", "s.lines=8..12"];
     let text = dir.run(["plan", "office.toml"].into_iter().chain(target)).expect_success();
@@ -179,13 +181,10 @@ fn percentage_above_100_is_rejected() {
 fn percentiles_match_the_job_records() {
     let dir = TestDir::new(OFFICE);
     dir.faxsim("run office.toml --out out").expect_success();
-    let jobs = fs::read_to_string(dir.path("out/jobs.csv")).unwrap();
-    let sent = jobs.lines().filter(|row| row.contains(",outgoing,"));
-    // Columns 5 and 6 are `arrived_s` and `ended_s`.
-    let delivery_times = sent.map(|row| {
-        let cells: Vec<_> = row.split(',').collect();
-        parse_number(cells[6]) - parse_number(cells[5])
-    });
+    let faxes = read_table(&dir.path("out/data/faxes.csv"));
+    let sent = faxes.iter().filter(|fax| fax["direction"] == "outgoing");
+    let delivery_times =
+        sent.map(|fax| parse_number(&fax["finished_s"]) - parse_number(&fax["offered_s"]));
     // There are two outgoing faxes, and faxsim takes the smaller of two values as their median.
     let shortest = delivery_times.fold(f64::INFINITY, f64::min);
     let [median] = metric_values(OFFICE, &[], ["outgoing.delivery_time.p50"]);
@@ -204,13 +203,13 @@ fn lan_load_includes_background_traffic() {
         fax_load > 0.0 && (total_load - fax_load - 0.2).abs() < 1e-9,
         "{fax_load} and {total_load}"
     );
-    let tables = TestDir::new(&office).faxsim("run office.toml").expect_success();
+    let tables = TestDir::new(&office).with_details().faxsim("run office.toml").expect_success();
     assert!(tables.contains("with other traffic\n"), "{tables}");
 }
 
 #[test]
 fn reports_use_time_of_day_when_start_is_set() {
-    let dir = TestDir::new(&format!("start = \"Tue 08:00\"{OFFICE}"));
+    let dir = TestDir::new(&format!("start = \"Tue 08:00\"{OFFICE}")).with_details();
     let tables = dir.faxsim("run office.toml --report page").expect_success();
     assert!(tables.contains("\nfrom Tue 08:00 to Tue 08:20\n"), "{tables}");
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
@@ -219,7 +218,7 @@ fn reports_use_time_of_day_when_start_is_set() {
     {
         assert!(page.contains(expected), "{expected}");
     }
-    let tables = TestDir::new(OFFICE).faxsim("run office.toml").expect_success();
+    let tables = TestDir::new(OFFICE).with_details().faxsim("run office.toml").expect_success();
     assert!(!tables.contains("\nfrom "), "{tables}");
 }
 

@@ -8,9 +8,11 @@ use std::fs;
 #[cfg(unix)]
 use std::process::{Command, Stdio};
 
-#[cfg(unix)]
-use crate::cli::{CommandOutput, endless_office, strip_run_count};
+use crate::cli::{CommandOutput, endless_office};
 use crate::cli::{OFFICE, TestDir, file_names};
+use crate::support::folders::entry_names;
+#[cfg(unix)]
+use crate::support::folders::write_file;
 #[cfg(unix)]
 use crate::support::programs;
 
@@ -22,11 +24,11 @@ fn missing_folders_are_created() {
     dir.faxsim("compare office.toml --policy patent --replications 2 --report e/f/study")
         .expect_success();
     dir.faxsim("test office.toml --junit g/h/results.xml --report g/i/checks").expect_success();
-    for file in ["a/b/run/jobs.csv", "c/d/trace/index.html", "e/f/study/index.html"] {
+    for file in ["a/b/run/data/faxes.csv", "c/d/trace/index.html", "e/f/study/index.html"] {
         assert!(dir.path(file).exists(), "{file}");
     }
     assert!(fs::read_to_string(dir.path("g/h/results.xml")).unwrap().starts_with("<?xml"));
-    assert_eq!(file_names(&dir.path("g/i")), ["checks"]);
+    assert_eq!(entry_names(&dir.path("g/i")), ["checks"]);
     // A run that fails because no fax is offered after the warm-up creates no folder.
     dir.faxsim("run office.toml --set warm-up=15min --out j/k").expect_error(4);
     assert_eq!(dir.file_names(), ["a", "c", "e", "g", "office.toml"]);
@@ -48,14 +50,14 @@ fn existing_folder_keeps_its_inode() {
         CommandOutput::from(command.current_dir(dir.path("out")).output().unwrap())
     };
     run(&[]).expect_success();
-    let files = file_names(&dir.path("out"));
-    assert_eq!((files.len(), files[1].as_str()), (7, "lost+found"), "{files:?}");
-    fs::remove_file(dir.path("out/jobs.csv")).unwrap();
+    let expected = [".faxsim", "data", "lost+found", "scenario.toml", "summary.json"];
+    assert_eq!(entry_names(&dir.path("out")), expected);
+    fs::remove_file(dir.path("out/data/faxes.csv")).unwrap();
     run(&[]).expect_success();
     dir.faxsim("trace office.toml --report out").expect_success();
     let files = file_names(&dir.path("out"));
-    assert!(!files.contains(&"jobs.csv".to_owned()), "{files:?}");
-    assert!(files.contains(&"chart.svg".to_owned()), "{files:?}");
+    assert!(!files.contains(&"data/faxes.csv".to_owned()), "{files:?}");
+    assert!(files.contains(&"charts/sequence.svg".to_owned()), "{files:?}");
     assert_eq!(inode(), before);
 }
 
@@ -70,7 +72,7 @@ fn a_killed_run_cleans_up() {
         let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         // Wait until the run has started to write its output: a new entry appears either next to
         // `office.toml` and `there`, or inside `there`.
-        while dir.file_names().len() == 2 && file_names(&dir.path("there")).is_empty() {
+        while dir.file_names().len() == 2 && entry_names(&dir.path("there")).is_empty() {
             std::thread::yield_now();
         }
         let kill = Command::new("kill").args([signal, &child.id().to_string()]).status();
@@ -80,7 +82,7 @@ fn a_killed_run_cleans_up() {
             "interrupted\n"
         );
         assert_eq!(dir.file_names(), ["office.toml", "there"]);
-        assert_eq!(file_names(&dir.path("there")), [""; 0]);
+        assert_eq!(entry_names(&dir.path("there")), [""; 0]);
     }
 }
 
@@ -102,10 +104,10 @@ fn other_files_in_a_report_folder_are_kept() {
             assert!(dir.path("artifacts").join(name).exists(), "{command}: {name}");
         }
     }
-    fs::write(dir.path("artifacts/jobs.csv"), "my,own\n").unwrap();
+    write_file(&dir.path("artifacts/data/faxes.csv"), "my,own\n");
     let error = dir.faxsim("run office.toml --report artifacts").expect_error(2);
-    assert!(error.contains("jobs.csv"), "{error}");
-    assert_eq!(fs::read_to_string(dir.path("artifacts/jobs.csv")).unwrap(), "my,own\n");
+    assert!(error.contains("data/faxes.csv"), "{error}");
+    assert_eq!(fs::read_to_string(dir.path("artifacts/data/faxes.csv")).unwrap(), "my,own\n");
 }
 
 /// The browser is a script that does nothing.
@@ -122,10 +124,10 @@ fn open_without_a_report_uses_a_temporary_folder() {
         CommandOutput::from(command.output().unwrap())
     };
     run("run missing.toml --open").expect_error(2);
-    assert_eq!(file_names(&dir.path("temporary")), [""; 0]);
+    assert_eq!(entry_names(&dir.path("temporary")), [""; 0]);
     for command in ["run", "trace", "compare --replications 2"] {
         let stdout = run(&format!("{command} office.toml --open")).expect_success();
-        let [folder] = &file_names(&dir.path("temporary"))[..] else { panic!("{stdout}") };
+        let [folder] = &entry_names(&dir.path("temporary"))[..] else { panic!("{stdout}") };
         let folder = dir.path("temporary").join(folder);
         assert!(stdout.contains(folder.to_str().unwrap()), "{stdout}");
         assert!(folder.join("index.html").exists());
@@ -164,13 +166,16 @@ fn finished_study_is_shown_from_a_read_only_folder() {
     use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
     use std::os::unix::process::CommandExt as _;
     let dir = TestDir::new(OFFICE);
-    let study = "compare office.toml --policy patent,conventional --replications 2 --report study";
+    let study =
+        "compare office.toml --policy patent,conventional --replications 2 --all --report study";
     let text = dir.faxsim(study).expect_success();
     let program = dir.path("faxsim");
     fs::copy(programs::faxsim_path(), &program).unwrap();
     let chmod = |path, mode| fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
     chmod(dir.path(""), 0o755);
-    chmod(dir.path("study"), 0o555);
+    for folder in ["study/.faxsim", "study"] {
+        chmod(dir.path(folder), 0o555);
+    }
     let run = |command_line: &str| {
         let mut command = dir.command_for(&program, command_line.split_whitespace());
         if fs::metadata(dir.path("study")).unwrap().uid() == 0 {
@@ -181,13 +186,13 @@ fn finished_study_is_shown_from_a_read_only_folder() {
     let note = "note: study is read-only; its files are unchanged\n";
     let rerun = run(study);
     assert_eq!((rerun.code, rerun.stdout, &*rerun.stderr), (0, text.clone(), note));
-    let merged = run("merge study");
+    let merged = run("merge study --all");
     let (tables, _) = text.split_once("\nPlots and report: ").unwrap();
-    assert_eq!((merged.code, merged.stdout), (0, strip_run_count(tables)));
+    assert_eq!((merged.code, merged.stdout), (0, tables.to_owned()));
     let other_metric = run(&format!("{study} --metric offered"));
     assert!(other_metric.code == 0 && other_metric.stdout.contains("offered"), "{other_metric:?}");
     let stderr = run(&study.replace("replications 2", "replications 3")).expect_error(6);
-    assert!(stderr.contains("cannot write study/journal-0-of-1.csv"), "{stderr}");
+    assert!(stderr.contains("cannot write study/.faxsim/journal-0-of-1.csv"), "{stderr}");
     chmod(dir.path("study"), 0o755);
 }
 
@@ -203,7 +208,7 @@ fn scenarios_in_output_folders_are_not_tested() {
     fs::write(dir.path("calls.csv"), "at,from,to,document\n5 min,pc52,fax57,letter\n").unwrap();
     let compare = "compare site/office.toml --policy patent --replications 2 --out";
     dir.faxsim(&format!("{compare} studies/one/study")).expect_success();
-    assert!(dir.path("studies/one/study/office.toml").exists());
+    assert!(dir.path("studies/one/study/scenario.toml").exists());
     assert_eq!(dir.faxsim("test").expect_success().lines().last(), Some("1 passed"));
     // An output folder is still tested if it is named explicitly.
     dir.faxsim("test studies/one/study").expect_verdict(0);

@@ -1,5 +1,5 @@
 //! Checks the findings (the JSON summary of a run) for randomly generated sites. The counts must
-//! equal a recount from `jobs.csv`, and if there is only one fault, it must be named as the cause
+//! equal a recount from `faxes.csv`, and if there is only one fault, it must be named as the cause
 //! of any harm. A fax is harmed if it is lost, fails or is late.
 //!
 //! These tests do not use the faxsim library, so the recount is independent.
@@ -28,7 +28,7 @@ const POLICIES: [&str; 7] = [
     "shared-queue",
     "ideal-pool",
 ];
-/// The components that a random fault can hit: servers and their parts (`unit` is the fax modem),
+/// The components that a random fault can hit: servers and their parts ,
 /// the trunks `east` and `west`, the LANs `one` and `two`, the bridge, and the remote fax machine
 /// `far`. A repeated entry is sampled twice as often.
 const PARTS: [&str; 13] = [
@@ -107,18 +107,18 @@ fn random_fault(rng: &mut ChaCha8Rng) -> (&'static str, String) {
     (part, table)
 }
 
-/// One row of `jobs.csv`.
+/// One row of `faxes.csv`.
 #[derive(Debug, Deserialize)]
 struct JobRow {
     direction: String,
     /// When the fax was offered, not when it was delivered.
-    arrived_s: f64,
-    ended_s: Option<f64>,
+    offered_s: f64,
+    finished_s: Option<f64>,
     outcome: String,
     /// The earliest time at which the fax may be sent. Lateness counts from then.
     due_s: f64,
     /// When an incoming fax was completely on its server's disk.
-    stored_s: Option<f64>,
+    accepted_s: Option<f64>,
     /// Why the fax was harmed.
     reason: Option<String>,
     /// The component whose failure is blamed for the harm.
@@ -138,9 +138,9 @@ impl JobRow {
     /// (incoming).
     fn delivered_at_s(&self) -> Option<f64> {
         if self.direction == "outgoing" {
-            self.ended_s.filter(|_| self.outcome == "delivered")
+            self.finished_s.filter(|_| self.outcome == "delivered")
         } else {
-            self.stored_s
+            self.accepted_s
         }
     }
 
@@ -156,12 +156,13 @@ impl JobRow {
     }
 }
 
-/// Simulates `scenario` and returns the JSON findings and the rows of `jobs.csv`.
+/// Simulates `scenario` and returns the JSON findings and the rows of `faxes.csv`.
 fn simulate(scenario: &str, seed: u64) -> (Value, Vec<JobRow>) {
     let dir = TestDir::new(scenario);
     let findings =
         dir.faxsim(&format!("run office.toml --json --causes none --out out --seed {seed}")).json();
-    let mut reader = csv::Reader::from_reader(fs::File::open(dir.path("out/jobs.csv")).unwrap());
+    let mut reader =
+        csv::Reader::from_reader(fs::File::open(dir.path("out/data/faxes.csv")).unwrap());
     (findings, reader.deserialize().collect::<Result<_, _>>().unwrap())
 }
 
@@ -191,18 +192,13 @@ fn check_run_counts(seed: u64) -> bool {
     let context = format!("seed {seed}\n{scenario}");
     let count =
         |is_counted: &dyn Fn(&JobRow) -> bool| jobs.iter().filter(|job| is_counted(job)).count();
-    // Counts the unfinished faxes: with `true`, those that are stored and waiting to be read; with
-    // `false`, the others.
-    let in_flight = |is_stored| {
-        count(&|job| job.outcome == "in_flight" && job.delivered_at_s().is_some() == is_stored)
-    };
     let [lost, rejected, failed, late] =
         ["lost", "rejected", "failed", "late"].map(|harm| count(&|job| job.harm() == Some(harm)));
     let faxes = &findings["faxes"];
     let recounted = json!({
-        "offered": jobs.len(), "delivered": count(&|job| job.outcome == "delivered"), "unread": in_flight(true),
-        "under_way": in_flight(false), "lost": lost, "rejected": rejected, "failed": failed, "late": late,
-        // `jobs.csv` has one row per fax however often it is delivered, so duplicates cannot be
+        "offered": jobs.len(), "delivered": count(&|job| job.outcome == "delivered"), "unread": count(&|job| job.outcome == "unread"),
+        "in_progress": count(&|job| job.outcome == "in_progress"), "lost": lost, "rejected": rejected, "failed": failed, "late": late,
+        // `faxes.csv` has one row per fax however often it is delivered, so duplicates cannot be
         // recounted.
         "duplicates": faxes["duplicates"], "duplicate_results": faxes["duplicate_results"],
     });
@@ -293,7 +289,7 @@ fn check_plan_counts(seed: u64) -> bool {
     };
     let counted: Vec<_> = jobs
         .iter()
-        .filter(|job| outage_period.contains(&job.arrived_s) || is_hit_by_outage(job))
+        .filter(|job| outage_period.contains(&job.offered_s) || is_hit_by_outage(job))
         .collect();
     let mean_per_run = |is_counted: &dyn Fn(&JobRow) -> bool| {
         counted.iter().filter(|job| is_counted(job)).count() as f64 / 2.0
@@ -310,7 +306,7 @@ fn check_plan_counts(seed: u64) -> bool {
         "callers_cut_off": mean_per_run(&|job| job.reason.as_deref() == Some("caller_dropped") && job.failed_part.is_some()),
         "never_sent": mean_per_run(&|job| job.has_failed() && !is_incoming(job)),
         "delayed": mean_per_run(&|job| !job.has_failed() && job.outcome != "lost" && job.outage_delay_s >= MIN_DELAY_S),
-        "outgoing": mean_per_run(&|job| !is_incoming(job) && outage_period.contains(&job.arrived_s)),
+        "outgoing": mean_per_run(&|job| !is_incoming(job) && outage_period.contains(&job.offered_s)),
     });
     assert_eq!(outage["counts"], recounted, "seed {seed}\n{scenario}");
     counted.iter().any(|job| is_hit_by_outage(job))
@@ -395,13 +391,13 @@ fn check_attributed_delay(seed: u64) -> bool {
     );
     let [jobs_without_fault, jobs_with_fault] = [&without_fault, &scenario].map(|scenario| {
         let mut jobs = simulate(scenario, seed).1;
-        jobs.sort_by(|a, b| a.arrived_s.total_cmp(&b.arrived_s));
+        jobs.sort_by(|a, b| a.offered_s.total_cmp(&b.offered_s));
         jobs
     });
     // For each fax that ends in both runs: (delay really added, delay attributed to the fault).
     let delays =
         jobs_without_fault.iter().zip(&jobs_with_fault).filter_map(|(baseline_job, faulty_job)| {
-            Some((faulty_job.ended_s? - baseline_job.ended_s?, faulty_job.outage_delay_s))
+            Some((faulty_job.finished_s? - baseline_job.finished_s?, faulty_job.outage_delay_s))
         });
     let delays: Vec<_> = delays.collect();
     let mean =

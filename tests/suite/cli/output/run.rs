@@ -12,6 +12,7 @@ use std::process::Stdio;
 use crate::cli::{CommandOutput, OFFICE, TestDir, file_names, native, svg_body};
 #[cfg(unix)]
 use crate::cli::{endless_office, interrupt};
+use crate::support::folders::read_table;
 
 /// Returns the contents of each file in `folder`, by file name.
 fn read_files(dir: &TestDir, folder: &str) -> BTreeMap<String, Vec<u8>> {
@@ -30,7 +31,7 @@ fn tables_show_the_run() {
 
 #[test]
 fn seed_and_set_change_the_run() {
-    let dir = TestDir::new(OFFICE);
+    let dir = TestDir::new(OFFICE).with_details();
     let text = dir.faxsim("run office.toml --seed 7 --set server15.lines=6").expect_success();
     assert!(text.contains("seed 7,"), "{text}");
     assert!(text.contains("\nserver15      6 "), "{text}");
@@ -38,7 +39,8 @@ fn seed_and_set_change_the_run() {
 
 #[test]
 fn outage_without_failover_suggests_the_failover_key() {
-    let dir = TestDir::new(&format!("{OFFICE}\n[[faults]]\npart = \"server14\"\nat = \"9 min\"\n"));
+    let dir = TestDir::new(&format!("{OFFICE}\n[[faults]]\npart = \"server14\"\nat = \"9 min\"\n"))
+        .with_details();
     let text = dir.faxsim("run office.toml").expect_success();
     let expected = "\n1 fax waited or failed at a server that was down while another was up; `failover = true` ";
     assert!(text.contains(expected), "{text}");
@@ -84,7 +86,8 @@ fn full_disk_is_attributed_to_the_bottleneck() {
          policy = \"conventional\"\nlength = \"2 h\"\n[servers.fax]\nlines = 60\n\
          [documents.flyer]\npages = [\"itu1\"]\nholding-time = \"30 s\"\n\
          [[traffic]]\nat = \"0 s\"\nbatch = 3000\n",
-    );
+    )
+    .with_details();
     let blames_rendering = |options: &[&str]| {
         let command = ["run", "office.toml", "--json", "--causes", "none"];
         dir.run(command.iter().chain(options)).json()["disks_filled_by"] == "coding"
@@ -109,40 +112,59 @@ fn output_folder_contains_the_result_files() {
     dir.faxsim("run office.toml --out out").expect_success();
     assert_eq!(dir.file_names(), ["office.toml", "out"]);
     let files = read_files(&dir, "out");
-    let expected_files =
-        ["jobs.csv", "metrics.csv", "origin.json", "servers.csv", "takeovers.csv", "xferfaxlog"];
+    let expected_files = [
+        ".faxsim/origin.json",
+        "data/faxes.csv",
+        "data/metrics.csv",
+        "data/outages.csv",
+        "data/servers.csv",
+        "data/takeovers.csv",
+        "data/timeline.csv",
+        "data/xferfaxlog",
+        "scenario.toml",
+        "summary.json",
+    ];
     assert!(files.keys().eq(&expected_files), "{:?}", files.keys());
     let read_lines = |name: &str| {
         let text = String::from_utf8(files[name].clone()).unwrap();
         text.lines().map(str::to_owned).collect::<Vec<_>>()
     };
-    let metrics = read_lines("metrics.csv");
-    // `server15.helped` counts the handovers to `server15`. The unit `1` marks a plain number.
-    for line in ["name,value,unit", "offered,3,1", "server15.helped,1,1"] {
+    let metrics = read_lines("data/metrics.csv");
+    // `server15.helped` counts the handovers to `server15`.
+    for line in ["metric,value,unit", "offered,3,faxes", "server15.helped,1,faxes"] {
         assert!(metrics.iter().any(|metric| metric == line), "{line}");
     }
-    let jobs = read_lines("jobs.csv");
+    let faxes = read_table(&dir.path("out/data/faxes.csv"));
+    let ways: Vec<_> = faxes
+        .iter()
+        .map(|fax| ["direction", "accepted_by", "handled_by", "route"].map(|column| &fax[column]))
+        .collect();
     assert_eq!(
-        jobs[0],
-        "job,direction,client,server,pages,arrived_s,ended_s,outcome,dials,due_s,stored_s,reason,failed_part,outage_delay_s,delayed_by,source"
+        ways,
+        [
+            ["outgoing", "server14", "server14", "direct"],
+            ["outgoing", "server14", "server15", "takeover"],
+            ["incoming", "server14", "server14", "direct"]
+        ]
     );
-    assert_eq!(jobs.len(), 1 + 3);
-    assert!(jobs[3].starts_with("3,incoming,pc52,server14,1,600.0,"), "{}", jobs[3]);
-    assert_eq!(read_lines("servers.csv").len(), 1 + 2);
+    assert_eq!(read_lines("data/servers.csv").len(), 1 + 2);
     // `server14` (the asker) had no free line, so it handed one fax over the LAN to `server15` (the
     // helper).
-    assert_eq!(
-        read_lines("takeovers.csv"),
-        ["asker,helper,cause,way,count", "server14,server15,line,lan,1"]
-    );
-    let calls = read_lines("xferfaxlog");
+    let [takeover] = &read_table(&dir.path("out/data/takeovers.csv"))[..] else {
+        panic!("one takeover")
+    };
+    let fields = ["fax", "from_server", "to_server", "reason", "via", "completed"]
+        .map(|column| &takeover[column]);
+    assert_eq!(fields, ["2", "server14", "server15", "line", "lan", "true"]);
+    let calls = read_lines("data/xferfaxlog");
     let sent_row_start =
         "01/01/01 00:00\tSEND\t000000001\tserver14.line1\t1\t\"\"\tpc52\t\"fax57\"\t\"fax57\"\t";
     assert_eq!(calls.len(), 3);
     assert!(calls[0].starts_with(sent_row_start), "{}", calls[0]);
     let received_row_start = "01/01/01 00:10\tRECV\t000000003\tserver14.line1\tfax000000003.tif\t";
     assert!(calls[2].starts_with(received_row_start), "{}", calls[2]);
-    let provenance: serde_json::Value = serde_json::from_slice(&files["origin.json"]).unwrap();
+    let provenance: serde_json::Value =
+        serde_json::from_slice(&files[".faxsim/origin.json"]).unwrap();
     assert_eq!(provenance["command"]["words"][1], "office.toml");
     let hash = blake3::hash(OFFICE.as_bytes()).to_hex();
     assert_eq!(provenance["command"]["blake3"], hash.as_str());
@@ -150,17 +172,15 @@ fn output_folder_contains_the_result_files() {
 
 #[test]
 fn report_is_self_contained_and_comes_with_its_data() {
-    let dir = TestDir::new(OFFICE);
+    let dir = TestDir::new(OFFICE).with_details();
     let stdout = dir.faxsim("run office.toml --report page").expect_success();
     let location = native("\nPlots and report: page/index.html\n");
     assert_eq!(stdout, dir.faxsim("run office.toml").expect_success() + &location);
     let files = read_files(&dir, "page");
-    let inlined_charts = ["load", "load-balance", "network", "disk"];
-    let charts = inlined_charts.iter().chain(&["day", "soon", "spent"]);
-    let mut expected_files: Vec<_> = charts.map(|name| format!("{name}.svg")).collect();
-    let data_files = ["arrivals.csv", "delivery-times.csv", "over-time.csv", "outages.csv"];
-    expected_files
-        .extend(data_files.into_iter().chain(["film.html", "index.html"]).map(str::to_owned));
+    let inlined_charts = ["server-load"];
+    let charts = inlined_charts.iter().chain(&["timeline", "delivery-time", "time-spent", "site"]);
+    let mut expected_files: Vec<_> = charts.map(|name| format!("charts/{name}.svg")).collect();
+    expected_files.extend(["film.html", "index.html"].map(str::to_owned));
     dir.faxsim("run office.toml --out out").expect_success();
     expected_files.extend(read_files(&dir, "out").into_keys());
     expected_files.sort();
@@ -180,31 +200,29 @@ fn report_is_self_contained_and_comes_with_its_data() {
             && headline == "All 3 faxes were delivered."
     );
     for name in inlined_charts {
-        assert!(page.contains(svg_body(&read_text(&format!("{name}.svg")))), "{name}");
+        assert!(page.contains(svg_body(&read_text(&format!("charts/{name}.svg")))), "{name}");
     }
     assert!(page.contains("job 1, <b>delivered</b>"), "a slow job is listed");
     assert!(page.contains("and asks server15 (i, round 1)"), "the slow job's story is shown");
     // The mean of each time series equals the corresponding metric.
     let series_mean = |series: &str| {
-        let csv_text = read_text("over-time.csv");
-        let series_rows = csv_text.lines().filter(|row| row.starts_with(&format!("{series},")));
-        let samples =
-            series_rows.map(|row| row.rsplit(',').next().unwrap().parse::<f64>().unwrap());
-        let samples: Vec<_> = samples.collect();
+        let mut rows = read_table(&dir.path("page/data/timeline.csv"));
+        rows.retain(|row| format!("{} {}", row["part"], row["quantity"]).trim() == series);
+        let samples: Vec<f64> = rows.iter().map(|row| row["value"].parse().unwrap()).collect();
         // Each series divides the run into 360 intervals.
         assert_eq!(samples.len(), 360);
         samples.iter().sum::<f64>() / 360.0
     };
     let metric_value = |metric: &str| {
-        let csv_text = read_text("metrics.csv");
+        let csv_text = read_text("data/metrics.csv");
         let row =
             csv_text.lines().find(|row| row.starts_with(&format!("{metric},"))).unwrap().to_owned();
         row.split(',').nth(1).unwrap().parse::<f64>().unwrap()
     };
     for (series, metric) in [
         ("in_system", "in_system.mean"),
-        ("server14.lines_busy", "server14.lines_busy.mean"),
-        ("server15.disk", "server15.disk.mean"),
+        ("server14 lines_busy", "server14.lines_busy.mean"),
+        ("server15 disk_used", "server15.disk.mean"),
     ] {
         assert!(
             (series_mean(series) - metric_value(metric)).abs() < 1e-9 * metric_value(metric),
@@ -252,7 +270,7 @@ fn output_folder_is_reproducible() {
     first.faxsim("run office.toml --out a").expect_success();
     second.faxsim("run office.toml --out b/").expect_success();
     assert_eq!(read_files(&first, "a"), read_files(&second, "b"));
-    fs::remove_file(first.path("a/jobs.csv")).unwrap();
+    fs::remove_file(first.path("a/data/faxes.csv")).unwrap();
     first.faxsim("run office.toml --out a").expect_success();
     assert_eq!(read_files(&first, "a"), read_files(&second, "b"));
     assert_eq!(first.file_names(), ["a", "office.toml"]);
@@ -274,10 +292,10 @@ fn another_command_replaces_the_files_of_the_first() {
 fn foreign_files_are_never_replaced() {
     let dir = TestDir::new(OFFICE);
     dir.faxsim("run office.toml --out out").expect_success();
-    fs::write(dir.path("out/outages.csv"), "mine").unwrap();
+    fs::write(dir.path("out/data/outages.csv"), "mine").unwrap();
     let stderr = dir.faxsim("run office.toml --report out").expect_error(2);
-    assert!(stderr.contains("outages.csv, which faxsim did not write"), "{stderr}");
-    assert_eq!(fs::read(dir.path("out/outages.csv")).unwrap(), b"mine");
+    assert!(stderr.contains("outages.csv"), "{stderr}");
+    assert_eq!(fs::read(dir.path("out/data/outages.csv")).unwrap(), b"mine");
     let stderr = dir.faxsim("run office.toml --out office.toml").expect_error(2);
     assert!(stderr.contains("not a folder"), "{stderr}");
     assert_eq!(fs::read_to_string(dir.path("office.toml")).unwrap(), OFFICE);
@@ -334,7 +352,7 @@ fn a_file_that_cannot_be_written_leaves_no_folder() {
     shell.args(["-c", script]).arg(faxsim.get_program());
     shell.current_dir(faxsim.get_current_dir().unwrap());
     let stderr = CommandOutput::from(shell.output().unwrap()).expect_error(6);
-    assert!(stderr.contains("cannot write ") && stderr.contains("jobs.csv: "), "{stderr}");
+    assert!(stderr.contains("cannot write ") && stderr.contains("xferfaxlog: "), "{stderr}");
     assert_eq!(dir.file_names(), ["office.toml"]);
 }
 

@@ -124,8 +124,11 @@ fn terminal_gets_one_screen_and_all_gets_the_rest() {
         let piped = dir.faxsim(command).stdout;
         let max_rows = if command.starts_with("check") { 30 } else { 23 };
         assert!(brief.lines().count() <= max_rows && brief.contains("`--all`"), "{brief}");
-        assert!(brief.replace('\n', " ").starts_with(piped.lines().next().unwrap()), "{brief}");
-        assert!(!brief.contains(detail) && piped.contains(detail), "{command}");
+        assert!(!brief.contains(detail), "{command}");
+        // The last lines of `check` have its time.
+        let wide = show(&dir, &format!("{command} 2> /dev/null"), "TERM=dumb COLUMNS=100");
+        let length = if command.starts_with("check") { 10 } else { usize::MAX };
+        assert!(wide.lines().take(length).eq(piped.lines().take(length)), "{wide}\n{piped}");
         assert!(dir.on_terminal(&format!("{command} --all")).contains(detail), "{command}");
     }
 }

@@ -322,7 +322,7 @@ fn chrome_trace_has_a_call_between_servers_on_both_lines() {
 fn sequence_chart_shows_what_triggers_each_request_and_answer() {
     let dir = handover_by_call();
     dir.faxsim("trace office.toml --report out").expect_success();
-    let chart = fs::read_to_string(dir.path("out/chart.svg")).unwrap();
+    let chart = fs::read_to_string(dir.path("out/charts/sequence.svg")).unwrap();
     let notes: Vec<_> = chart.split("Self-diagnosis: ").skip(1).collect();
     let findings =
         ["disk low, ", "20.0 MiB free", "no disk space to spare", "1 line free", "a line is free"];
@@ -351,10 +351,7 @@ fn comparison_has_an_animation_unless_the_page_would_be_too_large() {
         dir.faxsim(&format!("compare office.toml {options} --report out{load}")).expect_success();
         let page = fs::read_to_string(dir.path(&format!("out{load}/index.html"))).unwrap();
         assert_eq!(page.contains("id=\"film\""), is_animated, "load {load}");
-        assert!(
-            page.len() <= 1_000_000 && page.contains("id=\"first-run-backlog\""),
-            "load {load}"
-        );
+        assert!(page.len() <= 1_000_000 && page.contains("id=\"first-run\""), "load {load}");
     }
 }
 
@@ -502,29 +499,29 @@ fn report_shows_the_chart_and_the_expected_sequence() {
         native("Plots and report: page/index.html\n")
     );
     let files = [
-        "chart.svg",
+        ".faxsim/origin.json",
+        "charts/sequence.svg",
+        "charts/site.svg",
+        "data/messages.csv",
         "film.html",
         "index.html",
-        "messages.csv",
-        "origin.json",
-        "site.svg",
         "story.txt",
     ];
     assert_eq!(file_names(&dir.path("page")), files);
     let read = |name: &str| fs::read_to_string(dir.path(name)).unwrap();
     assert_eq!(
-        read("page/chart.svg"),
+        read("page/charts/sequence.svg"),
         dir.faxsim("trace office.toml --format svg").expect_success()
     );
     let story = dir.faxsim("trace office.toml --format story").expect_success();
     assert_eq!(read("page/story.txt"), story);
-    let messages = read("page/messages.csv");
+    let messages = read("page/data/messages.csv");
     let mut rows = messages.lines();
     assert_eq!(rows.next(), Some("at_s,job,from,to,letter,message,way"));
     assert_eq!(rows.next(), Some("0.0,1,pc52,server14,a,image data,lan"));
     assert_eq!(rows.count(), 13);
     let page = read("page/index.html");
-    assert!(page.contains(svg_body(&read("page/chart.svg"))), "{page}");
+    assert!(page.contains(svg_body(&read("page/charts/sequence.svg"))), "{page}");
     assert!(page.contains("faxsim trace office.toml --report DIR"), "{page}");
     assert!(!page.contains("expected sequence"), "{page}");
 
@@ -549,7 +546,7 @@ fn single_job_report_omits_other_jobs() {
     fs::write(dir.path("office.letters"), "pc52 server14 a lan\n").unwrap();
     dir.faxsim("trace office.toml --job 3 --report page").expect_success();
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
-    let chart = fs::read_to_string(dir.path("page/chart.svg")).unwrap();
+    let chart = fs::read_to_string(dir.path("page/charts/sequence.svg")).unwrap();
     assert!(page.contains(", job 3 only") && !chart.contains("server15"), "{page}");
     assert!(page.contains("faxsim trace office.toml --job 3 --report DIR"), "{page}");
     assert!(!page.contains("expected sequence"), "the expected sequence covers all jobs: {page}");

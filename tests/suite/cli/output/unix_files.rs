@@ -21,11 +21,11 @@ fn files_respect_the_umask_and_never_become_more_readable() {
         for command in [&compare, "run office.toml --out run", "test office.toml --junit out.xml"] {
             in_shell(&dir, &format!("umask {umask}"), command).expect_success();
         }
-        for name in ["faxes.csv", "study/runs.csv", "run/jobs.csv", "out.xml"] {
+        for name in ["faxes.csv", "study/data/runs.csv", "run/data/faxes.csv", "out.xml"] {
             assert_eq!(dir.path(name).metadata().unwrap().mode() & 0o777, expected, "{name}");
         }
     }
-    let fit = "new fitted.toml --write-calls calls.csv --from-log run/xferfaxlog";
+    let fit = "new fitted.toml --write-calls calls.csv --from-log run/data/xferfaxlog";
     assert_eq!(in_shell(&dir, "umask 077", fit).code, 0);
     assert_eq!(dir.path("calls.csv").metadata().unwrap().mode() & 0o777, 0o600);
 }
@@ -55,7 +55,10 @@ fn study_may_have_more_shards_than_open_files() {
         in_shell(&dir, "ulimit -n 20", &shard).expect_success();
     }
     in_shell(&dir, "ulimit -n 20", "merge study --report").expect_success();
-    assert_eq!(fs::read_to_string(dir.path("study/runs.csv")).unwrap().lines().count(), 1 + 24);
+    assert_eq!(
+        fs::read_to_string(dir.path("study/data/runs.csv")).unwrap().lines().count(),
+        1 + 24
+    );
 }
 
 #[test]

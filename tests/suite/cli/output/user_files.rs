@@ -5,6 +5,8 @@ use std::fs;
 use std::path::Path;
 
 use crate::cli::{TestDir, file_names};
+use crate::support::folders::entry_names;
+use crate::support::folders::write_file;
 use crate::support::repository;
 
 const SITE: &str = "policy = \"conventional\"\nlength = \"30 min\"\n\
@@ -19,13 +21,13 @@ const PLAN: &str = "plan office.toml --target lost<=0 --choose fax.lines=2..3 --
 const TEMPTING_NAMES: [&str; 12] = [
     "2026-budget.pdf",
     "01-notes.svg",
-    "01-wait.mean-means-annotated.svg",
     "01-wait.mean-means.pdf",
-    "01-wait.mean-means.png",
-    "02-wait.mean-means.svg",
+    "charts/wait.mean-annotated.svg",
+    "charts/wait.mean.png",
+    "charts/notes.svg",
+    "data/notes.csv",
     "99-backlog.svg",
-    "00-network.png",
-    "journal-notes.csv",
+    ".faxsim/journal-notes.csv",
     "journal-0-of-1-old.csv",
     "journal-00-of-01.csv",
     "origin.json",
@@ -55,13 +57,13 @@ fn force_replaces_the_study_and_nothing_else() {
         finish(&dir, &format!("{command} fresh{index} --set load=2 --jobs 1"));
     }
     // The files of the user's are copies of a real chart, so their contents do not give them away.
-    let chart = fs::read(dir.path("fresh0/01-wait.mean-means.svg")).unwrap();
+    let chart = fs::read(dir.path("fresh0/charts/wait.mean.svg")).unwrap();
     for (old, new) in [(0, 0), (0, 1), (1, 2), (2, 0)] {
         let folder = format!("study{old}{new}");
         finish(&dir, &format!("{} {folder}", commands[old]));
         let mut expected = contents(&dir.path(&format!("fresh{new}")));
         for name in TEMPTING_NAMES {
-            fs::write(dir.path(&folder).join(name), &chart).unwrap();
+            write_file(&dir.path(&folder).join(name), &chart);
             expected.insert(name.to_owned(), chart.clone());
         }
         finish(&dir, &format!("{} {folder} --set load=2 --jobs 1 --force", commands[new]));
@@ -86,27 +88,20 @@ fn a_users_file_with_the_name_of_a_result_is_kept() {
             fs::write(&path, "mine").unwrap();
             let mut attempts = vec![format!("{command} --set load=2 --force")];
             // Only a different study rewrites the scenario, and `merge` only reads the journals.
-            if !has_extension(&name, "toml") && !name.starts_with("journal") {
+            if !has_extension(&name, "toml") && !name.contains("journal") {
                 attempts.splice(..0, [command.clone(), format!("merge {folder} --report")]);
             }
-            // Studies of earlier releases left these names to the user.
-            let is_optional = ["site.", "load-balance.", "first-run-backlog.", "time-causes."]
-                .iter()
-                .any(|stem| name.starts_with(stem));
             for attempt in attempts {
-                if is_optional && folder == "compared" {
-                    finish(&dir, &attempt);
-                    let page = fs::read_to_string(dir.path("compared/index.html")).unwrap();
-                    assert!(page.contains(&format!("has a {name} that faxsim did not write")));
-                } else {
-                    let output = dir.faxsim(&attempt);
-                    let is_refused = output.code == 2 && output.stderr.contains(&name);
-                    assert!(is_refused, "{attempt}: {output:?}");
-                }
+                let output = dir.faxsim(&attempt);
+                let is_refused =
+                    output.code == 2 && output.stderr.contains(name.rsplit('/').next().unwrap());
+                assert!(is_refused, "{attempt}: {output:?}");
                 assert_eq!(fs::read(&path).unwrap(), b"mine", "{attempt}: {name}");
             }
             fs::remove_file(&path).unwrap();
-            if ["study.json", "office.toml"].contains(&&*name) {
+            if [".faxsim/study.json", ".faxsim/result-hashes.json", "scenario.toml"]
+                .contains(&&*name)
+            {
                 fs::write(&path, original).unwrap();
             }
             finish(&dir, &format!("{command} --force"));
@@ -125,46 +120,62 @@ fn scenarios_in_a_study_folder_are_kept() {
     let doubled = format!("load = 2\n{SITE}");
     fs::write(dir.path("office.toml"), &doubled).unwrap();
     compare("office.toml").expect_success();
-    assert_eq!(fs::read_to_string(dir.path("study/office.toml")).unwrap(), doubled);
-    // Another scenario of the same name is not, and the old study then stays whole.
-    let mine = format!("load = 3\n{SITE}");
-    fs::write(dir.path("study/other.toml"), &mine).unwrap();
+    assert_eq!(fs::read_to_string(dir.path("study/scenario.toml")).unwrap(), doubled);
+    // An edited copy is not, and the old study then stays whole.
+    let mine = format!(
+        "load = 3
+{SITE}"
+    );
+    fs::write(dir.path("study/scenario.toml"), &mine).unwrap();
     fs::write(dir.path("other.toml"), SITE).unwrap();
     let before = contents(&dir.path("study"));
-    assert!(compare("other.toml").expect_error(2).contains("other.toml is not as faxsim wrote it"));
+    assert!(
+        compare("other.toml").expect_error(2).contains("scenario.toml is not as faxsim wrote it")
+    );
     assert!(contents(&dir.path("study")) == before);
     // A scenario that is run from the folder outlasts its study.
+    compare("study/scenario.toml").expect_success();
+    fs::write(dir.path("study/other.toml"), SITE).unwrap();
     compare("study/other.toml").expect_success();
-    compare("study/office.toml").expect_success();
-    assert_eq!(fs::read_to_string(dir.path("study/other.toml")).unwrap(), mine);
+    compare("office.toml").expect_success();
+    assert_eq!(fs::read_to_string(dir.path("study/other.toml")).unwrap(), SITE);
 }
 
-/// The figures in other formats are stand-ins, so that the test needs no feature.
 #[test]
-fn converted_figures_are_told_from_the_users_conversions() {
+fn users_conversions_of_a_chart_are_kept() {
     let dir = TestDir::new(SITE);
-    let png = |width: u32| {
-        [b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR", &width.to_be_bytes()[..], &[0; 17], b"IDAT"].concat()
-    };
     finish(&dir, &format!("{COMPARE} --report study --figure-size 85x60"));
-    // At 300 dpi, 85 mm are 1,003 pixels.
-    for (name, bytes) in [
-        ("means.png", png(1_003)),
-        ("means.pdf", b"%PDF-1.7 /Producer (svg2pdf)".to_vec()),
-        ("differences.png", png(642)),
-        ("differences.pdf", b"%PDF-1.7 /Producer (cairo)".to_vec()),
-    ] {
-        fs::write(dir.path(&format!("study/01-wait.mean-{name}")), bytes).unwrap();
+    let conversions = ["wait.mean.pdf", "wait.mean.png"];
+    for name in conversions {
+        fs::write(dir.path("study/charts").join(name), "%PDF-1.7 /Producer (svg2pdf)").unwrap();
     }
     finish(&dir, &format!("{COMPARE} --out study --set load=2 --force"));
-    let mut figures = file_names(&dir.path("study"));
-    figures.retain(|name| name.starts_with("01-"));
-    assert_eq!(figures, ["01-wait.mean-differences.pdf", "01-wait.mean-differences.png"]);
+    assert_eq!(file_names(&dir.path("study/charts")), conversions);
+}
+
+#[test]
+fn report_leaves_nothing_of_an_earlier_one() {
+    let dir = TestDir::new(SITE);
+    let plan = "plan office.toml --replications 2";
+    let commands = ["run office.toml", "trace office.toml", plan, COMPARE, FAILOVER];
+    for (index, command) in commands.iter().enumerate() {
+        finish(&dir, &format!("{command} --report fresh{index}"));
+    }
+    // The first three save no runs, so any command may replace them.
+    for (old, earlier) in commands[..3].iter().enumerate() {
+        for (new, later) in commands.iter().enumerate() {
+            let folder = format!("both{old}{new}");
+            finish(&dir, &format!("{earlier} --report {folder}"));
+            finish(&dir, &format!("{later} --report {folder}"));
+            let expected = file_names(&dir.path(&format!("fresh{new}")));
+            assert_eq!(file_names(&dir.path(&folder)), expected, "{earlier}, then {later}");
+        }
+    }
 }
 
 #[test]
 fn studies_of_earlier_releases_are_replaced() {
-    let releases = file_names(&repository().join("tests/stored")).into_iter();
+    let releases = entry_names(&repository().join("tests/stored")).into_iter();
     let mut folders: Vec<_> = releases.map(|name| format!("tests/stored/{name}/study")).collect();
     folders.extend(["tests/stored/study", "reports/office-1993-study"].map(str::to_owned));
     folders.retain(|folder| repository().join(folder).is_dir());
@@ -174,25 +185,26 @@ fn studies_of_earlier_releases_are_replaced() {
         fs::create_dir(dir.path("study")).unwrap();
         let mut expected = Vec::from(TEMPTING_NAMES.map(str::to_owned));
         for (name, bytes) in contents(&repository().join(&source)) {
-            fs::write(dir.path("study").join(&name), bytes).unwrap();
+            write_file(&dir.path("study").join(&name), bytes);
             expected.extend(has_extension(&name, "toml").then_some(name));
         }
         for name in TEMPTING_NAMES {
-            fs::write(dir.path("study").join(name), "mine\n").unwrap();
+            write_file(&dir.path("study").join(name), "mine\n");
         }
         finish(&dir, &format!("{PLAN} --out study --force"));
         expected.extend(
             [
-                "answers.json",
-                "journal-0-of-1.csv",
-                "office.toml",
-                "plan-runs.jsonl",
-                "result-hashes.json",
-                "study.json",
+                ".faxsim/answers.json",
+                ".faxsim/journal-0-of-1.csv",
+                "scenario.toml",
+                ".faxsim/plan-runs.jsonl",
+                ".faxsim/result-hashes.json",
+                ".faxsim/study.json",
             ]
             .map(str::to_owned),
         );
         expected.sort();
+        expected.dedup();
         assert_eq!(file_names(&dir.path("study")), expected, "{source}");
     }
 }

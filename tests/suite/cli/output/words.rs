@@ -18,7 +18,7 @@ const SITE: &str = "length = '2 h'\nrules = 'seed'\nservers.fax = { count = 2, l
 const OLDER_WORD: &str = concat!(
     r"(?i)\b(storages?|refused|abandoned|doubled|hunt-groups?|terminals?|octets?|laws?)\b",
     r"|jain\.line_utilisation|\.unit\b|\bfax unit|\bunit_",
-    r#"|\brules[=,"]|\brules =|policy\W{1,4}seed|under seed|\bseed/|,seed,\d|"seed"[,\]]"#,
+    r#"|\brules[=,"]|\brules =|policy[ =:"]{1,4}seed|under seed|\bseed/|(^|[\n,])seed,\d|"seed"[,\]]"#,
 );
 
 const COMMANDS: [&str; 24] = [

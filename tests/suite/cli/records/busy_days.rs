@@ -10,6 +10,7 @@ use faxsim::internals::statistics::erlang;
 use serde_json::Value as Json;
 
 use crate::cli::TestDir;
+use crate::support::folders::read_table;
 
 const DAY: u64 = 86_400;
 
@@ -268,7 +269,8 @@ fn plan_agrees_with_erlang_b_over_all_days_and_on_a_busy_one() {
 
 #[test]
 fn plan_names_both_days_and_does_not_trust_a_few() {
-    let dir = TestDir::new(&ORDERS.replace("8 h", "2 h").replace("lines = 6", "lines = 14"));
+    let dir = TestDir::new(&ORDERS.replace("8 h", "2 h").replace("lines = 6", "lines = 14"))
+        .with_details();
     let plan = |runs: &str| {
         dir.run(["plan", "office.toml", "--target", "blocked < 5 %", "--replications", runs])
     };
@@ -293,10 +295,9 @@ fn sources_and_policies_share_their_busy_days_and_keep_their_mean() {
         dir.faxsim(&format!("run office.toml --set policy={policy} --out {policy}"))
             .expect_success();
         let mut days: BTreeMap<u64, [f64; 2]> = (1..200).map(|day| (day, [0.0; 2])).collect();
-        for row in fs::read_to_string(dir.path(policy).join("jobs.csv")).unwrap().lines().skip(1) {
-            let cells: Vec<_> = row.split(',').collect();
-            let day = (cells[5].parse::<f64>().unwrap() as u64 + DAY / 2) / DAY;
-            days.entry(day).and_modify(|it| it[usize::from(cells[1] == "incoming")] += 1.0);
+        for fax in read_table(&dir.path(policy).join("data/faxes.csv")) {
+            let day = (fax["offered_s"].parse::<f64>().unwrap() as u64 + DAY / 2) / DAY;
+            days.entry(day).and_modify(|it| it[usize::from(fax["direction"] == "incoming")] += 1.0);
         }
         days.into_values().collect::<Vec<_>>()
     };

@@ -376,7 +376,8 @@ fn submission_records_reproduce_waiting_for_a_line() {
             "",
         );
     }
-    let dir = TestDir::new("[servers.fax]\n[[traffic]]\nxferfaxlog = \"xferfaxlog\"\n");
+    let dir =
+        TestDir::new("[servers.fax]\n[[traffic]]\nxferfaxlog = \"xferfaxlog\"\n").with_details();
     fs::write(dir.path("xferfaxlog"), &log).unwrap();
     let stdout = dir.faxsim("run office.toml").expect_success();
     let outgoing_row = stdout.lines().filter(|line| line.starts_with("outgoing ")).nth(1).unwrap();
@@ -401,7 +402,7 @@ fn anonymous_callers_are_spread_over_all_facsimiles() {
     let dir = TestDir::new(scenario);
     fs::write(dir.path("xferfaxlog"), (0..40).map(call).collect::<String>()).unwrap();
     dir.faxsim("run office.toml --out out").expect_success();
-    let log = fs::read_to_string(dir.path("out/xferfaxlog")).unwrap();
+    let log = fs::read_to_string(dir.path("out/data/xferfaxlog")).unwrap();
     // Column 8 of the log, counting from 0, is the caller.
     let callers: std::collections::BTreeSet<_> =
         log.lines().map(|line| line.split('\t').nth(8).unwrap()).collect();
@@ -416,7 +417,7 @@ fn pbx_call_records_are_replayed() {
     let dir = TestDir::new("[servers.fax]\nlines = 4\n[[traffic]]\nlog = \"Master.csv\"\n");
     fs::copy(records, dir.path("Master.csv")).unwrap();
     dir.faxsim("run office.toml --out out").expect_success();
-    let jobs = fs::read_to_string(dir.path("out/jobs.csv")).unwrap();
+    let jobs = fs::read_to_string(dir.path("out/data/faxes.csv")).unwrap();
     assert_eq!(jobs.lines().count(), 1 + 78);
     let explained = dir.faxsim("explain office.toml").expect_success();
     for key in
@@ -430,7 +431,7 @@ fn pbx_call_records_are_replayed() {
     let dir = TestDir::new(scenario);
     fs::write(dir.path("calls.csv"), calls_csv).unwrap();
     dir.faxsim("run office.toml --out out").expect_success();
-    let log = fs::read_to_string(dir.path("out/xferfaxlog")).unwrap();
+    let log = fs::read_to_string(dir.path("out/data/xferfaxlog")).unwrap();
     // Column 11 of the log, counting from 0, is the duration.
     assert_eq!(log.split('\t').nth(11), Some("0:07:00"), "{log}");
 }
@@ -642,7 +643,7 @@ fn replay_names_bad_rows_and_accepts_result_words() {
             output.stderr
         );
     }
-    assert_eq!(fs::read_to_string(dir.path("out/jobs.csv")).unwrap().lines().count(), 1 + 29);
+    assert_eq!(fs::read_to_string(dir.path("out/data/faxes.csv")).unwrap().lines().count(), 1 + 29);
 }
 
 #[test]

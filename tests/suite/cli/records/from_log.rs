@@ -181,7 +181,7 @@ fn assert_model_predicts_site_with_format(
     let dir = folder.path();
     fs::write(dir.join("site.toml"), fault_free_scenario(name)).expect("the file can be written");
     faxsim(dir, &format!("run site.toml --set length={}d --out site", training_days + test_days));
-    let text = fs::read_to_string(dir.join("site/xferfaxlog")).expect("the run wrote a log");
+    let text = fs::read_to_string(dir.join("site/data/xferfaxlog")).expect("the run wrote a log");
     let all_rows = parse_rows(&text);
     let first_minute = all_rows.iter().map(|row| row.minute).fold(f64::INFINITY, f64::min);
     let split_minute = (first_minute / 60.0).floor() * 60.0 + f64::from(training_days) * 1_440.0;
@@ -208,8 +208,8 @@ fn assert_model_predicts_site_with_format(
                 dir,
                 &format!("run model.toml --seed {seed} --set length={test_days}d --out {out}"),
             );
-            let log =
-                fs::read_to_string(dir.join(&out).join("xferfaxlog")).expect("the run wrote a log");
+            let log = fs::read_to_string(dir.join(&out).join("data/xferfaxlog"))
+                .expect("the run wrote a log");
             measured.push(summarize(&parse_rows(&log)).map(|(value, _)| value));
             fs::remove_dir_all(dir.join(out)).expect("the folder can be removed");
         }

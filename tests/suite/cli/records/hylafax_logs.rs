@@ -59,7 +59,7 @@ fn replay(log: &str, lines: u32, policy: &str) -> (Json, String) {
     fs::write(dir.path("xferfaxlog"), log).unwrap();
     let output = dir.faxsim("run office.toml --json --out out");
     assert_eq!(output.code, 0, "{}", output.stderr);
-    let written = fs::read_to_string(dir.path("out/xferfaxlog")).unwrap();
+    let written = fs::read_to_string(dir.path("out/data/xferfaxlog")).unwrap();
     (serde_json::from_str(&output.stdout).unwrap(), written)
 }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use crate::cli::TestDir;
+use crate::support::folders::{Row, read_table};
 
 /// A small office without `length` or `start`, so that both come from the log.
 const OFFICE: &str = r#"
@@ -51,9 +52,8 @@ fn sent_row(date: &str, job: &str, sender: &str) -> String {
 
 /// The results of replaying a log.
 struct ReplayResult {
-    /// The cells of each row of `jobs.csv`. Counting from 0, the tests use columns 1 (direction), 2
-    /// (client), 3 (server) and 5 (the time at which the fax was offered, in seconds).
-    jobs: Vec<Vec<String>>,
+    /// The rows of `faxes.csv`.
+    jobs: Vec<Row>,
     /// The text of `metrics.csv`.
     metrics: String,
     /// The notes printed to stderr.
@@ -74,15 +74,14 @@ impl ReplayResult {
         let output = dir.faxsim("run office.toml --out out");
         assert_eq!(output.code, 0, "{}", output.stderr);
         let read = |name: &str| fs::read_to_string(dir.path("out").join(name)).unwrap();
-        let cells = |line: &str| line.split(',').map(str::to_owned).collect();
-        let jobs = read("jobs.csv").lines().skip(1).map(cells).collect();
-        Self { jobs, metrics: read("metrics.csv"), notes: output.stderr }
+        let jobs = read_table(&dir.path("out/data/faxes.csv"));
+        Self { jobs, metrics: read("data/metrics.csv"), notes: output.stderr }
     }
 
     /// Returns the number of jobs and the number of distinct clients. For outgoing faxes, each
     /// client stands for one sender in the log.
     fn job_and_sender_counts(&self) -> (usize, usize) {
-        let senders: BTreeSet<_> = self.jobs.iter().map(|job| &job[2]).collect();
+        let senders: BTreeSet<_> = self.jobs.iter().map(|job| &job["client"]).collect();
         (self.jobs.len(), senders.len())
     }
 }
@@ -142,7 +141,7 @@ fn undated_row_takes_its_date_from_neighbouring_rows() {
         + &sent_row("01/01/02 00:00", "9", "ann");
     let result = ReplayResult::from_log(LOG_TRAFFIC, log.as_bytes());
     let days: Vec<_> =
-        result.jobs.iter().map(|job| job[5].parse::<f64>().unwrap() / 86_400.0).collect();
+        result.jobs.iter().map(|job| job["offered_s"].parse::<f64>().unwrap() / 86_400.0).collect();
     assert_eq!(days, [0.0, 1.0, 365.0]);
 }
 
@@ -284,7 +283,7 @@ fn calls_can_use_their_logged_durations() {
     fs::write(dir.path("log"), &log).unwrap();
     let result = ReplayResult::from_dir(&dir);
     assert_eq!(result.jobs.len(), 2);
-    let output_log = fs::read_to_string(dir.path("out/xferfaxlog")).unwrap();
+    let output_log = fs::read_to_string(dir.path("out/data/xferfaxlog")).unwrap();
     // Column 11 of the log, counting from 0, is the duration.
     let durations: Vec<_> =
         output_log.lines().map(|line| line.split('\t').nth(11).unwrap()).collect();
@@ -309,7 +308,7 @@ fn incoming_calls_go_to_their_logged_servers() {
         + &call("south:ttyS0", 40);
     fs::write(dir.path("log"), log).unwrap();
     let servers: Vec<_> =
-        ReplayResult::from_dir(&dir).jobs.iter().map(|job| job[3].clone()).collect();
+        ReplayResult::from_dir(&dir).jobs.iter().map(|job| job["home_server"].clone()).collect();
     assert_eq!(servers, ["fax", "south", "fax", "south"]);
 }
 
@@ -341,7 +340,11 @@ fn spreadsheet_exports_are_parsed() {
     ];
     for table in tables {
         let result = ReplayResult::from_log(CSV_TRAFFIC, table.as_bytes());
-        let jobs: Vec<_> = result.jobs.iter().map(|job| (&*job[1], &*job[2], &*job[5])).collect();
+        let jobs: Vec<_> = result
+            .jobs
+            .iter()
+            .map(|job| (&*job["direction"], &*job["client"], &*job["offered_s"]))
+            .collect();
         assert_eq!(jobs, [("outgoing", "pc1", "0.0"), ("incoming", "pc2", "5400.0")], "{table}");
         let all_offered = result.metrics.contains("\noffered,2,");
         assert!(all_offered, "the run is as long as the table: {}", result.metrics);
@@ -349,7 +352,7 @@ fn spreadsheet_exports_are_parsed() {
     let relative_times =
         "at;from;to;document\n1,5 h;pc1;others1;letter\n0,5 h;pc1;others1;letter\n";
     let jobs = ReplayResult::from_log(CSV_TRAFFIC, relative_times.as_bytes()).jobs;
-    assert_eq!(jobs.iter().map(|job| &*job[5]).collect::<Vec<_>>(), ["1800.0", "5400.0"]);
+    assert_eq!(jobs.iter().map(|job| &*job["offered_s"]).collect::<Vec<_>>(), ["1800.0", "5400.0"]);
 }
 
 #[test]

@@ -71,7 +71,7 @@ fn scenario_names_its_mapping_and_a_study_notices_a_change() {
     dir.faxsim("new sub/replay.toml --replay --from-log calls.csv --mapping map.toml")
         .expect_success();
     dir.faxsim("run sub/replay.toml --out run").expect_success();
-    assert_eq!(read(&dir, "run/xferfaxlog").matches("\tSEND\t").count(), 30);
+    assert_eq!(read(&dir, "run/data/xferfaxlog").matches("\tSEND\t").count(), 30);
     let study = "compare sub/replay.toml --replications 2 --out study";
     assert_eq!([dir.faxsim(study).code, dir.faxsim(study).code], [0, 0]);
     fs::write(dir.path("map.toml"), "fax-numbers = 8880100").unwrap();

@@ -60,11 +60,11 @@ fn project_passes_after_a_move() {
     let failover =
         "failover old/site/site.toml --part fax1 --propose old/better.toml --report old/page";
     dir.faxsim(failover).expect_success();
-    let table = fs::read(dir.path("old/page/failures.csv")).unwrap();
+    let table = fs::read(dir.path("old/page/data/failures.csv")).unwrap();
     fs::rename(dir.path("old"), dir.path("new")).unwrap();
 
     let output = dir.faxsim("test new");
-    let unchecked = ["new/page/proposed.toml", "new/page/site.toml", "new/site/replay.toml"];
+    let unchecked = ["new/page/proposed.toml", "new/page/scenario.toml", "new/site/replay.toml"];
     assert!(
         output.code == 0
             && output.stdout.contains("better.toml")
@@ -73,7 +73,7 @@ fn project_passes_after_a_move() {
     );
     for command in [
         "run new/site/replay.toml",
-        "test new/page/site.toml new/page/proposed.toml",
+        "test new/page/scenario.toml new/page/proposed.toml",
         "compare new/better.toml --replications 2 --policy conventional",
         "merge new/page",
         &failover.replace("old/", "new/"),
@@ -81,7 +81,7 @@ fn project_passes_after_a_move() {
         let output = dir.faxsim(command);
         assert_eq!(output.code, 0, "{command}: {output:?}");
     }
-    assert_eq!(fs::read(dir.path("new/page/failures.csv")).unwrap(), table);
+    assert_eq!(fs::read(dir.path("new/page/data/failures.csv")).unwrap(), table);
 }
 
 #[test]

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::cli::{OFFICE, TestDir};
+use crate::support::folders::read_table;
 
 const EXAMPLES_DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios");
 
@@ -25,7 +26,6 @@ fn every_example_is_listed_and_loads_outside_the_repository() {
         assert!(!title.trim().is_empty(), "{line}");
         let dir = TestDir::new("");
         dir.faxsim(&format!("new site.toml --example {name}")).expect_success();
-        let name = name.replace("patent/", "patent/");
         // A `.letters` file holds the expected message sequence. Not every example has one.
         for extension in ["toml", "letters"] {
             let original = fs::read_to_string(format!("{EXAMPLES_DIR}/{name}.{extension}")).ok();
@@ -113,7 +113,7 @@ fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
     let dir = TestDir::new(&scenario_with("seed"));
     dir.faxsim(&compare_command(2, "resumed")).expect_success();
     // The journal is the file in which a study saves each finished replication.
-    let journal = || fs::read_to_string(dir.path("resumed/journal-0-of-1.csv")).unwrap();
+    let journal = || fs::read_to_string(dir.path("resumed/.faxsim/journal-0-of-1.csv")).unwrap();
     let first_journal = journal();
 
     // Add a comment, and call the policy by its name of today.
@@ -122,7 +122,7 @@ fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
     dir.faxsim(&compare_command(4, "resumed")).expect_success();
     assert!(journal().starts_with(&first_journal) && journal().len() > first_journal.len());
     dir.faxsim(&compare_command(4, "fresh")).expect_success();
-    for file in ["runs.csv", "study.json", "office.toml"] {
+    for file in ["data/runs.csv", ".faxsim/study.json", "scenario.toml"] {
         let [resumed, fresh] = ["resumed", "fresh"]
             .map(|folder| fs::read(dir.path(&format!("{folder}/{file}"))).unwrap());
         assert!(resumed == fresh, "{file}");
@@ -140,10 +140,9 @@ fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
 /// Returns the number of faxes that a run delivers, and the sum of the times at which it does.
 fn deliveries(dir: &TestDir, policy: &str) -> (usize, f64) {
     dir.faxsim(&format!("run site.toml --policy {policy} --out {policy}")).expect_success();
-    let jobs = fs::read_to_string(dir.path(&format!("{policy}/jobs.csv"))).unwrap();
-    let rows = jobs.lines().map(|line| line.split(',').collect::<Vec<_>>());
-    let ends: Vec<f64> =
-        rows.filter(|row| row[7] == "delivered").map(|row| row[6].parse().unwrap()).collect();
+    let mut faxes = read_table(&dir.path(&format!("{policy}/data/faxes.csv")));
+    faxes.retain(|fax| fax["outcome"] == "delivered");
+    let ends: Vec<f64> = faxes.iter().map(|fax| fax["finished_s"].parse().unwrap()).collect();
     (ends.len(), ends.iter().sum())
 }
 
@@ -165,7 +164,7 @@ fn takeover_helps_in_every_example_of_the_patent_and_its_run_says_why() {
         ("overload", &[(15, 14, "slow")]),
     ];
     for (name, takeovers) in cases {
-        let dir = TestDir::new("");
+        let dir = TestDir::new("").with_details();
         dir.faxsim(&format!("new site.toml --example patent/{name}")).expect_success();
         dir.faxsim("test site.toml").expect_success();
         let [alone, shared] = ["conventional", "patent"].map(|policy| deliveries(&dir, policy));
@@ -224,7 +223,7 @@ fn faxes_taken_over_are_those_that_the_peer_sends() {
         let dir = TestDir::new(&format!(
             "policy = '{policy}'\nlength = '3 h'\nservers.a.lines = 1\nservers.b.lines = 2\nclients.pc.server = 'a'\n{incident}\n\
              trunks.sip = {{ channels = 4, servers = ['a'] }}\ntraffic = [{{ at = '10 s', batch = 15 }}]\n"
-        ));
+        )).with_details();
         for seed in 1..=3 {
             let text =
                 dir.faxsim(&format!("run office.toml --seed {seed} --out {seed}")).expect_success();
@@ -234,7 +233,8 @@ fn faxes_taken_over_are_those_that_the_peer_sends() {
                 .iter()
                 .map(|sentence| sentence.split(' ').next().unwrap().parse::<u32>().unwrap())
                 .sum();
-            let metrics = fs::read_to_string(dir.path(&format!("{seed}/metrics.csv"))).unwrap();
+            let metrics =
+                fs::read_to_string(dir.path(&format!("{seed}/data/metrics.csv"))).unwrap();
             assert!(metrics.contains(&format!("\nb.sent,{taken},")), "{incident}: {text}");
             assert!(sentences.concat().contains(reason), "{incident}: {text}");
         }
@@ -247,7 +247,7 @@ fn takeovers_after_a_failure_come_first_and_all_can_be_listed() {
         "policy = 'patent'\nlength = '4 h'\nservers = { a.lines = 1, b.lines = 1, c.lines = 1, d.lines = 1 }\n\
          clients.pc.server = 'a'\ntraffic = [{ rate = '150 /h' }]\n\
          faults = [{ part = 'a.modem', at = '1 h', repair-after = '3 min' }]\n",
-    );
+    ).with_details();
     let [brief, all] =
         ["run office.toml", "run office.toml --all"].map(|run| dir.faxsim(run).expect_success());
     let first = brief.lines().find(|line| line.contains(" took over ")).unwrap();
@@ -260,7 +260,7 @@ fn sequence_chart_numbers_its_faxes_explains_its_lanes_and_fits_a_window() {
     let dir = TestDir::new("");
     dir.faxsim("new site.toml --example patent/claim-4").expect_success();
     dir.faxsim("trace site.toml --report chart").expect_success();
-    let [chart, messages, page] = ["chart.svg", "messages.csv", "index.html"]
+    let [chart, messages, page] = ["charts/sequence.svg", "data/messages.csv", "index.html"]
         .map(|name| fs::read_to_string(dir.path(&format!("chart/{name}"))).unwrap());
     let arrows = chart.split("<g class=\"fax ").skip(1);
     let numbers = arrows.map(|arrow| arrow.split_once("</text>").unwrap().0.rsplit('>').next());

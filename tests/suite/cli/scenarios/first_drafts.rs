@@ -67,7 +67,7 @@ fn first_draft_runs_after_the_suggested_corrections() {
 fn simulate(scenario: &str) -> String {
     let dir = TestDir::new(scenario);
     dir.faxsim("run office.toml --out results").expect_success();
-    fs::read_to_string(dir.path("results/metrics.csv")).unwrap()
+    fs::read_to_string(dir.path("results/data/metrics.csv")).unwrap()
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn pages_give_each_fax_of_a_source_that_length() {
         "servers.fax.lines = 8\ntraffic = [{ rate = '5/h', pages = 3 }, { from = 'remote', rate = '5/h', pages = 7 }]",
     );
     dir.faxsim("run office.toml --out results").expect_success();
-    let mut jobs = csv::Reader::from_path(dir.path("results/jobs.csv")).unwrap();
+    let mut jobs = csv::Reader::from_path(dir.path("results/data/faxes.csv")).unwrap();
     let mut lengths = BTreeSet::new();
     for job in jobs.deserialize::<BTreeMap<String, String>>() {
         let job = job.unwrap();

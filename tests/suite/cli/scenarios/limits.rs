@@ -198,13 +198,16 @@ fn no_cell_starts_a_formula() {
     let text = format!("length = \"1 h\"\n{SMALL}[[expect]]\nthat = \"lost == 0\"\n");
     fs::write(dir.path("=a.toml"), text).unwrap();
     dir.faxsim("test =a.toml --report checks").expect_success();
-    let checks = fs::read_to_string(dir.path("checks/checks.csv")).unwrap();
+    let checks = fs::read_to_string(dir.path("checks/data/checks.csv")).unwrap();
     assert!(checks.contains("\n'=a.toml,"), "{checks}");
     let output = dir.faxsim("compare =a.toml --vary title=@b,c --replications 2 --out study");
     assert_eq!(output.code, 0, "{output:?}");
     let names = crate::cli::file_names(&dir.path("study"));
-    let tables = names.iter().filter(|it| it.contains(".csv") && !it.starts_with("journal"));
+    let tables = names.iter().filter(|it| it.contains(".csv") && !it.contains("journal"));
     let tables = tables.map(|name| fs::read_to_string(dir.path("study").join(name)).unwrap());
     let tables: String = tables.collect();
-    assert!(tables.contains(",'@b") && !tables.contains(",@b"), "{tables}");
+    assert!(
+        tables.contains("\n'@b") && !tables.contains("\n@b") && !tables.contains(",@b"),
+        "{tables}"
+    );
 }

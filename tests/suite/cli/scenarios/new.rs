@@ -124,7 +124,7 @@ fn short_scenario_may_refer_to_implicit_defaults() {
 
 #[test]
 fn one_command_generates_a_trunk_site_with_two_way_traffic() {
-    let dir = TestDir::new(OFFICE);
+    let dir = TestDir::new(OFFICE).with_details();
     let options = "--servers 3 --channels 30 --faxes 1600/day --received 2400/day --pages 2.2";
     let stdout = dir.faxsim(&format!("new my.toml {options}")).expect_success();
     let title = "3 fax servers on 30 channels, 1600 faxes sent and 2400 received a day";

@@ -140,13 +140,19 @@ fn proposal_keeps_the_spelling_of_its_file() {
     });
     assert!(text.contains("# both") && !text.contains("storage"), "{text}");
     assert!(older.contains("storage = \"5MiB\"") && older.contains("[terminals.pc]"), "{older}");
+    let [text, older] = [text, older].map(|text| without_paths(&text));
     assert!(load(&text, &[]).unwrap() == load(&older, &[]).unwrap());
+}
+
+/// Leaves out the keys whose values are paths, which stay as they are written.
+fn without_paths(site: &str) -> String {
+    let lines = site.lines().filter(|line| !line.starts_with("keep") && !line.starts_with("set"));
+    lines.collect::<Vec<_>>().join("\n")
 }
 
 #[test]
 fn study_continues_with_its_file_in_other_words() {
-    let lines = SITE.lines().filter(|line| !line.starts_with("keep") && !line.starts_with("set"));
-    let site = lines.collect::<Vec<_>>().join("\n");
+    let site = without_paths(SITE);
     let dir = TestDir::new(&in_older_words(&site));
     dir.faxsim("compare office.toml --replications 2 --out study").expect_success();
     fs::write(dir.path("office.toml"), &site).unwrap();
@@ -158,7 +164,7 @@ fn study_continues_with_its_file_in_other_words() {
 
 #[test]
 fn varied_path_can_be_named_in_other_words() {
-    let dir = TestDir::new(SITE);
+    let dir = TestDir::new(SITE).with_details();
     let [same, other] = ["fax.disk", "fax.storage"].map(|path| {
         let options = format!("--vary fax.disk=1MiB,2MiB,3MiB --only {path}>1MiB --x {path}");
         dir.faxsim(&format!("compare office.toml --replications 2 {options}")).stdout

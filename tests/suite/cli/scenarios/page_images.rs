@@ -105,7 +105,7 @@ fn image_file_is_equivalent_to_explicit_page_sizes() {
     fs::write(dir.path("office.toml"), explicit_scenario).unwrap();
     assert_eq!(dir.faxsim("run office.toml --out hand").expect_success(), image_file_output);
     let jobs =
-        |out_folder: &str| fs::read_to_string(dir.path(out_folder).join("jobs.csv")).unwrap();
+        |out_folder: &str| fs::read_to_string(dir.path(out_folder).join("data/faxes.csv")).unwrap();
     assert_eq!(jobs("own"), jobs("hand"));
 }
 
@@ -117,7 +117,7 @@ fn study_folder_keeps_the_page_sizes() {
     )
     .expect_success();
     fs::remove_file(dir.path("bill.pbm")).unwrap();
-    dir.faxsim("run study/office.toml").expect_success();
+    dir.faxsim("run study/scenario.toml").expect_success();
     let stderr = dir.faxsim("run office.toml").expect_error(2);
     let snippet = "6 | file = \"bill.pbm\"\n  |        ^^^^^^^^^^\n";
     let message = "file not found; name a TIFF, PDF or PBM file, relative to the scenario file";
@@ -251,7 +251,7 @@ fn pdf_has_the_sizes_of_the_same_pages_as_bitmaps_whatever_its_name() {
     fs::write(dir.path("bill.pdf"), format!("\u{feff}\r\n{}", pdf(BLACK_PAGE))).unwrap();
     dir.faxsim("run office.toml --set bill.file=bill.pdf --out pdf").expect_success();
     dir.faxsim("run office.toml --out pbm").expect_success();
-    let jobs = |folder| fs::read_to_string(dir.path(folder).join("jobs.csv")).unwrap();
+    let jobs = |folder| fs::read_to_string(dir.path(folder).join("data/faxes.csv")).unwrap();
     assert_eq!(jobs("pdf"), jobs("pbm"));
 }
 

@@ -12,13 +12,13 @@ const STRATEGY_TABLE: &str =
 
 #[test]
 fn policy_can_be_defined_and_compared_in_one_command() {
-    let dir = TestDir::new(&endless_office().replace("36500 d", "3 h"));
+    let dir = TestDir::new(&endless_office().replace("36500 d", "3 h")).with_details();
     let strategy = "policies.by-idle-share.highest=idle_lines * 1000 / lines";
     let command = "compare office.toml --replications 2 --metric takeovers --report found --policy \
                    hardened/by-idle-share,hardened/most-free --set";
     let text = dir.run(command.split_whitespace().chain([strategy])).expect_success();
     assert!(text.contains("vs hardened/by-idle-share\n"), "{text}");
-    let plot = fs::read_to_string(dir.path("found/01-takeovers-means.svg")).unwrap();
+    let plot = fs::read_to_string(dir.path("found/charts/takeovers.svg")).unwrap();
     assert!(plot.contains("hardened/by-idle-share"), "{plot}");
     let stderr = dir.faxsim("compare office.toml --policy hardened/by-idle-share").expect_error(2);
     assert!(
@@ -110,7 +110,8 @@ fn identical_policies_get_a_hint_on_the_distinguishing_setting() {
     let dir = TestDir::new(
         "length = \"2 h\"\n[servers.s]\ncount = 3\nlines = 1\n[[traffic]]\nrate = \"150 /h\"\n\
          [policies.shortest]\nlowest = \"waiting\"\n[policies.longest]\nhighest = \"waiting\"\n",
-    );
+    )
+    .with_details();
     let command = "compare office.toml --policy hardened/shortest,hardened/longest --replications 2 --metric wait.mean";
     let text = dir.faxsim(command).expect_success();
     assert!(text.contains("identical in every run"), "{text}");

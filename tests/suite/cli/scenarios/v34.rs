@@ -244,7 +244,7 @@ fn written_log_has_the_rate_of_each_call() {
     let dir = TestDir::new(SITE);
     let set = ["--set", "remote.modem=28800 V.34", "--set", "remote.v34-share=0.5"];
     dir.run(["run", "office.toml", "--out", "out"].into_iter().chain(set)).expect_success();
-    let log = fs::read_to_string(dir.path("out/xferfaxlog")).unwrap();
+    let log = fs::read_to_string(dir.path("out/data/xferfaxlog")).unwrap();
     let mut rows: Vec<_> = log
         .lines()
         .map(|line| {

@@ -25,7 +25,7 @@ fn is_undecided(study: &Json) -> bool {
 
 #[test]
 fn undecided_study_doubles_its_runs_whatever_the_threads_and_saved_runs() {
-    let dir = TestDir::new(RARE_OUTAGES);
+    let dir = TestDir::new(RARE_OUTAGES).with_details();
     let study = dir.faxsim(&format!("{STUDY} --json --jobs 1")).json();
     let runs = replications(&study);
     assert!([40, 80, 160, 200].contains(&runs) && !is_undecided(&study), "{runs}");
@@ -35,9 +35,9 @@ fn undecided_study_doubles_its_runs_whatever_the_threads_and_saved_runs() {
         dir.faxsim(&format!("{STUDY} --replications {saved} --out study")).expect_success();
         assert_eq!(dir.faxsim(&format!("{STUDY} --json --jobs 3 --out study")).json(), study);
     }
-    let summary = fs::read(dir.path("study/summary.csv")).unwrap();
+    let summary = fs::read(dir.path("study/data/summary.csv")).unwrap();
     dir.faxsim("merge study").expect_success();
-    assert_eq!(fs::read(dir.path("study/summary.csv")).unwrap(), summary);
+    assert_eq!(fs::read(dir.path("study/data/summary.csv")).unwrap(), summary);
     assert!(dir.faxsim(STUDY).stdout.contains(&format!("{runs} replications each")));
 }
 

@@ -8,7 +8,7 @@ use rand_chacha::ChaCha8Rng;
 use serde_json::Value as Json;
 
 use crate::browser;
-use crate::cli::{TestDir, file_names, strip_run_count};
+use crate::cli::{TestDir, file_names};
 
 const METRICS: &str = "--metric undelivered,calls.busy,outgoing.delivery_time.mean,late";
 const SENT: &str = "[[traffic]]\nfrom = 'pc1'\nrate = '70 /h'\n";
@@ -136,7 +136,7 @@ fn headline_says_if_more_than_the_design_differs() {
 #[test]
 fn changed_member_of_a_group_is_no_new_part() {
     let old = site("conventional", 3);
-    let dir = two_files(&old, &format!("servers.s2.lines = 1\n{old}"));
+    let dir = two_files(&old, &format!("servers.s2.lines = 1\n{old}")).with_details();
     for (files, change) in [("old.toml new.toml", "3 → 1"), ("new.toml old.toml", "1 → 3")] {
         let text = dir.faxsim(&format!("compare {files} --replications 2")).expect_success();
         assert!(text.contains(&format!("in 1 setting:\n  servers.s2.lines: {change}\n")), "{text}");
@@ -174,12 +174,12 @@ fn paired_difference_agrees_with_a_recount_of_the_runs() {
         reader.into_deserialize().map(Result::unwrap).collect()
     };
     let values: Vec<f64> =
-        read("runs.csv").iter().map(|row| row["value"].parse().unwrap()).collect();
+        read("data/runs.csv").iter().map(|row| row["value"].parse().unwrap()).collect();
     let pairs: Vec<_> = (0..10).map(|run| values[10 + run] - values[run]).collect();
     let mean = pairs.iter().sum::<f64>() / 10.0;
     let variance = pairs.iter().map(|pair| (pair - mean) * (pair - mean)).sum::<f64>() / 9.0;
     let margin = T * (variance / 10.0).sqrt();
-    let [row] = &read("differences.csv")[..] else { panic!("there is one difference") };
+    let [_, row] = &read("data/summary.csv")[..] else { panic!("there is one difference") };
     for (name, expected) in [
         ("difference", mean),
         ("difference_low", mean - margin),
@@ -206,7 +206,7 @@ fn ranking_names_the_best_and_those_that_cannot_be_distinguished() {
 
 #[test]
 fn negligible_difference_makes_no_headline() {
-    let dir = TestDir::new(&site("conventional", 30));
+    let dir = TestDir::new(&site("conventional", 30)).with_details();
     let study = "compare office.toml --policy conventional --metric outgoing.delivery_time.mean";
     let text =
         dir.faxsim(&format!("{study} --vary s.turnaround-before-dial=2s,2.002s")).expect_success();
@@ -302,7 +302,7 @@ fn choice_of_x_axis_changes_only_the_charts() {
     let study = "compare office.toml --policy conventional --metric calls.busy --replications 3 \
                  --vary load=1,2 --vary s.lines=2,3,4 --json";
     let chart = |folder: &str| {
-        fs::read_to_string(dir.path(&format!("{folder}/01-calls.busy-means.svg"))).unwrap()
+        fs::read_to_string(dir.path(&format!("{folder}/charts/calls.busy.svg"))).unwrap()
     };
     let by_load = dir.faxsim(&format!("{study} --report a")).expect_success();
     assert_eq!(dir.faxsim(&format!("{study} --report b --x s.lines")).expect_success(), by_load);
@@ -322,8 +322,8 @@ fn study_of_files_can_be_resumed_and_sharded() {
         dir.faxsim(&format!("{study} 4 --out shards --shard {shard}")).expect_success();
     }
     let merged = dir.faxsim("merge shards --report").expect_success();
-    assert!(strip_run_count(&text).starts_with(merged.trim_end()), "{text}\n{merged}");
-    for name in file_names(&dir.path("whole")).iter().filter(|name| !name.starts_with("journal")) {
+    assert!(text.starts_with(merged.trim_end()), "{text}\n{merged}");
+    for name in file_names(&dir.path("whole")).iter().filter(|name| !name.contains("journal")) {
         let [whole, resumed, shards] = ["whole", "resumed", "shards"]
             .map(|folder| fs::read(dir.path(&format!("{folder}/{name}"))).unwrap());
         assert!(whole == resumed && whole == shards, "{name}");

@@ -123,8 +123,11 @@ fn node_failure_does_not_change_study_results() {
     let mut local_args = vec!["compare", "office.toml", "--out", "alone"];
     local_args.extend(STUDY_ARGS);
     let local_output = cluster.run_ok(programs::faxsim_path(), &local_args);
-    assert_eq!(merged, crate::cli::strip_run_count(&local_output));
-    assert_same_files(&cluster, &["runs.csv", "summary.csv", "summary.json", "study.json"]);
+    assert_eq!(merged, local_output);
+    assert_same_files(
+        &cluster,
+        &["data/runs.csv", "data/summary.csv", "summary.json", ".faxsim/study.json"],
+    );
 }
 
 #[test]
@@ -134,12 +137,18 @@ fn node_failure_does_not_change_a_failure_analysis() {
         return;
     };
     let merged = cluster.run(programs::faxsim_path(), &["merge", "study"]);
-    assert!(!cluster.path("study/journal-0-of-1.csv").exists(), "the shards settle all verdicts");
+    assert!(
+        !cluster.path("study/.faxsim/journal-0-of-1.csv").exists(),
+        "the shards settle all verdicts"
+    );
     let mut local_args = vec!["failover", "office.toml", "--all", "--out", "alone"];
     local_args.extend(FAILOVER_ARGS);
     let local = cluster.run(programs::faxsim_path(), &local_args);
     assert_eq!(merged.status.code(), local.status.code());
-    assert_same_files(&cluster, &["failures.csv", "backlog.csv", "failover.json", "study.json"]);
+    assert_same_files(
+        &cluster,
+        &["data/failures.csv", "data/timeline.csv", "summary.json", ".faxsim/study.json"],
+    );
 }
 
 /// The cluster's results must equal those of the same study run in a single process.
@@ -175,7 +184,7 @@ fn run_despite_node_failure(port: &str, command: &str, options: &[&str]) -> Opti
     let mut task_index = String::new();
     wait_until("the first task", || {
         task_index = task_on_second_node().unwrap_or_default();
-        let journal = cluster.path(&format!("study/journal-{task_index}-of-4.csv"));
+        let journal = cluster.path(&format!("study/.faxsim/journal-{task_index}-of-4.csv"));
         !task_index.is_empty() && fs::read_to_string(journal).is_ok_and(|text| text.contains('\n'))
     });
     cluster.kill_node("n2");

@@ -13,14 +13,15 @@ use std::process::Stdio;
 
 #[cfg(unix)]
 use crate::cli::interrupt;
-use crate::cli::{CommandOutput, TestDir, endless_office, file_names, native, strip_run_count};
+use crate::cli::{CommandOutput, TestDir, endless_office, file_names, native};
 
 /// Returns a six-hour scenario with two servers, only one of which has traffic.
 fn busy_office() -> String {
     endless_office().replace("\"36500 d\"", "\"6 h\"")
 }
 
-const STUDY_FILES: [&str; 4] = ["runs.csv", "study.json", "summary.csv", "summary.json"];
+const STUDY_FILES: [&str; 4] =
+    ["data/runs.csv", ".faxsim/study.json", "data/summary.csv", "summary.json"];
 
 /// Returns the contents of the [`STUDY_FILES`] in `folder`: index 0 is `runs.csv`, and index 1 is
 /// `study.json`.
@@ -47,7 +48,7 @@ fn headline_names_better_policy_only_if_significant() {
     for (options, sentence) in [
         (
             format!("--policy conventional,patent --replications 8 {metric}"),
-            "patent is best.\npatent beats conventional in mean outgoing delivery time: 32.4 s against 36.1 s.",
+            "patent is best.\npatent beats conventional in mean outgoing delivery time: 32 s against 36 s.",
         ),
         (format!("--policy patent,conventional --replications 8 {metric}"), "patent is best.\n"),
         (
@@ -80,11 +81,11 @@ fn headline_names_better_policy_only_if_significant() {
         ),
         (
             format!("--policy patent --replications 3 --vary load=1,3 {metric}"),
-            "delivery time: 35.5 s for load=3, against 32.4 s for load=1.",
+            "delivery time: 36 s for load=3, against 32 s for load=1.",
         ),
         (
             format!("--policy patent --replications 3 {metric}"),
-            "Mean outgoing delivery time: 32.4 s under patent.\n",
+            "Mean outgoing delivery time: 32 s under patent.\n",
         ),
     ] {
         let text = dir.faxsim(&format!("compare office.toml {options}")).expect_success();
@@ -157,7 +158,7 @@ fn results_do_not_depend_on_threads_or_interruptions() {
     assert_eq!(dir.faxsim(&format!("{study} --jobs 5 --out five")).expect_success(), text);
     assert_eq!(read_study(&dir, "five"), read_study(&dir, "one"));
     // Truncate the journal as a killed process would: complete lines, then a partial one.
-    let journal = dir.path("five/journal-0-of-1.csv");
+    let journal = dir.path("five/.faxsim/journal-0-of-1.csv");
     let full_journal = fs::read_to_string(&journal).unwrap();
     for length in [full_journal.len() / 2, full_journal.len() / 3, 0] {
         fs::write(&journal, &full_journal[..length]).unwrap();
@@ -198,7 +199,7 @@ fn interrupt_study(length: &str, replications: &str) {
     let mut command =
         dir.command(study.into_iter().chain(["--replications", replications, "--out", "out"]));
     let child = command.stderr(Stdio::piped()).spawn().unwrap();
-    let journal = dir.path("out/journal-0-of-1.csv");
+    let journal = dir.path("out/.faxsim/journal-0-of-1.csv");
     while fs::read_to_string(&journal).map_or(true, |text| text.lines().count() < 2) {
         std::thread::sleep(std::time::Duration::from_millis(20));
     }
@@ -232,7 +233,10 @@ fn rerunning_one_slurm_task_explains_the_shard_mismatch() {
         "error: parts is split into 3 shards, not 1; write --shard K/3 with K from 0, or run \
          all tasks of the array once more, with --array=0-2: what is done stays done\n"
     );
-    assert_eq!(file_names(&dir.path("parts")), ["journal-0-of-3.csv", "office.toml", "study.json"]);
+    assert_eq!(
+        file_names(&dir.path("parts")),
+        [".faxsim/journal-0-of-3.csv", ".faxsim/study.json", "scenario.toml"]
+    );
     let full_array =
         slurm([(min_variable, "0"), (max_variable, "2"), (count_variable, "3")]).expect_success();
     assert!(full_array.starts_with("shard 2 of 3 is done ("), "{full_array}");
@@ -266,24 +270,27 @@ fn merged_shards_match_an_unsharded_run() {
     );
     dir.faxsim(&format!("{study} --out parts --shard 1/3")).expect_success();
     let merged = dir.faxsim("merge parts").expect_success();
-    assert_eq!(merged, strip_run_count(&text));
+    assert_eq!(merged, text);
     assert_eq!(read_study(&dir, "parts"), read_study(&dir, "one"));
     // Conflicting results are rejected.
-    let journal = fs::read_to_string(dir.path("parts/journal-2-of-3.csv")).unwrap();
+    let journal = fs::read_to_string(dir.path("parts/.faxsim/journal-2-of-3.csv")).unwrap();
     let (header, lines) = journal.split_once('\n').unwrap();
     let conflicting = lines.lines().next().unwrap().replace(",0", ",7");
-    fs::write(dir.path("parts/journal-9-of-10.csv"), format!("{header}\n{conflicting}\n")).unwrap();
-    let message = dir.faxsim("merge parts").expect_error(2);
-    assert!(
-        message.starts_with(&native("error: parts/journal-9-of-10.csv:2 and parts/journal-")),
-        "{message}"
-    );
-    assert!(message.contains(" have different results for replication "), "{message}");
-    fs::write(dir.path("parts/journal-9-of-10.csv"), "1,2,three\n").unwrap();
+    fs::write(dir.path("parts/.faxsim/journal-9-of-10.csv"), format!("{header}\n{conflicting}\n"))
+        .unwrap();
     let message = dir.faxsim("merge parts").expect_error(2);
     assert!(
         message.starts_with(&native(
-            "error: parts/journal-9-of-10.csv:1 is not a valid journal line; "
+            "error: parts/.faxsim/journal-9-of-10.csv:2 and parts/.faxsim/journal-"
+        )),
+        "{message}"
+    );
+    assert!(message.contains(" have different results for replication "), "{message}");
+    fs::write(dir.path("parts/.faxsim/journal-9-of-10.csv"), "1,2,three\n").unwrap();
+    let message = dir.faxsim("merge parts").expect_error(2);
+    assert!(
+        message.starts_with(&native(
+            "error: parts/.faxsim/journal-9-of-10.csv:1 is not a valid journal line; "
         )),
         "{message}"
     );
@@ -328,30 +335,24 @@ fn finished_runs_are_reused_for_other_metrics_and_baselines() {
                  --replications 3 --out study";
     dir.faxsim(&format!("{study} --metric late")).expect_success();
     let read = |name: &str| fs::read_to_string(dir.path(&format!("study/{name}"))).unwrap();
-    let journal = read("journal-0-of-1.csv");
+    let journal = read(".faxsim/journal-0-of-1.csv");
     dir.faxsim(&format!("{study} --metric server14.sent,offered --baseline patent"))
         .expect_success();
-    assert_eq!(read("journal-0-of-1.csv"), journal, "no replication should be rerun");
-    let summary = read("summary.csv");
-    // The last two columns hold the varied values; `rsplitn` yields them in reverse order.
-    let mut rows = summary.lines().map(|row| row.rsplitn(3, ',').collect::<Vec<_>>());
-    assert_eq!(rows.next().unwrap()[..2], ["server14.lines", "load"]);
-    assert_eq!(rows.next().unwrap()[..2], ["1", "1"]);
-    assert!(
-        summary.contains("\"load=2, server14.lines=1\",conventional,server14.sent,"),
-        "{summary}"
-    );
+    assert_eq!(read(".faxsim/journal-0-of-1.csv"), journal, "no replication should be rerun");
+    let summary = read("data/summary.csv");
+    assert!(summary.starts_with("load,server14.lines,policy,metric,"), "{summary}");
+    assert!(summary.contains("\n2,1,conventional,server14.sent,"), "{summary}");
     // The folder contains everything needed to reproduce the study.
-    let manifest: serde_json::Value = serde_json::from_str(&read("study.json")).unwrap();
+    let manifest: serde_json::Value = serde_json::from_str(&read(".faxsim/study.json")).unwrap();
     let command = manifest["command"].as_str().unwrap();
     assert!(
-        command.starts_with("faxsim compare office.toml --policy conventional,patent "),
+        command.starts_with("faxsim compare scenario.toml --policy conventional,patent "),
         "{command}"
     );
     let mut rerun = dir.command(command.split_whitespace().skip(1));
     let rerun = rerun.args(["--out", "again"]).current_dir(dir.path("study")).output();
     CommandOutput::from(rerun.unwrap()).expect_success();
-    assert_eq!(read("again/runs.csv"), read("runs.csv"));
+    assert_eq!(read("again/data/runs.csv"), read("data/runs.csv"));
 }
 
 #[test]
@@ -360,9 +361,9 @@ fn precision_target_determines_the_number_of_replications() {
     let study = "compare office.toml --policy patent --metric outgoing.delivery_time.mean --vary load=1,4 \
                  --format csv --precision outgoing.delivery_time.mean=";
     let replication_counts = |text: &str| {
-        // Column 4 of the CSV output, counting from 0, is the number of replications.
+        // Column 5 of the CSV output, counting from 0, is the number of replications.
         let counts =
-            text.lines().skip(1).map(|row| row.split(',').nth(4).unwrap().parse().unwrap());
+            text.lines().skip(1).map(|row| row.split(',').nth(5).unwrap().parse().unwrap());
         counts.collect::<Vec<u32>>()
     };
     let coarse = replication_counts(&dir.faxsim(&format!("{study}50%")).expect_success());
@@ -467,7 +468,7 @@ fn batches_of_one_long_run_replace_replications() {
 
 #[test]
 fn correlated_batches_are_reported() {
-    let dir = TestDir::new(&busy_office());
+    let dir = TestDir::new(&busy_office()).with_details();
     let study = "compare office.toml --policy conventional --metric outgoing.delivery_time.mean \
                  --set length=8d --set load=4 --set server14.disk=1GiB --batches";
     let short_batches = dir.faxsim(&format!("{study} 400")).expect_success();
@@ -511,7 +512,7 @@ fn pilot_runs_determine_the_warm_up_period() {
     dir.faxsim(&format!("{manual_study} --set {}", warm_ups[1].replace(' ', ""))).expect_success();
     let high_load_rows: Vec<_> = read_study(&dir, "out")[0]
         .lines()
-        .filter(|line| !line.starts_with("load=1,"))
+        .filter(|line| !line.starts_with("1,"))
         .map(str::to_owned)
         .collect();
     assert_eq!(high_load_rows.join("\n") + "\n", read_study(&dir, "hand")[0]);
@@ -536,7 +537,7 @@ fn study_report_is_identical_with_and_without_shards() {
     dir.faxsim("merge parts --report").expect_success();
     let files = |folder: &str| {
         let mut names = file_names(&dir.path(folder));
-        names.retain(|name| !name.starts_with("journal-"));
+        names.retain(|name| !name.starts_with(".faxsim/journal-"));
         names
             .into_iter()
             .map(|name| (fs::read(dir.path(&format!("{folder}/{name}"))).unwrap(), name))
@@ -545,7 +546,7 @@ fn study_report_is_identical_with_and_without_shards() {
     assert!(files("one") == files("parts"));
     let page = fs::read_to_string(dir.path("one/index.html")).unwrap();
     assert!(page.contains("Lost faxes: 0 in every run."), "a constant metric needs no chart");
-    assert!(page.contains("<figure id=\"01-outgoing.delivery_time.mean-differences\">"));
+    assert!(page.contains("<figure id=\"outgoing.delivery_time.mean-differences\">"));
     assert!(page.contains("<div>better: -"));
     // Replacing the study removes the old report.
     dir.faxsim(

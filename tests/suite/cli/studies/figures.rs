@@ -18,7 +18,7 @@ const STUDY_COMMAND: &str = "compare office.toml --policy patent,conventional --
 fn figures_have_the_requested_size() {
     let dir = TestDir::new(&endless_office().replace("\"36500 d\"", "\"1 h\""));
     dir.faxsim(&format!("{STUDY_COMMAND} --figure-size 85x60")).expect_success();
-    let figure = fs::read_to_string(dir.path("study/01-jain.carried-means.svg")).unwrap();
+    let figure = fs::read_to_string(dir.path("study/charts/jain.carried.svg")).unwrap();
     assert!(figure.contains("width=\"84.9mm\" height=\"60.0mm\""), "{figure}");
 }
 
@@ -81,12 +81,12 @@ fn markers_lie_at_their_values_and_inside_the_axes() {
             "compare office.toml --policy conventional {options} --replications 3 --report f"
         ))
         .expect_success();
-        let svg = fs::read_to_string(dir.path("f/01-calls.made-means.svg")).unwrap();
+        let svg = fs::read_to_string(dir.path("f/charts/calls.made.svg")).unwrap();
         let x_ticks = numbers(&svg, r#"<text x="(\d+)"[^>]*"middle"[^>]*>\n([\d.]+)\n"#);
         // The numbers further to the right are the curves' last values.
         let y_ticks = numbers(&svg, r#"<text x="\d{3}" y="(\d+)"[^>]*"end"[^>]*>\n([\d.]+)\n"#);
         let x_axis = &numbers(&svg, r#"#5C656F" stroke-width="10" points="(\d+),(\d+) (\d+),"#)[0];
-        let summary = csv::Reader::from_path(dir.path("f/summary.csv")).unwrap();
+        let summary = csv::Reader::from_path(dir.path("f/data/summary.csv")).unwrap();
         let rows: Vec<BTreeMap<String, String>> =
             summary.into_deserialize().map(Result::unwrap).collect();
         let markers = marker_centres(&svg);
@@ -132,32 +132,22 @@ fn chart_that_does_not_fit_is_split_into_parts_of_the_requested_size() {
     );
     dir.faxsim(&format!("{study} --figure-size 85x60")).expect_success();
     let mut charts = file_names(&dir.path("f"));
-    charts.retain(|name| name.contains(".svg") && name != "site.svg");
-    let mut differences = String::new();
+    charts.retain(|name| name.contains(".svg") && name != "charts/site.svg");
     for name in &charts {
         let svg = fs::read_to_string(dir.path(&format!("f/{name}"))).unwrap();
         let size = &numbers(&svg, r#"width="([\d.]+)mm" height="([\d.]+)mm""#)[0];
         assert!((size[0] - 85.0).abs() < 0.2 && size[1] <= 60.1, "{name}: {size:?}");
-        if name.starts_with("01-wait.mean-differences") {
-            differences += &svg;
-        }
     }
-    let means = fs::read_to_string(dir.path("f/01-wait.mean-means.svg")).unwrap();
+    let means = fs::read_to_string(dir.path("f/charts/wait.mean.svg")).unwrap();
     assert!(policies.iter().all(|policy| means.contains(policy)), "all curves fit one figure");
-    for name in ["01-wait.mean-differences", "load-balance"] {
-        assert!(
-            charts.contains(&format!("{name}.svg"))
-                && charts.contains(&format!("{name}-part2.svg")),
-            "{charts:?}"
-        );
-    }
-    for policy in &policies[1..] {
-        assert_eq!(differences.matches(&format!("\n{policy}\n")).count(), 3, "one row per load");
-    }
+    assert!(charts.contains(&"charts/server-load-part2.svg".to_owned()), "{charts:?}");
     dir.faxsim(&format!("{study} --figure-size 60x45")).expect_success();
-    assert!(dir.path("f/01-wait.mean-means-part2.svg").exists());
+    assert!(dir.path("f/charts/wait.mean-part2.svg").exists());
     dir.faxsim(&format!("{study} --figure-size 170x400")).expect_success();
-    assert!(!dir.path("f/load-balance-part2.svg").exists(), "parts of another size are removed");
+    assert!(
+        !dir.path("f/charts/server-load-part2.svg").exists(),
+        "parts of another size are removed"
+    );
 }
 
 #[test]
@@ -183,7 +173,7 @@ fn first_chart_of_varied_designs_has_them_all_under_the_policy_of_the_file() {
     let dir = TestDir::new(&site("hardened", 2));
     let options = "--vary s.lines=1,2 --vary load=0.5,1 --metric calls.made --replications 2";
     dir.faxsim(&format!("compare office.toml {options} --x load --report f")).expect_success();
-    let svg = fs::read_to_string(dir.path("f/01-calls.made-means.svg")).unwrap();
+    let svg = fs::read_to_string(dir.path("f/charts/calls.made.svg")).unwrap();
     assert!(
         ["s.lines=1\n", "s.lines=2\n", "hardened\n"].iter().all(|text| svg.contains(text)),
         "{svg}"

@@ -65,36 +65,19 @@ fn chart_data_agree_with_the_metrics_of_the_same_runs() {
         let dir = TestDir::new(&one_busy_server(random.random_range(80..200)));
         let study = format!("compare office.toml --policy conventional,{policy} --replications 4");
         dir.faxsim(&format!("{study} --report study")).expect_success();
-        let times = ["50", "95", "99"].map(|percent| format!("outgoing.delivery_time.p{percent}"));
-        dir.faxsim(&format!("{study} --metric waiting.mean,{} --out plain", times.join(",")))
-            .expect_success();
+        dir.faxsim(&format!("{study} --metric waiting.mean --out plain")).expect_success();
 
-        for load in rows(&dir, "study/load-balance.csv") {
-            let expected = if load["server"] == "s1" { 0.0 } else { number(&load, "faxes") };
-            assert!((number(&load, "for_peers") - expected).abs() <= 1.0, "{load:?}");
+        for load in rows(&dir, "study/data/servers.csv") {
+            let expected = if load["server"] == "s1" { "0" } else { &load["sent"] };
+            assert_eq!(load["sent_for_peers"], expected, "{load:?}");
         }
-        let summary = rows(&dir, "plain/summary.csv");
-        let percentiles = rows(&dir, "study/delivery-percentiles.csv");
-        assert_eq!(percentiles.len(), 2 * times.len());
-        for time in percentiles {
-            let is_same = |row: &&Row| {
-                row["policy"] == time["policy"] && row["metric"].ends_with(&time["percentile"])
-            };
-            let expected = summary.iter().find(is_same).unwrap();
-            for column in ["mean", "mean_high"] {
-                assert!(
-                    (number(&time, &format!("{column}_s")) - number(expected, column)).abs() < 0.01,
-                    "{time:?}"
-                );
-            }
-        }
-        let mut first_runs = rows(&dir, "plain/runs.csv");
-        first_runs.retain(|row| row["replication"] == "1" && row["metric"] == "waiting.mean");
+        let mut first_runs = rows(&dir, "plain/data/runs.csv");
+        first_runs.retain(|row| row["seed"] == "1" && row["metric"] == "waiting.mean");
         assert_eq!(first_runs.len(), 2);
         for run in first_runs {
-            let mut intervals = rows(&dir, "study/first-run-backlog.csv");
+            let mut intervals = rows(&dir, "study/data/timeline.csv");
             intervals.retain(|row| row["policy"] == run["policy"]);
-            let mean = intervals.iter().map(|row| number(row, "backlog")).sum::<f64>()
+            let mean = intervals.iter().map(|row| number(row, "value")).sum::<f64>()
                 / intervals.len() as f64;
             assert!((mean - number(&run, "value")).abs() < 0.05, "{mean}: {run:?}");
         }
@@ -102,29 +85,9 @@ fn chart_data_agree_with_the_metrics_of_the_same_runs() {
 }
 
 #[test]
-fn load_is_not_split_if_takeovers_do_not_show_who_sent_for_whom() {
-    let dir = TestDir::new(&one_busy_server(100));
-    dir.faxsim("new disk.toml --example patent/embodiment-1");
-    let refusing = one_busy_server(300).replace("lines = 2", "lines = 2, waiting-room = 0");
-    fs::write(dir.path("refusing.toml"), refusing).unwrap();
-    for (file, policy) in
-        [("office", "shared-queue"), ("refusing", "ordered-list"), ("disk", "patent")]
-    {
-        dir.faxsim(&format!(
-            "compare {file}.toml --policy {policy} --replications 2 --report {file}"
-        ));
-        let loads = rows(&dir, &format!("{file}/load-balance.csv"));
-        assert!(
-            loads.len() > 1 && loads.iter().all(|load| load["for_peers"].is_empty()),
-            "{loads:?}"
-        );
-    }
-}
-
-#[test]
 fn queue_is_left_out_if_the_first_run_is_too_long_or_cannot_be_repeated() {
     let study = "compare office.toml --policy conventional,patent --replications 2 --report study";
-    let has_queue = |dir: &TestDir| page(dir).contains("first-run-backlog.svg");
+    let has_queue = |dir: &TestDir| page(dir).contains("data/timeline.csv");
     for option in ["--batches 2", "--set length=30d --set load=0.001"] {
         let dir = TestDir::new(&one_busy_server(100));
         assert_eq!(dir.faxsim(&format!("{study} {option}")).code, 0);
@@ -135,7 +98,7 @@ fn queue_is_left_out_if_the_first_run_is_too_long_or_cannot_be_repeated() {
     let first = page(&dir);
     dir.faxsim("merge study --report").expect_success();
     assert!(has_queue(&dir) && page(&dir) == first);
-    fs::remove_file(dir.path("study/office.toml")).unwrap();
+    fs::remove_file(dir.path("study/scenario.toml")).unwrap();
     dir.faxsim("merge study --report").expect_success();
     assert!(!has_queue(&dir));
 }
@@ -153,8 +116,8 @@ fn panels_of_files_or_a_second_key_stand_side_by_side_in_one_figure() {
              --replications 2 --report study --figure-size 170x60"
         ))
         .expect_success();
-        assert!(file_names(&dir.path("study")).iter().all(|name| !name.contains("means-part")));
-        let svg = fs::read_to_string(dir.path("study/01-wait.mean-means.svg")).unwrap();
+        assert!(file_names(&dir.path("study")).iter().all(|name| !name.contains("wait.mean-part")));
+        let svg = fs::read_to_string(dir.path("study/charts/wait.mean.svg")).unwrap();
         let bold = Regex::new(r#"<text x="\d+" y="(\d+)"[^>]*"bold">\n(.*)\n"#).unwrap();
         let panels: Vec<_> = bold.captures_iter(&svg).collect();
         assert_eq!(panels.iter().map(|panel| &panel[2]).collect::<Vec<_>>(), titles);

@@ -35,8 +35,11 @@ fn default_ranking_prefers_the_file_with_fewer_undelivered_faxes() {
             .stdout;
         let mut undelivered = [0; 2];
         for fax in fs::read_to_string(dir.path("faxes.csv")).unwrap().lines().skip(1) {
-            undelivered[usize::from(fax.contains("new.toml"))] +=
-                u32::from(!fax.contains(",delivered,") && !fax.contains(",in_flight,"));
+            undelivered[usize::from(fax.contains("new.toml"))] += u32::from(
+                !fax.contains(",delivered,")
+                    && !fax.contains(",unread,")
+                    && !fax.contains(",in_progress,"),
+            );
         }
         let best = if undelivered[0] < undelivered[1] { "old" } else { "new" };
         assert!(text.starts_with(&format!("{best}.toml is best")), "{undelivered:?}: {text}");
@@ -165,9 +168,9 @@ fn time_is_worse_for_an_outage_that_outlasts_the_run() {
         );
         let study = dir.faxsim(&command).json();
         assert_eq!(study["variation_differences"][0]["difference"]["verdict"], verdict);
-        let differences = fs::read_to_string(dir.path("study/differences.csv")).unwrap();
+        let differences = fs::read_to_string(dir.path("study/data/summary.csv")).unwrap();
         assert!(differences.contains(&format!(",{verdict},")), "{differences}");
-        let chart = fs::read_to_string(dir.path("study/01-delivery_time.p95-means.svg")).unwrap();
+        let chart = fs::read_to_string(dir.path("study/charts/delivery_time.p95.svg")).unwrap();
         assert!(!chart.contains("* leaves out"));
     }
 }
@@ -257,14 +260,14 @@ fn page_has_two_charts_of_fairness_only_if_they_differ() {
         ))
         .expect_success();
         let page = fs::read_to_string(dir.path("study/index.html")).unwrap();
-        assert_eq!(page.contains("jain.carried-means"), is_shown);
-        assert!(page.contains("load_balance-means"));
+        assert_eq!(page.contains("id=\"jain.carried\""), is_shown);
+        assert!(page.contains("id=\"load-balance\""));
     }
 }
 
 #[test]
 fn no_alternative_is_the_worst_in_a_tie() {
-    let dir = two_files(&trunk_outage(3, 120), &trunk_outage(3, 120));
+    let dir = two_files(&trunk_outage(3, 120), &trunk_outage(3, 120)).with_details();
     let text =
         dir.faxsim("compare old.toml new.toml --metric failed --replications 3").expect_success();
     assert!(text.contains("Failed faxes: ") && !text.contains("worst"), "{text}");

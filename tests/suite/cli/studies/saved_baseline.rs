@@ -22,8 +22,9 @@ fn contents(dir: &TestDir, folder: &str) -> BTreeMap<String, Vec<u8>> {
 
 /// Returns the values of `runs.csv` in `folder` for which the column `key` has this `value`.
 fn run_values(dir: &TestDir, folder: &str, key: &str, value: &str) -> Vec<[String; 3]> {
-    let runs = rows(dir, &format!("{folder}/runs.csv")).into_iter().filter(|row| row[key] == value);
-    runs.map(|row| ["replication", "metric", "value"].map(|column| row[column].clone())).collect()
+    let runs =
+        rows(dir, &format!("{folder}/data/runs.csv")).into_iter().filter(|row| row[key] == value);
+    runs.map(|row| ["seed", "metric", "value"].map(|column| row[column].clone())).collect()
 }
 
 #[test]
@@ -46,11 +47,10 @@ fn verdict_is_that_of_two_files_with_the_same_runs() {
         ));
         let files = dir.faxsim(&format!("compare office.toml new.toml {options} --out files"));
         assert_eq!(against.code, files.code, "{site}\n{against:?}\n{files:?}");
-        for (policy, file) in [("patent (saved)", "file=office.toml"), ("patent", "file=new.toml")]
-        {
+        for (policy, file) in [("patent (saved)", "office.toml"), ("patent", "new.toml")] {
             let values = run_values(&dir, "against", "policy", policy);
             assert_eq!(values.len(), 24);
-            assert_eq!(values, run_values(&dir, "files", "variation", file), "{site}");
+            assert_eq!(values, run_values(&dir, "files", "file", file), "{site}");
         }
         assert!(contents(&dir, "saved") == saved);
     }
@@ -127,9 +127,10 @@ fn baseline_that_does_not_fit_is_refused() {
     assert!(contents(&dir, "saved") == saved);
     assert_eq!(dir.faxsim("compare copy.toml --against saved --set title=Other").code, 0);
 
-    let mut manifest: serde_json::Value = serde_json::from_slice(&saved["study.json"]).unwrap();
+    let mut manifest: serde_json::Value =
+        serde_json::from_slice(&saved[".faxsim/study.json"]).unwrap();
     manifest["revision"] = 8.into();
-    fs::write(dir.path("saved/study.json"), manifest.to_string()).unwrap();
+    fs::write(dir.path("saved/.faxsim/study.json"), manifest.to_string()).unwrap();
     assert!(
         dir.faxsim("compare office.toml --against saved")
             .expect_error(2)

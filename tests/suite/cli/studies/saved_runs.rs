@@ -42,7 +42,7 @@ fn read(dir: &TestDir, name: &str) -> String {
 }
 
 fn has_runs(name: &str) -> bool {
-    name.starts_with("journal-") || name.ends_with("-runs.jsonl")
+    name.starts_with(".faxsim/journal-") || name.ends_with("-runs.jsonl")
 }
 
 /// Returns the contents of those files in `folder` whose names are `selected`.
@@ -57,7 +57,7 @@ fn files_in(dir: &TestDir, folder: &str, selected: fn(&str) -> bool) -> BTreeMap
 /// The runs depend on the build, and searches collect the answers to all their requests.
 fn results_in(dir: &TestDir, folder: &str) -> BTreeMap<String, String> {
     files_in(dir, folder, |name| {
-        !has_runs(name) && !["answers.json", "result-hashes.json"].contains(&name)
+        !has_runs(name) && ![".faxsim/answers.json", ".faxsim/result-hashes.json"].contains(&name)
     })
 }
 
@@ -266,8 +266,8 @@ fn check_edit(input: Input, command: &str, seed: u64) {
         for (name, text) in before.iter().filter(|(name, _)| has_runs(name)) {
             // Other prices or sizes may lead to other remedies and designs, and `plan` also
             // simulates the size that can be bought.
-            let may_grow =
-                name == "design-runs.jsonl" || (name == "plan-runs.jsonl" && input == Input::Sizes);
+            let may_grow = name == ".faxsim/design-runs.jsonl"
+                || (name == ".faxsim/plan-runs.jsonl" && input == Input::Sizes);
             let added = runs[name].strip_prefix(text.as_str());
             let added = added.unwrap_or_else(|| panic!("{context}: {name} lost a run"));
             assert!(may_grow || added.is_empty(), "{context}: {name} has grown");
@@ -356,7 +356,7 @@ fn note_counts_the_saved_runs_that_were_used() {
         dir.faxsim(&format!("{command} --out saved"));
         let files = files_in(&dir, "saved", has_runs);
         // A search along one key has each run of its journal in its log too.
-        let log = files.get_key_value("plan-runs.jsonl");
+        let log = files.get_key_value(".faxsim/plan-runs.jsonl");
         let counted = files.iter().filter(|file| log.is_none_or(|log| log == *file));
         let runs = counted.map(|(_, text)| text.lines().count() - 1).sum();
         assert_eq!(
@@ -399,8 +399,8 @@ fn sample_covers_each_policy_and_each_kind_of_failure() {
     let line = "failover office.toml --policy conventional,patent --replications 2 --at 5min \
                 --for 20min --out saved";
     dir.faxsim(line);
-    let journal = read(&dir, "saved/journal-0-of-1.csv");
-    let manifest: serde_json::Value = read(&dir, "saved/study.json").parse().unwrap();
+    let journal = read(&dir, "saved/.faxsim/journal-0-of-1.csv");
+    let manifest: serde_json::Value = read(&dir, "saved/.faxsim/study.json").parse().unwrap();
     for (policy, part) in [("patent", ".modem'"), ("conventional", ".disk'"), ("patent", "fax2'")] {
         let mut changed = String::new();
         for row in journal.lines() {
@@ -412,7 +412,7 @@ fn sample_covers_each_policy_and_each_kind_of_failure() {
             writeln!(changed, "{row}").unwrap();
         }
         assert_ne!(changed, journal, "{policy}, {part}");
-        write(&dir, "saved/journal-0-of-1.csv", changed);
+        write(&dir, "saved/.faxsim/journal-0-of-1.csv", changed);
         assert!(run_with(&dir, &other, line).expect_error(2).contains("other results"));
     }
 }
@@ -480,14 +480,14 @@ fn forced_shard_discards_only_its_own_journal() {
     shard("1/2").expect_success();
     set_node_limit(&dir, -1);
     assert!(shard("0/2").expect_error(2).contains("the node `ring`"));
-    let second_journal = read(&dir, "parts/journal-1-of-2.csv");
+    let second_journal = read(&dir, "parts/.faxsim/journal-1-of-2.csv");
     shard("0/2 --force").expect_success();
-    assert_eq!(read(&dir, "parts/journal-1-of-2.csv"), second_journal);
-    assert!(run_node(&dir, "merge parts").expect_error(2).contains("journal-1-of-2.csv"));
+    assert_eq!(read(&dir, "parts/.faxsim/journal-1-of-2.csv"), second_journal);
+    assert!(run_node(&dir, "merge parts").expect_error(2).contains(".faxsim/journal-1-of-2.csv"));
 
-    let first_journal = read(&dir, "parts/journal-0-of-2.csv");
+    let first_journal = read(&dir, "parts/.faxsim/journal-0-of-2.csv");
     shard("1/2 --force").expect_success();
-    assert_eq!(read(&dir, "parts/journal-0-of-2.csv"), first_journal);
+    assert_eq!(read(&dir, "parts/.faxsim/journal-0-of-2.csv"), first_journal);
     run_node(&dir, "merge parts").expect_success();
     run_node(&dir, &format!("{compare} --out whole")).expect_success();
     assert_eq!(results_in(&dir, "parts"), results_in(&dir, "whole"));
@@ -500,13 +500,13 @@ fn changed_log_gets_no_merge_and_no_answer_of_another_revision() {
     let line = format!("{} {options} --out saved", COMMANDS[0]);
     dir.faxsim(&line);
     let revision = faxsim::internals::record::revision::REVISION;
-    let answers = read(&dir, "saved/answers.json");
+    let answers = read(&dir, "saved/.faxsim/answers.json");
     let of_other_revision = answers.replace(&format!(": {revision},\n"), ": 9999,\n");
-    write(&dir, "saved/answers.json", of_other_revision);
+    write(&dir, "saved/.faxsim/answers.json", of_other_revision);
     assert!(dir.faxsim(&line).stderr.contains("saved answer"));
     Input::LogInOption.write_project(&dir, COMMANDS[0], 1, true);
     assert!(dir.faxsim(&line).expect_error(2).contains("different logs"));
-    write(&dir, "saved/answers.json", answers);
+    write(&dir, "saved/.faxsim/answers.json", answers);
     assert!(dir.faxsim("merge saved").expect_error(2).contains("has changed since"));
 }
 
@@ -559,17 +559,21 @@ fn no_command_deletes_or_replaces_its_input() {
         ),
         (
             &report,
-            "failover saved/office.toml office.toml --replications 2 --out saved --force",
-            "saved/office.toml",
+            "failover saved/scenario.toml office.toml --replications 2 --out saved --force",
+            "saved/scenario.toml",
         ),
-        ("run office.toml --out saved", "run replay.toml --out saved", "saved/xferfaxlog"),
+        ("run office.toml --out saved", "run replay.toml --out saved", "saved/data/xferfaxlog"),
     ];
     for (first, second, input) in cases {
         let dir = TestDir::new(SITE);
         dir.faxsim(first);
         write(&dir, "office.toml", SITE.replace("50 /h", "60 /h"));
         let (network, _) = SITE.split_once("traffic").unwrap();
-        write(&dir, "replay.toml", format!("{network}traffic = [{{ log = 'saved/xferfaxlog' }}]"));
+        write(
+            &dir,
+            "replay.toml",
+            format!("{network}traffic = [{{ log = 'saved/data/xferfaxlog' }}]"),
+        );
         let original = read(&dir, input);
         let output = dir.faxsim(second);
         assert!(output.code != 2 || output.stderr.contains("is an input"), "{second}: {output:?}");
@@ -583,8 +587,8 @@ fn study_of_a_file_with_a_byte_order_mark_is_extended_from_its_own_copy() {
     let dir = TestDir::new(text);
     let options = "--policy conventional,patent --metric offered --out study";
     dir.faxsim(&format!("compare office.toml {options} --replications 2")).expect_success();
-    assert_eq!(fs::read_to_string(dir.path("study/office.toml")).unwrap(), text);
-    dir.faxsim(&format!("compare study/office.toml {options} --replications 3")).expect_success();
-    let runs = fs::read_to_string(dir.path("study/runs.csv")).unwrap();
+    assert_eq!(fs::read_to_string(dir.path("study/scenario.toml")).unwrap(), text);
+    dir.faxsim(&format!("compare study/scenario.toml {options} --replications 3")).expect_success();
+    let runs = fs::read_to_string(dir.path("study/data/runs.csv")).unwrap();
     assert_eq!(runs.lines().skip(1).count(), 2 * 3);
 }

@@ -6,6 +6,7 @@ use regex_lite::Regex;
 
 use super::page::{number, page, rows};
 use crate::cli::TestDir;
+use crate::support::durations::leading_value;
 
 /// A busy server whose modem fails in about one run of five.
 const FRAGILE_SITE: &str = "equipment = '1993'\n\
@@ -40,25 +41,27 @@ fn causes_add_up_to_a_recount_of_the_faxes() {
     .expect_success();
     let faxes = rows(&dir, "faxes.csv");
     for policy in ["conventional", "patent", "hardened"] {
-        let sum = |file: &str, column: &str| -> f64 {
-            let causes = rows(&dir, file).into_iter().filter(|row| row["policy"] == policy);
-            causes.map(|row| number(&row, column)).sum()
-        };
         let mut undelivered = 0;
         let mut seconds = Vec::new();
         for fax in faxes.iter().filter(|fax| fax["policy"] == policy) {
             if fax["outcome"] != "delivered" {
                 undelivered += 1;
             } else if fax["direction"] == "outgoing" {
-                seconds.push(number(fax, "ended_s") - number(fax, "arrived_s"));
+                seconds.push(number(fax, "finished_s") - number(fax, "offered_s"));
             }
         }
         assert!(undelivered > 0, "{policy}");
         let per_run = f64::from(undelivered) / f64::from(RUNS);
-        assert!((sum("study/undelivered-causes.csv", "faxes") - per_run).abs() < 0.01, "{policy}");
+        let mut causes = rows(&dir, "study/data/summary.csv");
+        causes.retain(|row| {
+            row["policy"] == policy && ["rejected", "failed", "lost"].contains(&&*row["metric"])
+        });
+        let counted: f64 = causes.iter().map(|row| number(row, "mean")).sum();
+        assert!((counted - per_run).abs() < 0.01, "{policy}");
         let mean_time = seconds.iter().sum::<f64>() / seconds.len() as f64;
-        let charted = sum("study/time-causes.csv", "seconds");
-        assert!((charted - mean_time).abs() < 0.01 * mean_time, "{policy}: {charted}, {mean_time}");
+        let chart = fs::read_to_string(dir.path("study/charts/time-spent.svg")).unwrap();
+        let is_total = |charted: f64| (charted - mean_time).abs() < 0.01 * mean_time;
+        assert!(chart.lines().filter_map(leading_value).any(is_total), "{policy}: {mean_time}");
     }
 }
 
@@ -71,8 +74,12 @@ fn command_on_the_page_repeats_the_collapsed_run() {
         Regex::new(r"some runs: (\d+) faxes do not arrive.*?<samp>faxsim (.*?)</samp>").unwrap();
     let page = page(&dir);
     let found = pattern.captures(&page).expect("a run collapses");
-    dir.faxsim(&format!("{} --report repeated", &found[2])).expect_success();
-    let jobs = rows(&dir, "repeated/jobs.csv");
+    dir.faxsim(&format!(
+        "{} --report repeated",
+        found[2].replace("scenario.toml", "study/scenario.toml")
+    ))
+    .expect_success();
+    let jobs = rows(&dir, "repeated/data/faxes.csv");
     assert_eq!(
         jobs.iter().filter(|job| job["outcome"] != "delivered").count().to_string(),
         found[1]

@@ -6,6 +6,7 @@ use std::fs;
 use crate::cli::TestDir;
 
 const OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");
+const LENGTH_S: f64 = 36_000.0;
 const STUDY: &str = "compare office.toml --policy conventional,hardened --vary load=1,2 --replications 3 --metric rejected,offered";
 
 type Row = BTreeMap<String, String>;
@@ -18,12 +19,11 @@ fn read_rows(dir: &TestDir, name: &str) -> Vec<Row> {
 fn fax_records_add_up_to_the_metrics() {
     let dir = TestDir::new(OFFICE);
     dir.faxsim(&format!("{STUDY} --out study --fax-records faxes.csv")).expect_success();
-    let (faxes, runs) = (read_rows(&dir, "faxes.csv"), read_rows(&dir, "study/runs.csv"));
+    let (faxes, runs) = (read_rows(&dir, "faxes.csv"), read_rows(&dir, "study/data/runs.csv"));
     assert_eq!(runs.len(), 2 * 2 * 3 * 2);
     for run in runs {
-        let is_of_run = |fax: &&Row| {
-            ["variation", "policy", "replication", "load"].iter().all(|it| fax[*it] == run[*it])
-        };
+        let is_of_run =
+            |fax: &&Row| ["load", "policy", "seed"].iter().all(|it| fax[*it] == run[*it]);
         let counted = faxes
             .iter()
             .filter(is_of_run)
@@ -33,41 +33,41 @@ fn fax_records_add_up_to_the_metrics() {
     let first = fs::read(dir.path("faxes.csv")).unwrap();
     dir.faxsim(&format!("{STUDY} --jobs 1 --fax-records faxes.csv")).expect_success();
     assert!(first == fs::read(dir.path("faxes.csv")).unwrap());
-    for refused in ["study/runs.csv", "office.toml", "other.csv --batches 2"] {
+    for refused in ["study/data/runs.csv", "office.toml", "other.csv --batches 2"] {
         dir.faxsim(&format!("{STUDY} --fax-records {refused}")).expect_error(2);
     }
     assert_eq!(dir.file_names(), [".faxes.csv.faxsim-hash", "faxes.csv", "office.toml", "study"]);
 }
 
 #[test]
-fn load_balance_is_the_mean_of_single_runs() {
+fn load_of_each_server_is_that_of_a_single_run() {
     let dir = TestDir::new(OFFICE);
     dir.faxsim(&format!("{STUDY} --report study")).expect_success();
-    let (rows, page) = (
-        read_rows(&dir, "study/load-balance.csv"),
-        fs::read_to_string(dir.path("study/index.html")).unwrap(),
-    );
-    assert_eq!(rows.len(), 2 * 3);
-    for row in rows {
-        let [mut utilisation, mut faxes] = [0.0; 2];
-        for seed in 1..=3 {
-            let command = format!(
-                "run office.toml --json --seed {seed} --policy {} --set {}",
-                row["policy"], row["variation"]
+    let rows = read_rows(&dir, "study/data/servers.csv");
+    assert_eq!(rows.len(), 2 * 2 * 3 * 3);
+    for servers in rows.chunks(3) {
+        let [load, policy, seed] = ["load", "policy", "seed"].map(|column| &servers[0][column]);
+        let options = format!("--seed {seed} --policy {policy} --set load={load} --causes none");
+        dir.faxsim(&format!("run office.toml {options} --out run")).expect_success();
+        let faxes = read_rows(&dir, "run/data/faxes.csv");
+        for (in_study, in_run) in servers.iter().zip(read_rows(&dir, "run/data/servers.csv")) {
+            assert!(
+                in_run.iter().all(|(column, value)| in_study[column] == *value),
+                "{in_study:?}
+{in_run:?}"
             );
-            let run = dir.faxsim(&command).json();
-            let metric =
-                |name: &str| run["metrics"][format!("{}.{name}", row["server"])].as_f64().unwrap();
-            utilisation += metric("lines_busy.share") / 3.0;
-            faxes += (metric("sent") + metric("received")) / 3.0;
+            let sent = faxes.iter().filter(|fax| {
+                fax["direction"] == "outgoing"
+                    && fax["outcome"] == "delivered"
+                    && fax["handled_by"] == in_run["server"]
+                    && fax["finished_s"].parse::<f64>().unwrap() <= LENGTH_S
+            });
+            let for_peers = sent.clone().filter(|fax| fax["route"] == "takeover");
+            assert_eq!(sent.count().to_string(), in_run["sent"], "{options}");
+            assert_eq!(for_peers.count().to_string(), in_run["sent_for_peers"], "{options}");
         }
-        assert!(
-            (row["line_utilisation"].parse::<f64>().unwrap() - utilisation).abs() < 1e-5,
-            "{row:?}"
-        );
-        assert!((row["faxes"].parse::<f64>().unwrap() - faxes).abs() < 1e-2, "{row:?}");
-        assert!(page.contains(&format!("\n{faxes:.0} faxes")), "{row:?}");
     }
+    assert!(rows.iter().any(|row| row["sent_for_peers"] != "0"));
 }
 
 #[test]

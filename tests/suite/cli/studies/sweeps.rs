@@ -17,26 +17,28 @@ fn ranges_agree_with_studies_of_single_loads() {
     for seed in first..first + quick_or_full(2, 30) {
         let site = generate_site(seed, &mut ChaCha8Rng::seed_from_u64(seed));
         let dir = TestDir::new(&site);
-        dir.faxsim(&format!("{PAIR} --vary load=0.5,2,4 --report study")).expect_success();
-        let points = rows(&dir, "study/ranges.csv");
-        assert_eq!(points.len(), 6);
-        for point in points {
-            let single = dir.faxsim(&format!("{PAIR} --set {} --json", point["variation"])).json();
+        let sweep = dir.faxsim(&format!("{PAIR} --vary load=0.5,2,4 --out study --json")).json();
+        let mut points = rows(&dir, "study/data/summary.csv");
+        points.retain(|point| !point["target_met"].is_empty());
+        assert!(points.len() >= 6, "{site}");
+        for (index, load) in ["0.5", "2", "4"].into_iter().enumerate() {
+            let single = dir.faxsim(&format!("{PAIR} --set load={load} --json")).json();
             let ranking = &single["rankings"][0];
-            let places = ranking["places"].as_array().unwrap();
-            let place = places.iter().find(|place| place["policy"] == point["policy"]).unwrap();
-            let is_met =
-                place["targets"].as_array().unwrap().iter().all(|target| target["met"] == true);
-            assert_ne!(
-                point["targets"],
-                if is_met { "missed" } else { "met" },
-                "{site}\n{point:?}"
-            );
-            let is_winner = ranking["best"].as_array().unwrap().len() == 1
-                && ranking["best"][0]["policy"] == point["policy"];
-            assert_eq!(point["best"] == "true", is_winner, "{site}\n{point:?}");
+            for point in points.iter().filter(|point| point["load"] == load) {
+                let places = ranking["places"].as_array().unwrap();
+                let place = places.iter().find(|place| place["policy"] == point["policy"]).unwrap();
+                let targets = place["targets"].as_array().unwrap();
+                let target =
+                    targets.iter().find(|target| target["metric"] == point["metric"]).unwrap();
+                assert_eq!(point["target_met"], target["met"].to_string(), "{site}\n{point:?}");
+            }
+            assert_eq!(best_policies(&sweep["rankings"][index]), best_policies(ranking), "{site}");
         }
     }
+}
+
+fn best_policies(ranking: &serde_json::Value) -> Vec<&serde_json::Value> {
+    ranking["best"].as_array().unwrap().iter().map(|best| &best["policy"]).collect()
 }
 
 #[test]
@@ -65,11 +67,10 @@ fn values_in_mixed_units_make_one_curve() {
     let dir = TestDir::new(&one_busy_server(50));
     let rates = "2Mbit/s,512kbit/s,1Gbit/s";
     dir.faxsim(&format!("{PAIR} --vary s1.imaging-rate={rates} --report study")).expect_success();
-    let points = rows(&dir, "study/ranges.csv");
-    let curve: Vec<_> =
-        points[..3].iter().map(|point| point["variation"].replace(' ', "")).collect();
-    assert_eq!(
-        curve,
-        ["512kbit/s", "2Mbit/s", "1Gbit/s"].map(|rate| format!("s1.imaging-rate={rate}"))
-    );
+    let chart = std::fs::read_to_string(dir.path("study/charts/ranking.svg"))
+        .unwrap()
+        .replace([' ', '\u{a0}'], "");
+    let ticks =
+        ["512kbit/s", "1Gbit/s"].map(|rate| chart.find(&format!("\n{rate}\n")).expect(&chart));
+    assert!(ticks.is_sorted(), "{chart}");
 }

@@ -25,7 +25,7 @@ fn best(study: &Json, key: &str) -> Vec<String> {
 
 #[test]
 fn target_that_is_missed_only_in_a_peak_hour_decides_as_in_plan() {
-    let dir = two_files(&mailing_site(0), &mailing_site(4));
+    let dir = two_files(&mailing_site(0), &mailing_site(4)).with_details();
     let command = "compare old.toml new.toml --replications 20 --json";
     let study = dir.faxsim(&format!("{command} --out study")).json();
     assert_eq!(best(&study, "variation"), ["file=new.toml"]);
@@ -41,7 +41,7 @@ fn target_that_is_missed_only_in_a_peak_hour_decides_as_in_plan() {
             place["targets"].as_array().unwrap().iter().all(|target| target["met"] == true);
         assert_eq!(meets_all, !plan.contains("(target missed)"), "{plan}");
     }
-    assert!(!fs::read_to_string(dir.path("study/runs.csv")).unwrap().contains("peak"));
+    assert!(!fs::read_to_string(dir.path("study/data/runs.csv")).unwrap().contains("peak"));
     assert_eq!(dir.faxsim(command).json(), study);
     assert!(dir.faxsim("merge study").expect_success().starts_with("new.toml is best"));
 }
@@ -49,8 +49,8 @@ fn target_that_is_missed_only_in_a_peak_hour_decides_as_in_plan() {
 #[derive(Deserialize)]
 struct FaxRecord {
     outcome: String,
-    arrived_s: f64,
-    ended_s: Option<f64>,
+    offered_s: f64,
+    finished_s: Option<f64>,
 }
 
 #[test]
@@ -67,9 +67,9 @@ fn value_of_a_peak_hour_is_that_of_its_faxes() {
         let study = dir.faxsim(command).json();
         let mut reader = csv::Reader::from_path(dir.path("faxes.csv")).unwrap();
         let mut faxes: Vec<FaxRecord> = reader.deserialize().map(Result::unwrap).collect();
-        faxes.retain(|fax| (fax.arrived_s / 3_600.0) as u32 == peak_hour);
+        faxes.retain(|fax| (fax.offered_s / 3_600.0) as u32 == peak_hour);
         let is_on_time = |fax: &&FaxRecord| {
-            fax.outcome == "delivered" && fax.ended_s.unwrap() - fax.arrived_s <= 600.0
+            fax.outcome == "delivered" && fax.finished_s.unwrap() - fax.offered_s <= 600.0
         };
         let share = faxes.iter().filter(is_on_time).count() as f64 / faxes.len() as f64;
         let target = &study["rankings"][0]["places"][0]["targets"][0];

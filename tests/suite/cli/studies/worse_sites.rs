@@ -106,31 +106,31 @@ impl Site {
 /// A row of `--fax-records`.
 #[derive(Deserialize)]
 struct FaxRecord {
-    variation: String,
-    replication: u32,
+    file: String,
+    seed: u32,
     direction: String,
     outcome: String,
-    arrived_s: f64,
-    ended_s: Option<f64>,
-    stored_s: Option<f64>,
+    offered_s: f64,
+    finished_s: Option<f64>,
+    accepted_s: Option<f64>,
 }
 
 impl FaxRecord {
     /// Returns the seconds until the fax was sent, or stored by the receiving server.
     fn seconds_to_destination(&self) -> Option<f64> {
         let end = match (&*self.direction, &*self.outcome) {
-            ("outgoing", "delivered") => self.ended_s?,
-            ("incoming", "delivered" | "in_flight") => self.stored_s?,
+            ("outgoing", "delivered") => self.finished_s?,
+            ("incoming", "delivered" | "unread") => self.accepted_s?,
             _ => return None,
         };
-        Some(end - self.arrived_s)
+        Some(end - self.offered_s)
     }
 }
 
 fn read_records(dir: &TestDir, file: &str) -> Vec<FaxRecord> {
     let mut reader = csv::Reader::from_path(dir.path("faxes.csv")).unwrap();
     let mut records: Vec<FaxRecord> = reader.deserialize().map(Result::unwrap).collect();
-    records.retain(|record| record.variation.ends_with(file));
+    records.retain(|record| record.file.ends_with(file));
     records
 }
 
@@ -144,7 +144,7 @@ fn halved_limits(records: &[FaxRecord]) -> Vec<String> {
     let mut runs = BTreeMap::<u32, Vec<f64>>::new();
     for record in records.iter().filter(|record| record.direction == "outgoing") {
         if let Some(seconds) = record.seconds_to_destination() {
-            runs.entry(record.replication).or_default().push(seconds);
+            runs.entry(record.seed).or_default().push(seconds);
         }
     }
     let mut sums = [0.0; 3];

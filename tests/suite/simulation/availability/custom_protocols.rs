@@ -44,7 +44,7 @@ fn output_of(mut command: Command) -> String {
     let output = command.output().expect("the program starts");
     // `failover` exits with 1 if a target is missed.
     assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
-    let metrics = fs::read(folder.path().join("out/metrics.csv")).unwrap_or_default();
+    let metrics = fs::read(folder.path().join("out/data/metrics.csv")).unwrap_or_default();
     String::from_utf8([output.stdout, output.stderr, metrics].concat()).expect("it is UTF-8")
 }
 

@@ -95,7 +95,7 @@ impl CrashRun {
         };
         faxsim("run").arg("--out").arg(folder.path()).assert().success();
         let trace = faxsim("trace").args(["--format", "chrome"]).output().unwrap().stdout;
-        let log = read(&folder.path().join("xferfaxlog"));
+        let log = read(&folder.path().join("data/xferfaxlog"));
         self.read_prediction(&String::from_utf8(trace).unwrap(), &log)
     }
 

@@ -29,7 +29,7 @@ fn run_study() -> Vec<Row> {
     let folder = tempfile::tempdir().unwrap();
     let mut faxsim = Command::from_std(programs::faxsim());
     faxsim.args(["compare", STUDY, "--out"]).arg(folder.path()).assert().success();
-    let mut reader = csv::Reader::from_path(folder.path().join("summary.csv")).unwrap();
+    let mut reader = csv::Reader::from_path(folder.path().join("data/summary.csv")).unwrap();
     reader.deserialize().map(Result::unwrap).collect()
 }
 

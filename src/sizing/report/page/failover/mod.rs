@@ -74,7 +74,7 @@ pub(crate) fn files(
         }
         @if let Some(year) = &findings.year { (collapsible("Availability", "", &super::year::section(year))) }
         (collapsible("Backlog over time", "", &html! {
-            p { "The mean number of faxes that wait, on one scale for all failures. Each command replays one run; with a report folder, it shows that run in detail." }
+            p { "The mean number of faxes that wait, on one scale for all failures. In the folder of this page, each command replays one run; add " code { "--report DIR" } " to see it in detail." }
             (svg::render_legend(&backlog::legend()))
             div.grid { @for (rank, (failure, chart)) in main.failures.iter().zip(&charts).enumerate() { (failure_card(rank, failure, chart, file)) } }
         }))

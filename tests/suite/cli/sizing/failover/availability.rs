@@ -19,13 +19,13 @@ fn service_metrics_are_found_by_their_usual_names() {
         ("RTO", "downtime.max"),
     ] {
         let found = dir.faxsim(&format!("metrics {term}")).expect_success();
-        assert!(found.contains(&format!("\n{metric}\t")), "{term}: {found}");
+        assert!(found.contains(&format!("\n{metric}  ")), "{term}: {found}");
     }
 }
 
 #[test]
 fn run_reports_when_the_backlog_is_cleared() {
-    let dir = TestDir::new(BACKLOG);
+    let dir = TestDir::new(BACKLOG).with_details();
     let metrics = &dir.faxsim("run office.toml --json").json()["metrics"];
     let value = |name: &str| metrics[name].as_f64().expect("the metric has a value");
     // Some 83 faxes meet a spare capacity of 30 an hour.
@@ -56,7 +56,7 @@ fn expectations_on_a_backlog_that_never_clears_fail() {
 
 #[test]
 fn report_of_a_year_shows_its_length_and_a_time_axis() {
-    let dir = TestDir::new(&YEAR.replace("2 /h", "1 /d"));
+    let dir = TestDir::new(&YEAR.replace("2 /h", "1 /d")).with_details();
     let text = dir.faxsim("run office.toml --report out").expect_success();
     assert!(text.contains("from Mon 08:00 to Tue 08:00 (day 366)"), "{text}");
     let page = fs::read_to_string(dir.path("out/index.html")).expect("the page exists");

@@ -41,7 +41,7 @@ fn file_compared_with_itself_changes_in_no_failure() {
     for change in changes(&findings) {
         assert_eq!(change["change"], "no clear change");
         assert_eq!(change["before"], change["after"]);
-        assert_eq!(change["differences"]["missed"]["interval"], serde_json::json!([0.0, 0.0]));
+        assert_eq!(change["differences"]["undelivered"]["interval"], serde_json::json!([0.0, 0.0]));
     }
 }
 
@@ -112,7 +112,7 @@ fn target_that_is_missed_by_more_is_worse() {
         dir.faxsim(&format!("failover old.toml new.toml --part s1 {runs} --json")).json();
     let change = change_of(&findings, "s1");
     assert_eq!([&change["before"]["verdict"], &change["after"]["verdict"]], ["missed"; 2]);
-    assert_eq!(change["differences"]["missed"]["mean"], 0.0);
+    assert_eq!(change["differences"]["undelivered"]["mean"], 0.0);
     assert_eq!(change["change"], "worse");
 }
 
@@ -170,7 +170,7 @@ fn comparison_can_be_saved_and_sharded() {
         assert_eq!(dir.faxsim(&format!("{study} --out shards --shard {shard}")).code, 0);
     }
     assert_eq!(dir.faxsim("merge shards --report").code, 0);
-    for name in ["failover.json", "failures.csv", "index.html"] {
+    for name in ["summary.json", "data/failures.csv", "index.html"] {
         let [whole, shards] = ["whole", "shards"]
             .map(|folder| fs::read_to_string(dir.path(&format!("{folder}/{name}"))).unwrap());
         assert_eq!(whole, shards, "{name}");
@@ -185,7 +185,7 @@ const DEPARTMENTS: &str = "length = '5 h'\nservers.s = { count = 2, lines = 2 }\
 fn policies_and_files_get_the_same_view() {
     let [old, new] =
         ["conventional", "patent"].map(|policy| format!("policy = '{policy}'\n{DEPARTMENTS}"));
-    let dir = two_files(&old, &new);
+    let dir = two_files(&old, &new).with_details();
     let mut views = Vec::new();
     for (folder, subject) in
         [("policies", "old.toml --policy conventional,patent"), ("files", "old.toml new.toml")]
@@ -194,7 +194,7 @@ fn policies_and_files_get_the_same_view() {
             .faxsim(&format!("failover {subject} --part s1.modem,s2 {OPTIONS} --report {folder}"))
             .stdout;
         let mut view = text.lines().next().unwrap().to_owned();
-        for name in ["comparison.csv", "comparison-backlog.csv"] {
+        for name in ["data/comparison.csv", "data/comparison-timeline.csv"] {
             view += &fs::read_to_string(dir.path(&format!("{folder}/{name}"))).unwrap();
         }
         views.push(view.replace("old.toml", "conventional").replace("new.toml", "patent"));
@@ -207,7 +207,7 @@ fn policies_and_files_get_the_same_view() {
 #[test]
 fn headline_quotes_the_late_faxes_of_plain_runs_in_either_order() {
     let fault = "faults = [{ part = 's1.modem', at = '1 h', repair-after = '1 h' }]";
-    let dir = TestDir::new(&format!("{DEPARTMENTS}{fault}"));
+    let dir = TestDir::new(&format!("{DEPARTMENTS}{fault}")).with_details();
     let plain = dir
         .faxsim(&format!(
             "compare office.toml --policy conventional,patent --metric late {OPTIONS} --json"
@@ -239,13 +239,12 @@ fn chart_has_the_verdict_and_the_faxes_of_each_policy_alone() {
     let study = format!("failover office.toml --part s1.modem,s2.disk --at 1h {OPTIONS}");
     let policies = ["conventional", "patent", "hardened"];
     dir.faxsim(&format!("{study} --policy {} --report page", policies.join(",")));
-    let svg = fs::read_to_string(dir.path("page/comparison.svg")).unwrap();
+    let svg = fs::read_to_string(dir.path("page/charts/ranking.svg")).unwrap();
     let texts: Vec<_> = svg.lines().filter(|line| !line.starts_with(['<', '▲'])).collect();
     for (column, policy) in policies.into_iter().enumerate() {
         let alone = dir.faxsim(&format!("{study} --policy {policy} --json")).json();
         for failure in alone["failures"].as_array().unwrap() {
-            let name =
-                failure["part"].as_str().unwrap().replace("unit", "modem").replace("disk", "disk");
+            let name = failure["part"].as_str().unwrap().to_owned();
             let row = texts.iter().position(|text| *text == name).unwrap();
             let [sign, late, undelivered] = texts[row + 1..].as_chunks().0[column];
             let expected_sign = match failure["verdict"].as_str().unwrap() {
@@ -254,7 +253,7 @@ fn chart_has_the_verdict_and_the_faxes_of_each_policy_alone() {
                 _ => "?",
             };
             assert_eq!(sign, expected_sign, "{policy}: {name}");
-            for (text, field) in [(late, "late"), (undelivered, "missed")] {
+            for (text, field) in [(late, "late"), (undelivered, "undelivered")] {
                 let shown: f64 = text.parse().unwrap();
                 let total =
                     failure[field].as_f64().unwrap() + alone["baseline"][field].as_f64().unwrap();
@@ -271,14 +270,14 @@ fn charts_for_print_are_split_and_leave_no_stale_parts() {
     dir.faxsim(
         "failover old.toml new.toml --pairs --replications 2 --report page --figure-size 85x60",
     );
-    assert!(dir.path("page/comparison-part2.svg").exists());
+    assert!(dir.path("page/charts/ranking-part2.svg").exists());
     for name in file_names(&dir.path("page")).iter().filter(|name| name.contains(".svg")) {
         let chart = fs::read_to_string(dir.path(&format!("page/{name}"))).unwrap();
         let height = chart.split("height=\"").nth(1).unwrap().split("mm").next().unwrap();
         assert!(height.parse::<f64>().unwrap() <= 60.0, "{name}");
     }
     dir.faxsim("merge page --report");
-    assert!(!dir.path("page/comparison-part2.svg").exists());
+    assert!(!dir.path("page/charts/ranking-part2.svg").exists());
 }
 
 #[test]
@@ -302,7 +301,7 @@ fn best_of_three_policies_is_named_in_any_order() {
 
 #[test]
 fn policy_that_misses_targets_in_the_fewest_failures_is_best() {
-    let dir = TestDir::new("");
+    let dir = TestDir::new("").with_details();
     dir.faxsim("new site.toml --example three-departments");
     let text = dir
         .faxsim(&format!(
@@ -331,7 +330,7 @@ fn failure_that_misses_a_target_comes_before_one_that_harms_more_faxes() {
          clients = { readers.server = 'fax1', senders.server = 'fax2' }\n\
          documents.letter = { pages = ['itu1'], holding-time = '75 s' }\n\
          traffic = [{ from = 'senders', rate = '20 /h' }, { from = 'remote', to = 'readers', rate = '50 /h' }]\n",
-    );
+    ).with_details();
     let command = "failover office.toml --part fax2,sip --replications 20";
     let text = dir.faxsim(command).stdout;
     assert!(text.contains("The worst failure is sip"), "{text}");

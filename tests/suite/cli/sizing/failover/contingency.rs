@@ -118,19 +118,19 @@ fn failures_are_ranked_and_agree_with_erlang_b() {
     let output = failover(&TestDir::new(INBOUND), "--json");
     assert_eq!(output.code, 1, "{output:?}");
     let findings = output.json();
-    let missed: Vec<_> = failures(&findings).iter().map(|it| number(&it["missed"])).collect();
+    let missed: Vec<_> = failures(&findings).iter().map(|it| number(&it["undelivered"])).collect();
     assert!(missed.is_sorted_by(|a, b| a >= b), "{missed:?}");
     // The load is 3 erlangs, so a failure also drops about three calls. B(4, 3) is 20.6 %.
     for (part, expected) in [("sip", 90.0 + 3.0), ("big", 90.0 * 0.206 + 3.0)] {
         let [low, high] =
-            [0, 1].map(|end| number(&failure(&findings, part)["intervals"]["missed"][end]));
+            [0, 1].map(|end| number(&failure(&findings, part)["intervals"]["undelivered"][end]));
         assert!((low - 1.0..high + 1.0).contains(&expected), "{part}: {low} to {high}");
     }
     assert_eq!(failure(&findings, "sip")["single_point"], true);
     assert_eq!(failure(&findings, "sip")["downtime_s"], 3_600.0);
     assert_eq!(failure(&findings, "big")["single_point"], false);
     // The file's fault and drain would stop all service at 10:15.
-    assert!(number(&findings["baseline"]["missed"]) < 0.5);
+    assert!(number(&findings["baseline"]["undelivered"]) < 0.5);
     assert_eq!(findings["baseline"]["downtime_s"], 0.0);
 }
 
@@ -157,7 +157,8 @@ fn replay_commands_reproduce_the_counts() {
             let faxes = &CommandOutput::from(shell.output().unwrap()).json()["faxes"];
             number(&faxes["rejected"]) + number(&faxes["failed"]) + number(&faxes["lost"])
         });
-        let expected = number(&failure["missed"]) + number(&findings["baseline"]["missed"]);
+        let expected =
+            number(&failure["undelivered"]) + number(&findings["baseline"]["undelivered"]);
         assert!((f64::midpoint(missed[0], missed[1]) - expected).abs() < 1e-6, "{command}");
     }
 }
@@ -189,10 +190,13 @@ fn printed_options_reproduce_each_remedy() {
                 let (part, set) = (failure["part"].as_str().unwrap(), set.join("|--set|"));
                 let applied =
                     failover(&dir, &format!("{options}|{part}|--set|load=2|--set|{set}")).json();
-                for field in ["missed", "late", "lost", "peak_backlog", "single_point"] {
+                for field in ["undelivered", "late", "lost", "peak_backlog", "single_point"] {
                     assert_eq!(applied["failures"][0][field], remedy[field], "{field}: {set}");
                 }
-                assert_eq!(applied["baseline"]["missed"], remedy["missed_without_failure"]);
+                assert_eq!(
+                    applied["baseline"]["undelivered"],
+                    remedy["undelivered_without_failure"]
+                );
                 tried.push(format!("{part}: {}", remedy["remedy"].as_str().unwrap()));
             }
         }
@@ -216,12 +220,12 @@ fn printed_options_reproduce_each_remedy() {
 fn text_has_remedies_only_on_request() {
     let dir = TestDir::new(THREE_SERVERS);
     for (option, has_remedies) in
-        [("--jobs=1", false), ("--out=saved", false), ("--all", true), ("--part=fax1", true)]
+        [("--jobs=1", false), ("--out=saved", false), ("--all", true), ("--part=fax1|--all", true)]
     {
         let text = failover(&dir, &format!("--replications|2|{option}")).stdout;
         assert_eq!(text.contains("Remedies for"), has_remedies, "{text}");
     }
-    assert!(fs::read_to_string(dir.path("saved/failover.json")).unwrap().contains("\"remedy\""));
+    assert!(fs::read_to_string(dir.path("saved/summary.json")).unwrap().contains("\"remedy\""));
 }
 
 #[test]
@@ -230,12 +234,12 @@ fn second_trunk_removes_the_single_point() {
     let remedy = &failure(&findings, "sip")["remedies"][0];
     assert_eq!(remedy["single_point"], false);
     // Only the calls in progress are lost.
-    assert!(number(&remedy["missed"]) < 6.0, "{remedy}");
+    assert!(number(&remedy["undelivered"]) < 6.0, "{remedy}");
 }
 
 #[test]
 fn backlog_clears_at_the_spare_capacity_or_is_said_not_to() {
-    let dir = TestDir::new(OUTBOUND);
+    let dir = TestDir::new(OUTBOUND).with_details();
     let options = "--replications|2|--part|sip|--at|09:00";
     let findings = failover(&dir, &format!("{options}|--json")).json();
     let trunk = failure(&findings, "sip");
@@ -256,7 +260,7 @@ fn faxes_lost_with_a_disk_are_no_backlog() {
     let options = "--json|--replications|2|--part|big.disk|--for|10 min|--at|09:00";
     let findings = failover(&TestDir::new(INBOUND), options).json();
     let disk = failure(&findings, "big.disk");
-    assert!(number(&disk["lost"]) > 2.0 && number(&disk["missed"]) > number(&disk["lost"]));
+    assert!(number(&disk["lost"]) > 2.0 && number(&disk["undelivered"]) > number(&disk["lost"]));
     assert!(number(&disk["recovery_s"]) < 900.0, "{disk}");
 }
 
@@ -268,7 +272,7 @@ fn surviving_site_gets_the_channels_of_the_failed_one() {
     let findings = failover(&dir, "--json|--replications|2|--part|big|--for|10 min").json();
     let mut remedies = failure(&findings, "big")["remedies"].as_array().unwrap().iter();
     let channels = remedies.find(|it| it["set"][0] == "b.channels=9").unwrap();
-    assert!(number(&channels["missed"]) < number(&failure(&findings, "big")["missed"]));
+    assert!(number(&channels["undelivered"]) < number(&failure(&findings, "big")["undelivered"]));
 }
 
 #[test]
@@ -311,8 +315,11 @@ fn standby_that_replaces_one_of_two_servers_leaves_the_other_cut_off() {
     let scenario = THREE_SERVERS.replace("count = 3", "count = 2")
         + "[servers.spare]\nstandby-for = 'fax'\nswitchover-time = '2 min'\n\
            [failure-domains.rack]\nparts = ['fax']";
-    let text =
-        failover(&TestDir::new(&scenario), "--replications|2|--for|10 min|--part|rack").stdout;
+    let text = failover(
+        &TestDir::new(&scenario).with_details(),
+        "--replications|2|--for|10 min|--part|rack",
+    )
+    .stdout;
     assert!(text.contains("down for 2 min, then 50 % cut off"), "{text}");
 }
 
@@ -378,8 +385,8 @@ fn remedies_reroute_calls_sooner() {
     let standby = OUTBOUND.replace("7 h", "3 h")
         + "[servers.spare]\nlines = 4\nstandby-for = 'fax'\nswitchover-time = '50 min'";
     for (scenario, part, remedy, figure) in [
-        (balanced(), "small.modem", "overflow in main", "missed"),
-        (balanced(), "small", "a faster health check in main", "missed"),
+        (balanced(), "small.modem", "overflow in main", "undelivered"),
+        (balanced(), "small", "a faster health check in main", "undelivered"),
         (standby, "fax", "a faster switchover to spare", "downtime_s"),
     ] {
         let options = format!("--json|--replications|4|--part|{part}");
@@ -424,7 +431,7 @@ fn total_outage_misses_the_targets_however_few_the_runs() {
 #[test]
 fn summary_warns_of_harm_that_the_targets_do_not_measure() {
     let options = "--part|small|--target|calls.busy < 90 %";
-    let text = failover(&TestDir::new(&balanced()), options).expect_success();
+    let text = failover(&TestDir::new(&balanced()).with_details(), options).expect_success();
     assert!(
         text.contains("The worst failure is small: ") && text.contains(" more faxes undelivered"),
         "{text}"
@@ -433,7 +440,8 @@ fn summary_warns_of_harm_that_the_targets_do_not_measure() {
 
 #[test]
 fn policies_are_analysed_as_they_would_be_alone() {
-    let (dir, options) = (TestDir::new(THREE_SERVERS), "--replications|2|--for|10 min");
+    let (dir, options) =
+        (TestDir::new(THREE_SERVERS).with_details(), "--replications|2|--for|10 min");
     let both = format!("{options}|--policy|conventional,shared-queue");
     let findings = failover(&dir, &format!("{both}|--json")).json();
     let alone = failover(&dir, &format!("{options}|--json|--set|policy=shared-queue")).json();
@@ -493,7 +501,8 @@ fn invalid_requests_get_one_clear_error() {
 
 #[test]
 fn jobs_shards_and_resumption_do_not_change_the_results() {
-    let dir = TestDir::new(&INBOUND.replace("90 /h", quick_or_full("20 /h", "90 /h")));
+    let dir =
+        TestDir::new(&INBOUND.replace("90 /h", quick_or_full("20 /h", "90 /h"))).with_details();
     let options = "--replications|3|--for|20 min";
     failover(&dir, &format!("{options}|--jobs|1|--report|whole"));
     failover(&dir, "--replications|2|--for|20 min|--jobs|3|--report|resumed");
@@ -502,7 +511,7 @@ fn jobs_shards_and_resumption_do_not_change_the_results() {
     assert!(dir.faxsim("merge shards").expect_error(5).contains("runs are missing"));
     failover(&dir, &format!("{options}|--out|shards|--shard|1/2")).expect_success();
     assert!(dir.faxsim("merge shards --report --jobs 1").stdout.contains("Remedies for sip"));
-    for name in ["failover.json", "failures.csv", "backlog.csv", "index.html"] {
+    for name in ["summary.json", "data/failures.csv", "data/timeline.csv", "index.html"] {
         let read = |folder: &str| fs::read_to_string(dir.path(folder).join(name)).unwrap();
         assert!(read("whole") == read("resumed") && read("whole") == read("shards"), "{name}");
     }
@@ -521,10 +530,9 @@ fn page_has_a_chart_and_a_command_for_each_failure_and_escapes_the_title() {
     assert!(page.contains("&lt;b&gt;A &amp; B") && !page.contains("<b>A &"));
     for (rank, failure) in (1..).zip(failures(&findings)) {
         let replay = failure["replay"].as_str().unwrap().replace('"', "&quot;");
-        assert!(page.contains(&replay.replace(".disk", ".disk").replace(".modem", ".modem")));
+        assert!(page.contains(&replay.replace("office.toml", "scenario.toml")));
         // Both sizes of the diagram and both tables link to the chart.
         assert_eq!(page.matches(&format!("href=\"#failure-{rank}\"")).count(), 4);
-        assert!(dir.path(&format!("page/{rank:02}-backlog.svg")).is_file());
     }
 }
 

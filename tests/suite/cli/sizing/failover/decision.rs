@@ -104,7 +104,6 @@ fn changes_hold_when_their_command_is_run() {
         let page = read_page(&dir);
         let after = rerun(&dir, &page);
         for name in failures(&after, Some("inconclusive")) {
-            let name = name.replace(".disk", ".disk").replace(".modem", ".modem");
             assert!(between(&page, "is inconclusive for the failure of", "</p>").contains(&name));
         }
         assert!(failures(&after, Some("missed")).is_empty(), "{servers} servers: {after}");
@@ -152,7 +151,7 @@ fn last_server_without_a_second_copy_is_explained() {
     for (servers, part, is_explained) in
         [(2, "fax1", true), (2, "fax1.disk", true), (2, "office", false), (3, "fax1", false)]
     {
-        let dir = TestDir::new(&site(servers, 3, "failover = true"));
+        let dir = TestDir::new(&site(servers, 3, "failover = true")).with_details();
         let options = "--policy hardened --set settings.hardened.copies=2 --replications 3";
         let text = dir.faxsim(&format!("failover office.toml --part {part} {options}")).stdout;
         assert_eq!(text.contains("accepts no faxes"), is_explained, "{text}");
@@ -219,7 +218,7 @@ fn merge_refers_a_search_to_plan() {
 
 #[test]
 fn claims_name_their_policy_and_leave_out_pairs() {
-    let dir = TestDir::new(&site(2, 8, "failover = true"));
+    let dir = TestDir::new(&site(2, 8, "failover = true")).with_details();
     let command =
         "failover office.toml --replications 10 --target outgoing.within(10min)>85% --report page";
     let output = dir.faxsim(&format!("{command} --part fax1.disk --policy hardened,conventional"));
@@ -231,7 +230,7 @@ fn claims_name_their_policy_and_leave_out_pairs() {
     assert_eq!(output.code, 1);
     assert!(changes_heading(&read_page(&dir)).starts_with("No change is needed under hardened"));
 
-    let dir = TestDir::new(&site(2, 8, "failover = true"));
+    let dir = TestDir::new(&site(2, 8, "failover = true")).with_details();
     assert_eq!(dir.faxsim(&format!("{command} --part fax1,fax2 --pairs")).code, 1);
     assert!(changes_heading(&read_page(&dir)).ends_with("in the single failures tried"));
 }
@@ -272,7 +271,8 @@ fn plan_warns_of_busy_signals_that_no_target_counts() {
          traffic = [{ name = 'in', from = 'remote', rate = '160 /h', redials = 0 }, \
          { name = 'out', rate = '2 /h' }, \
          { name = 'few', from = 'remote', rate = '2 /h', active = false }]\n",
-    );
+    )
+    .with_details();
     let plan = |options: &str| {
         let output = dir.faxsim(&format!("plan office.toml --replications 10 {options}"));
         (output.stdout + &output.stderr).split_whitespace().collect::<Vec<_>>().join(" ")
@@ -469,7 +469,7 @@ fn plan_names_the_shared_queue_if_it_is_on_the_failed_lan() {
          bridges.link.joins = ['a', 'b']\nservers = { east = { lan = 'a', lines = 6 }, west = { lan = 'b', lines = 6 } }\n\
          failure-domains.dc.parts = ['east', 'a']\nclients.pc = { server = 'west', lan = 'b' }\n\
          traffic = [{ rate = '30 /h' }]\n",
-    );
+    ).with_details();
     let plan = |set: &str| {
         let options = ["plan", "office.toml", "--also", "dc down for 1 h", "--replications", "10"];
         dir.run(options.into_iter().chain(set.split_whitespace())).stdout
@@ -482,7 +482,7 @@ fn plan_names_the_shared_queue_if_it_is_on_the_failed_lan() {
 
 #[test]
 fn bottom_of_a_range_is_not_called_the_number_needed() {
-    let dir = TestDir::new(&site(2, 12, "failover = true"));
+    let dir = TestDir::new(&site(2, 12, "failover = true")).with_details();
     let plan = |range: &str| {
         let options =
             ["plan", "office.toml", "--replications", "10", "--also", "fax1 down for 1 h"];

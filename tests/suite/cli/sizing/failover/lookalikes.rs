@@ -80,10 +80,10 @@ fn copied_verdicts_agree_with_runs_of_each_part_with_new_seeds() {
 /// Returns the values of each run of the first case in `folder` in which `part` fails.
 fn runs_of(dir: &TestDir, folder: &str, part: &str) -> Vec<String> {
     let read = |name: &str| fs::read_to_string(dir.path(folder).join(name)).unwrap();
-    let manifest: Value = read("study.json").parse().unwrap();
+    let manifest: Value = read(".faxsim/study.json").parse().unwrap();
     let fails_part = |case: &Value| case["set"].to_string().contains(&format!("part='{part}'"));
     let case = manifest["variations"].as_array().unwrap().iter().position(fails_part).unwrap() + 1;
-    let journal = read("journal-0-of-1.csv");
+    let journal = read(".faxsim/journal-0-of-1.csv");
     let rows = journal.lines().filter_map(|row| row.strip_prefix(&format!("{case},")));
     let mut runs: Vec<_> = rows.map(str::to_owned).collect();
     runs.sort();
@@ -124,8 +124,8 @@ fn shards_leave_no_run_of_a_verdict_to_merge() {
             dir.faxsim(&format!("{command} --out parts --shard {shard}/3")).expect_success();
         }
         assert_eq!(dir.faxsim("merge parts").code, whole.code);
-        assert!(!file_names(&dir.path("parts")).contains(&"journal-0-of-1.csv".to_owned()));
-        for name in ["failover.json", "failures.csv", "backlog.csv"] {
+        assert!(!file_names(&dir.path("parts")).contains(&".faxsim/journal-0-of-1.csv".to_owned()));
+        for name in ["summary.json", "data/failures.csv", "data/timeline.csv"] {
             let read = |folder: &str| fs::read_to_string(dir.path(folder).join(name)).unwrap();
             assert_eq!(read("parts"), read("whole"), "seed {seed}: {name}");
         }

@@ -122,7 +122,7 @@ fn a_verdict_says_if_numbers_move_between_trunks() {
         (&fixed["failures"][0]["moved_numbers"], &fixed["single_points"]),
         (&json!([]), &json!(["sip"]))
     );
-    let dir = TestDir::new(SITE);
+    let dir = TestDir::new(SITE).with_details();
     for (command, relies) in [
         ("failover office.toml --part sip", true),
         ("failover office.toml --part backup", false),

@@ -178,7 +178,7 @@ fn plan_advises_the_change_that_failover_proposes_and_knows_what_is_kept() {
     let dir = site(
         "servers.fax = { count = 2, lines = 12 }\nclients.pc = { server = 'fax2', number = 'main' }\n\
          load-balancers.main = { servers = ['fax'], health-check-delay = '30 min' }\n",
-    );
+    ).with_details();
     let plan = |set: &str| {
         dir.run([
             "plan",
@@ -197,7 +197,7 @@ fn plan_advises_the_change_that_failover_proposes_and_knows_what_is_kept() {
     assert!(text.contains("is missed") && !text.contains("[design]"), "{text}");
     assert!(!plan(advice).contains("is missed"), "{advice}");
     let (proposal, _) = propose(&dir, "--part fax1 --replications 20");
-    let proposed = proposal["set"][0].as_str().unwrap().replace("load-balancers", "load-balancers");
+    let proposed = proposal["set"][0].as_str().unwrap().to_owned();
     assert_eq!(proposed.split('=').next(), advice.split('=').next());
     assert!(plan("design.keep=['main']").contains("only if `[design]` permits it"));
 }
@@ -528,7 +528,7 @@ fn plan_answers_for_unequal_servers_and_for_one_without_a_trunk() {
 
 #[test]
 fn target_without_any_margin_does_not_hide_the_others() {
-    let dir = site("servers.fax = { count = 2, lines = 10, disk = '20 GiB' }\n");
+    let dir = site("servers.fax = { count = 2, lines = 10, disk = '20 GiB' }\n").with_details();
     let text = dir
         .faxsim("failover office.toml --part fax1.modem --target lost<=0 --target calls.busy<50%")
         .stdout;

@@ -21,7 +21,7 @@ const ANSWERED: &str = "calls.incoming.answered >= 99 %";
 /// Creates a test directory with the failover fixture `name` as `office.toml`.
 fn fixture_dir(name: &str) -> TestDir {
     let path = repository().join(format!("tests/fixtures/failover/{name}.toml"));
-    TestDir::new(&fs::read_to_string(path).unwrap())
+    TestDir::new(&fs::read_to_string(path).unwrap()).with_details()
 }
 
 /// Creates a test directory with a scenario from `faxsim new`: two servers on one trunk.
@@ -250,7 +250,7 @@ fn both_bottlenecks_are_reported_when_fixing_one_is_insufficient() {
 
 #[test]
 fn carrier_outage_report_matches_text_and_fits_one_sheet() {
-    let dir = clinic_dir();
+    let dir = clinic_dir().with_details();
     let situations =
         ["40 % more", "server down at 10:00 for 4 h", "provider down at 15:00 for 30 min"];
     let text = run_plan(&dir, &situations, &["--report", "out"]).stdout;
@@ -395,7 +395,7 @@ fn live_and_simulated_runs_count_the_same_lost_faxes() {
 
 #[test]
 fn a_study_names_its_worst_variation() {
-    let dir = fixture_dir("worst-failure");
+    let dir = fixture_dir("worst-failure").with_details();
     let study = "compare office.toml --policy conventional --vary outage.part=big,small,sip,lan --metric rejected --replications 5";
     let text = dir.faxsim(&format!("{study} --report out")).expect_success();
     assert_contains_all(text.lines().nth(1).unwrap(), &["with outage.part=sip (the worst mean)"]);
@@ -423,12 +423,12 @@ fn plots_have_units_and_legends() {
     assert_contains_all(text.lines().next().unwrap(), &["shared-queue", " best from load "]);
     assert!(!text.contains("nearly as well"), "{text}");
     let read = |name: &str| fs::read_to_string(dir.path("out").join(name)).unwrap();
-    let delivery_time_plot = read("01-outgoing.delivery_time.p95-means.svg");
+    let delivery_time_plot = read("charts/outgoing.delivery_time.p95.svg");
     assert_contains_all(
         &delivery_time_plot,
         &["time (min, log", "hardened/round-robin", "hardened/least-loaded"],
     );
-    assert_contains_all(&read("02-outgoing.within(5 min)-means.svg"), &["(%)"]);
+    assert_contains_all(&read("charts/outgoing.within(5 min).svg"), &["(%)"]);
     assert_contains_all(&read("index.html"), &["Minutes (log", "Percentage", "Load (1 ="]);
     crate::browser::assert_readable(&dir.path("out"));
 }

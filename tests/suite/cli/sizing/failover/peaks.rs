@@ -43,7 +43,7 @@ fn findings(scenario: &str, options: &str) -> Json {
 
 fn missed(findings: &Json, part: &str) -> f64 {
     let mut failures = findings["failures"].as_array().unwrap().iter();
-    failures.find(|it| it["part"] == part).unwrap()["missed"].as_f64().unwrap()
+    failures.find(|it| it["part"] == part).unwrap()["undelivered"].as_f64().unwrap()
 }
 
 #[test]

@@ -52,7 +52,7 @@ fn count(table: &Value) -> usize {
 
 #[test]
 fn terminal_page_json_and_file_agree() {
-    let dir = one_server("[lans.office]\n[trunks.sip]\nchannels = 3\n");
+    let dir = one_server("[lans.office]\n[trunks.sip]\nchannels = 3\n").with_details();
     let options = "--replications 10 --report page";
     let (proposal, file) = propose(&dir, options);
     let output = dir.faxsim(&format!("failover office.toml {options}"));
@@ -95,7 +95,7 @@ fn terminal_page_json_and_file_agree() {
     }
     let again =
         dir.faxsim("failover page/proposed.toml --replications 10 --json --report again").json();
-    assert!(changes(&again["proposal"]).is_empty() && dir.path("again/proposed-2.toml").is_file());
+    assert!(changes(&again["proposal"]).is_empty() && dir.path("again/proposed.toml").is_file());
 }
 
 /// HylaFAX fails an interrupted fax only once two of its pages are confirmed.
@@ -140,7 +140,7 @@ fn unreachable_target_hides_no_other_gain() {
             (&proposal["verdict"], changes(&proposal).len(), count(&file["trunks"])),
             (&json!("missed"), 1, 2)
         );
-        assert!(proposal["failures"][0]["missed"].as_f64() < Some(1.0), "{proposal}");
+        assert!(proposal["failures"][0]["undelivered"].as_f64() < Some(1.0), "{proposal}");
     }
 }
 
@@ -367,7 +367,7 @@ fn interrupted_search_is_unconfirmed_and_resumes() {
     let command =
         format!("failover office.toml --part primary,pri {runs} --jobs 1 --json --report");
     let log_length = |folder: &str| {
-        fs::metadata(dir.path(folder).join("design-runs.jsonl")).map_or(0, |log| log.len())
+        fs::metadata(dir.path(folder).join(".faxsim/design-runs.jsonl")).map_or(0, |log| log.len())
     };
     // The log starts with the runs of the remedies, which need no search.
     dir.faxsim(&command.replace("--report", "--out unsearched"));
@@ -389,7 +389,7 @@ fn interrupted_search_is_unconfirmed_and_resumes() {
         assert_eq!(dir.faxsim(&format!("{command} {folder}")).code, 1);
     }
     // Equal logs show that no run was made twice.
-    for name in ["design-runs.jsonl", "proposed.toml", "index.html", "failover.json"] {
+    for name in [".faxsim/design-runs.jsonl", "proposed.toml", "index.html", "summary.json"] {
         assert!(read(&format!("resumed/{name}")) == read(&format!("whole/{name}")), "{name}");
     }
 }

@@ -347,7 +347,7 @@ fn a_trunk_fails_in_the_middle_of_a_batch() {
     }
     let findings =
         dir.faxsim(&format!("failover {site} --part isdn --replications 5 {NO_REMEDIES}")).json();
-    let reported = findings["failures"][0]["missed"].as_f64().unwrap();
+    let reported = findings["failures"][0]["undelivered"].as_f64().unwrap();
     assert!(most > 10.0 && reported >= 0.9 * most - 2.0, "{reported} for {most}");
 }
 
@@ -391,7 +391,7 @@ fn a_disk_fails_when_it_holds_most_of_a_batch() {
                 "failover office.toml --json --part fax1.disk --replications 5 {NO_REMEDIES}"
             ))
             .json();
-        let reported = findings["failures"][0]["missed"].as_f64().unwrap();
+        let reported = findings["failures"][0]["undelivered"].as_f64().unwrap();
         assert!(most > 10.0 && reported >= 0.9 * most - 2.0, "site {seed}: {reported} for {most}");
     }
 }

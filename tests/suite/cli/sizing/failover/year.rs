@@ -54,17 +54,17 @@ fn assert_close(value: &Value, expected: f64, tolerance: f64) {
 fn two_servers_and_a_trunk_are_down_for_17_hours() {
     let dir = TestDir::new(include_str!("../../../../../scenarios/failover/year.toml"));
     let text = dir.faxsim("failover office.toml --part sip --replications 2 --report out").stdout;
-    let sentence = "Service is down for 17.2 h a year, so it is 99.80 % available.";
+    let sentence = "Service is down for 17 h 15 min a year, so it is 99.80 % available.";
     assert!(text.contains(sentence), "{text}");
     let read = |name: &str| std::fs::read_to_string(dir.path(name)).expect("the file exists");
     assert!(read("out/index.html").contains(sentence));
     let year =
-        &serde_json::from_str::<Value>(&read("out/failover.json")).expect("valid JSON")["year"];
+        &serde_json::from_str::<Value>(&read("out/summary.json")).expect("valid JSON")["year"];
     assert_eq!(year["parts"][0]["part"], "sip");
     assert_close(&year["parts"][0]["downtime_s"], 4.0 / 2_164.0 * YEAR, 1e-3);
     assert_close(&year["parts"][0]["failures"], 8_760.0 / 2_164.0, 1e-6);
     // Two callers an hour while the service is down, and about one dropped call.
-    assert_close(&year["missed"], 35.5, 0.12);
+    assert_close(&year["undelivered"], 35.5, 0.12);
     assert!(number(&year["simulated_days"]) < 300.0);
 }
 
@@ -92,7 +92,7 @@ fn downtime_of_independent_parts_is_the_product_form() {
             parts.iter().map(|it| number(&it["downtime_s"])).sum(),
             1e-6,
         );
-        assert!(year["missed"].is_null() && year["not_estimated"].is_string(), "{year}");
+        assert!(year["undelivered"].is_null() && year["not_estimated"].is_string(), "{year}");
     }
 }
 
@@ -148,7 +148,7 @@ fn year_agrees_with_a_plain_long_run_if_failures_are_frequent() {
     };
     // The tolerances are about three standard errors of these runs and of the sampled outages.
     assert_close(&year["downtime_s"], per_year("downtime", 30, 0.001), 0.05);
-    assert_close(&year["missed"], per_year("rejected", 4, 1.0), 0.25);
+    assert_close(&year["undelivered"], per_year("rejected", 4, 1.0), 0.25);
 }
 
 /// Generates two primaries with one standby, and a third server behind a load balancer. Failures
@@ -225,7 +225,7 @@ fn year_names_what_it_leaves_out_or_cannot_estimate() {
         year_of(&(site("", 2, "rate = \"2 /h\"") + scheduled + &random_fault("sip", 9e4, 2e3)));
     assert!(year["notes"].to_string().contains("`upgrade`"), "{year}");
     assert!(
-        year["missed"].is_null() && year["not_estimated"].to_string().contains("too long"),
+        year["undelivered"].is_null() && year["not_estimated"].to_string().contains("too long"),
         "{year}"
     );
     let year = year_of(&(site("", 40, FEW_CALLS) + &random_fault("fax", 10.0, 5.0)));

@@ -314,9 +314,10 @@ fn long_outage_starts_at_its_worst_time() {
     let dir = fixture_dir("four-hour-outage");
     let failures = run(&dir, "failover", "--for=4 h;--part=fax;--replications=10;--json").json();
     let plan = run(&dir, "plan", "--also=server down for 4 h;--replications=10;--json").json();
-    for callers in
-        [&failures["failures"][0]["missed"], &plan["situations"][1]["counts"]["callers_gave_up"]]
-    {
+    for callers in [
+        &failures["failures"][0]["undelivered"],
+        &plan["situations"][1]["counts"]["callers_gave_up"],
+    ] {
         assert!((callers.as_f64().unwrap() - 373.0).abs() < 25.0, "{callers}");
     }
 }
@@ -411,7 +412,8 @@ fn remedy_for_a_failure_domain_lies_outside_it() {
         let failure = &run(&dir, "failover", &options).json()["failures"][0];
         let [remedy] = &failure["remedies"].as_array().unwrap()[..] else { panic!("{failure:#}") };
         assert!(
-            failure["missed"].as_f64() > Some(70.0) && remedy["missed"].as_f64() < Some(6.0),
+            failure["undelivered"].as_f64() > Some(70.0)
+                && remedy["undelivered"].as_f64() < Some(6.0),
             "{failure:#}"
         );
     }
@@ -438,7 +440,7 @@ fn any_search_resumes_from_its_saved_runs() {
         };
         let expected = plan("");
         assert_eq!(plan("--out=out"), expected);
-        let path = dir.path("out/plan-runs.jsonl");
+        let path = dir.path("out/.faxsim/plan-runs.jsonl");
         let saved = fs::read_to_string(&path).unwrap();
         assert_eq!(
             (plan("--out=out"), fs::read_to_string(&path).unwrap()),
@@ -457,9 +459,9 @@ fn numbered_copy_of_a_failover_chart_is_kept() {
     let dir = fixture_dir("rack-remedy");
     let options = "--part=rack;--replications=2;--report=out";
     run(&dir, "failover", options);
-    fs::copy(dir.path("out/01-backlog.svg"), dir.path("out/02-backlog.svg")).unwrap();
-    run(&dir, "failover", &format!("{options};--set=load=2;--force"));
-    let [new, copy] = ["01", "02"].map(|it| fs::read(dir.path(&format!("out/{it}-backlog.svg"))));
+    fs::copy(dir.path("out/charts/site.svg"), dir.path("out/charts/site2.svg")).unwrap();
+    run(&dir, "failover", &format!("{options};--set=title=Other;--set=load=2;--force"));
+    let [new, copy] = ["", "2"].map(|it| fs::read(dir.path(&format!("out/charts/site{it}.svg"))));
     assert_ne!(new.unwrap(), copy.unwrap());
 }
 
@@ -477,7 +479,7 @@ fn added_server_gets_no_direct_lines() {
     let remedies = failures["failures"][0]["remedies"].as_array().unwrap();
     assert!(remedies.iter().any(|it| it["remedy"] == "one more server"), "{remedies:#?}");
     for remedy in remedies {
-        assert!(remedy["missed_without_failure"].as_f64() > Some(50.0), "{remedy:#}");
+        assert!(remedy["undelivered_without_failure"].as_f64() > Some(50.0), "{remedy:#}");
     }
     for options in ["--choose=fax.count=2..5", "--also=fax.count=3"] {
         let output = run(&dir, "plan", options);

@@ -30,7 +30,7 @@ fn a_peak_hour_counts_although_callers_have_the_same_rate_all_day() {
 
 #[test]
 fn a_free_change_leads_the_answer_and_the_released_fields_describe_the_site_without_it() {
-    let dir = fixture("priority");
+    let dir = fixture("priority").with_details();
     let command = "plan office.toml --replications 30";
     let text = dir.faxsim(command).expect_success();
     let first_line = text.lines().next().unwrap();
@@ -149,7 +149,8 @@ fn a_fault_that_no_size_makes_up_for_leaves_a_size_for_the_ordinary_day() {
          documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
          traffic = [{ from = 'remote', rate = '120 /h', redials = 0 }]\n\
          faults = [{ part = 'fax', at = '1 h', repair-after = '30 min' }]\n",
-    );
+    )
+    .with_details();
     let output = dir.faxsim("plan office.toml --json --replications 60");
     assert_eq!(output.code, 1);
     // Erlang B: 4 erlangs need 10 lines.

@@ -33,7 +33,7 @@ fn site(length: &str, servers: &str, names: &[&str], arrivals: &str) -> String {
 /// channels must work.
 fn six_callers(servers: &str, names: &[&str]) -> TestDir {
     let times: Vec<_> = (1_800..1_806).map(|seconds| format!("{seconds} s")).collect();
-    TestDir::new(&site("1 h", servers, names, &format!("at = {times:?}")))
+    TestDir::new(&site("1 h", servers, names, &format!("at = {times:?}"))).with_details()
 }
 
 /// Three servers with 2, 3 and 4 lines on one trunk.

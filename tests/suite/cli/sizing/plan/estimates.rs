@@ -184,7 +184,7 @@ fn pooled_values_and_differences_match_a_recount_of_the_runs() {
         dir.faxsim(&format!("{compare} --metric {metric} --out study"));
         assert_eq!(dir.faxsim("merge study --format json").json()["found"], found);
     }
-    assert!(!fs::read_to_string(dir.path("study/runs.csv")).unwrap().contains("weight"));
+    assert!(!fs::read_to_string(dir.path("study/data/runs.csv")).unwrap().contains("weight"));
 }
 
 #[test]
@@ -193,7 +193,8 @@ fn mean_of_percentiles_is_labelled() {
         "length = '1 h'\nservers.fax.lines = 2\ntraffic = [{ rate = '20 /h' }]\n\
          targets = ['delivery_time.p95 < 1 h']\n\
          expect = [{ that = 'delivery_time.p95 < 1 h', replications = 3 }]",
-    );
+    )
+    .with_details();
     for command in COMMANDS {
         let text = dir.faxsim(&format!("{command} office.toml")).stdout;
         assert!(text.contains("mean of per-run percentiles"), "{command}: {text}");

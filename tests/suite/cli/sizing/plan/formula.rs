@@ -57,7 +57,8 @@ fn figure(dir: &TestDir, key: &str) -> u32 {
 fn hour_with_most_erlangs_is_sized_and_named() {
     for minutes in [2, 5, 8] {
         let long = format!("holding-time = '{minutes} min'");
-        let dir = TestDir::new(&site("", &[(8, 120, "holding-time = '1 min'"), (10, 90, &long)]));
+        let dir = TestDir::new(&site("", &[(8, 120, "holding-time = '1 min'"), (10, 90, &long)]))
+            .with_details();
         assert_eq!(figure(&dir, "fax.lines"), required(1.5 * f64::from(minutes), 1, 0.0));
         let text = dir.faxsim(PLAN).stdout;
         assert!(text.contains("Traffic peaks from 10:00 to 11:00"), "{text}");
@@ -69,7 +70,7 @@ fn voice_and_wide_calls_count_on_a_trunk() {
     for (voice, width) in [(12, 1), (0, 2), (5, 2), (3, 3)] {
         let trunk = format!("trunks.pri = {{ channels = 30, other-traffic = '{voice} erlang' }}");
         let site = site(&trunk, &[(9, 60, "holding-time = '2 min'")]);
-        let dir = TestDir::new(&format!("{site}channels = {width}\n"));
+        let dir = TestDir::new(&format!("{site}channels = {width}\n")).with_details();
         assert_eq!(figure(&dir, "pri.channels"), required(2.0, width, f64::from(voice)));
     }
 }
@@ -79,7 +80,7 @@ fn voice_moves_the_busy_hour() {
     let trunk = "[trunks.pri]\nchannels = 30\nother-traffic = [\
         { at = '10:00', load = '9 erlang' }, { at = '11:00', load = '1 erlang' }]";
     let call = "holding-time = '2 min'";
-    let dir = TestDir::new(&site(trunk, &[(8, 90, call), (10, 30, call)]));
+    let dir = TestDir::new(&site(trunk, &[(8, 90, call), (10, 30, call)])).with_details();
     assert_eq!(figure(&dir, "pri.channels"), required(1.0, 1, 9.0));
 }
 
@@ -87,8 +88,9 @@ fn voice_moves_the_busy_hour() {
 fn pages_give_the_load_that_a_run_carries() {
     let trunk = "trunks.pri.channels = 30";
     let long = (10, 60, "count = 20");
-    let dir = TestDir::new(&site(trunk, &[(8, 120, ""), long]));
-    let run = TestDir::new(&site(trunk, &[long])).faxsim("run office.toml --json").json();
+    let dir = TestDir::new(&site(trunk, &[(8, 120, ""), long])).with_details();
+    let run =
+        TestDir::new(&site(trunk, &[long])).with_details().faxsim("run office.toml --json").json();
     let [busy, calls] =
         ["pri.channels_busy.mean", "offered"].map(|name| run["metrics"][name].as_f64().unwrap());
     let erlangs = 60.0 * 4.0 * busy / calls;

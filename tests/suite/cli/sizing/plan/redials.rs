@@ -23,7 +23,7 @@ redial-after = "4 min"
 
 #[test]
 fn plan_suggests_calls_busy_when_callers_redial() {
-    let dir = TestDir::new(TWO_CALLERS);
+    let dir = TestDir::new(TWO_CALLERS).with_details();
     let plan = ["plan", "office.toml", "--choose", "fax.lines=1..2", "--target"];
     let plan_for = |target| dir.run(plan.into_iter().chain([target])).expect_success();
     let expected = "\nCallers redial: with fax.lines = 1, 75.0 % of calls get a busy signal, 3 of 4 per run. \
@@ -42,7 +42,8 @@ fn plan_suggests_calls_busy_when_callers_redial() {
 
 #[test]
 fn compare_and_test_report_busy_calls() {
-    let dir = TestDir::new(&format!("{TWO_CALLERS}[[expect]]\nthat = \"blocked < 60 %\"\n"));
+    let dir = TestDir::new(&format!("{TWO_CALLERS}[[expect]]\nthat = \"blocked < 60 %\"\n"))
+        .with_details();
     let compare = ["compare", "office.toml", "--policy", "conventional", "--replications", "2"];
     let compare = compare.into_iter().chain(["--vary", "fax.lines=1,2", "--metric", "blocked"]);
     let expected = "Callers retry, so blocked counts only those who give up; 0.0 % to 75.0 % of \
@@ -57,7 +58,7 @@ fn compare_and_test_report_busy_calls() {
 #[test]
 fn erlang_formula_sizes_trunk_channels() {
     let site = TWO_CALLERS.replace("at = [\"2 h\", \"121 min\"]", "rate = \"60 /h\"");
-    let dir = TestDir::new(&format!("{site}[trunks.sip]\nchannels = 30\n"));
+    let dir = TestDir::new(&format!("{site}[trunks.sip]\nchannels = 30\n")).with_details();
     let plan = ["plan", "office.toml", "--choose", "sip.channels=16..20", "--target"];
     let options = ["calls.busy < 90 %", "--set", "fax.lines=99", "--replications", "10"];
     let text = dir.run(plan.into_iter().chain(options)).expect_success();

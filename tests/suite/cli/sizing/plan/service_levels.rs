@@ -1,7 +1,6 @@
 //! Deadlines, the metrics of each traffic source, and the windows in which targets hold.
 
 use std::collections::BTreeMap;
-use std::fs;
 
 use serde_json::Value as Json;
 
@@ -39,31 +38,34 @@ fn metrics_of_each_source_agree_with_a_recount_of_its_faxes() {
             format!("faults=[{{part='fax0-0',at='{}min',repair-after='1h'}}]", 250 + 17 * seed);
         dir.faxsim(&format!("run office.toml --report out --set length=30h --set {fault}"))
             .expect_success();
-        let (faxes, metrics) = (read_csv(&dir, "out/jobs.csv"), read_csv(&dir, "out/metrics.csv"));
-        assert!(
-            fs::read_to_string(dir.path("out/jobs.csv"))
-                .unwrap()
-                .lines()
-                .next()
-                .unwrap()
-                .ends_with(",source")
-        );
+        let (faxes, metrics) =
+            (read_csv(&dir, "out/data/faxes.csv"), read_csv(&dir, "out/data/metrics.csv"));
         for source in (0..site.sources.len()).map(|index| format!("source{index}")) {
             let (mut counts, mut delivery_times, mut on_time) =
                 (BTreeMap::<&str, f64>::new(), Vec::new(), 0.0);
             for fax in faxes.iter().filter(|fax| fax["source"] == source) {
                 let time = |column: &str| fax[column].parse::<f64>().ok();
-                *counts.entry(&fax["outcome"]).or_default() += 1.0;
+                let is_unfinished = ["unread", "in_progress"].contains(&&*fax["outcome"]);
+                *counts
+                    .entry(if is_unfinished { "in_flight" } else { &fax["outcome"] })
+                    .or_default() += 1.0;
                 if fax["outcome"] == "delivered" {
-                    delivery_times.push(time("ended_s").unwrap() - time("arrived_s").unwrap());
-                    let arrived =
-                        time(if fax["direction"] == "outgoing" { "ended_s" } else { "stored_s" });
+                    delivery_times.push(
+                        time("read_s").or(time("finished_s")).unwrap() - time("offered_s").unwrap(),
+                    );
+                    let arrived = time(if fax["direction"] == "outgoing" {
+                        "finished_s"
+                    } else {
+                        "accepted_s"
+                    });
                     on_time += f64::from(arrived.unwrap() - time("due_s").unwrap() <= 300.0);
                 }
             }
             let check = |metric: &str, expected: f64| {
-                let row =
-                    metrics.iter().find(|row| row["name"] == format!("{source}.{metric}")).unwrap();
+                let row = metrics
+                    .iter()
+                    .find(|row| row["metric"] == format!("{source}.{metric}"))
+                    .unwrap();
                 let value: f64 = row["value"].parse().unwrap();
                 assert!(
                     (value - expected).abs() < 1e-6,
@@ -95,12 +97,14 @@ fn a_deadline_replaces_late_after_and_counts_from_the_due_time() {
     for minutes in [10, 25, 45] {
         let dir = TestDir::new(&format!("{site}deadline = '{} s'\n", 60 * minutes + 30));
         let text = dir.faxsim("run office.toml --report out").expect_success();
-        let late =
-            read_csv(&dir, "out/jobs.csv").iter().filter(|fax| !fax["reason"].is_empty()).count();
-        assert_eq!(late, 40_usize.saturating_sub(minutes));
-        for row in read_csv(&dir, "out/metrics.csv")
+        let late = read_csv(&dir, "out/data/faxes.csv")
             .iter()
-            .filter(|row| ["late", "nightly.late"].contains(&&*row["name"]))
+            .filter(|fax| !fax["reason"].is_empty())
+            .count();
+        assert_eq!(late, 40_usize.saturating_sub(minutes));
+        for row in read_csv(&dir, "out/data/metrics.csv")
+            .iter()
+            .filter(|row| ["late", "nightly.late"].contains(&&*row["metric"]))
         {
             assert_eq!(row["value"], late.to_string(), "{row:?}");
         }

@@ -19,7 +19,7 @@ fn batch_uses_the_channels_of_both_trunks() {
     let dir = fixture_dir("second-trunk-idle");
     for options in ["", "--set policy=patent", "--set pri1.channels=1 --set pri2.channels=30"] {
         dir.faxsim(&format!("run office.toml --out run {options}"));
-        let table = fs::read_to_string(dir.path("run/metrics.csv")).unwrap();
+        let table = fs::read_to_string(dir.path("run/data/metrics.csv")).unwrap();
         let row = table.lines().find_map(|row| row.strip_prefix("outgoing.delivery_time.max,"));
         let seconds: f64 = row.unwrap().split(',').next().unwrap().parse().unwrap();
         assert!((2_700.0..3_700.0).contains(&seconds), "{options}: {seconds}");

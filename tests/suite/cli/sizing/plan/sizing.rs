@@ -62,7 +62,7 @@ fn finished_runs_are_kept() {
     let options = ["--out", "out", "--replications", "20", "--jobs", "1"];
     let text = plan_lines(&dir, "outgoing.delivery_time.mean < 3 min", &options).expect_success();
     // The journal is the file in which each finished run is saved.
-    let journal = dir.path("out/journal-0-of-1.csv");
+    let journal = dir.path("out/.faxsim/journal-0-of-1.csv");
     let before = fs::read_to_string(&journal).unwrap();
     assert_eq!(
         plan_lines(&dir, "outgoing.delivery_time.mean < 3 min", &options).expect_success(),
@@ -88,7 +88,7 @@ fn invalid_target_is_rejected() {
 #[test]
 fn result_matches_erlang_b_where_it_is_exact() {
     let office = include_str!("../../../../scenarios/reference/O02-erlang-b-5-lines.toml");
-    let dir = TestDir::new(office);
+    let dir = TestDir::new(office).with_details();
     let arguments = [
         "plan",
         "office.toml",
@@ -154,7 +154,8 @@ const OFFICE_HOURS_TRAFFIC: &str = "every = \"day\"\nstages = [{ at = \"08:00\",
 
 #[test]
 fn calls_that_spread_over_the_day_need_5_lines() {
-    let dir = line_limited_dir("6 h", "stages = [{ at = \"0 s\", rate = \"5000 /d\" }]");
+    let dir =
+        line_limited_dir("6 h", "stages = [{ at = \"0 s\", rate = \"5000 /d\" }]").with_details();
     let text = run_plan(&dir, "s.lines=4..5", &[DELIVERY_TARGET], "").expect_success();
     assert!(
         text.contains("\ns.lines = 5 is the minimum that meets outgoing.within(5 min) "),
@@ -179,7 +180,7 @@ fn calls_concentrated_in_8_hours_need_12_lines() {
 /// 1.6 % with 17 lines and 0.985 % with 18, which is very close to the target of 1 %.
 #[test]
 fn borderline_values_are_reported_as_inconclusive() {
-    let dir = line_limited_dir("2 h", "rate = \"625 /h\"");
+    let dir = line_limited_dir("2 h", "rate = \"625 /h\"").with_details();
     let options = "--set s.waiting-room=0 --replications 10";
     let text = run_plan(&dir, "s.lines=8..25", &["blocked < 1 %"], options).expect_success();
     let answer = text.lines().nth(1).unwrap();
@@ -202,7 +203,7 @@ fn lines_for_1_percent_blocking_match_erlang_tables() {
 
 #[test]
 fn inclusive_limit_met_exactly_by_every_run_passes() {
-    let dir = line_limited_dir("3 h", "interval = \"1 h\"");
+    let dir = line_limited_dir("3 h", "interval = \"1 h\"").with_details();
     let text = run_plan(&dir, "s.lines=1..3", &["s.not_answered <= 0"], "").expect_success();
     assert!(text.contains("\ns.lines = 1, the smallest value in the range, meets "), "{text}");
     assert!(text.contains("\n1           0  ± 0    15  met\n"), "{text}");
@@ -219,7 +220,7 @@ fn limiting_target_is_named() {
     let text = run_plan(&dir, "s.lines=1..8", &targets, "--out out").expect_success();
     insta::assert_snapshot!(text);
     // The saved runs (the journal) for all three targets are reused for the first target alone.
-    let journal = || fs::read_to_string(dir.path("out/journal-0-of-1.csv")).unwrap();
+    let journal = || fs::read_to_string(dir.path("out/.faxsim/journal-0-of-1.csv")).unwrap();
     let before = journal();
     let options = "--out out --replications 10";
     run_plan(&dir, "s.lines=1..8", &targets[..1], options).expect_success();
@@ -230,7 +231,7 @@ fn limiting_target_is_named() {
 /// traffic, which is lower when there are too few lines.
 #[test]
 fn erlang_formula_uses_offered_traffic() {
-    let dir = line_limited_dir("1 h", "rate = \"3 /min\"");
+    let dir = line_limited_dir("1 h", "rate = \"3 /min\"").with_details();
     let options = "--set call.holding-time=10min --set warm-up=30min --set s.waiting-room=0 --replications 10";
     let output = run_plan(&dir, "s.lines=10..20:10", &["blocked < 1 %"], options);
     assert_eq!(output.code, 1, "{}", output.stderr);
@@ -269,7 +270,7 @@ stages = [{ at = "06:00", rate = "5 /h" }, { at = "08:00", rate = "60 /h" }, { a
 
 #[test]
 fn plan_survives_a_server_failure_in_the_busy_hour() {
-    let dir = TestDir::new(PAIR);
+    let dir = TestDir::new(PAIR).with_details();
     let target = ["outgoing.within(10 min) >= 90 %"];
     let no_failure = run_plan(&dir, "fax.lines=2", &target, "").expect_success();
     assert!(
@@ -321,7 +322,7 @@ fn cheapest_line_count_is_found() {
     let dir = TestDir::new(
         "length = \"1 h\"\n[servers.fax]\nlines = 2\n[documents.letter]\npages = [\"itu1\"]\nholding-time = \"3 min\"\n\
          [[traffic]]\nfrom = \"remote\"\nat = [\"60 s\", \"61 s\", \"62 s\"]\nredials = 0\n",
-    );
+    ).with_details();
     let plan_with_costs = |line_cost: &str, options: &str| {
         let arguments =
             ["plan", "office.toml", "--replications", "15", "--target", "calls.busy <= 50 %"];
@@ -394,7 +395,7 @@ fn need_is_exact_only_if_the_next_smaller_value_was_tried() {
             "plan office.toml --replications 15 --target calls.busy<5% --also late-after=1h \
              --choose isdn.channels={first}..{last}:{step}"
         );
-        let dir = overlapping_calls(need, current);
+        let dir = overlapping_calls(need, current).with_details();
         let plain = dir.faxsim(&command.replace(" --also late-after=1h", "")).stdout;
         let is_minimum = step == 1 && first < need && need <= last;
         assert_eq!(plain.contains("is the minimum"), is_minimum, "{need} needed: {plain}");
@@ -437,7 +438,7 @@ fn formula_for_one_server_of_a_pool_names_the_lines_of_the_others() {
          load-balancers.main.servers = ['east', 'west']\nclients.pc = { server = 'east', number = 'main' }\n\
          documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
          traffic = [{ from = 'remote', rate = '150 /h', redials = 0 }]\n",
-    );
+    ).with_details();
     let command = "plan office.toml --replications 10 --choose east.lines=1..8 --report page";
     dir.faxsim(command);
     let text = read_page(&dir, "page");
@@ -479,7 +480,8 @@ fn warning_covers_capacity_that_only_may_be_spare() {
          facsimiles.remote = { modem = '9600 V.29', ecm = false }\n\
          traffic = [{ from = 'billing', to = 'remote', rate = '200 /h' },\n\
          { from = 'remote', to = 'desk', rate = '40 /h' }]\n",
-    );
+    )
+    .with_details();
     let command = "plan office.toml --replications 8 --target calls.incoming.answered>=99.5%";
     let text = dir.faxsim(command).stdout;
     // 4 channels may answer the calls, but cannot carry the outgoing faxes. 6 channels do both.
@@ -502,7 +504,7 @@ fn formulas_size_a_group_for_its_busiest_server() {
         "policy = 'conventional'\nlength = '1 d'\n[servers.fax]\ncount = 3\nwaiting-room = 0\n[clients.office]\n\
          server = 'fax1'\n[documents.letter]\npages = ['itu1']\nholding-time = '6 min'\n[facsimiles.far]\nlines = 100\n\
          [[traffic]]\nfrom = 'office'\nrate = '100 /h'\n",
-    );
+    ).with_details();
     let arguments =
         ["plan", "office.toml", "--target", "blocked < 1 %", "--choose", "fax.lines=30..30"];
     let stdout = dir.run(arguments).stdout;

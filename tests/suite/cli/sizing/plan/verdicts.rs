@@ -39,7 +39,8 @@ fn lost_faxes_miss_the_incoming_target_and_unreadable_ones_are_named() {
          servers.fax = { count = 2, lines = 8, disk = '1 GiB' }\n\
          clients.desk = { server = 'fax1', read-after = '30 min' }\n\
          traffic = [{ from = 'remote', rate = '40 /h' }]",
-    );
+    )
+    .with_details();
     let runs = quick_or_full("--replications=20", "");
     for (part, harm, code) in first_if_quick(1, [("lan", "read", 0), ("fax1.disk", "lost", 1)]) {
         let failover = run(&dir, "failover", &format!("--part={part};{runs}"));
@@ -153,7 +154,7 @@ fn rate_limit_is_the_bottleneck_although_faxes_wait_for_lines() {
 
 #[test]
 fn report_changes_neither_the_search_nor_its_text() {
-    let dir = fixture("five-or-six");
+    let dir = fixture("five-or-six").with_details();
     for choose in first_if_quick(1, ["--choose=fax.lines=1..8", "--choose=load=2,1,0.5"]) {
         let options = [choose, &format!("{choose};--report=page;--force")];
         let [plain, reported] = options.map(|options| run(&dir, "plan", options).expect_success());
@@ -170,7 +171,7 @@ fn text_page_and_json_warn_of_a_fault_that_never_happens() {
         let dir = TestDir::new(&format!(
             "length = '2 h'\nservers.fax.lines = 4\ntraffic = [{{ rate = '20 /h' }}]\n\
              faults = [{{ name = 'crash', part = 'fax', {trigger} }}]\nexpect = [{{ that = 'lost == 0' }}]"
-        ));
+        )).with_details();
         assert!(run(&dir, "test", "").stdout.contains("crash"));
         let commands =
             [("run", ""), ("compare", ""), ("plan", ""), ("plan", "--choose=fax.lines=3,4")];
@@ -217,7 +218,7 @@ fn callers_who_do_not_redial_are_named_as_the_cause() {
         "policy = 'conventional'\nfailover = true\nlength = '3 h'\nservers.fax = { count = 2, lines = 12 }\n\
          clients.desk.server = 'fax1'\ndocuments.long = { pages = ['itu1'], holding-time = '5 min' }\n\
          traffic = [{ name = 'in', from = 'remote', rate = '20 /h', redials = 0 }]",
-    );
+    ).with_details();
     let runs = quick_or_full("--replications=60", "");
     for outage in [
         "--also=fax1 down at 01:00 for 10 min",
@@ -244,7 +245,7 @@ fn no_time_is_met_by_the_few_faxes_that_arrive() {
 
 #[test]
 fn plan_names_the_service_check_where_that_is_enough() {
-    let dir = TestDir::new(SENDING_SITE);
+    let dir = TestDir::new(SENDING_SITE).with_details();
     for part in ["fax1.modem", "fax1.disk"] {
         let options =
             format!("--set=fax.count=2;--set=failover=true;--also={part} down at 01:00 for 2 h");
@@ -279,7 +280,7 @@ fn retry_interval_is_named_only_if_a_running_server_has_no_trunk() {
     let option = format!("fax.{key}=15min");
     let after = json(&dir, "failover", &format!("--part=sip;--set={option}"));
     let [before, after] =
-        [before, after].map(|found| found["failures"][0]["missed"].as_f64().unwrap());
+        [before, after].map(|found| found["failures"][0]["undelivered"].as_f64().unwrap());
     assert!(after < before, "{option}: {before} and {after}");
 }
 
