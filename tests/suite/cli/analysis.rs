@@ -191,8 +191,10 @@ fn report_of_a_search_adds_to_its_runs_and_then_needs_none() {
 #[test]
 fn another_model_revision_prints_the_saved_answer() {
     for (command, options) in COMMANDS {
-        let (dir, line) =
-            (TestDir::new(SITE), format!("{command} office.toml {options} --out out"));
+        let (dir, line) = (
+            TestDir::new(SITE).with_details(),
+            format!("{command} office.toml {options} --out out"),
+        );
         let lines = [line.clone(), format!("{line} --json")];
         let originals = lines.each_ref().map(|line| dir.faxsim(line));
         let mut answers: BTreeMap<String, Json> =

@@ -304,7 +304,16 @@ const LAYERS: &[(&str, &[&str])] = &[
     // A report never simulates.
     (
         "sizing::report",
-        &["units", "ids", "statistics", "record", "scenario", "report", "sizing::results"],
+        &[
+            "units",
+            "user_files",
+            "ids",
+            "statistics",
+            "record",
+            "scenario",
+            "report",
+            "sizing::results",
+        ],
     ),
     (
         "sizing::what_if",
@@ -346,6 +355,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "sizing::failover",
         &[
             "units",
+            "user_files",
             "record",
             "scenario",
             "simulation",

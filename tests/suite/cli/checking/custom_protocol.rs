@@ -31,7 +31,7 @@ fn custom_policy_works_alongside_built_in_ones() {
     assert!(stdout.contains("\nring,takeovers,faxes taken over by a peer,faxes,2,1,"), "{stdout}");
     // In `OFFICE`, the second of two faxes finds the only line of `server14` busy, so the next
     // server in the ring sends that fax.
-    let run_output = dir.run_example("run office.toml --set policy=ring").expect_success();
+    let run_output = dir.run_example("run office.toml --set policy=ring --all").expect_success();
     assert!(run_output.contains("policy ring"), "{run_output}");
     let template = dir.run_example("new --lines 4").expect_success();
     assert!(

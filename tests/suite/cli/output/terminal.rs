@@ -121,14 +121,23 @@ fn terminal_gets_one_screen_and_all_gets_the_rest() {
         ("check --policy patent --losses 0", "\n  timer for"),
     ] {
         let brief = show(&dir, &format!("{command} 2> /dev/null"), "TERM=dumb");
-        let piped = dir.faxsim(command).stdout;
+        let piped_in = |columns: Option<&str>| {
+            let mut faxsim = dir.command(command.split(' '));
+            String::from_utf8(
+                faxsim.envs(columns.map(|it| ("COLUMNS", it))).output().unwrap().stdout,
+            )
+            .unwrap()
+        };
         let max_rows = if command.starts_with("check") { 30 } else { 23 };
         assert!(brief.lines().count() <= max_rows && brief.contains("`--all`"), "{brief}");
         assert!(!brief.contains(detail), "{command}");
         // The last lines of `check` have its time.
-        let wide = show(&dir, &format!("{command} 2> /dev/null"), "TERM=dumb COLUMNS=100");
         let length = if command.starts_with("check") { 10 } else { usize::MAX };
-        assert!(wide.lines().take(length).eq(piped.lines().take(length)), "{wide}\n{piped}");
+        for (left, right) in
+            [(brief, piped_in(Some("80"))), (piped_in(None), piped_in(Some("100")))]
+        {
+            assert!(left.lines().take(length).eq(right.lines().take(length)), "{left}\n{right}");
+        }
         assert!(dir.on_terminal(&format!("{command} --all")).contains(detail), "{command}");
     }
 }

@@ -313,7 +313,7 @@ fn choice_of_x_axis_changes_only_the_charts() {
 
 #[test]
 fn study_of_files_can_be_resumed_and_sharded() {
-    let dir = two_files(&site("conventional", 2), &site("hardened", 3));
+    let dir = two_files(&site("conventional", 2), &site("hardened", 3)).with_details();
     let study = format!("compare old.toml new.toml {METRICS} --replications");
     let text = dir.faxsim(&format!("{study} 4 --report whole")).expect_success();
     dir.faxsim(&format!("{study} 2 --report resumed")).expect_success();

@@ -247,7 +247,7 @@ fn rerunning_one_slurm_task_explains_the_shard_mismatch() {
 
 #[test]
 fn merged_shards_match_an_unsharded_run() {
-    let dir = TestDir::new(&busy_office());
+    let dir = TestDir::new(&busy_office()).with_details();
     let study = "compare office.toml --policy conventional,patent --vary load=1,2 --replications 5";
     let text = dir.faxsim(&format!("{study} --out one")).expect_success();
     // A temporary file left by a killed process is ignored.
