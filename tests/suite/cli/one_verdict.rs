@@ -73,6 +73,10 @@ fn run_compare_and_test_agree_in_every_metric() {
         let measures = record["measures"].as_str().unwrap().lines();
         let mut claims = String::new();
         for (name, value) in measures.map(|line| line.split_once(" = ").unwrap()) {
+            if value.starts_with("never") {
+                assert!(!of_run.contains_key(name), "{name}\n{site}");
+                continue;
+            }
             let (value, expected) =
                 (value.split(' ').next().unwrap().parse::<f64>().unwrap(), of_run[name]);
             assert!(

@@ -163,7 +163,8 @@ pub(crate) fn open_risks(findings: &FailoverFindings, proposal: &Proposal) -> Ve
             ));
         }
         let states = ["fax is still lost for good", "faxes are still lost for good"];
-        sentences.extend(describe_count(outcome, states, |impact| impact.faxes.lost.value));
+        let loss = describe_count(outcome, states, |impact| impact.faxes.lost.value);
+        sentences.extend(loss.map(|loss| format!("If {loss}.")));
         sentences.extend(super::describe_moved_numbers(std::slice::from_ref(outcome)));
     }
     let needs_numbers = |change: &Change| matches!(&change.kind, ChangeKind::NewPart(part) if !part.numbers.is_empty());

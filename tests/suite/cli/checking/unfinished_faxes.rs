@@ -216,7 +216,13 @@ fn test_and_plan_measure_a_limit_alike() {
             let plan: serde_json::Value = serde_json::from_str(&dir.run(arguments).stdout).unwrap();
             let planned = &plan["situations"][0]["targets"][0];
             let Some(value) = planned["mean"].as_f64() else {
-                assert!(tested.stdout.contains("most faxes never arrive"), "{planned}\n{tested:?}");
+                // The faxes of an outage may have no value, although those of the whole run have one.
+                let misses_outage =
+                    !planned["window_s"].is_null() && planned["verdict"] == "missed";
+                assert!(
+                    misses_outage || tested.stdout.contains("most faxes never arrive"),
+                    "{planned}\n{tested:?}"
+                );
                 continue;
             };
             if tested.stdout.contains("most faxes never arrive") {

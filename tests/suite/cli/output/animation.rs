@@ -65,7 +65,8 @@ fn read_rows(path: &Path) -> Vec<Row> {
 /// Returns the values of `timeline.csv` for the middle of each interval, in milliseconds.
 fn read_intervals(path: &Path) -> BTreeMap<u64, BTreeMap<String, f64>> {
     let mut intervals = BTreeMap::<_, BTreeMap<_, _>>::new();
-    for row in read_rows(path) {
+    // The backlog has other intervals.
+    for row in read_rows(path).into_iter().filter(|row| row["quantity"] != "backlog") {
         let [from, until, value] =
             ["from_s", "until_s", "value"].map(|column| row[column].parse::<f64>().unwrap());
         let middle = ((from + until) * 500.0).round() as u64;
@@ -174,10 +175,7 @@ fn piles_and_slots_match_the_run_under_every_policy() {
             read_intervals(&dir.path(&format!("{policy}/data/timeline.csv"))).into_iter().collect();
         steady.retain(|(_, levels)| {
             levels.iter().all(|(name, level)| {
-                name.starts_with("lan.")
-                    || name.ends_with(".disk_used")
-                    || name == "backlog"
-                    || level.fract() == 0.0
+                name.starts_with("lan.") || name.ends_with(".disk_used") || level.fract() == 0.0
             })
         });
         assert!(steady.len() >= 100, "only {} intervals are steady", steady.len());

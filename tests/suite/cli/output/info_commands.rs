@@ -190,3 +190,26 @@ fn help_says_where_the_manual_is() {
     assert!(error.contains("`tutorial`") && error.contains("docs/README.md"), "{error}");
     assert!(dir.faxsim("help late").expect_success().contains("late-after"));
 }
+
+#[test]
+fn schema_of_each_command_has_the_fields_of_its_json() {
+    let dir = TestDir::new(OFFICE);
+    for (command, options) in [
+        ("run", "office.toml"),
+        ("compare", "office.toml --replications 2"),
+        ("plan", "office.toml --replications 2"),
+        ("failover", "office.toml --replications 2 --part server14 --for 5min"),
+        ("check", "--losses 0"),
+        ("fuzz", "office.toml --runs 2"),
+    ] {
+        let schema = dir.faxsim(&format!("schema {command}")).json();
+        let output = dir.faxsim(&format!("{command} {options} --json"));
+        let document: serde_json::Value = output.stdout.parse().expect(&output.stderr);
+        for field in document.as_object().unwrap().keys() {
+            assert!(schema["properties"][field].is_object(), "{command}: {field}");
+        }
+        for field in schema["required"].as_array().unwrap() {
+            assert!(document.get(field.as_str().unwrap()).is_some(), "{command}: {field}");
+        }
+    }
+}

@@ -130,7 +130,7 @@ fn sites_get_the_lines_that_their_calls_need() {
     ] {
         let dir = folder_with(logs);
         dir.faxsim(&format!("new site.toml --from-log {}", logs.join(" "))).expect_success();
-        let output = dir.faxsim(&format!("plan site.toml{options}"));
+        let output = dir.faxsim(&format!("plan site.toml --all{options}"));
         assert!(output.stdout.contains(expected), "{}", output.stdout);
     }
 }

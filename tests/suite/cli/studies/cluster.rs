@@ -119,8 +119,8 @@ fn wait_until(description: &str, mut condition: impl FnMut() -> bool) {
 #[ignore = "sets up a cluster, and waits for it"]
 fn node_failure_does_not_change_study_results() {
     let Some(cluster) = run_despite_node_failure("17340", "compare", &STUDY_ARGS) else { return };
-    let merged = cluster.run_ok(programs::faxsim_path(), &["merge", "study"]);
-    let mut local_args = vec!["compare", "office.toml", "--out", "alone"];
+    let merged = cluster.run_ok(programs::faxsim_path(), &["merge", "study", "--all"]);
+    let mut local_args = vec!["compare", "office.toml", "--all", "--out", "alone"];
     local_args.extend(STUDY_ARGS);
     let local_output = cluster.run_ok(programs::faxsim_path(), &local_args);
     assert_eq!(merged, local_output);

@@ -62,7 +62,7 @@ fn load_of_each_server_is_that_of_a_single_run() {
                     && fax["handled_by"] == in_run["server"]
                     && fax["finished_s"].parse::<f64>().unwrap() <= LENGTH_S
             });
-            let for_peers = sent.clone().filter(|fax| fax["handled_by"] != fax["accepted_by"]);
+            let for_peers = sent.clone().filter(|fax| fax["handled_by"] != fax["home_server"]);
             assert_eq!(sent.count().to_string(), in_run["sent"], "{options}");
             assert_eq!(for_peers.count().to_string(), in_run["sent_for_peers"], "{options}");
         }

@@ -398,9 +398,24 @@ fn page_denies_a_single_point_of_failure_only_if_the_targets_hold() {
 #[ignore = "searches for a design"]
 fn page_names_the_additional_cost_and_the_faxes_that_its_design_makes_unreadable() {
     let dir = TestDir::new(include_str!("../../../../fixtures/two-laboratories.toml"));
-    let findings = dir.faxsim("failover office.toml --for 4h --report page --json").json();
+    // A target for incoming faxes would rule out a design that makes them unreadable.
+    let targets = [
+        "--target",
+        "calls.incoming.answered >= 99 %",
+        "--target",
+        "outgoing.within(10 min) >= 95 %",
+    ];
+    let command = "failover office.toml --for 4h --report page --json".split(' ');
+    let findings = dir.run(command.chain(targets)).json();
     let proposal = &findings["proposal"];
     let page = read_page(&dir);
+    let remarks =
+        proposal["remarks"].as_array().unwrap().iter().filter_map(serde_json::Value::as_str);
+    let losses: Vec<_> = remarks.filter(|remark| remark.contains("still lost")).collect();
+    assert!(
+        matches!(losses[..], [loss] if loss.starts_with("If north.disk fails, ")),
+        "{losses:?}"
+    );
     let open_part = between(&page, "<body>", "<details>");
 
     let [before, after] = [&findings, proposal].map(|design| {

@@ -325,7 +325,7 @@ fn long_outage_starts_at_its_worst_time() {
 /// The batch needs 10 lines for 600 calls of two minutes, and with 23 it takes all channels.
 #[test]
 fn answer_is_found_below_a_design_that_is_too_large() {
-    let dir = fixture_dir("more-lines-hurt");
+    let dir = fixture_dir("more-lines-hurt").with_details();
     let requirements = "--target=calls.incoming.answered >= 98 %;--target=outgoing.within(130 min) >= 99 %;\
                         --choose=send.lines=1..23;--replications=20";
     for (options, answer) in first_if_quick(

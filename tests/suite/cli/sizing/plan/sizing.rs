@@ -167,7 +167,7 @@ fn calls_that_spread_over_the_day_need_5_lines() {
 #[test]
 #[ignore = "takes minutes"]
 fn calls_concentrated_in_8_hours_need_12_lines() {
-    let dir = line_limited_dir("1 d", OFFICE_HOURS_TRAFFIC);
+    let dir = line_limited_dir("1 d", OFFICE_HOURS_TRAFFIC).with_details();
     let text = run_plan(&dir, "s.lines=1..20", &[DELIVERY_TARGET], "").expect_success();
     assert!(
         text.contains("\ns.lines = 12 is the minimum that meets outgoing.within(5 min) "),

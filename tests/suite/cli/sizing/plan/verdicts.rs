@@ -47,7 +47,10 @@ fn lost_faxes_miss_the_incoming_target_and_unreadable_ones_are_named() {
         let plan = run(&dir, "plan", &format!("--also={part} down at 02:00 for 1 h;{runs}"));
         for output in [failover, plan] {
             let (verdict, _) = output.stdout.split_once("\n\n").unwrap();
-            assert!(output.code == code && verdict.contains(harm), "{output:?}");
+            // The verdict of a plan that misses its target gives the cause, and the count follows.
+            let has_cause =
+                verdict.contains("exist only on") && output.stdout.contains("faxes are lost");
+            assert!(output.code == code && (verdict.contains(harm) || has_cause), "{output:?}");
         }
     }
 }
