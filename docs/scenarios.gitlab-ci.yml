@@ -6,7 +6,7 @@ variables:
   FAXSIM_COMMIT: "0000000000000000000000000000000000000000"
 
 scenarios:
-  image: rust:1.95
+  image: rust:1.100
   timeout: 30 minutes
   # faxsim is built once per commit and cached, even if a test fails.
   cache:

@@ -56,8 +56,8 @@ pub(crate) struct Disk {
 struct DocumentSizes(FastMap<JobId, Bytes>);
 
 impl DocumentSizes {
-    fn sorted_jobs(&self) -> SmallVec<[JobId; 8]> {
-        let mut jobs: SmallVec<_> = self.0.keys().copied().collect();
+    fn sorted_jobs(&self) -> SmallVec<JobId, 8> {
+        let mut jobs: SmallVec<_, _> = self.0.keys().copied().collect();
         jobs.sort_unstable();
         jobs
     }

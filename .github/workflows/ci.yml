@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 90
     # The script installs Debian packages.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --init
     steps:
       - uses: actions/checkout@v6
@@ -42,7 +42,7 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.13"
-      - run: rustup default 1.95
+      - run: rustup default 1.100
       - uses: actions/cache@v5
         with:
           path: |

@@ -41,7 +41,7 @@ impl ReadOptions {
             let (_, given) = corrections.for_file(position, text.is_json());
             let detector = Detector::new(&texts[position..=position], &given);
             let (mut table, layout) = draft_table(&detector, &given);
-            let header = layout.map(|layout| layout.header).unwrap_or_default();
+            let header = layout.map_or_default(|layout| layout.header);
             let cells = if header.is_empty() { detector.first_row() } else { &header };
             let shape = (table.columns.clone(), cells.len());
             if !shapes.contains(&shape) {
@@ -80,7 +80,7 @@ fn draft_table(
         table.columns.clear();
     }
     layout = layout.or_else(|| detector.closest());
-    let mut detected = layout.as_ref().map(TableLayout::column_specs).unwrap_or_default();
+    let mut detected = layout.as_ref().map_or_default(TableLayout::column_specs);
     for column in &table.columns {
         detected.retain(|other| other.field != column.field && other.text != column.text);
     }

@@ -77,7 +77,7 @@ impl CallLog {
         };
         [
             date(call.start),
-            call.duration.map(|it| it.as_secs_f64().to_string()).unwrap_or_default().into(),
+            call.duration.map_or_default(|it| it.as_secs_f64().to_string()).into(),
             if includes_setup { "start" } else { "answer" }.into(),
             direction.into(),
             from,
@@ -85,8 +85,8 @@ impl CallLog {
             if is_fax { "fax" } else { "voice" }.into(),
             result.into(),
             call.pages.to_string().into(),
-            call.total_pages.map(|pages| pages.to_string()).unwrap_or_default().into(),
-            call.submitted.map(date).unwrap_or_default(),
+            call.total_pages.map_or_default(|pages| pages.to_string()).into(),
+            call.submitted.map_or_default(date),
             as_text(self.resolve(call.job).into()),
             as_text(modem),
             as_text(self.files[call.file as usize].as_str().into()),

@@ -82,7 +82,7 @@ impl Outage {
     /// with the outage.
     pub(crate) fn replacing_options(&self, scenario: &Scenario) -> Vec<String> {
         let at = format_time(scenario, self.at);
-        let repair = self.duration.map(|it| format!(",repair-after='{it}'")).unwrap_or_default();
+        let repair = self.duration.map_or_default(|it| format!(",repair-after='{it}'"));
         let fault = |name: &String| {
             let hangs = if is_silent_trunk(scenario, name) { ",hangs=true" } else { "" };
             format!("{{part='{name}',at='{at}'{repair}{hangs}}}")

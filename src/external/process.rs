@@ -81,7 +81,7 @@ impl Process {
         let mut pipes = None;
         let status = supervision::spawn(&mut command, |mut child| {
             pipes = child.stdin.take().zip(child.stdout.take());
-            let stderr = child.stderr.take().map(keep_end_of).unwrap_or_default();
+            let stderr = child.stderr.take().map_or_default(keep_end_of);
             ProcessStatus {
                 node: node.to_owned(),
                 child: child.into(),

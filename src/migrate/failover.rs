@@ -200,9 +200,9 @@ impl Harm {
             self.peak_backlog,
         ];
         let mut row = vec![name.to_owned()];
-        row.extend(counts.map(|count| count.map(format::mean).unwrap_or_default()));
+        row.extend(counts.map(|count| count.map_or_default(format::mean)));
         for seconds in [self.downtime_s, self.recovery_s] {
-            row.push(seconds.map(format::span).unwrap_or_default());
+            row.push(seconds.map_or_default(format::span));
         }
         row.push(self.verdict.clone().unwrap_or_default());
         row.push(if self.single_point { "single point of failure" } else { "" }.to_owned());

@@ -26,7 +26,7 @@ pub(crate) struct Transport {
 #[derive(Debug, Default)]
 struct SendQueue {
     /// The tokens in order. Those before index `head` have already left the queue.
-    tokens: SmallVec<[u32; 4]>,
+    tokens: SmallVec<u32, 4>,
     head: usize,
     /// The number of tokens in flight, which are the first from `head` on.
     sent: usize,
@@ -66,7 +66,7 @@ impl Transport {
         let queue = match self.queues.entry(direction) {
             Entry::Occupied(entry) => entry.into_mut(),
             Entry::Vacant(entry) => {
-                let tokens = SmallVec::from_buf_and_len([token; 4], 1);
+                let tokens = SmallVec::from([token]);
                 entry.insert(SendQueue { tokens, head: 0, sent: 1, last_sent_at: now });
                 return false;
             }

@@ -55,7 +55,7 @@ fn apply_swaps<T>(elements: &mut [T], swaps: &[usize]) {
 
 /// A list of indices. Up to 32 are stored inline, so that short slices are sorted without an
 /// allocation.
-type Indices = SmallVec<[usize; 32]>;
+type Indices = SmallVec<usize, 32>;
 
 /// Returns the swaps that sort `len` elements: for each index in turn, the index to swap it with.
 #[inline(never)]

@@ -142,7 +142,7 @@ impl Expression {
         value_of: impl Fn(usize) -> i64,
         mut on_division: impl FnMut(i64, i64),
     ) -> i64 {
-        let mut stack = SmallVec::<[i64; 8]>::new();
+        let mut stack = SmallVec::<i64, 8>::new();
         for instruction in &self.instructions {
             let mut pop = || stack.pop().unwrap_or_default();
             let result = match *instruction {

@@ -150,7 +150,7 @@ impl FreeCapacity {
 }
 
 /// An ordered list of peers.
-pub(super) type Peers = SmallVec<[ServerId; 4]>;
+pub(super) type Peers = SmallVec<ServerId, 4>;
 
 /// Selects helpers. Its state is volatile, so it is lost in a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -254,7 +254,7 @@ impl HelperSelector {
         strategy: SelectionStrategy,
         setup: &ServerSetup,
         request: HelpRequest,
-        offers: &mut SmallVec<[T; 4]>,
+        offers: &mut SmallVec<T, 4>,
         helper_and_capacity: impl Fn(&T) -> (ServerId, FreeCapacity),
         out: &mut impl Outbox,
     ) {
@@ -281,7 +281,7 @@ impl HelperSelector {
         strategy: SelectionStrategy,
         setup: &ServerSetup,
         request: HelpRequest,
-        offers: &mut SmallVec<[T; 4]>,
+        offers: &mut SmallVec<T, 4>,
         helper_and_capacity: impl Fn(&T) -> (ServerId, FreeCapacity),
         local_capacity: FreeCapacity,
         out: &mut impl Outbox,
@@ -312,12 +312,12 @@ fn sample(max_peers: u32, peers: &mut Peers, out: &mut impl Outbox) {
 }
 
 /// Shuffles `items`. The order is unchanged if [`Outbox::choose`] always returns 0.
-fn shuffle<T>(items: &mut SmallVec<[T; 4]>, out: &mut impl Outbox) {
+fn shuffle<T>(items: &mut SmallVec<T, 4>, out: &mut impl Outbox) {
     partial_shuffle(items.len(), items, out);
 }
 
 /// Partial shuffle that randomises only the first `count` positions.
-fn partial_shuffle<T>(count: usize, items: &mut SmallVec<[T; 4]>, out: &mut impl Outbox) {
+fn partial_shuffle<T>(count: usize, items: &mut SmallVec<T, 4>, out: &mut impl Outbox) {
     for index in 0..count.min(items.len().saturating_sub(1)) {
         let chosen = index + out.choose((items.len() - index) as u32) as usize;
         items[index..=chosen].rotate_right(1);
@@ -412,7 +412,7 @@ mod tests {
         let selector =
             HelperSelector { last_helper: last_helper.map(ServerId), states: Vec::new() };
         // In order of arrival.
-        let mut offers: SmallVec<[(ServerId, FreeCapacity); 4]> = SmallVec::from_slice(&[
+        let mut offers: SmallVec<(ServerId, FreeCapacity), 4> = SmallVec::from([
             (ServerId(1), capacity(30, 2, 8)),
             (ServerId(2), capacity(10, 1, 2)),
             (ServerId(3), capacity(20, 2, 4)),
@@ -456,7 +456,7 @@ mod tests {
         selector: &HelperSelector,
         draws: &[u32],
     ) -> (Vec<u32>, Vec<u32>) {
-        let peers = Peers::from_slice(&[1, 2, 3, 4].map(ServerId));
+        let peers = Peers::from([1, 2, 3, 4].map(ServerId));
         let mut outbox = ScriptedOutbox(draws.to_vec());
         let (now, later) = selector.peers_to_ask(strategy, Part::Line, peers, &mut outbox);
         let ids = |peers: Peers| peers.iter().map(|peer| peer.0).collect();

@@ -137,13 +137,13 @@ impl Group {
 pub(crate) fn groups(plan: &StudyPlan, grouping: &Grouping, dimension: Dimension) -> Vec<Group> {
     let (mut groups, mut indices) = (Vec::new(), CompactMap::new());
     for policy in 0..plan.policies.len() {
-        for variation in 0..plan.variations.len() {
+        for (variation, settings) in grouping.settings.iter().enumerate() {
             let member = Alternative { variation, policy };
             let (condition, baseline) = match dimension {
                 Dimension::Policy => {
                     ((variation, None), Alternative { variation, policy: plan.baseline })
                 }
-                Dimension::Variation => ((policy, Some(&grouping.settings[variation])), member),
+                Dimension::Variation => ((policy, Some(settings)), member),
             };
             let index = *indices.entry(condition).or_insert(groups.len());
             if index == groups.len() {

@@ -137,7 +137,7 @@ fn describe(study: &RankedStudy<'_>, ranking: &Ranking, judgement: &Judgement) -
         study.name(group, member),
         study.name(group, group.baseline),
         study.condition(group),
-        &study.table.plan.metrics[metric].name,
+        study.table.plan.metrics[metric].name,
         if is_of_coverage(judgement) {
             format!("its time covers {values} of the faxes")
         } else {

@@ -29,7 +29,7 @@ pub(crate) fn summary(results: &Results) -> Summary {
     }
     let run = format!(
         "This is one run of {} under {}, with seed {}. `faxsim plan` makes many, and sizes the site.",
-        record.length, &record.policy, record.seed
+        record.length, record.policy, record.seed
     );
     let mut directions = metrics.direction_table();
     directions.note = describe_followed(record).unwrap_or_default();
@@ -66,7 +66,7 @@ impl Metrics {
 
     /// Formats the metric `name` of a direction or a part, if it has a value.
     fn cell(&self, subject: &str, name: &str, format: fn(f64) -> String) -> String {
-        self.get(&format!("{subject}.{name}")).map(format).unwrap_or_default()
+        self.get(&format!("{subject}.{name}")).map_or_default(format)
     }
 
     fn direction_table(&self) -> Table {

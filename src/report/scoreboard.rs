@@ -359,7 +359,7 @@ impl BoardBuilder<'_> {
         }
         let file = plan.variations[member.variation].file();
         let changes = self.changes.iter().find(|changes| Some(changes.file.as_str()) == file);
-        changes.map(FileChanges::to_phrase).unwrap_or_default()
+        changes.map_or_default(FileChanges::to_phrase)
     }
 
     fn score(&self, member: Alternative, quantity: Quantity) -> Score {

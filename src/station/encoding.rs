@@ -15,7 +15,7 @@ use crate::units::Bytes;
 /// that started the encoding. Cleared when the server crashes. `J` is the value stored for each
 /// waiting job, usually just its ID.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct PendingEncodings<J = JobId>(BTreeMap<JobId, SmallVec<[J; 4]>>);
+pub(crate) struct PendingEncodings<J = JobId>(BTreeMap<JobId, SmallVec<J, 4>>);
 
 impl<J> Default for PendingEncodings<J> {
     fn default() -> Self {
@@ -36,7 +36,7 @@ impl<J> PendingEncodings<J> {
 
     /// Ends the encoding of `image`, whether it succeeded or failed. Returns the jobs that were
     /// waiting for it.
-    pub(crate) fn finish(&mut self, image: JobId) -> SmallVec<[J; 4]> {
+    pub(crate) fn finish(&mut self, image: JobId) -> SmallVec<J, 4> {
         self.0.remove(&image).unwrap_or_default()
     }
 }

@@ -126,7 +126,7 @@ fn sort_positions(values: &mut [u64], indices: &[usize]) {
 
 /// Returns the key of the bucket for `value`. Keys are ordered like the values.
 fn bucket_key(value: u64) -> u64 {
-    let dropped_bits = (u64::BITS - value.leading_zeros()).saturating_sub(SIGNIFICANT_BITS);
+    let dropped_bits = value.bit_width().saturating_sub(SIGNIFICANT_BITS);
     (u64::from(dropped_bits) << SIGNIFICANT_BITS) + (value >> dropped_bits)
 }
 

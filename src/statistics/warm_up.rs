@@ -18,7 +18,9 @@ const MIN_BATCHES: usize = 10;
 /// or if there are fewer than ten batches.
 pub(crate) fn mser5(observations: &[f64]) -> Option<usize> {
     let means: Vec<f64> = observations
-        .chunks_exact(BATCH_SIZE)
+        .as_chunks::<BATCH_SIZE>()
+        .0
+        .iter()
         .map(|batch| batch.iter().sum::<f64>() / BATCH_SIZE as f64)
         .collect();
     // Iterate backwards, so that each step adds one batch mean to the sums.

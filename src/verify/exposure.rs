@@ -9,7 +9,7 @@ use crate::ids::ServerId;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Exposure {
     /// The servers that have requested their latest dial since the last fault ended, sorted.
-    sound_dials: SmallVec<[ServerId; 2]>,
+    sound_dials: SmallVec<ServerId, 2>,
     /// Whether such a dial made the first delivery.
     is_first_delivery_sound: bool,
     /// Whether something that a server knew or was told about the fax is gone for good.

@@ -41,9 +41,9 @@ pub(super) struct CallLedger {
     /// Pairs of a server and a peer that it regards as dead.
     verdicts: BTreeSet<(ServerId, ServerId)>,
     /// The servers that are down or paused.
-    absent: SmallVec<[ServerId; 2]>,
+    absent: SmallVec<ServerId, 2>,
     /// The servers that have ever crashed, sorted.
-    crashed: SmallVec<[ServerId; 2]>,
+    crashed: SmallVec<ServerId, 2>,
     /// Pairs of a server and a peer that it reaches only by calls. Under `at-most-once` they stay,
     /// because the ledger cannot see when the peer learns that it has caught up.
     cuts: BTreeSet<(ServerId, ServerId)>,
@@ -56,7 +56,7 @@ pub(super) struct CallLedger {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct FaxHistory {
     /// The servers to which the document has been sent, sorted.
-    holders: SmallVec<[ServerId; 4]>,
+    holders: SmallVec<ServerId, 4>,
     /// A fault has hit one of its holders, messages or calls.
     is_disrupted: bool,
     exposure: Exposure,
@@ -76,7 +76,7 @@ struct FaxHistory {
     excuse: Option<Exemption>,
     /// The servers that have had a line for the fax, until the client has the result. Each has
     /// whether it has had an outage since.
-    callers: SmallVec<[(ServerId, bool); 2]>,
+    callers: SmallVec<(ServerId, bool), 2>,
     outages: Outages,
     /// A server has regarded all its peers, or more than one, as dead.
     has_lacked_votes: bool,

@@ -418,7 +418,7 @@ impl Study {
     pub(crate) fn remarks(&self, runs: &StudyRuns<'_>) -> [String; 3] {
         let ignored_keys = Scenario::ignored_keys_note(&self.design.all_scenarios());
         let [ignored_keys, queues] = [ignored_keys, self.queue_warning.clone()]
-            .map(|warning| warning.map(|text| text + "\n").unwrap_or_default());
+            .map(|warning| warning.map_or_default(|text| text + "\n"));
         [ignored_keys, self.busy_signals.format_notes(runs), queues]
     }
 }

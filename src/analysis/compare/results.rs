@@ -152,6 +152,6 @@ fn describe_study(title: &str, plan: &StudyPlan, runs: &str) -> String {
     };
     let variations = format_count(plan.variations.len(), "variation");
     let warm_up =
-        plan.warm_up().map(|warm_up| format!(", after a warm-up of {warm_up}")).unwrap_or_default();
+        plan.warm_up().map_or_default(|warm_up| format!(", after a warm-up of {warm_up}"));
     format!("{title}{variations}, {policies}, {runs} each{warm_up}\n\n")
 }

@@ -151,7 +151,7 @@ impl SavedRuns {
 /// Returns the number of repetitions for a group of `runs`: one more each time that they double. Changed
 /// code shifts the times in nearly every run that reaches it, so more would add little.
 const fn sample_size(runs: usize) -> usize {
-    (usize::BITS - runs.leading_zeros()) as usize
+    runs.bit_width() as usize
 }
 
 /// Returns up to `count` of `items`. If these are two or more, they include the first and the last.

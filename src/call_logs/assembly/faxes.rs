@@ -23,7 +23,7 @@ const RETRY_WINDOW: Span = Span::from_secs(3_600);
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct LoggedFax {
     /// Indices of the fax's calls in the log, in chronological order. Never empty.
-    calls: SmallVec<[u32; 2]>,
+    calls: SmallVec<u32, 2>,
     /// The page count, if known.
     pub(crate) pages: Option<u32>,
     /// Whether all pages were eventually transferred.

@@ -15,7 +15,7 @@ pub(crate) struct Matcher<'r> {
     matches: Vec<Vec<Vec<Option<bool>>>>,
     /// For each set of labels, and for the site's end being unknown, the caller or the callee: the rules
     /// that these do not exclude, once they are known.
-    candidates: Vec<Option<SmallVec<[usize; 4]>>>,
+    candidates: Vec<Option<SmallVec<usize, 4>>>,
 }
 
 impl<'r> Matcher<'r> {
@@ -94,7 +94,7 @@ fn values(
     subject: Subject,
     result: Option<StringId>,
     texts: &Texts,
-) -> SmallVec<[StringId; 4]> {
+) -> SmallVec<StringId, 4> {
     let mut values = SmallVec::new();
     let labels = texts.labels(leg.labels);
     let is_caller_near = leg.near_end() == CALLER;

@@ -84,7 +84,7 @@ fn common_options(command: &str) -> &'static [Summary] {
 
 pub(super) fn shorten(command: Command) -> Command {
     let common = common_options(command.get_name());
-    let footer = command.get_after_help().map(ToString::to_string).unwrap_or_default();
+    let footer = command.get_after_help().map_or_default(ToString::to_string);
     let heading_and_examples: Vec<_> = footer.lines().take(3).collect();
     command
         .mut_args(|option| shorten_option(option, common))

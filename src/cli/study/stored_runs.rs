@@ -68,7 +68,7 @@ fn read(folder: &Path, manifest: &StudyManifest) -> Result<Vec<StoredVariation>,
         usage(format_args!("{} holds a study of another version of faxsim", folder.display()))
     })?;
     let mut journal = Journal::read(StudyDir::of_study(folder, manifest).journals(), &plan)?;
-    let file = manifest.files().next().map(|(name, _)| name).unwrap_or_default();
+    let file = manifest.files().next().map_or_default(|(name, _)| name);
     let mut variations = Vec::new();
     for units in journal.units().chunk_by(|first, second| first.variation == second.variation) {
         let mut runs = Vec::new();

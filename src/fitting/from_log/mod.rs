@@ -237,8 +237,8 @@ impl SiteLog {
 
     /// Groups `faxes` into batches, each with one sender and one submission time. A fax without a
     /// submission time forms its own batch.
-    fn group_into_batches<'f>(&self, faxes: &[&'f LoggedFax]) -> Vec<SmallVec<[&'f LoggedFax; 1]>> {
-        let mut batches: Vec<SmallVec<_>> = Vec::with_capacity(faxes.len());
+    fn group_into_batches<'f>(&self, faxes: &[&'f LoggedFax]) -> Vec<SmallVec<&'f LoggedFax, 1>> {
+        let mut batches: Vec<SmallVec<_, _>> = Vec::with_capacity(faxes.len());
         let mut indices = CompactMap::new();
         for fax in faxes {
             let Call { submitted, near, .. } = self.first_call(fax);

@@ -42,7 +42,7 @@ impl SiteLog {
         let names = self.server_names(keep_names);
         let mut writer = ScenarioWriter::default();
         let (first, last) = self.date_range();
-        let quiet_days = self.quiet_days_note().map(|note| format!("\n{note}")).unwrap_or_default();
+        let quiet_days = self.quiet_days_note().map_or_default(|note| format!("\n{note}"));
         writer.comment(&format!(
             "A model of a fax site, fitted to its call log from {} to {} (faxes: {}, calls: {}). It contains \
              rates and distributions, not the log's records. `faxsim explain` prints every key with its value.{quiet_days}",

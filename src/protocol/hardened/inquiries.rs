@@ -118,7 +118,7 @@ impl<O: Outbox> StepContext<'_, O> {
         match self.inquiry(id) {
             Some(inquiry) if inquiry.offers.is_empty() && !inquiry.unasked.is_empty() => {
                 let next = inquiry.unasked.remove(0);
-                self.send_notices(id, Peers::from_slice(&[next]));
+                self.send_notices(id, Peers::from([next]));
             }
             _ => self.select_helper(id),
         }

@@ -297,9 +297,9 @@ pub(super) struct PeerInquiry {
     pub(super) late: Peers,
     /// Peers whose answers are outstanding.
     #[serde(rename = "waiting")]
-    pub(super) awaited: SmallVec<[ServerId; 4]>,
+    pub(super) awaited: SmallVec<ServerId, 4>,
     /// Offers that have not been tried yet.
-    pub(super) offers: SmallVec<[HelpOffer; 4]>,
+    pub(super) offers: SmallVec<HelpOffer, 4>,
     /// This server's free resources, for comparison with the peers under the `shortest-queue`
     /// setting.
     #[serde(default)]
@@ -350,7 +350,7 @@ const IN_DOUBT_FLAG: u32 = 1 << 31;
 
 impl PeerInquiry {
     /// Creates an inquiry that collects offers from the `awaited` peers.
-    pub(super) fn new(round: HandoverId, shortage: Part, awaited: SmallVec<[ServerId; 4]>) -> Self {
+    pub(super) fn new(round: HandoverId, shortage: Part, awaited: SmallVec<ServerId, 4>) -> Self {
         let (unasked, late, offers) = (Peers::new(), Peers::new(), SmallVec::new());
         let (stage, local_free) = (InquiryStage::CollectingOffers, FreeCapacity::default());
         Self { round, shortage, stage, unasked, late, awaited, offers, local_free }

@@ -65,7 +65,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
                 self.continue_locally(id, shortage);
             };
         }
-        let peers = Peers::from_slice(&self.server.setup.peers);
+        let peers = Peers::from(&self.server.setup.peers[..]);
         let PatentServer { selector, .. } = &*self.server;
         let (ask_now, unasked) = selector.peers_to_ask(settings.choose, shortage, peers, self.out);
         let Some(fax) = self.server.spooler.faxes.get_mut(id) else { return };
@@ -248,7 +248,7 @@ impl<'a, O: Outbox> PatentStep<'a, O> {
         match inquiry {
             Some(inquiry) if inquiry.offers.is_empty() && !inquiry.unasked.is_empty() => {
                 let next = inquiry.unasked.remove(0);
-                self.ask_peers(id, Peers::from_slice(&[next]));
+                self.ask_peers(id, Peers::from([next]));
             }
             _ => self.conclude_round(id),
         }

@@ -54,15 +54,15 @@ pub(super) struct Inquiry {
     pub(super) unasked: Peers,
     /// The peers that have no idle line but have a free queue slot, with their reported capacity.
     #[serde(rename = "places")]
-    pub(super) queue_offers: SmallVec<[(ServerId, FreeCapacity); 4]>,
+    pub(super) queue_offers: SmallVec<(ServerId, FreeCapacity), 4>,
     /// The peers whose answers are outstanding.
     #[serde(rename = "waiting")]
     pub(super) awaited: Peers,
     /// The peers that have answered, used to ignore duplicate answers.
-    pub(super) answered: SmallVec<[ServerId; 4]>,
+    pub(super) answered: SmallVec<ServerId, 4>,
     /// The peers that can take over, with their reported capacity. In arrival order until all
     /// answers are in, and then in order of preference.
-    pub(super) offers: SmallVec<[(ServerId, FreeCapacity); 4]>,
+    pub(super) offers: SmallVec<(ServerId, FreeCapacity), 4>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -105,7 +105,7 @@ struct OutboundJob {
     /// The servers that could not send the fax. They are not assigned it again until the retry
     /// timer fires.
     #[serde(rename = "tried")]
-    failed_servers: SmallVec<[ServerId; 4]>,
+    failed_servers: SmallVec<ServerId, 4>,
     /// Whether a server fell silent while it had the fax, and so may have sent it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     in_doubt: bool,

@@ -119,8 +119,8 @@ fn run_data<'a>(run: &'a FilmRun<'_>) -> RunData<'a> {
         trunks: history.trunks.iter().map(trunk_data).collect(),
         followed: run.followed_job,
         impairments: history.impairments.iter().map(impairment_data).collect(),
-        messages: run.messages.map(message_data).unwrap_or_default(),
-        captions: run.messages.map(caption_data).unwrap_or_default(),
+        messages: run.messages.map_or_default(message_data),
+        captions: run.messages.map_or_default(caption_data),
     }
 }
 

@@ -114,7 +114,7 @@ pub(crate) fn html(
         @for check in expanded { section { (render_failure(check, chart_of(check))) } }
         section {
             @for check in collapsed {
-                (collapsible(&format!("{} {}: {}", check.verdict.word(), check.file, &check.name), &check.seen, &render_failure(check, chart_of(check))))
+                (collapsible(&format!("{} {}: {}", check.verdict.word(), check.file, check.name), &check.seen, &render_failure(check, chart_of(check))))
             }
         }
         @for figure in figures { (render_figure(figure)) }
@@ -150,7 +150,7 @@ fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
     };
     [
         headline,
-        format!("{}: {}. Observed: {}.", first.file, &first.name, first.seen.trim_end_matches('.')),
+        format!("{}: {}. Observed: {}.", first.file, first.name, first.seen.trim_end_matches('.')),
     ]
 }
 
@@ -158,7 +158,7 @@ fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
 fn render_failure(check: &CheckRecord, chart: Option<&FailureChart>) -> Markup {
     let line_suffix = check.line.map_or_else(String::new, |line| format!(":{line}"));
     let caption = format!("{}{line_suffix}. Observed: {}.", check.file, check.seen);
-    let heading = format!("{} {}", check.verdict.word(), &check.name);
+    let heading = format!("{} {}", check.verdict.word(), check.name);
     html! {
         @match chart {
             Some(FailureChart { svg, file, .. }) => (sequence_chart(svg, &heading, &caption, &[file])),

@@ -89,7 +89,7 @@ pub(crate) fn diagram(scenario: &Scenario, record: &Record, timeline: &RunTimeli
 }
 
 fn alt_text(subject: &str, record: &Record) -> String {
-    format!("{subject}. {}, policy {}.", record.title, &record.policy)
+    format!("{subject}. {}, policy {}.", record.title, record.policy)
 }
 
 fn sum(values: &[f64]) -> f64 {

@@ -55,7 +55,7 @@ fn format_rows(scenario: &Scenario, rows: &[LogRow], calls: &CallsByRow) -> Stri
             .or(row.call_time)
             .map_or_else(String::new, |duration| duration.as_secs_f64().to_string());
         let at = row.at.since(crate::units::Time::ZERO);
-        let calls = calls.map(|calls| format!(",{calls}")).unwrap_or_default();
+        let calls = calls.map_or_default(|calls| format!(",{calls}"));
         let _ = writeln!(text, "{at},{from},{to},{document},{pages},{duration}{calls}");
     }
     text

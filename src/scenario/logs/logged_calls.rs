@@ -77,7 +77,7 @@ impl Traffic {
 
     /// Returns the calls in the log that this source replays. There are none unless it replays one.
     pub(crate) fn logged_calls(&self) -> Arc<CallsByRow> {
-        self.replay_details().map(|details| Arc::clone(&details.calls)).unwrap_or_default()
+        self.replay_details().map_or_default(|details| Arc::clone(&details.calls))
     }
 }
 

@@ -409,7 +409,7 @@ pub(super) fn metric_unit(
         Some(format!("{placeholder}.{rest}"))
     });
     // The name may also match as it stands, unless the user wrote a placeholder literally.
-    let global_pattern = Some(pattern.as_str()).filter(|_| !is_placeholder(prefix));
+    let global_pattern = (!is_placeholder(prefix)).then_some(pattern.as_str());
     let is_match = |name| entity_pattern.as_deref() == Some(name) || global_pattern == Some(name);
     let found = metrics::all().find(|metric| is_match(metric.name)).map(|metric| metric.unit);
     found.ok_or_else(|| {

@@ -61,7 +61,7 @@ pub(crate) struct Job {
     /// The index of the job's document type in the scenario.
     pub(crate) document: u32,
     /// The pages, as indices into the pages of the document type.
-    pub(crate) pages: SmallVec<[u16; 12]>,
+    pub(crate) pages: SmallVec<u16, 12>,
     /// The line holding time of a call with all pages, if the scenario or a call log specifies it.
     pub(super) call_time: Option<Span>,
     /// The row of a replayed log that has further [calls](crate::scenario::LoggedCalls) of the job.
@@ -117,7 +117,7 @@ pub(crate) struct Job {
     pub(crate) deliveries: u32,
     /// The results reported to the client (message **m**), excluding repeated reports that the
     /// client ignores.
-    pub(crate) reports: SmallVec<[CallResult; 1]>,
+    pub(crate) reports: SmallVec<CallResult, 1>,
     /// Whether the client has been notified: of the result (message **m**) for an outgoing fax, or
     /// of the reception for a fax addressed to it.
     pub(crate) has_result: bool,
@@ -129,13 +129,13 @@ pub(crate) struct Job {
     /// The number of leading pages that `receiver` has stored.
     pub(crate) pages_stored: u32,
     /// The servers that hold a complete copy.
-    pub(crate) holders: SmallVec<[ServerId; 2]>,
+    pub(crate) holders: SmallVec<ServerId, 2>,
     /// When a server first held a complete copy. Cleared if all copies are removed before the job
     /// is accepted.
     pub(crate) stored_at: Option<Time>,
     /// The transfers in progress to a helper (a peer that takes over the fax) or to a mirror (a
     /// peer that keeps the second copy).
-    handovers: SmallVec<[Handover; 1]>,
+    handovers: SmallVec<Handover, 1>,
     /// The ID of the current call between a facsimile and a server for this job.
     pub(crate) call: Option<u32>,
     /// When the job's server started looking for a helper, and which of its parts (disk, a line,

@@ -16,7 +16,7 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use super::Lans;
 use super::messages::CONTROL_MESSAGE_SIZE;
@@ -70,7 +70,7 @@ pub(crate) struct HeartbeatScheduler {
 struct HeartbeatTick {
     at: Time,
     /// May include servers that have stopped since the tick was scheduled.
-    servers: SmallVec<[ServerId; 4]>,
+    servers: SmallVec<ServerId, 4>,
     /// The number of events other than [`SimEvent::HeartbeatsDue`] that had been handled when the
     /// tick was scheduled.
     event_count: u64,
@@ -240,7 +240,7 @@ impl HeartbeatScheduler {
                 return false;
             }
             _ => {
-                let tick = HeartbeatTick { at, servers: smallvec![from], event_count };
+                let tick = HeartbeatTick { at, servers: SmallVec::from([from]), event_count };
                 self.ticks.insert(earlier.map_or(0, |index| index + 1), tick);
             }
         }

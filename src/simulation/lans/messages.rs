@@ -527,8 +527,8 @@ impl Lans {
         lan: LanId,
         congested: bool,
     ) {
-        for index in 0..self.servers[lan.index()].len() {
-            context.enqueue_input(self.servers[lan.index()][index], Input::Congestion(congested));
+        for &server in &self.servers[lan.index()] {
+            context.enqueue_input(server, Input::Congestion(congested));
         }
     }
 }

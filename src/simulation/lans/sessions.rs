@@ -167,7 +167,7 @@ pub(crate) struct Sessions {
     /// (see `Transfer::was_queued`). Lets `contains_message` avoid scanning the session.
     queued_counts: FastMap<(Direction, Message), u32>,
     /// The tokens of the transfers that carry each job's document.
-    document_tokens: FastMap<JobId, SmallVec<[u32; 2]>>,
+    document_tokens: FastMap<JobId, SmallVec<u32, 2>>,
     /// The job and token of each submission that its server has not admitted.
     unadmitted: BTreeSet<(JobId, u32)>,
     /// The last sequence number that was used.

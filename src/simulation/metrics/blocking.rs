@@ -185,7 +185,7 @@ impl BlockingCounter {
     /// Like [`Self::run_calls`], for the server at `index`. A shared queue has none.
     pub(crate) fn server_calls(&self, index: usize) -> [CallStats; 2] {
         let scope = self.grouping.servers.get(index);
-        scope.map(|scope| self.calls(scope, DialCounts::blocked)).unwrap_or_default()
+        scope.map_or_default(|scope| self.calls(scope, DialCounts::blocked))
     }
 
     /// Returns the counts of all calls for the traffic source at `index`.
@@ -217,7 +217,7 @@ impl BlockingCounter {
 struct CallTally {
     all: DialCounts,
     /// Separate counts for the busy hours of each group that includes these calls.
-    busy_hours: SmallVec<[(BusyHoursId, DialCounts); 1]>,
+    busy_hours: SmallVec<(BusyHoursId, DialCounts), 1>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]

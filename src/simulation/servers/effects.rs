@@ -358,7 +358,7 @@ impl Core<'_, '_> {
     pub(crate) fn on_copy_removed(&mut self, server: ServerId, id: JobId) {
         self.release_store_space(server, id);
         let job = self.faxes.get_mut(id);
-        job.holders.retain(|&mut holder| holder != server);
+        job.holders.retain(|&holder| holder != server);
         if job.holders.is_empty() && !job.accepted {
             job.stored_at = None;
         }

@@ -95,7 +95,7 @@ impl<'s> Servers<'s> {
     }
 
     pub(crate) fn blind_spots(&self) -> BlindSpots {
-        self.custom_requests.as_deref().map(CustomRequests::blind_spots).unwrap_or_default()
+        self.custom_requests.as_deref().map_or_default(CustomRequests::blind_spots)
     }
 
     /// Returns the number of sites, which includes the shared queue.
@@ -157,7 +157,7 @@ impl<'s> Servers<'s> {
         &self,
         faults: &'f [Fault],
         index: u32,
-    ) -> SmallVec<[&'f Fault; 1]> {
+    ) -> SmallVec<&'f Fault, 1> {
         let joint = &faults[Fault::joint_range(faults, index as usize)];
         joint.iter().filter(|fault| self.has_part(fault.part)).collect()
     }

@@ -215,7 +215,7 @@ impl Core<'_, '_> {
             }
         }
         // The servers that made no use of a line that they were offered.
-        let mut declined: SmallVec<[ServerId; 8]> = SmallVec::new();
+        let mut declined: SmallVec<ServerId, 8> = SmallVec::new();
         while let Some(next) = self.next_server_for_line(server, &declined) {
             let (waiting_before, spare_before) = self.servers.waiting_faxes_and_spare_lines(next);
             self.step_node(next, Input::Usable(Part::Line));

@@ -51,7 +51,7 @@ impl Requirements<'_> {
         loaded: &LoadedScenario,
         duration: Option<Span>,
     ) -> Vec<Time> {
-        let targets = self.targets(loaded).map(|targets| targets.claims).unwrap_or_default();
+        let targets = self.targets(loaded).map_or_default(|targets| targets.claims);
         let hints = times::TimeHints { targets: &targets, work_peaks: self.work_peaks };
         times::outage_starts(&loaded.scenario, duration, hints)
     }

@@ -201,7 +201,7 @@ struct WorkSeries(Vec<(Time, WorkLevel)>);
 impl WorkSeries {
     fn change(&mut self, now: Time, difference: i32, is_random: bool) {
         let sample = Time::ZERO + STEP * (now.as_nanos() / STEP.as_nanos() + 1);
-        let mut level = self.0.last().map(|&(_, level)| level).unwrap_or_default();
+        let mut level = self.0.last().map_or_default(|&(_, level)| level);
         level.all = level.all.saturating_add_signed(difference);
         if is_random {
             level.random = level.random.saturating_add_signed(difference);
@@ -213,8 +213,7 @@ impl WorkSeries {
     fn level_at(&self, time: Time) -> WorkLevel {
         self.0[..self.0.partition_point(|&(sample, _)| sample <= time)]
             .last()
-            .map(|&(_, level)| level)
-            .unwrap_or_default()
+            .map_or_default(|&(_, level)| level)
     }
 }
 

@@ -193,7 +193,7 @@ pub(super) fn pair_balancer(
 
 /// The name may be taken.
 fn unwired(scenario: &Scenario, item: Item, model: Part, domains: Vec<String>) -> NewPart {
-    let place = domains.first().map(|domain| format!("{domain}-")).unwrap_or_default();
+    let place = domains.first().map_or_default(|domain| format!("{domain}-"));
     let mut independent_of = domains_of(scenario, model);
     independent_of.retain(|domain| !domains.contains(domain));
     NewPart {

@@ -59,7 +59,7 @@ impl TimedTargets {
         let Self { outage, first_seed, .. } = *self;
         let probes = self.criteria.checked_probes();
         let failure = failure.and_then(|name| candidate.structure.failure(name));
-        let parts = failure.map(|failure| failure.parts.clone()).unwrap_or_default();
+        let parts = failure.map_or_default(|failure| failure.parts.clone());
         let mut scenario = candidate.scenario();
         Outage::new(&scenario, parts, outage.from, Some(outage.length())).add_to(&mut scenario);
         scenario.restrict_traffic_to(&self.excerpt);

@@ -89,10 +89,8 @@ impl Plan {
             Answer::Designs(plan) => capacity::designs::render_text(plan, &self.advice),
             Answer::KeySearch(search) => {
                 let KeySearch { sizing, busy_day, warnings, notes, .. } = &**search;
-                let mut remarks = busy_day
-                    .as_ref()
-                    .map(|day| days::describe_search(sizing, day))
-                    .unwrap_or_default();
+                let mut remarks =
+                    busy_day.as_ref().map_or_default(|day| days::describe_search(sizing, day));
                 for sentence in advice::alternatives(&self.advice) {
                     remarks += &(sentence + "\n");
                 }

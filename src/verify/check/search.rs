@@ -425,8 +425,7 @@ impl<'a> Worker<'a> {
     fn expand_batch(&mut self, batch: Batch) -> Vec<Successors> {
         let visited = self.visited.read().expect(NO_PANIC);
         self.new_in_batch.clear();
-        let expand =
-            |it: Option<HashedState>| it.map(|it| self.expand(it, &visited)).unwrap_or_default();
+        let expand = |it: Option<HashedState>| it.map_or_default(|it| self.expand(it, &visited));
         batch.into_iter().map(expand).collect()
     }
 

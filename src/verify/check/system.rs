@@ -535,7 +535,7 @@ fn crash_points(world: &World, action: Action, then: Option<Action>) -> Vec<Acti
     points.extend(receiver.map(|to| Action::StopWithin(to, CrashPoint::Input)));
     let mut choices = ChoiceEnumerator::default();
     loop {
-        let mut output_counts: SmallVec<[u32; 4]> = world.sites().iter().map(|_| 0).collect();
+        let mut output_counts: SmallVec<u32, 4> = world.sites().iter().map(|_| 0).collect();
         let observer = |server: ServerId, _: &Input, outputs: &[Output]| {
             let output_count = &mut output_counts[server.index()];
             let mut add_point_before = |number: u32| {
@@ -636,7 +636,7 @@ struct PendingWork {
     has_fast_action: bool,
     only_fast_action: Option<Action>,
     /// Jobs with any activity in progress, including calls.
-    jobs: SmallVec<[JobId; 4]>,
+    jobs: SmallVec<JobId, 4>,
 }
 
 impl PendingWork {
@@ -740,7 +740,7 @@ impl ChoiceEnumerator {
 #[derive(Debug)]
 pub(super) struct HashedState {
     pub(super) state: State,
-    pub(super) site_fingerprints: SmallVec<[u64; 4]>,
+    pub(super) site_fingerprints: SmallVec<u64, 4>,
 }
 
 impl HashedState {

@@ -96,7 +96,7 @@ impl InvariantObserver {
     pub(crate) fn new(scenario: &Scenario) -> Self {
         let policy = scenario.policy_named(scenario.policy);
         let settings = policy.as_ref().and_then(Policy::hardened);
-        let assumptions = policy.map(|policy| policy.assumptions()).unwrap_or_default();
+        let assumptions = policy.map_or_default(|policy| policy.assumptions());
         let servers = &scenario.servers;
         let is_full_mesh =
             scenario.neighbours.is_none() && servers.iter().all(|it| it.peers.is_none());

@@ -48,7 +48,7 @@ impl World {
     }
 
     /// Returns the instant heartbeats that would affect their receivers if sent and delivered now.
-    pub(crate) fn effective_heartbeats(&self) -> SmallVec<[Envelope; 4]> {
+    pub(crate) fn effective_heartbeats(&self) -> SmallVec<Envelope, 4> {
         let responsive_sites =
             || self.sites.iter().enumerate().filter(|&(id, _)| self.is_responsive(id.into()));
         let mut effective = SmallVec::new();

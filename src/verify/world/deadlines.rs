@@ -159,8 +159,7 @@ impl World {
         let mut delays = self
             .deadlines
             .as_mut()
-            .map(|deadlines| std::mem::take(&mut deadlines.delays))
-            .unwrap_or_default();
+            .map_or_default(|deadlines| std::mem::take(&mut deadlines.delays));
         delays.retain(|action, _| self.is_enabled(action));
         let Self { deadlines: Some(deadlines), sites, in_flight, paused, .. } = self else {
             return;

@@ -20,16 +20,16 @@ pub(in crate::verify) enum DialViolation {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct DialLog {
     /// Deferred jobs whose send time has not been reached.
-    not_due: SmallVec<[JobId; 2]>,
+    not_due: SmallVec<JobId, 2>,
     /// Those of them that have expired, and so cannot become due first at another server.
-    expired_early: SmallVec<[JobId; 2]>,
+    expired_early: SmallVec<JobId, 2>,
     /// The maximum number of calls per server and job, if the protocol declares a limit.
     limit: Option<u32>,
     /// One (job, calling server) entry for each call since that server last received the job,
     /// sorted.
-    calls: SmallVec<[(JobId, ServerId); 2]>,
+    calls: SmallVec<(JobId, ServerId), 2>,
     /// The failed calls of each job, unless a shared queue or a replicated record counts them.
-    attempts: SmallVec<[FaxAttempts; 2]>,
+    attempts: SmallVec<FaxAttempts, 2>,
     max_attempts: u32,
     pub(super) violation: Option<DialViolation>,
 }
@@ -52,7 +52,7 @@ impl DialLog {
             expired_early: SmallVec::new(),
             calls: SmallVec::new(),
             violation: None,
-            attempts: SmallVec::from_elem(FaxAttempts::default(), counted_jobs),
+            attempts: std::iter::repeat_n(FaxAttempts::default(), counted_jobs).collect(),
             max_attempts: setting.attempts,
         }
     }
@@ -122,7 +122,7 @@ impl DialLog {
 
     /// Drops the counts for jobs that their server no longer stores.
     pub(super) fn retain(&mut self, has_job: impl Fn(JobId, ServerId) -> bool) {
-        self.calls.retain(|&mut (job, server)| has_job(job, server));
+        self.calls.retain(|&(job, server)| has_job(job, server));
     }
 
     pub(super) fn remap_servers(&mut self, map_id: &impl Fn(ServerId) -> ServerId) {

@@ -27,7 +27,7 @@ const fn handover_of(message: &Message) -> Option<(JobId, HandoverId, HandoverPu
 
 impl World {
     /// Records the first output with a wrong address as an invalid request, and drops it and the rest.
-    pub(super) fn drop_misaddressed(&mut self, outputs: &mut SmallVec<[Output; 8]>) {
+    pub(super) fn drop_misaddressed(&mut self, outputs: &mut SmallVec<Output, 8>) {
         let addresses_of = |id: JobId| match self.jobs.get(id.index().wrapping_sub(1)) {
             Some(job) => {
                 let is_outgoing = matches!(job.journey, JobProgress::Outgoing { .. });
@@ -236,7 +236,7 @@ impl World {
             let is_superseded =
                 |other: &TransferKey| (other.from, other.to, other.job) == (from, to, job);
             let superseded = self.transfers.iter().map(|t| t.tie).filter(is_superseded);
-            for key in superseded.collect::<SmallVec<[TransferKey; 2]>>() {
+            for key in superseded.collect::<SmallVec<TransferKey, 2>>() {
                 self.end_transfer(key, false);
             }
             self.transfers.push(Transfer {

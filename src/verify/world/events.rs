@@ -13,7 +13,7 @@ use crate::systems::Policy;
 use crate::units::Bytes;
 
 /// The outputs with which a protocol node responds to one input.
-pub(super) type Outputs = SmallVec<[Output; 8]>;
+pub(super) type Outputs = SmallVec<Output, 8>;
 
 impl World {
     /// Passes `event` to the station of `server` and applies the resulting effects.
@@ -74,8 +74,8 @@ struct StationView<'a> {
     /// store or no page is pending.
     shared_store_space: Option<Bytes>,
     /// The jobs for which the server stores every page. Empty unless a page is pending.
-    complete_jobs: SmallVec<[JobId; 4]>,
-    effects: &'a mut SmallVec<[StationEffect; 4]>,
+    complete_jobs: SmallVec<JobId, 4>,
+    effects: &'a mut SmallVec<StationEffect, 4>,
     outputs: &'a mut Outputs,
     choose: &'a mut dyn FnMut(u32) -> u32,
 }

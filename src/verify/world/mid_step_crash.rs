@@ -53,7 +53,7 @@ impl World {
     pub(super) fn truncate_outputs_for_crash(
         &mut self,
         server: ServerId,
-        outputs: &mut SmallVec<[Output; 8]>,
+        outputs: &mut SmallVec<Output, 8>,
     ) -> bool {
         let Some((crashing, CrashPoint::Output(number))) = &mut self.pending_crash else {
             return false;
@@ -62,7 +62,7 @@ impl World {
         if *crashing != server {
             return false;
         }
-        let accepted_jobs: SmallVec<[JobId; 2]> =
+        let accepted_jobs: SmallVec<JobId, 2> =
             outputs.iter().filter_map(Output::accepted_job).collect();
         // A step is known to have completed only once the journal records the next one. A server
         // that crashes right after accepting a job therefore cannot tell whether the acceptance was
@@ -76,7 +76,7 @@ impl World {
         for job in accepted_jobs {
             self.dispatch_event(server, Event::AcceptInterrupted(job));
         }
-        let unexecuted: SmallVec<[Output; 8]> = outputs.drain(outputs_before_crash..).collect();
+        let unexecuted: SmallVec<Output, 8> = outputs.drain(outputs_before_crash..).collect();
         for output in unexecuted {
             self.on_output_journaled(server, &output);
             outputs.extend(output.durable_effect());

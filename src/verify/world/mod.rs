@@ -85,8 +85,8 @@ pub struct World {
     policy: Policy,
     lines_per_server: u32,
     /// Copy-on-write: unchanged servers are shared with predecessor and successor worlds.
-    sites: SmallVec<[Arc<Site>; 4]>,
-    jobs: SmallVec<[Arc<Job>; 4]>,
+    sites: SmallVec<Arc<Site>, 4>,
+    jobs: SmallVec<Arc<Job>, 4>,
     /// Messages in flight, sorted.
     in_flight: Vec<Envelope>,
     transfers: Vec<Transfer>,
@@ -106,13 +106,13 @@ pub struct World {
     /// Whether servers can pause, that is, freeze for a while without crashing.
     allows_pauses: bool,
     /// The paused servers, sorted.
-    paused: SmallVec<[ServerId; 2]>,
+    paused: SmallVec<ServerId, 2>,
     /// Only in a timed world.
     deadlines: Option<deadlines::Deadlines>,
     dials: dial_log::DialLog,
     calls: CallLedger,
     /// The jobs whose next submission is marked as a resubmission, sorted.
-    resubmissions: SmallVec<[JobId; 2]>,
+    resubmissions: SmallVec<JobId, 2>,
     /// Whether server IDs can be permuted, as symmetry reduction requires.
     is_symmetric: bool,
     /// Inputs that the current action has yet to deliver to servers. Empty between actions.
@@ -166,7 +166,7 @@ impl World {
             .nodes(&ClusterLayout { domains: &domains, ..ClusterLayout::new(&setups, &[]) });
         let mutant = setting.policy.mutant();
         let new_site = |node| Arc::new(Site::new(node, mutant, pages_to_bytes(setting.room)));
-        let mut jobs: SmallVec<[Arc<Job>; 4]> = SmallVec::new();
+        let mut jobs: SmallVec<Arc<Job>, 4> = SmallVec::new();
         for (index, &spec) in setting.jobs.iter().enumerate() {
             let previous = jobs.last().map(|job| &**job);
             jobs.push(Arc::new(Job::new((index + 1).into(), spec, previous)));
@@ -415,7 +415,7 @@ impl World {
     /// failed. `outputs` is a scratch buffer.
     fn step_once(
         &mut self,
-        outputs: &mut SmallVec<[Output; 8]>,
+        outputs: &mut SmallVec<Output, 8>,
         observer: StepObserver<'_>,
         choose: &mut dyn FnMut(u32) -> u32,
     ) -> bool {
@@ -452,7 +452,7 @@ impl World {
         &mut self,
         server: ServerId,
         input: &Input,
-        outputs: &mut SmallVec<[Output; 8]>,
+        outputs: &mut SmallVec<Output, 8>,
         choose: &mut dyn FnMut(u32) -> u32,
     ) {
         if !self.policy.is_custom() {

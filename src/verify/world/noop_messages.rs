@@ -33,7 +33,7 @@ impl World {
     /// Removes all no-op messages from the network. They have no effect whenever they arrive, so
     /// this is the same as delivering them.
     pub(crate) fn deliver_noop_messages(&mut self) {
-        let noop_flags: SmallVec<[bool; 16]> =
+        let noop_flags: SmallVec<bool, 16> =
             self.in_flight.iter().map(|it| self.is_noop(it)).collect();
         if noop_flags.contains(&true) {
             let mut flags = noop_flags.into_iter();

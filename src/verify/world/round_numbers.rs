@@ -16,7 +16,7 @@ use crate::ids::ServerId;
 use crate::protocol::{DiagnosisReason, HandoverId, Message, Node};
 
 /// One server's round numbers that are in use, sorted.
-type RoundsInUse = SmallVec<[HandoverId; 8]>;
+type RoundsInUse = SmallVec<HandoverId, 8>;
 
 impl World {
     /// Renumbers each server's rounds from 1, preserving their order, if the protocol allows it.
@@ -24,7 +24,7 @@ impl World {
         if !self.sites.iter().all(|site| site.logic().renumbers()) {
             return;
         }
-        let mut in_use: SmallVec<[RoundsInUse; 4]> =
+        let mut in_use: SmallVec<RoundsInUse, 4> =
             self.sites.iter().map(|_| RoundsInUse::new()).collect();
         self.visit_rounds(|server, round| {
             let rounds = &mut in_use[server.index()];

@@ -94,7 +94,7 @@ impl World {
             _ => None,
         });
         let transfer_terms = self.transfers.iter().filter_map(|transfer| transfer.message.term());
-        let mut terms: SmallVec<[Term; 8]> = message_terms.chain(transfer_terms).collect();
+        let mut terms: SmallVec<Term, 8> = message_terms.chain(transfer_terms).collect();
         self.sites.iter().for_each(|site| site.logic().terms(&mut |term| terms.push(term)));
         terms.retain(|term| pair.contains(&term.server));
         let is_tied = |a: &Term| terms.iter().any(|b| a.number == b.number && a.server != b.server);

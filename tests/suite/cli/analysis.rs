@@ -182,7 +182,7 @@ fn report_of_a_search_adds_to_its_runs_and_then_needs_none() {
     assert_eq!(report["situations"][0]["needed"]["enough"].to_string(), search["search"]["enough"]);
     let before = (saved_runs(&dir, "out"), contents(&dir, "page"));
     dir.faxsim(&format!("{plan} --report page")).expect_success();
-    assert!((saved_runs(&dir, "out"), contents(&dir, "page")) == before);
+    assert_eq!((saved_runs(&dir, "out"), contents(&dir, "page")), before);
     assert!(
         dir.faxsim(&format!("{plan} --report ./out")).expect_error(2).contains("separate folders")
     );
@@ -215,7 +215,7 @@ fn another_model_revision_prints_the_saved_answer() {
             assert_eq!((again.code, again.stdout), (original.code, expected), "{line}");
             assert!(again.stderr.contains("saved answer"), "{}", again.stderr);
         }
-        assert!(contents(&dir, "out") == before);
+        assert_eq!(contents(&dir, "out"), before);
         for other in ["--set load=2", "--force"] {
             assert!(!dir.faxsim(&format!("{line} {other}")).stderr.contains("saved answer"));
         }

@@ -614,7 +614,7 @@ fn saved_proposal_and_its_page_stay() {
     for command in ["merge decision", "merge decision --report"] {
         files.faxsim(command, 1);
     }
-    assert!(saved() == before);
+    assert_eq!(saved(), before);
     files.faxsim("run decision/proposed.toml", 0);
 }
 

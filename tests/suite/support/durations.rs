@@ -8,7 +8,7 @@ pub(crate) fn leading_value(text: &str) -> Option<f64> {
     let words: Vec<_> =
         text.split([' ', '\u{a0}']).map(|word| word.trim_end_matches([',', ';'])).collect();
     let mut seconds = None;
-    for pair in words.chunks_exact(2) {
+    for pair in words.as_chunks::<2>().0 {
         let unit = UNITS.iter().find(|(name, _)| *name == pair[1]);
         let (Ok(number), Some((_, size))) = (pair[0].parse::<f64>(), unit) else { break };
         *seconds.get_or_insert(0.0) += number * size;

@@ -134,10 +134,7 @@ impl ProtocolArguments {
         };
         let setup_steps = include_str!("templates/setup-python.yml")
             .replace("{version}", built_commit().unwrap_or(env!("CARGO_PKG_VERSION")))
-            .replace(
-                "{rev}",
-                &built_commit().map(|commit| format!(" --rev {commit}")).unwrap_or_default(),
-            )
+            .replace("{rev}", &built_commit().map_or_default(|commit| format!(" --rev {commit}")))
             .replace("{repository}", &format::shell_quote(repository));
         Ok(Project {
             files: vec![("node.py", PYTHON_EXAMPLE.to_owned())],
@@ -163,8 +160,7 @@ impl ProtocolArguments {
             ));
         };
         if is_url(source) {
-            let rev =
-                built_commit().map(|commit| format!(", rev = \"{commit}\"")).unwrap_or_default();
+            let rev = built_commit().map_or_default(|commit| format!(", rev = \"{commit}\""));
             return Ok(format!("{{ git = {}{rev} }}", toml::Value::from(source)));
         }
         let path: PathBuf = absolute_path(Path::new(source))

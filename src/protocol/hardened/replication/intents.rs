@@ -24,7 +24,7 @@ pub(in super::super) struct Intents {
     /// The working lines at the last diagnosis.
     lines: u32,
     /// Sorted.
-    open: SmallVec<[JobId; 2]>,
+    open: SmallVec<JobId, 2>,
     /// The faxes that wait for an open intent to close.
     waiting: LineQueue,
 }

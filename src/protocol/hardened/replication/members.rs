@@ -21,7 +21,7 @@ use crate::units::{Bytes, Span};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct Ownership {
     /// In order of preference as mirror, among equals.
-    pub(super) members: SmallVec<[Member; 2]>,
+    pub(super) members: SmallVec<Member, 2>,
     /// The version of the last change of the progress, which is the one to commit.
     pub(super) changed_at: u32,
     /// The version that every member must have before any may forget the fax: the first of the
@@ -529,7 +529,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
         let mirror = ownership.mirror(peers).map(|it| it.id);
         let witness = witness.filter(|_| !ownership.has_witness_vote(peers, self.settings));
-        let mut requests: SmallVec<[(ServerId, Request); 2]> = SmallVec::new();
+        let mut requests: SmallVec<(ServerId, Request), 2> = SmallVec::new();
         for member in &mut ownership.members {
             let (peer, is_mirror) = (Some(member.id), Some(member.id) == mirror);
             // A successor gets the record with its appointment.

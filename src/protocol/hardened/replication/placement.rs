@@ -36,7 +36,7 @@ pub(super) enum CopyDeadline {
 pub(super) struct CopySearch {
     attempt: Option<Attempt>,
     /// The peers that have not taken the copy since the search began.
-    setbacks: SmallVec<[(ServerId, Setback); 2]>,
+    setbacks: SmallVec<(ServerId, Setback), 2>,
     /// The transfers that were aborted for being slow. The time limit doubles with every second.
     slow_transfers: u8,
 }

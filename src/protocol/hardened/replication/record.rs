@@ -142,7 +142,7 @@ impl Errand {
     /// Returns the request to store a document. Its size is rounded down to five significant bits,
     /// so that the number of different messages stays small (see [`Conversions`]).
     pub(super) const fn store(size: Bytes) -> Self {
-        let dropped_bits = (u64::BITS - size.get().leading_zeros()).saturating_sub(5);
+        let dropped_bits = size.get().bit_width().saturating_sub(5);
         Self::Store(Bytes::new(size.get() >> dropped_bits << dropped_bits))
     }
 
@@ -233,7 +233,7 @@ pub(crate) struct Appointment {
     pub(super) record: Record,
     /// The other servers that may have a record, each with whether it has the document.
     #[serde(rename = "members")]
-    pub(super) members: SmallVec<[(ServerId, bool); 2]>,
+    pub(super) members: SmallVec<(ServerId, bool), 2>,
     #[serde(rename = "is_verified")]
     pub(super) is_verified: bool,
     /// The former owner is draining or has lost the document, rather than short of a resource.

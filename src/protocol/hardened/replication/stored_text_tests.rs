@@ -1,7 +1,7 @@
 //! The text in which live journals and action logs store the custom values of replication. It never
 //! changes, whatever the Rust names become.
 
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use super::bypass::BypassMessage;
 use super::record::{
@@ -32,7 +32,7 @@ const RELEASE: Release =
 fn record_messages_keep_their_text() {
     let appointment = Appointment {
         record: RECORD,
-        members: smallvec![(ServerId(2), true)],
+        members: SmallVec::from([(ServerId(2), true)]),
         is_verified: true,
         is_takeover: true,
         needs_renewal: true,

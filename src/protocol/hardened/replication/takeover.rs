@@ -27,7 +27,7 @@ const CONTESTED_GAP: u32 = 8 * APPOINTMENT_STEP;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct Claim {
     /// The peers that have promised, as future members, in the order of their IDs.
-    voters: SmallVec<[Member; 2]>,
+    voters: SmallVec<Member, 2>,
     /// The servers that are not peers, and so are never declared dead. They have until a timeout.
     #[serde(default)]
     unmonitored: Vec<ServerId>,
@@ -64,7 +64,7 @@ impl Replica {
     }
 
     /// Makes `server` the owner under the term `number`. Version 0 stands for the promise alone.
-    fn start_term(&mut self, number: u32, server: ServerId, members: SmallVec<[Member; 2]>) {
+    fn start_term(&mut self, number: u32, server: ServerId, members: SmallVec<Member, 2>) {
         self.promise = Term { number, server };
         self.record = Record { term: self.promise, version: 1, ..self.record };
         let is_inherited = true;
@@ -204,7 +204,7 @@ impl<O: Outbox> StepContext<'_, O> {
         };
         let asked = peers.iter().map(|peer| peer.id).chain(claim.unmonitored.iter().copied());
         let absent = asked.filter(|&peer| !claim.has_vote_of(peer));
-        let absent: SmallVec<[Member; 2]> = absent.map(Member::inherited).collect();
+        let absent: SmallVec<Member, 2> = absent.map(Member::inherited).collect();
         // That owner lacked only the votes that this claim has got.
         let unverified_owner = replica.unverified_owner.take();
         replica.is_verified |= !self.server.has_partial_peers

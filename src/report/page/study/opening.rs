@@ -100,7 +100,7 @@ impl<'a> Duel<'a> {
             self.study.describe_advantage(win.reason.criterion),
             self.name(win.loser()),
             self.study.condition(self.group),
-            missed.map(|targets| format!(", but misses {targets}")).unwrap_or_default()
+            missed.map_or_default(|targets| format!(", but misses {targets}"))
         );
         Some([vec![headline], self.reasons(win)].concat())
     }

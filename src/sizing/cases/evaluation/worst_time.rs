@@ -60,7 +60,7 @@ impl TimeChoice {
             let others = doubtful.iter().skip(1).map(|&(time, _)| time).chain(busiest);
             choice.doubtful.extend(others.map(|time| (time, target)));
         }
-        for kind in 0..2 {
+        for kind in [0, 1] {
             let harm = |time: usize| pilots[time].harm[kind];
             let known = choice.first.iter().map(|&time| harm(time)).fold(f64::MIN, f64::max);
             choice.first.extend(

@@ -207,7 +207,7 @@ fn target_table(columns: &[ResultColumn]) -> Table {
         let mut row = vec![Cell::from(TargetLabels::new(target).requirement())];
         for column in columns {
             let result = column.results.iter().find(|result| result.target == *target);
-            row.push(result.filter(|result| result.applies).map(result_cell).unwrap_or_default());
+            row.push(result.filter(|result| result.applies).map_or_default(result_cell));
         }
         table.push(row);
     }

@@ -121,7 +121,7 @@ pub(crate) fn sentences(before: &PolicyFindings, after: &PolicyFindings) -> Vec<
         others.retain(|failure| *failure != largest.failure);
         let mut sentence = format!(
             "If {} fails, the changes raise the {noun} from {} to {}.",
-            &largest.failure,
+            largest.failure,
             number(largest.from),
             number(largest.to)
         );

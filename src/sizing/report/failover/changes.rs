@@ -29,7 +29,7 @@ pub(crate) fn describe(change: &Change) -> String {
         ChangeKind::Overflow { load_balancer } => format!("Turn overflow on in {load_balancer}, so that a rejected call tries the next server."),
         ChangeKind::T38Redundancy { trunk } => {
             let redundancy = change.keys.last().and_then(|key| key.after.as_ref()?.as_integer());
-            let count = redundancy.map(|count| format!(" of {count}")).unwrap_or_default();
+            let count = redundancy.map_or_default(|count| format!(" of {count}"));
             format!("Run {trunk} with T.38 and a redundancy{count}, against its packet loss.")
         }
         ChangeKind::LowerPriority { source } => describe_lower_priority(source),
@@ -135,12 +135,9 @@ fn describe_new_part(part: &NewPart, joins_peer_lists: bool) -> String {
             format!("with {size} line{plural}, on {}", lans[0]),
             clause(", using", connections),
             clause(", answering", &part.load_balancers),
-            part.standby_for
-                .as_ref()
-                .map(|(primaries, time)| {
-                    format!(", as a standby that replaces {} within {time}", primaries.join(" or "))
-                })
-                .unwrap_or_default(),
+            part.standby_for.as_ref().map_or_default(|(primaries, time)| {
+                format!(", as a standby that replaces {} within {time}", primaries.join(" or "))
+            }),
             if joins_peer_lists { ", as a peer of all servers" } else { "" }.to_owned(),
             if part.has_clients { ", with its share of the users" } else { "" }.to_owned(),
         ]

@@ -39,13 +39,11 @@ pub(crate) fn failures(findings: &FailoverFindings, out: &mut dyn Write) -> Resu
                 vec![policy.policy.to_owned(), failure.name(), impact.stops_service().to_string()];
             for count in impact.faxes.all() {
                 let (low, high) = count.interval.map(|it| (it.low, it.high)).unzip();
-                row.extend(
-                    [Some(count.value), low, high].map(|it| it.map(number).unwrap_or_default()),
-                );
+                row.extend([Some(count.value), low, high].map(|it| it.map_or_default(number)));
             }
             row.extend([impact.service_stop, impact.peak_backlog.value].map(number));
-            row.push(impact.recovery.map(|it| number(it.value)).unwrap_or_default());
-            row.push(impact.verdict().map(verdict_name).unwrap_or_default().to_owned());
+            row.push(impact.recovery.map_or_default(|it| number(it.value)));
+            row.push(impact.verdict().map_or_default(verdict_name).to_owned());
             row.push(number(impact.outage.from.as_secs_f64()));
             row.extend(has_copies.then(|| failure.copied_from.clone().unwrap_or_default()));
             writer.write_record(&row)?;

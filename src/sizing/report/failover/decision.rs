@@ -42,9 +42,8 @@ pub(crate) fn describe_capacity(findings: &FailoverFindings) -> String {
         None => "no traffic that the targets cover is offered",
     };
     let value = baseline.worst_target().and_then(TargetResult::result_against_target);
-    let value = value.map(|value| format!(": {value}")).unwrap_or_default();
-    let window =
-        super::baseline_window(findings).map(|window| format!(" {window}")).unwrap_or_default();
+    let value = value.map_or_default(|value| format!(": {value}"));
+    let window = super::baseline_window(findings).map_or_default(|window| format!(" {window}"));
     format!("Without a failure, {verdict}{window}{value}.")
 }
 

@@ -264,7 +264,7 @@ fn describe_count(
     let subject = match &worst[..] {
         [only] => only.clone(),
         [first, second] => format!("{first} or {second}"),
-        _ => format!("{} or one of {} others", &worst[0], worst.len() - 1),
+        _ => format!("{} or one of {} others", worst[0], worst.len() - 1),
     };
     Some(format!("{subject} fails, {}{others}", numbers::amount_of(mean, singular, plural)))
 }

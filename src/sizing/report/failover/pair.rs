@@ -69,10 +69,7 @@ impl<'a> PairComparison<'a> {
     /// Returns the time of `change`, as in " at 10:00", if its failure was tried at several.
     fn time_suffix(&self, change: &FailureChange<'_>) -> String {
         let clock = clock(self.findings[1]);
-        change
-            .time
-            .map(|time| format!(" at {}", clock.format_instant(time.from)))
-            .unwrap_or_default()
+        change.time.map_or_default(|time| format!(" at {}", clock.format_instant(time.from)))
     }
 
     /// Names the failure of `change`, with its time if another time gives another result.
@@ -161,7 +158,7 @@ impl<'a> PairComparison<'a> {
         let is_never_worse = self.failures.iter().all(|change| {
             change.is_worst && change.balance() != Trend::Worse || change.worse_in.is_empty()
         });
-        let mut conditions = self.files.map(FileChanges::conditions).unwrap_or_default();
+        let mut conditions = self.files.map_or_default(FileChanges::conditions);
         conditions.retain(|condition| {
             matches!(condition, Condition::Traffic | Condition::RemoteMachines)
         });

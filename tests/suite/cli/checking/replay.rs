@@ -65,7 +65,7 @@ fn replay_reproduces_each_violation_found_by_check() {
         let invariant =
             log.strip_prefix("patent-").and_then(|log| log.strip_suffix(".log")).unwrap();
         assert!(stderr.starts_with("error: an invariant is violated "), "{stderr}");
-        let name = format!(": {}. ", &invariant.replace('-', " "));
+        let name = format!(": {}. ", invariant.replace('-', " "));
         assert!(stderr.contains(&name), "{stderr}");
     }
 }

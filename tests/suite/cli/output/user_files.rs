@@ -132,7 +132,7 @@ fn scenarios_in_a_study_folder_are_kept() {
     assert!(
         compare("other.toml").expect_error(2).contains("scenario.toml is not as faxsim wrote it")
     );
-    assert!(contents(&dir.path("study")) == before);
+    assert_eq!(contents(&dir.path("study")), before);
     // A scenario that is run from the folder outlasts its study.
     compare("study/scenario.toml").expect_success();
     fs::write(dir.path("study/other.toml"), SITE).unwrap();

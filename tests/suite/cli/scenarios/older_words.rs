@@ -117,13 +117,13 @@ fn name_of_a_part_wins_over_a_new_key() {
         "rules=hardened",
         "terminals.pc={server='disk'}",
     ];
-    assert!(load(site, &set).unwrap() == load(site, &older).unwrap());
+    assert_eq!(load(site, &set).unwrap(), load(site, &older).unwrap());
 }
 
 #[test]
 fn sections_may_mix_the_spellings_but_a_value_has_one() {
     let site = "[servers.s]\n[clients.a]\n[terminals.b]\n[clients.c]\n[[traffic]]\nrate = '1 /h'\n";
-    assert!(load(site, &[]).unwrap() == load(&in_older_words(site), &[]).unwrap());
+    assert_eq!(load(site, &[]).unwrap(), load(&in_older_words(site), &[]).unwrap());
     assert!(load(&site.replace(".b]", ".a]"), &[]).unwrap_err().starts_with("a.toml:3:"));
     let error = load(&format!("policy = 'patent'\nrules = 'hardened'\n{site}"), &[]).unwrap_err();
     assert!(error.starts_with("a.toml:2:1: `policy` and `rules` are the same key"), "{error}");
@@ -141,7 +141,7 @@ fn proposal_keeps_the_spelling_of_its_file() {
     assert!(text.contains("# both") && !text.contains("storage"), "{text}");
     assert!(older.contains("storage = \"5MiB\"") && older.contains("[terminals.pc]"), "{older}");
     let [text, older] = [text, older].map(|text| without_paths(&text));
-    assert!(load(&text, &[]).unwrap() == load(&older, &[]).unwrap());
+    assert_eq!(load(&text, &[]).unwrap(), load(&older, &[]).unwrap());
 }
 
 /// Leaves out the keys whose values are paths, which stay as they are written.

@@ -318,5 +318,5 @@ fn study_gets_a_note_only_if_no_variation_uses_v34() {
 fn explained_scenario_keeps_the_assumed_v34() {
     let dir = TestDir::new(MINIMAL);
     let explained = dir.run(["explain", "office.toml", "--set", SERVER_V34]).stdout;
-    assert!(parse(&explained, &[]) == parse(MINIMAL, &[SERVER_V34]));
+    assert_eq!(parse(&explained, &[]), parse(MINIMAL, &[SERVER_V34]));
 }

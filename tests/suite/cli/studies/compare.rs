@@ -543,7 +543,7 @@ fn study_report_is_identical_with_and_without_shards() {
             .map(|name| (fs::read(dir.path(&format!("{folder}/{name}"))).unwrap(), name))
             .collect::<Vec<_>>()
     };
-    assert!(files("one") == files("parts"));
+    assert_eq!(files("one"), files("parts"));
     let page = fs::read_to_string(dir.path("one/index.html")).unwrap();
     assert!(page.contains("Lost faxes: 0 in every run."), "a constant metric needs no chart");
     assert!(page.contains("<figure id=\"outgoing.delivery_time.mean-differences\">"));

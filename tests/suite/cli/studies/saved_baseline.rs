@@ -52,7 +52,7 @@ fn verdict_is_that_of_two_files_with_the_same_runs() {
             assert_eq!(values.len(), 24);
             assert_eq!(values, run_values(&dir, "files", "file", file), "{site}");
         }
-        assert!(contents(&dir, "saved") == saved);
+        assert_eq!(contents(&dir, "saved"), saved);
     }
 }
 
@@ -124,7 +124,7 @@ fn baseline_that_does_not_fit_is_refused() {
         let error = dir.faxsim(&format!("compare office.toml {options}")).expect_error(2);
         assert!(error.contains(reason), "{options}: {error}");
     }
-    assert!(contents(&dir, "saved") == saved);
+    assert_eq!(contents(&dir, "saved"), saved);
     assert_eq!(dir.faxsim("compare copy.toml --against saved --set title=Other").code, 0);
 
     let mut manifest: serde_json::Value =

@@ -1,7 +1,5 @@
 //! Tests of the service metrics: availability, downtime, backlog and recovery time.
 
-#![expect(clippy::float_cmp, reason = "whole seconds and counts are exact")]
-
 mod broken_sites;
 mod custom_protocols;
 mod downtime;

@@ -80,8 +80,7 @@ fn price_list(proposal: &Proposal) -> Markup {
 /// Renders the failures that stop service or miss a target, and then the most harmful others.
 pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Decision>) -> Markup {
     let changed = decision.and_then(|decision| decision.proposal.changed_outcome());
-    let assumed =
-        decision.map(|decision| decision.proposal.assumed_redundant()).unwrap_or_default();
+    let assumed = decision.map_or_default(|decision| decision.proposal.assumed_redundant());
     let has_partner =
         |name: &str| decision.is_some_and(|decision| decision.proposal.adds_partner_for(name));
     let all = &findings.main().failures;

@@ -77,7 +77,7 @@ impl Tally {
     ) {
         let end = start + HOUR as f64;
         let arrived = match fax.direction {
-            Direction::Outgoing => Some(*ended).filter(|_| fax.outcome == Some(Outcome::Delivered)),
+            Direction::Outgoing => (fax.outcome == Some(Outcome::Delivered)).then_some(*ended),
             _ => fax.stored,
         };
         match promise {
