@@ -9,7 +9,7 @@ requests and replies.
     faxsim trace scenarios/patent/claim-4.toml --node "mine=python3 examples/patent.py" --policy mine
 
 The program is written from the documentation alone, so it is an independent check of the built-in
-`patent` policy; tests/patent/messages.py compares the two. Do not copy from the built-in code.
+`patent` policy; tests/references/patent/messages.py compares the two. Do not copy from the built-in code.
 Like the patent, it does not survive lost messages, and a crash can duplicate a fax. Every request
 carries its whole state, so a backlog of several hundred faxes takes about a minute to simulate.
 """

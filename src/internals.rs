@@ -2,24 +2,24 @@
 //! of the API, and may change in any release.
 
 pub mod engine {
-    pub use crate::engine::{
+    pub use crate::base::engine::{
         Digest, DigestLevel, Distribution, EventKey, EventQueue, RandomStream, RandomStreams,
     };
 }
 
 pub mod experiment {
-    pub use crate::experiment::{Source, Variation};
+    pub use crate::analysis::experiment::{Source, Variation};
 
     pub mod design {
-        pub use crate::experiment::design::{Design, WorkUnit};
+        pub use crate::analysis::experiment::design::{Design, WorkUnit};
     }
 
     pub mod in_order {
-        pub use crate::experiment::in_order::map;
+        pub use crate::base::in_order::map;
     }
 
     pub mod offered {
-        pub use crate::experiment::offered::offered;
+        pub use crate::analysis::experiment::offered::offered;
     }
 }
 
@@ -77,29 +77,29 @@ pub mod simulation {
 
 pub mod statistics {
     pub mod autocorrelation {
-        pub use crate::statistics::autocorrelation::SuccessiveDifferences;
+        pub use crate::base::statistics::autocorrelation::SuccessiveDifferences;
     }
 
     pub mod erlang {
-        pub use crate::statistics::erlang::loss;
+        pub use crate::base::statistics::erlang::loss;
     }
 
     pub mod interval {
-        pub use crate::statistics::interval::{DEFAULT_CONFIDENCE, mean};
+        pub use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, mean};
     }
 
     pub mod moments {
-        pub use crate::statistics::moments::Moments;
+        pub use crate::base::statistics::moments::Moments;
     }
 
     pub mod significance {
-        pub use crate::statistics::significance::difference;
+        pub use crate::base::statistics::significance::difference;
     }
 }
 
 pub mod systems {
-    pub use crate::systems::built_in::BUILT_IN_POLICIES;
-    pub use crate::systems::registry::entries;
+    pub use crate::node::systems::built_in::BUILT_IN_POLICIES;
+    pub use crate::node::systems::registry::entries;
 }
 
 pub mod verify {

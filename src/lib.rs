@@ -183,46 +183,50 @@
     )
 )]
 
-pub mod analysis;
-mod call_logs;
-#[cfg(feature = "cli")]
-pub mod cli;
-mod disk;
-mod engine;
-mod experiment;
-#[cfg(feature = "cli")]
-mod external;
-mod fitting;
-pub mod ids;
-mod image;
-#[doc(hidden)]
-pub mod internals;
-#[cfg(feature = "cli")]
-mod live;
-mod migrate;
-mod network;
-mod ordering;
+// The layers, from the lowest up. Each uses only those before it; see docs/architecture.md.
+mod base;
+
 pub mod protocol;
+
+mod models;
+
 pub mod record;
-mod report;
+
+mod migrate;
+
+mod node;
+
 pub mod scenario;
-mod settings;
+
 pub mod simulation;
-mod sizing;
-mod station;
-mod statistics;
-mod study_store;
-pub mod systems;
-#[cfg(feature = "cli")]
-mod test_runner;
-#[cfg(test)]
-mod tests;
+
+pub mod verify;
+
+mod report;
+
 #[cfg(feature = "cli")]
 mod trace;
-pub mod units;
-mod user_files;
-pub mod verify;
-mod words;
+
+pub mod analysis;
+
+#[cfg(feature = "cli")]
+mod test_runner;
+
+mod sizing;
+
+mod fitting;
+
+#[cfg(feature = "cli")]
+pub mod cli;
+
+// These two are outside the layers.
+#[doc(hidden)]
+pub mod internals;
+#[cfg(test)]
+mod tests;
+
+pub use base::{ids, units};
+pub use node::systems;
 
 /// The allocator of the `faxsim` executable, with which the unit tests run faster.
 #[cfg(all(test, feature = "cli"))]

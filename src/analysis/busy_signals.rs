@@ -3,11 +3,11 @@
 //! faxes are blocked for good.
 
 use super::store::study::StudyRuns;
+use crate::analysis::study_store::journal::{Journal, JournalSource};
 use crate::record::study::{StudyMetric, StudyPlan};
 use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::report::format;
 use crate::scenario::Scenario;
-use crate::study_store::journal::{Journal, JournalSource};
 
 /// The busy-signal metrics that accompany the metrics the user requested.
 #[derive(Clone, Debug, Default)]

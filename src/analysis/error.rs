@@ -4,10 +4,10 @@ use std::fmt::Display;
 use std::io;
 use std::path::PathBuf;
 
-use crate::experiment::StudyError;
+use crate::analysis::experiment::StudyError;
+use crate::analysis::study_store::StoreError;
 use crate::scenario::ScenarioError;
 use crate::simulation::RunStopped;
-use crate::study_store::StoreError;
 
 /// The reason why an analysis has no result. A missed target is a result, and no error. Messages name
 /// the parts of a request by their command-line options.

@@ -6,10 +6,12 @@
 pub(crate) mod busy_signals;
 pub(crate) mod compare;
 pub(crate) mod error;
+pub(crate) mod experiment;
 pub(crate) mod files;
 pub(crate) mod monitor;
 pub(crate) mod policies;
 pub(crate) mod store;
+pub(crate) mod study_store;
 
 use std::num::NonZeroUsize;
 use std::path::Path;
@@ -20,8 +22,10 @@ use self::files::ComparedFile;
 use self::monitor::Callback;
 use self::store::RunStore;
 use self::store::folder::Storage;
+use crate::analysis::study_store::answers;
 use crate::migrate;
 use crate::migrate::words::Spelling;
+use crate::node::systems;
 use crate::record::Results;
 use crate::report::origin::{Command, file_name};
 use crate::scenario::content_hash::hash_of;
@@ -30,8 +34,6 @@ use crate::scenario::{self, Arrivals, LoadedScenario, Overrides, Scenario, Scena
 use crate::simulation::{self, RunStopped};
 pub use crate::sizing::failover::{Failover, FailoverRequest};
 pub use crate::sizing::plan::{Plan, PlanRequest};
-use crate::study_store::answers;
-use crate::systems;
 
 /// Runs `scenario` once, with its own seed. Fails if the run exceeds a [limit](scenario::limits::all).
 pub fn run(scenario: &Scenario) -> Result<Results, RunStopped> {

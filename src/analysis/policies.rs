@@ -1,10 +1,10 @@
 //! Checks the policies that a request names.
 
 use crate::analysis::error::{AnalysisError, invalid};
+use crate::base::words::by_count;
+use crate::node::systems::BUILT_IN_POLICIES;
 use crate::protocol::SelectionStrategy;
 use crate::scenario::{self, Scenario, hint, quoted_list};
-use crate::systems::BUILT_IN_POLICIES;
-use crate::words::by_count;
 
 /// Returns a warning if any of `policies` compares queues that are always empty. The warning names
 /// the setting that lets faxes queue at another server. Without it, a strategy chooses only among

@@ -6,8 +6,8 @@ use std::path::Path;
 
 use super::output::screen::{print_message, with_program_name};
 use crate::analysis::AnalysisError;
+use crate::analysis::study_store::StoreError;
 use crate::scenario::{ScenarioError, shorten_message};
-use crate::study_store::StoreError;
 
 /// A command's exit status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,6 +7,7 @@
 mod commands;
 mod exit;
 mod interrupts;
+mod live;
 mod options;
 mod output;
 mod runner;
@@ -22,7 +23,7 @@ use std::sync::LazyLock;
 use clap::{ArgMatches, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use commands::{
-    check, compare, completions, explain, facts, failover, fuzz, keys, live, man, merge, metrics,
+    check, compare, completions, explain, facts, failover, fuzz, keys, man, merge, metrics,
     mutants, new, plan, replay, run, schema, test, trace,
 };
 pub(crate) use exit::{Exit, Failure};
@@ -32,11 +33,11 @@ use options::{help, nodes, older_words, policy_option};
 use output::screen;
 
 use self::options::temporary_report::TemporaryReport;
+use crate::node::systems::{self, Entry};
 use crate::record::revision::REVISION;
 use crate::report::format::set_program_name;
 use crate::report::origin::{file_name, option_args};
 use crate::scenario::shorten_message;
-use crate::systems::{self, Entry};
 
 /// Simulate a network of fax servers: run a scenario, compare policies, test a protocol in CI, and size a site.
 #[derive(Debug, Parser)]
@@ -58,7 +59,7 @@ enum Command {
     Test(test::Test),
     Check(check::Check),
     Fuzz(fuzz::Fuzz),
-    Live(live::Live),
+    Live(commands::live::Live),
     Replay(replay::Replay),
     Mutants(mutants::Mutants),
     Explain(explain::Explain),

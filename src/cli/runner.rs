@@ -13,16 +13,16 @@ use super::interrupts;
 pub(super) use super::interrupts::is_interrupted;
 use super::output::progress_lines;
 pub(super) use crate::analysis::store::thread_count;
-use crate::experiment::in_order;
-use crate::external;
+use crate::base::in_order;
+use crate::base::units::Time;
+use crate::node::external;
+use crate::node::systems::{crash, step_log};
 use crate::record::Results;
 use crate::record::time_series::TimeSeries;
 use crate::report::format;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::simulation::{self, Observer, Progress, RunStopped};
-use crate::systems::{crash, step_log};
 use crate::trace::{DrivenRun, RunDriver, RunError, ScenarioRun};
-use crate::units::Time;
 
 /// Runs shorter than this show no progress bar.
 const PROGRESS_DELAY: Duration = Duration::from_secs(1);

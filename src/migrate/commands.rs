@@ -2,7 +2,7 @@
 //! 0.1.5, they had `--rules` for `--policy`, and `plan` had the option `--survive-server[=TIME]`.
 
 use super::words::Spelling;
-use crate::units::Span;
+use crate::base::units::Span;
 
 const POLICY: &str = "--policy";
 const RULES: &str = "--rules";

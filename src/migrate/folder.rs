@@ -5,15 +5,15 @@ use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use crate::user_files::layout::STATE_FOLDER;
-use crate::user_files::{SVG_START, Signature};
+use crate::base::user_files::layout::STATE_FOLDER;
+use crate::base::user_files::{SVG_START, Signature};
 
 const MANIFEST: &str = "study.json";
 const SEARCH_LOG: &str = "plan-runs.jsonl";
 const HASHES: &str = "result-hashes.json";
 pub(crate) const FLAT_ORIGIN: &str = "origin.json";
 pub(crate) const FLAT_FAILURES: &str = "failures.csv";
-pub(super) const FLAT_FAILOVER_JSON: &str = "failover.json";
+pub(crate) const FLAT_FAILOVER_JSON: &str = "failover.json";
 
 const FLAT_TABLES: [&str; 10] = [
     "runs.csv",

@@ -15,8 +15,8 @@ use super::load_sharing::LoadSharing;
 use super::message::{HandoverId, Message, Term};
 use super::parts::Part;
 use super::setup::ServerSetup;
-use crate::ids::{JobId, ServerId};
-use crate::units::Span;
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Span;
 
 /// The state machine of a node in a fax server cluster.
 ///

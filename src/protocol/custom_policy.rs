@@ -10,9 +10,9 @@ use super::expression::Expression;
 use super::message::FreeCapacity;
 use super::parts::Part;
 use super::setup::ServerSetup;
-use crate::ids::ServerId;
-use crate::ordering::CompactSet;
-use crate::units::{Bytes, Span};
+use crate::base::ids::ServerId;
+use crate::base::ordering::CompactSet;
+use crate::base::units::{Bytes, Span};
 
 /// The criterion by which a custom policy ranks offers.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

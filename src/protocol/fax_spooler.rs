@@ -12,7 +12,7 @@ use super::spooler::{
     ExpiryPolicy, FaxPhase, NotifyPolicy, PrecheckPolicy, SharingState, SpooledFax, Spooler,
     SpoolerConfig, SpoolerStep,
 };
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 
 /// A spooler configuration that tolerates server crashes and clients that miss a reply.
 const CONFIG: SpoolerConfig = SpoolerConfig {

@@ -18,8 +18,8 @@ use super::message::{
     CallResult, FreeCapacity, HandoverId, HandoverSide, Header, Message, Request,
 };
 use super::parts::{Part, Parts};
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
-use crate::units::{Bytes, Span};
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::units::{Bytes, Span};
 
 /// The sender or destination of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 
 /// A node as an [`Invariant`] sees it.
 #[derive(Debug)]

@@ -4,7 +4,7 @@ use std::hash::{Hash, Hasher};
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 
 /// An entry of a [`JobTable`].
 pub(super) trait JobEntry {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 
 /// Jobs waiting for a line, as (priority, job). They are ordered by priority value (lowest first)
 /// and then by job ID (oldest first).

@@ -2,7 +2,7 @@
 //! and yearly downtime are computed from it.
 
 use super::selection::SelectionStrategy;
-use crate::units::Span;
+use crate::base::units::Span;
 
 /// What a server does with a fax that it cannot send or store because a part has failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

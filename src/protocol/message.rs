@@ -17,8 +17,8 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::parts::{Part, Parts};
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
-use crate::units::{Bytes, Span};
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::units::{Bytes, Span};
 
 /// Identifies a round of requests for help with one job, and the handover that results from it.
 /// Each server counts from 1 and never reuses a number.

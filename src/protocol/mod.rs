@@ -41,6 +41,7 @@ pub(crate) mod patent;
 mod policy;
 mod retries;
 mod selection;
+pub(crate) mod settings;
 mod setup;
 pub(crate) mod shared_queue;
 mod spooler;
@@ -80,7 +81,7 @@ pub(crate) use truncation::OfferLimits;
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 
 /// The state machine of one fax server and its jobs.
 ///

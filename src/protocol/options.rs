@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::settings::SettingKind;
+use crate::protocol::settings::SettingKind;
 
 /// The server at which a fax queues when none of the servers asked has an idle line.
 #[derive(

@@ -5,8 +5,8 @@ use super::hardened::HardenedSettings;
 use super::load_sharing::{LoadSharing, Negotiation, PeersTried, QueueOffers, RenderedBy};
 use super::options::{Delivery, WaitsAt, WhenCongested};
 use super::selection::SelectionStrategy;
-use crate::settings::settings;
-use crate::units::Span;
+use crate::base::units::Span;
+use crate::protocol::settings::settings;
 
 /// The policy that the servers follow (the scenario key `policy`), with its settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

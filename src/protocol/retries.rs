@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::message::CallResult;
-use crate::units::Span;
+use crate::base::units::Span;
 
 /// The delays and limits for retrying a failed outgoing call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

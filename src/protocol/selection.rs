@@ -14,9 +14,9 @@ use super::interface::{DiagnosisReason, DiagnosisResult, Medium, Node, Outbox, O
 use super::message::{FreeCapacity, Message, StateReport};
 use super::parts::{Part, Parts};
 use super::setup::ServerSetup;
-use crate::ids::ServerId;
-use crate::ordering::StableSort as _;
-use crate::units::{Bytes, Span};
+use crate::base::ids::ServerId;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Bytes, Span};
 
 /// A strategy for selecting a helper. Strategies that compare free capacity break ties at random;
 /// the other built-in strategies break them in favour of the offer that arrived first.

@@ -5,8 +5,8 @@ use std::hash::{Hash, Hasher};
 use serde::{Deserialize, Serialize};
 
 use super::retries::RetryPolicy;
-use crate::ids::ServerId;
-use crate::units::Span;
+use crate::base::ids::ServerId;
+use crate::base::units::Span;
 
 /// The fixed configuration of one server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

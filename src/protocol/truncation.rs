@@ -6,8 +6,8 @@ use super::message::FreeCapacity;
 use super::parts::Part;
 use super::retries::RetryPolicy;
 use super::setup::ServerSetup;
-use crate::ids::ServerId;
-use crate::units::{Bytes, Span};
+use crate::base::ids::ServerId;
+use crate::base::units::{Bytes, Span};
 
 /// The extremes of the servers that can make an offer.
 #[derive(Clone, Copy, Debug)]

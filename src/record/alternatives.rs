@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 use super::conclusion::{FindingIndex, IDEAL_POLICY};
 use super::study::{FILE_PREFIX, StudyPlan, SweepAxis};
 use super::study_targets::StudyTarget;
-use crate::ordering::{CompactMap, CompactSet};
-use crate::units::text::Quantity;
-use crate::units::{BitRate, Bytes, EventRate, Span};
+use crate::base::ordering::{CompactMap, CompactSet};
+use crate::base::units::text::Quantity;
+use crate::base::units::{BitRate, Bytes, EventRate, Span};
 
 /// The key that scales the traffic. It is a condition rather than a choice.
 pub(crate) const LOAD_KEY: &str = "load";
@@ -241,7 +241,7 @@ fn in_smallest_unit<Q: Quantity>(texts: &[&str]) -> Option<(&'static str, Vec<f6
     let mut written = Vec::new();
     for text in texts {
         let (number, symbol) = split_number(text);
-        let (symbol, size) = crate::units::spellings::find_unit::<Q>(symbol.trim())?;
+        let (symbol, size) = crate::base::units::spellings::find_unit::<Q>(symbol.trim())?;
         // A spelling such as `TB` is a multiple of its symbol.
         let unit = *Q::UNITS.iter().find(|(known, _)| *known == symbol)?;
         written.push((number.parse::<f64>().ok()? * (size / unit.1) as f64, unit));

@@ -8,9 +8,9 @@ use std::ops::AddAssign;
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::{Part, TrunkId};
-use crate::ordering::StableSort as _;
-use crate::units::{Span, Time};
+use crate::base::ids::{Part, TrunkId};
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
 
 macro_rules! causes {
     ($($(#[doc = $doc:literal])* $cause:ident $name:literal $story_text:literal,)*) => {

@@ -9,9 +9,9 @@
 use super::metrics::{self, Better, DELIVERED_SHARE, MAX_LEFT_OUT};
 use super::study::{Finding, StudyPlan};
 use super::study_targets::StudyTarget;
-use crate::ordering::{CompactSet, StableSort as _};
-use crate::statistics::interval::Interval;
-use crate::statistics::significance::PairedVerdict;
+use crate::base::ordering::{CompactSet, StableSort as _};
+use crate::base::statistics::interval::Interval;
+use crate::base::statistics::significance::PairedVerdict;
 
 /// The name of the idealised reference policy. No real server could implement it, so it is
 /// recommended only if it is the sole alternative to the baseline.

@@ -12,11 +12,13 @@ use serde::{Deserialize, Serialize};
 
 use super::causes::Cause;
 use super::takeovers::TakeoverKind;
-use crate::ids::{ClientId, FacsimileId, JobId, LanId, Part as FailingPart, ServerId, TrunkId};
-use crate::network::facsimile::Session;
-pub(crate) use crate::network::facsimile::V34Rate;
+use crate::base::ids::{
+    ClientId, FacsimileId, JobId, LanId, Part as FailingPart, ServerId, TrunkId,
+};
+use crate::base::units::{Span, Time};
+use crate::models::network::facsimile::Session;
+pub(crate) use crate::models::network::facsimile::V34Rate;
 use crate::protocol::{CallEnd, Medium, Message, Node, Part, Parts, Timer};
-use crate::units::{Span, Time};
 
 /// The direction of a fax.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::ordering::CompactSet;
+use crate::base::ordering::CompactSet;
 
 /// The differences of one file from the first that a command compares.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

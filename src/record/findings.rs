@@ -11,8 +11,8 @@ use super::lateness::LateLimits;
 use super::reruns::TestedCauses;
 use super::timeline::SecondsByCause;
 use super::window::Window;
-use crate::ids::Part;
-use crate::ordering::{CompactMap, CompactSet, StableSort as _};
+use crate::base::ids::Part;
+use crate::base::ordering::{CompactMap, CompactSet, StableSort as _};
 
 /// All findings of a run.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -1,6 +1,6 @@
 //! The times after which faxes count as late.
 
-use crate::units::Span;
+use crate::base::units::Span;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct LateLimits {

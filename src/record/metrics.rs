@@ -13,8 +13,7 @@ use super::{
     BridgeRecord, FaxStats, LanRecord, Record, Results, ServerRecord, ServiceLevel, TrafficRecord,
     TrunkRecord, VoiceCalls,
 };
-use crate::migrate::words::Spelling;
-use crate::units::Span;
+use crate::base::units::Span;
 use table::METRICS;
 
 /// A metric's name, unit and definition.
@@ -388,15 +387,6 @@ pub(crate) fn split_argument(name: &str) -> Option<(&str, &str)> {
 /// Returns the duration in a metric name such as `within(5 min)`, if there is one.
 pub(crate) fn span(name: &str) -> Option<Span> {
     split_argument(name)?.1.trim().parse().ok()
-}
-
-/// Returns a metric's name as [`Results::values`] reports it, with the duration in its shortest
-/// form: `within(60 min)` becomes `within(1 h)`. An older name becomes today's.
-pub(crate) fn canonical_name(name: &str) -> String {
-    match (split_argument(name), span(name)) {
-        (Some((prefix, _)), Some(span)) => format!("{prefix}({span})"),
-        _ => Spelling::Today.metric(name),
-    }
 }
 
 /// The delivery time limits that every run reports. A scenario can name further limits.

@@ -39,7 +39,7 @@ use self::findings::RunFindings;
 pub use self::metrics::MetricValue;
 use self::service::ServiceRecord;
 use self::takeovers::TakenFaxes;
-use crate::units::{Bytes, Span};
+use crate::base::units::{Bytes, Span};
 
 /// The results of one run.
 #[derive(Clone, Debug, PartialEq)]

@@ -5,8 +5,8 @@ use super::load_balance::AlternativeLoad;
 use super::state_history::StateHistory;
 use super::time_series::OutagePeriod;
 use super::window::Window;
-use crate::statistics::interval::MeanEstimate;
-use crate::units::Span;
+use crate::base::statistics::interval::MeanEstimate;
+use crate::base::units::Span;
 
 /// The percentiles that every run records of each time.
 pub(crate) const PERCENTILES: [u8; 3] = [50, 95, 99];

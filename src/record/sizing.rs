@@ -2,7 +2,7 @@
 //! lines, that meets a target (a bound on a metric). Holds the values tried, and what formulas and
 //! rules of thumb recommend. Does not depend on how runs are executed. `TargetVerdict` also serves `test`.
 
-use crate::statistics::interval::MeanEstimate;
+use crate::base::statistics::interval::MeanEstimate;
 
 /// The result of a sizing search.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,8 +1,8 @@
 //! Collects durations during a run and computes their statistics.
 
 use super::{TimeStats, TimesByDirection};
-use crate::statistics::quantiles::QuantileSketch;
-use crate::units::Span;
+use crate::base::statistics::quantiles::QuantileSketch;
+use crate::base::units::Span;
 
 /// A sample of durations, kept as running totals and a quantile sketch of nanoseconds.
 #[derive(Clone, Debug, Default)]

@@ -1,8 +1,8 @@
 //! The state of a site at every moment of a run: where faxes wait, what each line does, how full each
 //! disk is, and which parts are impaired. Times are milliseconds since the start of the run, rounded up.
 
-use crate::ids::{JobId, Part, ServerId};
-use crate::units::{Bytes, Span};
+use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::units::{Bytes, Span};
 
 #[derive(Clone, Debug)]
 pub(crate) struct StateHistory {

@@ -4,10 +4,10 @@
 
 use super::metrics::Better;
 pub(crate) use super::variation::Variation;
-use crate::statistics::autocorrelation::Correlation;
-pub use crate::statistics::interval::{Interval, MeanEstimate};
-pub use crate::statistics::significance::{Difference, PairedVerdict};
-use crate::units::Span;
+use crate::base::statistics::autocorrelation::Correlation;
+pub use crate::base::statistics::interval::{Interval, MeanEstimate};
+pub use crate::base::statistics::significance::{Difference, PairedVerdict};
+use crate::base::units::Span;
 
 /// Starts the name and the first override of each variation in a study of several files.
 pub(crate) const FILE_PREFIX: &str = "file=";

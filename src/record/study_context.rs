@@ -3,8 +3,8 @@
 use super::alternatives::Alternative;
 use super::causes::Cause;
 use super::events::Direction;
-use crate::ordering::CompactMap;
-use crate::units::Span;
+use crate::base::ordering::CompactMap;
+use crate::base::units::Span;
 
 /// One part of a sum.
 pub(crate) struct Segment<P: 'static> {

@@ -4,7 +4,7 @@
 
 use super::alternatives::{Alternative, Dimension, Sweep};
 use super::ranking::{CriterionValue, RankedStudy, Ranking, StudyCriterion};
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
 
 /// Whether one or several targets are met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

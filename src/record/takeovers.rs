@@ -2,7 +2,7 @@
 //! that started instead, even if they were repeated, interrupted or rejected.
 
 use super::events::Direction;
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 
 /// The state of the server from which a fax was taken over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

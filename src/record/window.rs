@@ -1,6 +1,6 @@
 //! A time window of a run, such as the period of an outage, over which a metric is measured.
 
-use crate::units::{Span, Time};
+use crate::base::units::{Span, Time};
 
 /// The half-open time interval `from..until`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -12,7 +12,10 @@ use super::format;
 pub(crate) use super::json::verdict_name;
 use super::metric_labels::direction_hint;
 use super::tables::render_table;
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
+use crate::base::statistics::significance::PairedVerdict;
+use crate::base::words::capitalise;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::FindingsTable;
 pub(crate) use crate::record::conclusion::constant_value;
@@ -21,9 +24,6 @@ use crate::record::metrics::{Better, MAX_LEFT_OUT, is_time_of_faxes, population_
 use crate::record::ranking::RankedStudy;
 use crate::record::service::is_unrecovered;
 use crate::record::study::{Finding, StudyPlan};
-use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
-use crate::statistics::significance::PairedVerdict;
-use crate::words::capitalise;
 
 /// The table label for a metric whose value under a policy equals that under the baseline in every
 /// run.

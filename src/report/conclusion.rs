@@ -6,7 +6,10 @@ use super::file_changes::conditions_prefix;
 use super::metric_labels::{DisplayUnit, metric_heading, metric_title};
 use super::sweep_verdict::SweepWording;
 use super::{format, regressions};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::statistics::interval::Interval;
+use crate::base::statistics::significance::PairedVerdict;
+use crate::base::words::{by_count, capitalise, join_truncated, join_with_and, pluralise};
 use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_HARMS, FindingIndex};
 use crate::record::file_changes::FileChanges;
@@ -16,9 +19,6 @@ use crate::record::ranking::{
 };
 use crate::record::study::FILE_PREFIX;
 use crate::record::sweep_ranges::SweepRanges;
-use crate::statistics::interval::Interval;
-use crate::statistics::significance::PairedVerdict;
-use crate::words::{by_count, capitalise, join_truncated, join_with_and, pluralise};
 
 /// The number of items that a sentence lists before it shortens a long list.
 const MAX_LISTED: usize = 3;

@@ -6,7 +6,7 @@ use std::io::Write;
 use csv::{Result, Writer};
 use serde::Serialize;
 
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
 use crate::record::metrics::unit_name;
 use crate::record::service::if_known;
 use crate::record::time_series::{OutagePeriod, TimeSeries};

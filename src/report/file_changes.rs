@@ -5,9 +5,9 @@ use std::fmt::Write as _;
 use maud::{Markup, html};
 
 use super::format::abbreviate;
-use crate::ordering::CompactSet;
+use crate::base::ordering::CompactSet;
+use crate::base::words::{join_with_and, pluralise};
 use crate::record::file_changes::{Condition, FileChanges, KeyChange};
-use crate::words::{join_with_and, pluralise};
 
 /// A terminal lists no more changes, and shortens longer values.
 const MAX_LISTED: usize = 20;

@@ -5,9 +5,9 @@ use std::fmt;
 use std::path::Path;
 use std::sync::OnceLock;
 
+use crate::base::units::{Date, Span, Time};
+use crate::base::words::format_count;
 use crate::record::service::is_unrecovered;
-use crate::units::{Date, Span, Time};
-use crate::words::format_count;
 
 /// The position of an event in a trace: a simulated time or a step number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,13 +4,13 @@
 use super::format::{self, span};
 use super::metric_labels::describe_late_limits;
 use super::{observations, reruns, takeovers};
-use crate::ids::Part;
+use crate::base::ids::Part;
+use crate::base::words::{capitalise, format_thousands, join_with_and, pluralise};
 use crate::record::Results;
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
 use crate::record::findings::{Component, FaxCounts, RunFindings, TimeBreakdown};
 use crate::record::lateness::LateLimits;
-use crate::words::{capitalise, format_thousands, join_with_and, pluralise};
 
 /// The result of a run and its main causes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -249,7 +249,7 @@ pub(crate) fn describe_time_breakdown(findings: &RunFindings) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::units::Span;
+    use crate::base::units::Span;
 
     #[test]
     fn summary_lists_harm_first_in_order_of_severity() {

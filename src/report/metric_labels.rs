@@ -4,14 +4,14 @@ use super::chart::axis::time_unit_for;
 use super::comparison::format_estimate;
 use super::format;
 use super::format::spell_out_span;
+use crate::base::statistics::interval::Interval;
+use crate::base::statistics::significance::Difference;
+use crate::base::words::{capitalise, join_with_and};
 use crate::record::lateness::LateLimits;
 use crate::record::metrics::{self, Better, MetricSpec};
 use crate::record::service::is_unrecovered;
 use crate::record::study::{Finding, StudyMetric};
 use crate::report::comparison::format_time_estimate;
-use crate::statistics::interval::Interval;
-use crate::statistics::significance::Difference;
-use crate::words::{capitalise, join_with_and};
 
 /// Returns the title of a metric, for use within a sentence.
 pub(super) fn metric_title(name: &str) -> String {

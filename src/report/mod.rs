@@ -45,8 +45,8 @@ pub(crate) mod xferfaxlog;
 /// Returns a server's results for tests. Its name contains a comma, which CSV must quote.
 #[cfg(test)]
 fn sample_server() -> crate::record::ServerRecord {
+    use crate::base::units::Bytes;
     use crate::record::ServerRecord;
-    use crate::units::Bytes;
     ServerRecord {
         name: "a, b".to_owned(),
         lines: 4,
@@ -81,12 +81,12 @@ fn sample_server() -> crate::record::ServerRecord {
 /// faxes, under the patent's policy.
 #[cfg(test)]
 fn sample_record() -> crate::record::Record {
+    use crate::base::units::Span;
     use crate::record::metrics::DEFAULT_LIMITS;
     use crate::record::{
         BridgeRecord, JobCounts, LanRecord, Record, ServersUp, ServiceLevel, TakeoverCount,
         TimeStats, TimesByDirection, TrafficRecord,
     };
-    use crate::units::Span;
     let (sd, min, max) = (10.0, 40.0, 60.0);
     let times = TimeStats { count: 2, mean: 50.0, sd, min, p50: 40.0, p95: 60.0, p99: 60.0, max };
     Record {

@@ -4,8 +4,12 @@ use std::cmp::Reverse;
 
 use super::format::{self, short_span, span};
 use super::headline::{component_name, delay_phrase};
-use crate::ids::Part;
-use crate::ordering::StableSort as _;
+use crate::base::ids::Part;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
+use crate::base::words::{
+    by_count, capitalise, format_thousands, join_truncated, join_with_and, pluralise,
+};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::Direction;
 use crate::record::findings::{
@@ -13,10 +17,6 @@ use crate::record::findings::{
 };
 use crate::record::window::Window;
 use crate::record::{Record, Results};
-use crate::units::{Span, Time};
-use crate::words::{
-    by_count, capitalise, format_thousands, join_truncated, join_with_and, pluralise,
-};
 
 /// The most sources or servers that a sentence names.
 const MAX_NAMES: usize = 3;

@@ -2,10 +2,10 @@
 
 use super::conclusion::advise_runs;
 use super::metric_labels::metric_title;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::{join_with_and, pluralise};
 use crate::record::alternatives::Alternative;
 use crate::record::ranking::{Aspect, Judgement, RankedStudy, Ranking, Standing};
-use crate::words::{join_with_and, pluralise};
 
 /// The most judgements that a message lists.
 const MAX_LISTED: usize = 10;

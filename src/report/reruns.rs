@@ -3,12 +3,12 @@
 use super::format::shell_quote;
 use super::headline::component_name;
 use super::observations::failed_domain;
+use crate::base::words::{capitalise, format_thousands, join_truncated, join_with_and, pluralise};
 use crate::record::findings::{PartState, RunFindings};
 use crate::record::reruns::{
     Effect, EffectVerdict, HarmOutcome, Relief, ReliefKind, Rerun, TestStatus,
 };
 use crate::scenario::ACCEPT_ONE_COPY;
-use crate::words::{capitalise, format_thousands, join_truncated, join_with_and, pluralise};
 
 /// The most parts or changes that a sentence names.
 const MAX_NAMES: usize = 4;

@@ -3,11 +3,11 @@
 use super::headline::{self, SentenceLimits};
 use super::screen::{Summary, Table, Tone, numbers};
 use super::{format, takeovers};
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::words::format_thousands;
+use crate::base::words::pluralise;
 use crate::record::metrics::MAX_LEFT_OUT;
 use crate::record::{Record, Results};
-use crate::words::format_thousands;
-use crate::words::pluralise;
 
 /// The most servers and trunks that the table lists.
 const MAX_PARTS: usize = 4;

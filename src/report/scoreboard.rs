@@ -4,14 +4,14 @@
 use super::format::{self};
 use super::metric_labels::{DisplayUnit, metric_title};
 use super::screen::numbers::{self, Rounding};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::statistics::interval::{Interval, MeanEstimate};
+use crate::base::words::{join_with_and, pluralise};
 use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_HARMS};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::{self, Better, DELIVERED_SHARE};
 use crate::record::ranking::{Aspect, Place, RankedStudy, Ranking, StudyCriterion, Win};
-use crate::statistics::interval::{Interval, MeanEstimate};
-use crate::words::{join_with_and, pluralise};
 
 /// More columns would not fit a phone.
 pub(super) const MAX_COLUMNS: usize = 4;

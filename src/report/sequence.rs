@@ -192,7 +192,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::units::Time;
+    use crate::base::units::Time;
 
     fn arrow(is_pstn: bool) -> Arrow<'static> {
         let at = Timestamp::Instant(Time::from_nanos(43_210_000_000));

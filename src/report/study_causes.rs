@@ -2,11 +2,11 @@
 
 use super::format::{self, shell_quote};
 use super::screen::numbers;
+use crate::base::words::capitalise;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::study_context::{Breakdown, Collapse, LOSS_SEGMENTS, TIME_SEGMENTS};
 use crate::report::format::short_span;
-use crate::words::capitalise;
 
 /// A sentence names a segment only if its difference is this fraction of the larger sum.
 const MIN_SHARE: f64 = 0.05;

@@ -6,13 +6,13 @@ use super::metric_labels::metric_title;
 use super::scoreboard::{BoardBuilder, BoardSize, MISS_MARK, Scoreboard};
 use super::screen::{Cell, Summary, Table, Tone};
 use super::sweep_verdict::SweepWording;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::{capitalise, join_with_or};
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::{DEFAULT_HARMS, constant_value};
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::{Gap, RankedStudy, Ranking, Standing, StudyCriterion};
 use crate::record::sweep_ranges::{Attainment, SweepRanges};
-use crate::words::{capitalise, join_with_or};
 
 /// The most values of a sweep that its table shows.
 const MAX_VALUES: usize = 10;

@@ -5,11 +5,11 @@ use std::ops::RangeInclusive;
 
 use super::conclusion::{MAX_JOINED, name_or_count, without_file_key};
 use super::scoreboard::short_title;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::{capitalise, join_truncated, join_with_and};
 use crate::record::alternatives::{Dimension, LOAD_KEY};
 use crate::record::ranking::RankedStudy;
 use crate::record::sweep_ranges::{Attainment, Curve, Panel, SweepRanges};
-use crate::words::{capitalise, join_truncated, join_with_and};
 
 /// A headline has at most this many clauses, and a clause this many ranges.
 const MAX_CLAUSES: usize = 3;

@@ -11,13 +11,13 @@ use super::headline::{self, SentenceLimits};
 pub(crate) use super::lists::{metrics, mutants};
 pub(crate) use super::text_table::render_table;
 use super::{format, takeovers};
-use crate::ids::Part;
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ids::Part;
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::units::Span;
+use crate::base::words::pluralise;
 use crate::record::metrics::MetricValue;
 use crate::record::service::is_unrecovered;
 use crate::record::{Record, Results, ServerRecord, TrafficRecord};
-use crate::units::Span;
-use crate::words::pluralise;
 
 /// Renders a scenario's caveats as paragraphs that follow the results of a run.
 pub(crate) fn render_caveats(caveats: &[String]) -> String {

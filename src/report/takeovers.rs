@@ -2,12 +2,12 @@
 
 use std::cmp::Reverse;
 
-use crate::ids::{Part, ServerId};
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ids::{Part, ServerId};
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::words::pluralise;
 use crate::record::takeovers::{TakenFaxes, TakeoverReason};
 use crate::record::{LanRecord, Results};
 use crate::scenario::Scenario;
-use crate::words::pluralise;
 
 /// The maximum number of sentences on takeovers, without `--all`.
 pub(super) const MAX_SENTENCES: usize = 3;

@@ -4,7 +4,7 @@
 
 use std::io::{Result, Write};
 
-use crate::units::{Date, NANOS_PER_SECOND, Span};
+use crate::base::units::{Date, NANOS_PER_SECOND, Span};
 
 /// A call between a server and a facsimile (a remote fax machine).
 #[derive(Clone, Copy, Debug)]

@@ -24,12 +24,13 @@ use super::syntax::reader::ScenarioReader;
 use super::syntax::section::{Section, section};
 use super::syntax::spelling;
 use super::syntax::tree::{self, Node, Table, Value};
-use crate::migrate;
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
+use crate::base::units::Span;
+use crate::migrate::words::upgrade_action;
+use crate::node::systems;
 use crate::protocol::{OfferRanking, SelectionStrategy};
 use crate::record::revision::REVISION;
-use crate::systems;
-use crate::units::Span;
+use crate::scenario::migrate;
 
 /// The line that separates the header from the actions.
 const SEPARATOR: &str = "---";
@@ -226,7 +227,7 @@ impl ActionLog {
         let lines = lines.filter_map(|(number, offset, line)| {
             let action = line.split(COMMENT_CHAR).next().unwrap_or_default();
             let offset = offset + (action.len() - action.trim_start().len());
-            let text = migrate::words::upgrade_action(action.trim());
+            let text = upgrade_action(action.trim());
             (!text.is_empty()).then_some(LogLine { number, text, offset })
         });
         let lines = lines.collect();
@@ -238,7 +239,7 @@ impl ActionLog {
         if let Some(budget) = header.existing_table_mut("budget") {
             spelling::upgrade_keys(budget, &LogBudget::description(), &source)?;
         }
-        migrate::scenario::drop_removed_setting(&mut header, &[]);
+        migrate::drop_removed_setting(&mut header, &[]);
         let revision = take_revision(&mut header, &source)?;
         Ok(Self { source, header, revision, lines })
     }
@@ -404,11 +405,11 @@ fn format_policy(policy: &systems::Policy) -> (String, Vec<String>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::node::systems::SharedQueueSettings;
     use crate::protocol::{
         Delivery, HardenedSettings, Mutant, PatentSettings, Policy, RankedSettings, WaitsAt,
         WhenCongested,
     };
-    use crate::systems::SharedQueueSettings;
 
     const LOG: &str = "\
 # What was found.

@@ -8,7 +8,7 @@ use toml::{Table, Value};
 
 use super::LoadedScenario;
 use super::changes::{plain_text, section};
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
 
 /// The keys of a traffic source that can name clients.
 const CLIENT_KEYS: [&str; 3] = ["from", "to", "clients"];

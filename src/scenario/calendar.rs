@@ -8,8 +8,8 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::str::FromStr;
 
-use crate::units::text::{QuantityError, UNIT_SEPARATORS};
-use crate::units::{Span, Time};
+use crate::base::units::text::{QuantityError, UNIT_SEPARATORS};
+use crate::base::units::{Span, Time};
 
 /// The days of a week in order.
 const WEEKDAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];

@@ -10,9 +10,9 @@ use super::syntax::error::ScenarioError;
 use super::syntax::parsers::ValueParser;
 use super::syntax::reader::ScenarioReader;
 use super::syntax::tree::{Node, Value};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
 use crate::scenario::content_hash::has_content;
-use crate::units::{Span, Time};
 
 /// A set of time windows that repeats every week.
 ///
@@ -253,7 +253,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::engine::{RandomStream, RandomStreams};
+    use crate::base::engine::{RandomStream, RandomStreams};
     use crate::tests::size::quick_or_full;
 
     fn minutes(minutes: u64) -> Span {

@@ -7,7 +7,8 @@ use super::syntax::file::MAX_SCENARIO_MB;
 use super::syntax::groups;
 use super::syntax::reader::ScenarioReader;
 use super::syntax::tree::Table;
-use crate::{call_logs, image};
+use crate::models::image;
+use crate::scenario::call_logs;
 
 /// An upper limit on the number of something.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -16,9 +16,12 @@ use std::sync::LazyLock;
 
 use serde_json::{Value as Json, json};
 
+pub(crate) mod call_logs;
 pub(crate) mod equipment;
+mod migrate;
 #[cfg(test)]
 mod tests;
+pub(crate) mod verdict;
 
 pub(crate) mod action_log;
 pub(crate) mod alignment;
@@ -48,6 +51,7 @@ pub(crate) use sections::design::{DesignOptions, MAX_PRICE};
 pub(crate) use sections::disturbances::{Disturbance, MessageFault};
 pub(crate) use sections::documents::DocumentSpec;
 pub(crate) use sections::drains::Drain;
+pub(crate) use sections::expect::canonical_metric_name;
 pub(crate) use sections::expect::{Comparison, Expectation, MetricClaim};
 pub(crate) use sections::fault_classes::FaultClass;
 pub use sections::faults::Fault;
@@ -86,8 +90,7 @@ pub(crate) use syntax::shorten::shorten_message;
 pub(crate) use syntax::writer::ScenarioWriter;
 pub(crate) use variants::ScenarioFile;
 
-use crate::image::PageImage;
-use crate::migrate;
+use crate::models::image::PageImage;
 use calendar::Clock;
 use logs::cache::{LogCache, SharedLogs};
 use logs::inline_logs;
@@ -273,14 +276,14 @@ fn read_tree(
     defaults::add_missing_entities(&mut root);
     custom_strategies::add_tables_for_overrides(&mut root, overrides);
     overrides::apply(&mut root, &DESCRIPTION, overrides, &source)?;
-    let removed_setting = migrate::scenario::drop_removed_setting(&mut root, &overrides.set);
+    let removed_setting = migrate::drop_removed_setting(&mut root, &overrides.set);
     defaults::remove_clients_of_standbys(&mut root);
     // An override may have replaced a whole list of tables.
     names::assign_default_names(&mut root);
     let logs = LogCache::new(&file.logs);
     logs.apply_defaults(&mut root, &source)?;
     defaults::complete_default_entities(&mut root);
-    migrate::scenario::state_defaults(&mut root, file.revision);
+    migrate::state_defaults(&mut root, file.revision);
     let has_default_length = root.get("length").is_none();
     run_length::add_default(&mut root, file.min_length);
     working_day::add_default_start(&mut root);
@@ -302,10 +305,10 @@ fn read_tree(
     let (expanded, groups) = groups::expand(inlined.as_ref().map_or(&root, |(_, root)| root));
     let reader = build_reader(&source, &expanded, groups, &logs)?;
     let mut scenario = Scenario::read(&expanded, &reader)?;
-    migrate::scenario::restore_expiry(&mut scenario, file.revision);
+    migrate::restore_expiry(&mut scenario, file.revision);
     scenario.notes.has_default_length = has_default_length;
-    scenario.notes.removed_setting = removed_setting
-        .map(|location| source.error_at(&location, migrate::scenario::REMOVED_SETTING_NOTE));
+    scenario.notes.removed_setting =
+        removed_setting.map(|location| source.error_at(&location, migrate::REMOVED_SETTING_NOTE));
     scenario.design.check_names(&root, &reader)?;
     Ok(LoadedScenario {
         scenario,

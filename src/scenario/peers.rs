@@ -7,8 +7,8 @@ use super::syntax::error::ScenarioError;
 use super::syntax::names::Name;
 use super::syntax::reader::ScenarioReader;
 use super::syntax::tree::Table;
-use crate::ids::ServerId;
-use crate::ordering::StableSort as _;
+use crate::base::ids::ServerId;
+use crate::base::ordering::StableSort as _;
 
 /// The peer relation between the servers of a scenario.
 #[derive(Debug)]

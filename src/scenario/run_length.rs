@@ -5,7 +5,7 @@ use super::sections::defaults::apply_preset;
 use super::syntax::error::SourceLocation;
 use super::syntax::tree::Table;
 use super::{FaultSchedule, Scenario};
-use crate::units::{Span, Time};
+use crate::base::units::{Span, Time};
 
 /// A repair that takes more days than this counts as none.
 pub(crate) const MAX_REPAIR_DAYS: u64 = 30;

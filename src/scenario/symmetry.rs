@@ -12,8 +12,8 @@ use super::syntax::groups;
 use super::syntax::kind::EntityKind;
 use super::syntax::tree::{Node, Table, Value};
 use super::{Arrivals, LoadedScenario, PeerTopology, Scenario};
-use crate::ids::Part;
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ids::Part;
+use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::protocol::Assumptions;
 use crate::scenario::syntax::entity_tables::named_tables;
 

@@ -8,9 +8,9 @@ use super::syntax::groups;
 use super::syntax::section::Section as _;
 use super::syntax::tree::{Node, quote_string};
 use super::{LoadedScenario, Overrides, ScenarioError, build_reader, parse_file};
-use crate::ids::Part;
+use crate::base::ids::Part;
+use crate::base::units::Span;
 use crate::record::revision::REVISION;
-use crate::units::Span;
 
 /// A scenario file without any overrides. However often it is loaded, each of its logs is read once.
 #[derive(Clone, Debug)]

@@ -4,10 +4,10 @@
 use std::sync::Arc;
 
 use super::detection::Detection;
-use crate::ids::{LanId, Part, ServerId, TrunkId};
-use crate::network::lan::PathTable;
+use crate::base::ids::{LanId, Part, ServerId, TrunkId};
+use crate::base::units::Span;
+use crate::models::network::lan::PathTable;
 use crate::scenario::{FaxNumber, Scenario};
-use crate::units::Span;
 
 /// A trunk as one of its servers finds it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,8 +1,8 @@
 //! Measures availability: the number of servers that are up over time.
 
-use crate::ids::ServerId;
-use crate::network::gauge::TimeWeighted;
-use crate::units::Time;
+use crate::base::ids::ServerId;
+use crate::base::units::Time;
+use crate::models::network::gauge::TimeWeighted;
 
 /// Time-weighted statistics of the number of servers that are up.
 #[derive(Debug)]

@@ -3,13 +3,13 @@
 //! takes calls but drops them.
 
 use super::telephony::calls::INVITE_TIMEOUT;
-use crate::ids::ServerId;
-use crate::ordering::CompactMap;
+use crate::base::ids::ServerId;
+use crate::base::ordering::CompactMap;
+use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::ServerSpec;
 use crate::scenario::{Arrivals, Scenario, Traffic};
-use crate::units::{Span, Time};
 
 /// The call time in seconds if the scenario gives none: about that of two pages at 14,400 bit/s.
 const TYPICAL_CALL_SECS: f64 = 60.0;

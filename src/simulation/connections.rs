@@ -3,7 +3,7 @@
 
 use std::ops::{Index, IndexMut};
 
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 
 /// A connection whose two ends never change.
 pub(super) trait Connection {

@@ -3,11 +3,11 @@
 use std::collections::VecDeque;
 
 use super::{FollowUp, SimEvent};
-use crate::engine::{Digest, EventQueue};
-use crate::ids::ServerId;
+use crate::base::engine::{Digest, EventQueue};
+use crate::base::ids::ServerId;
+use crate::base::units::{Span, Time};
 use crate::protocol::{Assumptions, Input};
 use crate::scenario::Scenario;
-use crate::units::{Span, Time};
 
 /// How far a run has got.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

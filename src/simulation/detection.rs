@@ -8,10 +8,10 @@ use std::sync::Arc;
 
 use super::access::Access;
 use super::routes::Routes;
-use crate::ids::{LanId, Part, ServerId, TrunkId};
-use crate::network::lan::PathTable;
+use crate::base::ids::{LanId, Part, ServerId, TrunkId};
+use crate::base::units::{Span, Time};
+use crate::models::network::lan::PathTable;
 use crate::scenario::Scenario;
-use crate::units::{Span, Time};
 
 /// Longer than all delays together, each of which is at most 30 days.
 const SETTLED_AGE: Span = Span::from_secs(100 * 86_400);

@@ -4,10 +4,10 @@
 
 use super::observer::TraceEvent;
 use super::{Context, Core, SimEvent};
-use crate::ids::{Part, ServerId};
+use crate::base::ids::{Part, ServerId};
+use crate::base::units::{Span, Time};
 use crate::protocol::Input;
 use crate::record::findings::PartState;
-use crate::units::{Span, Time};
 
 /// A scheduled step of a drain.
 #[derive(Clone, Copy, Debug)]

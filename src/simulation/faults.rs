@@ -14,16 +14,16 @@ use super::faxes::client_outages;
 use super::observer::{Step, TraceEvent, is_crash_point};
 use super::servers::imaging::announce_imaging;
 use super::{Context, Core, FollowUp, SimEvent};
-use crate::engine::{Distribution, RandomStream, RandomStreams};
-use crate::ids::{Part, ServerId};
-use crate::network::facsimile::Coding;
-use crate::network::gauge::TimeWeighted;
+use crate::base::engine::{Distribution, RandomStream, RandomStreams};
+use crate::base::ids::{Part, ServerId};
+use crate::base::units::{Span, Time};
+use crate::models::network::facsimile::Coding;
+use crate::models::network::gauge::TimeWeighted;
+use crate::node::station;
+use crate::node::systems::DispatcherAction;
 use crate::protocol::Input;
 use crate::record::findings::PartState;
 use crate::scenario::{Fault, FaultSchedule, Scenario};
-use crate::station;
-use crate::systems::DispatcherAction;
-use crate::units::{Span, Time};
 
 /// The state of all faults, failed parts and repairs in a run.
 pub(super) struct Faults {

@@ -1,8 +1,8 @@
 //! A load balancer's health check of one server, whose verdict follows the server's state after a
 //! delay.
 
+use crate::base::units::Time;
 use crate::scenario::LoadBalancer;
-use crate::units::Time;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct HealthCheck {

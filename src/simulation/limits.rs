@@ -2,10 +2,10 @@
 //! checked when it is parsed.
 
 use super::Core;
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Time;
 use crate::scenario::limits::{FAXES_ALIVE, Limit, MESSAGES_IN_TRANSIT, PAGES_ALIVE};
 use crate::scenario::{Route, ScenarioError, Traffic};
-use crate::units::Time;
 
 /// The reason why a run has no result.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]

@@ -77,17 +77,17 @@ pub use observer::{
 };
 
 use self::faxes::client_outages;
-use crate::engine::{Digest, DigestLevel, RandomStreams};
-use crate::ids::{ClientId, FacsimileId, JobId, LanId, ServerId, TrunkId};
-use crate::network::facsimile::{Coding, negotiate};
-use crate::network::lan::LanEvent;
+use crate::base::engine::{Digest, DigestLevel, RandomStreams};
+use crate::base::ids::{ClientId, FacsimileId, JobId, LanId, ServerId, TrunkId};
+use crate::base::units::{Span, Time};
+use crate::models::network::facsimile::{Coding, negotiate};
+use crate::models::network::lan::LanEvent;
+use crate::node::systems::{DynNode, Policy};
 use crate::protocol::{ClusterLayout, Input, ServerSetup, Timer};
 use crate::record::Results;
 use crate::record::events::Annotation;
 use crate::record::window::Window;
 use crate::scenario::{PeerTopology, Scenario};
-use crate::systems::{DynNode, Policy};
-use crate::units::{Span, Time};
 use context::{Context, RunStage};
 use detection::Detection;
 use drain::schedule_drains;

@@ -1,9 +1,10 @@
 //! Read-only observation of a run.
 
 use super::Core;
-use crate::engine::Digest;
-use crate::ids::ServerId;
-use crate::network::facsimile::Coding;
+use crate::base::engine::Digest;
+use crate::base::ids::ServerId;
+use crate::base::units::Time;
+use crate::models::network::facsimile::Coding;
 use crate::protocol::{DispatcherAction, Input, Medium};
 use crate::record::causes::LatencyBreakdown;
 use crate::record::events::Annotation;
@@ -11,7 +12,6 @@ pub use crate::record::events::{
     CallParties, Departure, DialAttempt, DialOutcome, FinishedCall, Settlement, Takeover,
     TraceEvent,
 };
-use crate::units::Time;
 
 /// One step of a protocol node (a server's state machine): an input and the actions it caused.
 #[derive(Clone, Copy, Debug)]

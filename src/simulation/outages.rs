@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use super::faxes::jobs::Job;
-use crate::ids::{Part, ServerId};
+use crate::base::ids::{Part, ServerId};
+use crate::base::units::{Span, Time};
 use crate::record::findings::{Downtime, PartState};
-use crate::units::{Span, Time};
 
 #[derive(Debug, Default)]
 pub(crate) struct Outages {

@@ -8,10 +8,10 @@
 use super::Core;
 use super::faxes::references::JobRef;
 use super::observer::TraceEvent;
-use crate::ids::{Part, ServerId};
+use crate::base::ids::{Part, ServerId};
+use crate::base::units::Time;
 use crate::protocol::{CallEnd, Input};
 use crate::record::findings::PartState;
-use crate::units::Time;
 
 /// An ongoing pause of a server.
 #[derive(Debug)]

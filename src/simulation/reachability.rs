@@ -22,17 +22,17 @@ use super::detection::Detection;
 use super::reactions::Reactions;
 use super::server_choice::SeenState;
 use super::servers::site;
-use crate::ids::{ClientId, LanId, Part, ServerId, TrunkId};
-use crate::network::call_timing::ANSWER_TIMEOUT;
-use crate::network::facsimile::t30::longest_hold;
-use crate::network::lan::PathTable;
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ids::{ClientId, LanId, Part, ServerId, TrunkId};
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::units::{Span, Time};
+use crate::models::network::call_timing::ANSWER_TIMEOUT;
+use crate::models::network::facsimile::t30::longest_hold;
+use crate::models::network::lan::PathTable;
 use crate::protocol::{Assumptions, LoadSharing, ServerSetup};
 use crate::record::events::Direction;
 use crate::scenario::{
     self, Arrivals, Endpoint, Fault, FaxNumber, PeerTopology, Route, Routing, Scenario, Traffic,
 };
-use crate::units::{Span, Time};
 
 /// The fraction of the traffic that can get through, indexed by [`Direction`]. `None` for a
 /// direction without traffic.

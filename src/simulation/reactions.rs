@@ -6,13 +6,13 @@ use std::cmp::Reverse;
 use super::access::Access;
 use super::detection::Detection;
 use super::{Core, FollowUp, ServiceModel, SimEvent};
-use crate::ids::TrunkId;
+use crate::base::ids::TrunkId;
 
 use super::health_check::HealthCheck;
 use super::servers::standby::StandbyState;
-use crate::ids::{LanId, Part, ServerId};
+use crate::base::ids::{LanId, Part, ServerId};
+use crate::base::units::{Span, Time};
 use crate::scenario::Scenario;
-use crate::units::{Span, Time};
 
 /// The measures that have been taken against failures.
 #[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

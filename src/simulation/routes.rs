@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use super::servers::site;
-use crate::ids::Part;
-use crate::network::lan::PathTable;
+use crate::base::ids::Part;
+use crate::models::network::lan::PathTable;
 use crate::scenario::Scenario;
 
 const MAX_KEPT_TABLES: usize = 16;

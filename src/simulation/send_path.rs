@@ -26,14 +26,14 @@ use super::telephony::calls::{
 };
 use super::telephony::trunks::{ChannelGrant, ChannelUse, TrunkRoute};
 use super::{Core, FollowUp, SimEvent};
-use crate::ids::{FacsimileId, JobId, Part, ServerId};
-use crate::network::facsimile::t30::CallTimes;
-use crate::network::facsimile::{Capabilities, negotiate};
+use crate::base::ids::{FacsimileId, JobId, Part, ServerId};
+use crate::base::units::{Span, Time};
+use crate::models::network::facsimile::t30::CallTimes;
+use crate::models::network::facsimile::{Capabilities, negotiate};
+use crate::node::station;
 use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Output, Request, Timer};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::{Annotation, CallFact};
-use crate::station;
-use crate::units::{Span, Time};
 
 /// Submission: a client uploads its document.
 impl Core<'_, '_> {

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use super::Core;
 use super::faxes::jobs::Job;
 use super::lans::sessions::server_id;
-use crate::ids::{ClientId, JobId, LanId, Part, ServerId};
+use crate::base::ids::{ClientId, JobId, LanId, Part, ServerId};
 
 /// A server's state as a client sees it, from worst to best. A client that may leave its server
 /// does so for one in a better state.

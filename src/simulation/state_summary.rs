@@ -2,8 +2,8 @@
 //! the same faxes left. Their servers do not count, since one call shifts a load balancer's turns for good.
 
 use super::Core;
-use crate::engine::FingerprintHasher;
-use crate::units::Time;
+use crate::base::engine::FingerprintHasher;
+use crate::base::units::Time;
 
 /// The state of a run in which everything works.
 #[derive(Clone, Copy, Debug)]

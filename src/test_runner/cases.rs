@@ -10,8 +10,8 @@ use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, Scenario
 use super::protocol_cases::ProtocolCase;
 use super::runs::runs_of;
 use super::sampling::Sampling;
+use crate::base::ordering::CompactSet;
 use crate::migrate::words::Spelling;
-use crate::ordering::CompactSet;
 use crate::record::metrics;
 use crate::record::verdict::{belongs_to_file, full_name};
 use crate::scenario::{

@@ -5,12 +5,12 @@ use super::culprit::FailedRun;
 use super::evaluate::CulpritFax;
 use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION};
 use super::{Host, TestError};
-use crate::ordering::CompactSet;
+use crate::base::ordering::CompactSet;
+use crate::base::user_files::layout::chart_file;
+use crate::node::systems::crash;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::checks as page;
-use crate::systems::crash;
 use crate::trace::{ScenarioRun, chart_image};
-use crate::user_files::layout::chart_file;
 
 /// Maximum number of charts in a report.
 const MAX_CHARTS: usize = 20;

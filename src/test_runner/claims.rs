@@ -7,12 +7,12 @@ use super::fax_account::FaxAccount;
 use super::runs::{RunOutput, RunOutputs, seeds};
 use super::sampling::{RUN_COUNTS, Sampling};
 use super::{Host, TestError, violations};
+use crate::base::statistics::interval::{Interval, MeanEstimate};
 use crate::record::metrics::UNTRIGGERED_FAULTS;
 use crate::record::verdict::{CheckVerdict, ExactComparison};
 use crate::report::busy_calls::CallMetricNames;
 use crate::report::format;
 use crate::scenario::{Comparison, Expectation, MetricClaim, Scenario};
-use crate::statistics::interval::{Interval, MeanEstimate};
 use crate::verify::expect::{self, Evaluation};
 
 /// Evaluates the claim `spec` of a suite, which has this index in `outputs`. Adds runs if it needs them.

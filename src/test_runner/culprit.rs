@@ -4,11 +4,11 @@
 use super::cases::TestSuite;
 use super::evaluate::run_arguments;
 use super::{Host, TestError};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Time;
 use crate::report::format;
 use crate::scenario::{Comparison, MetricClaim, Scenario};
 use crate::trace::{ScenarioRun, chart_image, story};
-use crate::units::Time;
 use crate::verify::suspect::SuspectFinder;
 
 /// The number of lines shown from the start and from the end of a long story.

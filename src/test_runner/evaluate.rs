@@ -6,7 +6,7 @@ use super::culprit::FailedRun;
 use super::protocol_checks::ProtocolChecker;
 use super::runs::{RunOutput, RunOutputs, runs_of, seeds};
 use super::{Host, TestError, claims, golden, violations};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::record::verdict::{CheckVerdict, ExactComparison};
 use crate::report::format::{self, shell_quote};
 use crate::scenario::{Scenario, ScenarioError};

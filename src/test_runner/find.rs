@@ -6,13 +6,13 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::{TestError, TestSuite};
-use crate::call_logs::Mapping;
+use crate::analysis::study_store::manifest::MANIFEST_FILE;
+use crate::base::ordering::StableSort as _;
+use crate::base::user_files::text::{EncodingProblem, decode_lossy};
 use crate::migrate::folder::{FLAT_ORIGIN, is_own_manifest, state_file};
-use crate::ordering::StableSort as _;
 use crate::report::origin;
 use crate::scenario::ActionLog;
-use crate::study_store::manifest::MANIFEST_FILE;
-use crate::user_files::text::{EncodingProblem, decode_lossy};
+use crate::scenario::call_logs::Mapping;
 
 /// The file extension of the main kind of golden record, which holds a run's messages, outcomes and
 /// metrics.

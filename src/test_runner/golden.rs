@@ -14,13 +14,13 @@ use super::evaluate::CaseResult;
 use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION};
 use super::runs::{self, RunOutput};
 use super::{Host, TestError};
+use crate::base::units::Time;
+use crate::base::user_files::{staging, text};
 use crate::migrate::story::adopt_stored_wording;
 use crate::record::revision::REVISION;
 use crate::record::verdict::CheckVerdict;
 use crate::report::format;
 use crate::trace::{self, ScenarioRun};
-use crate::units::Time;
-use crate::user_files::{staging, text};
 use crate::verify::golden::{Divergence, MessageNaming, RecordedRun, StoredRecord, Transcript};
 use crate::verify::letters::{self, ExpectedMessage};
 

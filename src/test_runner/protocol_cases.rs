@@ -7,13 +7,13 @@ use super::Host;
 use super::cases::{CaseKind, TestSuite};
 use super::find::logs_in;
 use super::runs::{runs_of, seeds};
-use crate::ordering::{CompactMap, CompactSet};
+use crate::base::ordering::{CompactMap, CompactSet};
+use crate::base::words::pluralise;
+use crate::node::systems::Policy;
 use crate::protocol::PropertyKind;
 use crate::scenario::{FaultClass, FuzzCampaign, LoadedScenario, ScenarioError, SearchBounds};
-use crate::systems::Policy;
 use crate::verify::check::{ExtraFaults, Reductions, SearchSpace, System, TimerOrder};
 use crate::verify::fuzz::scenario_trial::Scope;
-use crate::words::pluralise;
 
 /// The situation without which no "eventually" is ever tested.
 pub(super) const SETTLED: &str = "the faults end and the system settles";

@@ -7,10 +7,11 @@ use super::evaluate::CaseResult;
 use super::protocol_cases::{ProtocolCase, SETTLED, search_space};
 use super::runs::RunOutput;
 use super::{Host, TestError, saved_logs, violations};
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
+use crate::base::words::pluralise;
+use crate::node::systems::Policy;
 use crate::record::verdict::CheckVerdict;
 use crate::scenario::{FuzzCampaign, Overrides};
-use crate::systems::Policy;
 use crate::trace::RunError;
 use crate::verify::check::{self, SearchSpace, SizeLimit};
 use crate::verify::exemptions::ExemptionCounts;
@@ -19,7 +20,6 @@ use crate::verify::fuzz::omissions::Omissions;
 use crate::verify::fuzz::plan::BaseNetwork;
 use crate::verify::fuzz::scenario_trial::Scope;
 use crate::verify::own_marks::{MarkKind, OwnMarks};
-use crate::words::pluralise;
 
 /// The limit of a `check` without `max-states`.
 const DEFAULT_LIMIT: SizeLimit = SizeLimit::with_default_memory(5_000_000);

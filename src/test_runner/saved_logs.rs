@@ -5,6 +5,7 @@ use std::path::Path;
 
 use super::evaluate::CaseResult;
 use super::{Host, TestError, protocol_checks, violations};
+use crate::base::words::pluralise;
 use crate::record::verdict::CheckVerdict;
 use crate::scenario::ActionLog;
 use crate::trace::checked_run::CheckedRun;
@@ -15,7 +16,6 @@ use crate::verify::fuzz::shrink::Counterexample;
 use crate::verify::fuzz::{retiming, trial};
 use crate::verify::log;
 use crate::verify::replay::replay;
-use crate::words::pluralise;
 
 /// The most runs in which the faults of a fuzzing log are tried at other times.
 const RETIMED_RUNS: usize = 300;

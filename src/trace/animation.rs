@@ -1,15 +1,17 @@
 //! Records a run for its animations: the messages sent, the load of each server after every event,
 //! and the story (the event log in sentences) as captions.
 
-use crate::ids;
+use crate::base::ids;
 use std::borrow::Cow;
 use std::cell::RefCell;
 
 use super::listener::{TraceListener, TraceNotification, TraceObserver};
 use super::story::Narrator;
 use super::{ScenarioRun, TraceError};
-use crate::ids::{JobId, ServerId};
-use crate::ordering::StableSort as _;
+use crate::base::ids::{JobId, ServerId};
+use crate::base::ordering::StableSort as _;
+use crate::base::units::Time;
+use crate::node::systems;
 use crate::protocol::{CallResult, HandoverPurpose, Medium, Message, Node, Part};
 use crate::report::animation::{
     self, Caption, CaptionKind, MapServer, Recording, ServerSnapshot, Topology, Transfer,
@@ -22,8 +24,6 @@ use crate::scenario::Scenario;
 use crate::simulation::{
     CallParties, Departure, MAX_DRAWN_SERVERS, Observer, ServerLoad, Simulation, TraceEvent,
 };
-use crate::systems;
-use crate::units::Time;
 
 /// The maximum number of transfers recorded, where a transfer is the sending of one message or
 /// document. Recording stops at this limit.

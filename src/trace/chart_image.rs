@@ -5,12 +5,12 @@ use super::participants::{Participants, roles};
 use super::rows::ChartRow;
 use super::triggers::{CongestedPeriod, TriggerFinder};
 use super::{TraceError, TraceSource, add_participants, is_visible};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Time;
+use crate::base::words::pluralise;
 use crate::report::sequence_mermaid;
 use crate::report::sequence_svg::{self, ArrowLabel, ChartLabels, SequenceChart, Tint};
 use crate::scenario::Scenario;
-use crate::units::Time;
-use crate::words::pluralise;
 
 /// The maximum number of rows in an image, counting messages and marks (other events).
 pub(crate) const MAX_IMAGE_ROWS: u64 = 1_000;

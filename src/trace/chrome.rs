@@ -13,12 +13,12 @@ use serde_json::{Value as Json, json};
 
 use super::participants::node_name;
 use super::{ScenarioRun, TraceError, WriteErrorSlot, route_names};
-use crate::ids::{JobId, Part};
+use crate::base::ids::{JobId, Part};
+use crate::base::units::Time;
 use crate::protocol::{CallEnd, Node};
 use crate::record::events::{Annotation, FinishedPeerCall};
 use crate::scenario::{Fault, Scenario};
 use crate::simulation::{Departure, FinishedCall, Observer, TraceEvent};
-use crate::units::Time;
 
 /// Simulates `run` and writes its trace to `out`, limited to `job` if given. Returns the number of
 /// calls and messages written.

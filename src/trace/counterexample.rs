@@ -6,14 +6,15 @@ use super::checked_run::CheckedRun;
 use super::replay::recorder::ReplayRecorder;
 use super::replay::source::{self, RecordedReplay};
 use super::{TraceError, TraceSource as _, story};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::words::pluralise;
+use crate::node::systems::step_log::{Detail, StepLog};
+use crate::node::systems::{Policy, crash};
 use crate::report::format::{self, shell_quote};
 use crate::report::invariants;
 use crate::report::page::violation::ViolationReport;
 use crate::scenario::{ActionLog, Scenario};
 use crate::simulation;
-use crate::systems::step_log::{Detail, StepLog};
-use crate::systems::{Policy, crash};
 use crate::verify::check::{CounterexampleTrace, Step};
 use crate::verify::fuzz::campaign::DETERMINISM;
 use crate::verify::fuzz::plan::BaseNetwork;
@@ -24,7 +25,6 @@ use crate::verify::invariants::{
 };
 use crate::verify::log::{self, ActionLine, LogStart, format_comment};
 use crate::verify::replay::replay;
-use crate::words::pluralise;
 
 /// The number of lines shown from the start and from the end of a long story.
 const HEAD_AND_TAIL_LINES: (usize, usize) = (15, 30);

@@ -7,12 +7,12 @@
 
 use super::participants::Participants;
 use super::rows::{ChartRow, EventMark, MessageFate, StateChange};
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::units::Span;
 use crate::protocol::Medium;
 use crate::report::format::{self, Timestamp};
 use crate::report::sequence_svg::{self, Arrow, ArrowEnd, BarState, CallBar, StateBar};
 use crate::simulation::{CallParties, Departure};
-use crate::units::Span;
 
 /// The minimum time between two rows for which a gap row is inserted.
 const MIN_GAP: Span = Span::from_secs(10);
@@ -282,14 +282,14 @@ fn to_arrow(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::Part;
-    use crate::ids::{JobId, ServerId};
+    use crate::base::ids::Part;
+    use crate::base::ids::{JobId, ServerId};
+    use crate::base::units::{NANOS_PER_SECOND, Time};
     use crate::protocol::Node;
     use crate::report::story::{NetworkEvent, Sentence};
     use crate::scenario::{self, Overrides};
     use crate::simulation::TraceEvent;
     use crate::trace::rows::state_changes;
-    use crate::units::{NANOS_PER_SECOND, Time};
 
     const SERVER: ServerId = ServerId(0);
 

@@ -4,14 +4,14 @@
 
 use std::collections::HashSet;
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Time;
 use crate::protocol::Node;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::events::Annotation;
 use crate::report::story::{Sentence, StoryContext, sentence_for_event};
 use crate::scenario::Scenario;
 use crate::simulation::{Departure, Observer, Settlement, TraceEvent};
-use crate::units::Time;
 
 /// A trace event with its time and story sentence.
 #[derive(Clone, Debug)]

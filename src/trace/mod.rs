@@ -24,13 +24,13 @@ mod triggers;
 use std::cell::RefCell;
 use std::io;
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::{Span, Time};
 use crate::protocol::Medium;
 use crate::report::format::Timestamp;
 use crate::report::story::Sentence;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::simulation::Departure;
-use crate::units::{Span, Time};
 use participants::{Participants, node_name};
 use rows::{ChartRow, EventMark};
 pub(crate) use run::{DrivenRun, RunDriver, RunError, ScenarioRun};

@@ -2,8 +2,8 @@
 //! facsimiles (remote fax machines) that have a lifeline. Also checks whether the text form of the
 //! chart fits the available width.
 
-use crate::ids::LanId;
-use crate::ordering::CompactMap;
+use crate::base::ids::LanId;
+use crate::base::ordering::CompactMap;
 use crate::protocol::{HandoverPurpose, Message, Node};
 use crate::report::sequence::TextChart;
 use crate::scenario::Scenario;

@@ -4,13 +4,13 @@
 use super::participants::{names_in_column_order, roles};
 use super::rows::ChartRow;
 use super::{ScenarioRun, TraceError, TraceSource as _, route_names};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Time;
 use crate::report::csv;
 use crate::report::headline::{self, Headline};
 use crate::report::sequence_svg::{self, Arrow, ArrowEnd, ChartLabels, SequenceChart};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Departure, Outcome};
-use crate::units::Time;
 use crate::verify::letters::{self, ExpectedMessage};
 
 /// Returns a headline with the result of the run, or with the outcome of `job` if given.

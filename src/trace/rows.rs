@@ -6,14 +6,14 @@ use std::collections::VecDeque;
 use super::listener::{TraceListener, TraceNotification};
 use super::participants::node_name;
 use super::story::DEBOUNCE;
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Time;
 use crate::protocol::Node;
 use crate::report::sequence::MarkKind;
 use crate::report::sequence_svg::BarState;
 use crate::report::story::{JobEvent, NetworkEvent, Sentence};
 use crate::scenario::Scenario;
 use crate::simulation::{CallParties, Departure, TraceEvent};
-use crate::units::Time;
 
 /// An element of a sequence chart.
 #[derive(Clone, Debug)]

@@ -6,13 +6,13 @@ use super::rows::{ChartRow, RowBuilder};
 use super::story::Narrator;
 use super::triggers::TriggerFinder;
 use super::{TraceError, TraceSource, WriteErrorSlot};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::{Span, Time};
 use crate::record::state_history::StateHistory;
 use crate::report::format::Timestamp;
 use crate::report::story::Sentence;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::simulation::{Observer, Progress, RunStopped, Settlement, Simulation, TraceEvent};
-use crate::units::{Span, Time};
 
 /// The number of events between progress callbacks.
 const PROGRESS_INTERVAL: u64 = 4_096;

@@ -6,13 +6,13 @@ use std::io::Write;
 
 use super::listener::{TraceListener, TraceNotification};
 use super::{TraceError, TraceSource, WriteErrorSlot};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::{Span, Time};
+use crate::node::systems::step_log::{StepLog, StepNote};
 use crate::protocol::Node;
 use crate::record::causes::{FailureReason, LatencyBreakdown};
 use crate::report::story::{self, JobEvent, Sentence};
 use crate::simulation::TraceEvent;
-use crate::systems::step_log::{StepLog, StepNote};
-use crate::units::{Span, Time};
 
 /// How long a sentence is buffered, during which a later one may merge with it or cancel it. For
 /// example, if a server keeps a sending fax machine waiting (T.30 RNR) for less than this, neither

@@ -9,12 +9,12 @@ use serde::Serialize;
 use super::participants::{Participants, max_name_width, node_name};
 use super::rows::{ChartRow, EventMark, MessageFate};
 use super::{TraceError, TraceSource, WriteErrorSlot, add_participants, is_visible, route_names};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Time;
 use crate::protocol::{Medium, Message};
 use crate::report::format::Timestamp;
 use crate::report::sequence::{self, Arrow};
 use crate::simulation::Departure;
-use crate::units::Time;
 use crate::verify::letters;
 
 /// The number of chart rows after which the header is repeated.

@@ -1,15 +1,15 @@
 //! Finds out why the servers of a run send their requests and answers, and when LANs are congested.
 
-use crate::ids::{JobId, LanId, ServerId};
-use crate::ordering::CompactMap;
+use crate::base::ids::{JobId, LanId, ServerId};
+use crate::base::ordering::CompactMap;
+use crate::base::units::{Span, Time};
+use crate::base::words::pluralise;
 use crate::protocol::{DiagnosisReason, DiagnosisResult, FreeCapacity, Input, Message, Node, Part};
 use crate::record::events::Annotation;
 use crate::report::format;
 use crate::report::sequence_svg::{Note, NoteTone};
 use crate::scenario::Scenario;
 use crate::simulation::{Departure, Observer, Step, TraceEvent};
-use crate::units::{Span, Time};
-use crate::words::pluralise;
 
 /// An older diagnosis may no longer describe the server.
 const MAX_DIAGNOSIS_AGE: Span = Span::from_secs(1);

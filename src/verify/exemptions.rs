@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 
 macro_rules! exemptions {
     ($($variant:ident = $name:literal: $reason:literal,)*) => {

@@ -5,15 +5,15 @@
 //! An agreement claim says that the mean equals an exact value known from theory. Its `limit` is
 //! that value.
 
-use crate::experiment::verdict::single_test;
+use crate::base::statistics::binomial::max_chance_failures;
+use crate::base::statistics::estimate::{Estimate, Observation, PooledSample};
+use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
+use crate::base::statistics::quantiles::{MAX_EXACT_VALUES, MAX_RELATIVE_ERROR};
 use crate::record::metrics::{self, MetricValue};
 use crate::record::sizing::TargetVerdict;
 use crate::record::verdict::CheckVerdict;
+use crate::scenario::verdict::single_test;
 use crate::scenario::{Comparison, MetricClaim};
-use crate::statistics::binomial::max_chance_failures;
-use crate::statistics::estimate::{Estimate, Observation, PooledSample};
-use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
-use crate::statistics::quantiles::{MAX_EXACT_VALUES, MAX_RELATIVE_ERROR};
 
 /// The result of evaluating a [`MetricClaim`].
 #[derive(Clone, Copy, Debug, PartialEq)]

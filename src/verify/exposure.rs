@@ -3,7 +3,7 @@
 
 use smallvec::SmallVec;
 
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 
 /// The dials of one fax that no fault has overlapped. Without any, every duplicate is excused.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

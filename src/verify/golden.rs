@@ -9,9 +9,9 @@ use std::fmt::Write as _;
 pub(crate) use file::StoredRecord;
 pub(crate) use transcript::{MessageNaming, RecordedRun, Transcript, TranscriptRecorder};
 
-use crate::engine::{Digest, DigestLevel};
+use crate::base::engine::{Digest, DigestLevel};
+use crate::base::units::Time;
 use crate::simulation::{Observer, TraceEvent};
-use crate::units::Time;
 
 /// The digest's levels of detail with their names, from coarse to fine.
 const DIGEST_LEVELS: [(&str, DigestLevel); 4] = [

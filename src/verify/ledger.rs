@@ -13,9 +13,9 @@ use super::exposure::Exposure;
 use super::invariants::{DELIVERED_ONCE, Violation};
 use super::plurals::format_job_ids;
 use super::plurals::format_times;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::node::systems::Policy;
 use crate::protocol::{CallResult, Guarantees, Medium};
-use crate::systems::Policy;
 use crate::verify::exemptions::{Exemption, ExemptionUses};
 
 pub(crate) const DOUBT_HAS_CAUSE: &str = "no fax is in doubt without a call";

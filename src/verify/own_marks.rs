@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use crate::node::systems::{DynNode, Policy, RegisteredProtocol};
 use crate::protocol::{Message, NodeState, PropertyKind, Timer};
-use crate::systems::{DynNode, Policy, RegisteredProtocol};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum MarkKind {

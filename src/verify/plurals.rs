@@ -1,7 +1,7 @@
 //! Formats counts for the messages of violated invariants.
 
-use crate::ids::JobId;
-use crate::words::join_with;
+use crate::base::ids::JobId;
+use crate::base::words::join_with;
 
 /// The most jobs that a message lists.
 const MAX_LISTED_JOBS: usize = 4;

@@ -9,11 +9,11 @@ use super::invariants::{self, Violation};
 use super::log::{ActionLine, ChosenAction, LogStart};
 use super::walk::{self, ActionWeights};
 use super::world::{Action, Setting, StartingWorld, TimerOrder, World};
-use crate::engine::RandomStreams;
-use crate::ids::ServerId;
+use crate::base::engine::RandomStreams;
+use crate::base::ids::ServerId;
+use crate::base::units::{Span, Time};
+use crate::node::systems::step_log;
 use crate::protocol::{Input, Output};
-use crate::systems::step_log;
-use crate::units::{Span, Time};
 use crate::verify::exemptions::{ExemptionCounts, ExemptionUses};
 
 /// Observes a replay.

@@ -2,11 +2,11 @@
 //! between. The sequences come from the `messages` key of the scenario's `expect` entries.
 
 use super::letters;
-use crate::ids::JobId;
-use crate::ordering::CompactMap;
+use crate::base::ids::JobId;
+use crate::base::ordering::CompactMap;
+use crate::base::units::Time;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, TraceEvent};
-use crate::units::Time;
 
 /// Matches the messages of every fax in a run against expected sequences.
 pub(crate) struct SequenceMatcher<'s> {

@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::{Span, Time};
 use crate::protocol::Node;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::events::Annotation;
@@ -14,7 +15,6 @@ use crate::scenario::Scenario;
 use crate::simulation::{
     CallParties, Direction, Observer, Outcome, Settlement, TraceEvent, classify_harm,
 };
-use crate::units::{Span, Time};
 
 /// Observes a run to find an example fax for a metric.
 pub(crate) struct SuspectFinder {

@@ -10,9 +10,9 @@ use super::log::{self, ChosenAction, LogStart};
 use super::world::{
     Action, ActionKind, Budget, Envelope, JobSpec, Payload, RunState, Setting, World,
 };
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::Span;
 use crate::protocol::{Part, Timer};
-use crate::units::Span;
 
 /// The relative probability of each kind of action in a random walk. Kinds with no enabled action
 /// are ignored.

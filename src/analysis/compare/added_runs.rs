@@ -1,7 +1,7 @@
 //! Gives an undecided study more runs. Their number follows from the scenario and the results alone, so
 //! neither threads nor saved runs can change it.
 
-use crate::experiment::design::Design;
+use crate::analysis::experiment::design::Design;
 use crate::record::ranking::{RankedStudy, Standing};
 use crate::scenario::FaultSchedule;
 

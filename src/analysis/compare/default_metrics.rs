@@ -1,11 +1,12 @@
 //! The metrics of a comparison for which the user names none.
 
 use super::targets;
-use crate::experiment::StudyError;
-use crate::experiment::design::Design;
+use crate::analysis::experiment::StudyError;
+use crate::analysis::experiment::design::Design;
 use crate::record::conclusion::DEFAULT_METRICS;
 use crate::record::events::Direction;
-use crate::record::metrics::{self, DELIVERED_SHARE};
+use crate::record::metrics::DELIVERED_SHARE;
+use crate::scenario::canonical_metric_name;
 use crate::scenario::{LoadedScenario, Traffic};
 
 /// Returns the default metrics for `site` that follow the [`DEFAULT_METRICS`].
@@ -26,7 +27,7 @@ pub(super) fn with_site_metrics(
     build: &dyn Fn(&[&str]) -> Result<Design, StudyError>,
 ) -> Result<Design, StudyError> {
     let mut added = site_metrics(site);
-    added.retain(|name| !listed.iter().any(|other| metrics::canonical_name(other) == *name));
+    added.retain(|name| !listed.iter().any(|other| canonical_metric_name(other) == *name));
     loop {
         let all: Vec<_> = listed.iter().copied().chain(added.iter().map(String::as_str)).collect();
         match build(&all) {

@@ -4,22 +4,22 @@ use super::default_metrics::with_site_metrics;
 use super::{CompareRequest, MSER_5, targets};
 use crate::analysis::Analysis;
 use crate::analysis::error::{AnalysisError, invalid};
+use crate::analysis::experiment::design::{Design, path_of, variations};
+use crate::analysis::experiment::stopping::{Precision, StoppingRule};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::monitor::Monitor;
 use crate::analysis::policies::{expand_all, resolve};
-use crate::experiment::design::{Design, path_of, variations};
-use crate::experiment::stopping::{Precision, StoppingRule};
-use crate::ordering::CompactSet;
+use crate::base::ordering::CompactSet;
+use crate::base::units::Span;
+use crate::node::systems::{self, Entry};
 use crate::record::alternatives::{Focus, LOAD_KEY, Sweep};
 use crate::record::conclusion::DEFAULT_METRICS;
-use crate::record::metrics::canonical_name;
 use crate::record::study::FILE_PREFIX;
 use crate::record::study::{StudyPlan, Variation};
 use crate::scenario::alignment::TrafficAlignment;
+use crate::scenario::canonical_metric_name;
 use crate::scenario::position_of_path;
 use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Scenario, Study};
-use crate::systems::{self, Entry};
-use crate::units::Span;
 
 const DEFAULT_POLICIES: [&str; 4] = ["conventional", "patent", "hardened", "ideal-pool"];
 
@@ -220,7 +220,7 @@ impl CompareRequest {
         let metric_index = plan
             .metrics
             .iter()
-            .position(|known| known.name == canonical_name(metric.trim()))
+            .position(|known| known.name == canonical_metric_name(metric.trim()))
             .ok_or_else(|| {
                 invalid(format!("`{metric}` is not among the metrics; add it with --metric"))
             })?;

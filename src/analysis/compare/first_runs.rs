@@ -2,14 +2,14 @@
 //! animation, whose data no journal holds.
 
 use crate::analysis::error::AnalysisError;
+use crate::analysis::experiment::design::{Design, WorkUnit};
 use crate::analysis::store::study::StudyRuns;
-use crate::experiment::design::{Design, WorkUnit};
+use crate::base::units::Span;
 use crate::record::alternatives::Alternative;
 use crate::record::revision::REVISION;
 use crate::record::run_details::FirstRun;
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
-use crate::units::Span;
 
 /// In a longer run, an interval of the chart would last hours, and hide any queue.
 const MAX_LENGTH: Span = Span::from_secs(14 * 86_400);

@@ -23,17 +23,18 @@ use super::policies::queue_warning;
 use super::store::folder::StudyDir;
 use super::store::saved_runs::RunSubject;
 use super::store::study::{Simulator, StudyRuns, check_replications, units_between};
-use crate::experiment::design::{Design, WorkUnit};
-use crate::experiment::run_source::ShouldContinue;
-use crate::experiment::stopping::StoppingRule;
-use crate::record::metrics::{canonical_name, is_about_availability};
+use crate::analysis::experiment::design::{Design, WorkUnit};
+use crate::analysis::experiment::run_source::ShouldContinue;
+use crate::analysis::experiment::stopping::StoppingRule;
+use crate::analysis::study_store::breakdowns;
+use crate::analysis::study_store::manifest::StudyManifest;
+use crate::analysis::study_store::pooling::StoredFindings;
+use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::record::metrics::is_about_availability;
 use crate::record::study::{Finding, ReplicationValues, StudyPlan};
 use crate::report::origin::{Command, option_args};
+use crate::scenario::canonical_metric_name;
 use crate::scenario::{Scenario, canonical_policy_name};
-use crate::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::study_store::breakdowns;
-use crate::study_store::manifest::StudyManifest;
-use crate::study_store::pooling::StoredFindings;
 
 /// The value of `--warm-up` that estimates the warm-up from pilot runs, using the Marginal Standard
 /// Error Rule with batches of 5.
@@ -136,7 +137,8 @@ impl Comparison {
     pub fn findings(&self, policy: &str, metric: &str) -> Option<Vec<(&str, &Finding)>> {
         let StudyPlan { variations, policies, metrics, .. } = &self.plan;
         let policy = policies.iter().position(|name| *name == canonical_policy_name(policy))?;
-        let metric = metrics.iter().position(|known| known.name == canonical_name(metric))?;
+        let metric =
+            metrics.iter().position(|known| known.name == canonical_metric_name(metric))?;
         let own = self.findings.iter().filter(|finding| finding.at[1..] == [policy, metric]);
         Some(own.map(|finding| (variations[finding.at[0]].name.as_str(), finding)).collect())
     }

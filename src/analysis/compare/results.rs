@@ -1,7 +1,15 @@
 //! The results of a comparison, whether one process made its runs or several.
 
 use crate::analysis::error::AnalysisError;
-use crate::experiment::design::Design;
+use crate::analysis::experiment::design::Design;
+use crate::analysis::study_store::StoreError;
+use crate::analysis::study_store::breakdowns::BreakdownReader;
+use crate::analysis::study_store::journal::Journal;
+use crate::analysis::study_store::manifest::{self, StudyManifest};
+use crate::analysis::study_store::pooling::StoredFindings;
+use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::base::words::{capitalise, format_count};
+use crate::node::systems;
 use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::metrics;
 use crate::record::ranking::RankedStudy;
@@ -9,14 +17,6 @@ use crate::record::study::{Finding, StudyPlan};
 use crate::record::study_context::StudyContext;
 use crate::report::screen::Summary;
 use crate::report::{comparison, json};
-use crate::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::study_store::StoreError;
-use crate::study_store::breakdowns::BreakdownReader;
-use crate::study_store::journal::Journal;
-use crate::study_store::manifest::{self, StudyManifest};
-use crate::study_store::pooling::StoredFindings;
-use crate::systems;
-use crate::words::{capitalise, format_count};
 
 const EXACT_RESULTS: &str = "Chance plays no part in these runs, so their results are exact, but only for this very traffic.\n";
 

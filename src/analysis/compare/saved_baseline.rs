@@ -4,13 +4,13 @@ use std::fmt::Display;
 use std::path::{Component, Path, PathBuf};
 
 use crate::analysis::error::{AnalysisError, invalid};
-use crate::experiment::design::{Design, WorkUnit};
-use crate::experiment::saved_version::{POLICY_CHOICE, SavedVersion, simulated_policies};
+use crate::analysis::experiment::design::{Design, WorkUnit};
+use crate::analysis::experiment::saved_version::{POLICY_CHOICE, SavedVersion, simulated_policies};
+use crate::analysis::study_store::journal::{Journal, JournalSource};
+use crate::analysis::study_store::manifest::StudyManifest;
 use crate::record::revision::REVISION;
 use crate::record::study::StudyPlan;
 use crate::record::study_targets::StudyTarget;
-use crate::study_store::journal::{Journal, JournalSource};
-use crate::study_store::manifest::StudyManifest;
 
 const SAVE_AGAIN: &str = "save it again with the same scenario and options";
 

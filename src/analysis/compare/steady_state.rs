@@ -1,12 +1,12 @@
 //! Applies the two options that assume a steady state: `--warm-up mser-5` and `--batches`.
 
 use crate::analysis::error::AnalysisError;
+use crate::analysis::experiment::design::Design;
+use crate::analysis::experiment::steady_state::{are_batches_alike, first_scheduled_change};
+use crate::analysis::experiment::warm_up::WarmUp;
 use crate::analysis::store::RunStore;
-use crate::experiment::design::Design;
-use crate::experiment::steady_state::{are_batches_alike, first_scheduled_change};
-use crate::experiment::warm_up::WarmUp;
+use crate::base::units::{Span, Time};
 use crate::record::metrics;
-use crate::units::{Span, Time};
 
 /// Estimates one warm-up for all variations from pilot runs, so that their counts cover the same period.
 pub(super) fn estimate_warm_up(design: &Design, store: &RunStore) -> Result<Span, AnalysisError> {

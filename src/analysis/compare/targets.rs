@@ -1,8 +1,9 @@
 //! The targets that a comparison ranks by.
 
-use crate::experiment::default_targets::{default_targets, with_deadline_targets};
+use crate::analysis::experiment::default_targets::{default_targets, with_deadline_targets};
 use crate::record::metrics;
 use crate::record::study_targets::{Bound, StudyTarget};
+use crate::scenario::canonical_metric_name;
 use crate::scenario::{Comparison, LoadedScenario};
 
 /// Returns the targets of `site`, without peak hours. Targets that do not fit the site are left to the
@@ -24,7 +25,7 @@ pub(crate) fn of_site(site: &LoadedScenario) -> Vec<StudyTarget> {
             Comparison::AtLeast => Bound::AtLeast,
             Comparison::Equal | Comparison::Unequal | Comparison::Agrees => return Vec::new(),
         };
-        let metric = metrics::canonical_name(metrics::without_busy_hour(&claim.measure));
+        let metric = canonical_metric_name(metrics::without_busy_hour(&claim.measure));
         targets.push(StudyTarget { metric, comparison, limit: claim.limit, peak_hours: 0 });
     }
     targets

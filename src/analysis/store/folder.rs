@@ -8,17 +8,17 @@ use tempfile::TempDir;
 use super::study::merge_hint;
 use super::{RunStore, lock};
 use crate::analysis::error::{AnalysisError, invalid};
+use crate::analysis::study_store::StoreError;
+use crate::analysis::study_store::journal::{JournalSource, read_headers};
+use crate::analysis::study_store::manifest::{MANIFEST_FILE, StudyManifest};
+use crate::analysis::study_store::ownership::{self, Outputs};
+use crate::analysis::study_store::result_files::remove_if_present;
+use crate::analysis::study_store::run_log::{self, RunLog};
+use crate::analysis::study_store::shard::Shard;
+use crate::base::user_files::staging::is_read_only;
 use crate::migrate::folder::{is_flat, state_folder};
 use crate::record::revision::REVISION;
 use crate::scenario::LoadedScenario;
-use crate::study_store::StoreError;
-use crate::study_store::journal::{JournalSource, read_headers};
-use crate::study_store::manifest::{MANIFEST_FILE, StudyManifest};
-use crate::study_store::ownership::{self, Outputs};
-use crate::study_store::result_files::remove_if_present;
-use crate::study_store::run_log::{self, RunLog};
-use crate::study_store::shard::Shard;
-use crate::user_files::staging::is_read_only;
 
 /// Where and how runs are saved. By default, they are not.
 #[derive(Clone, Default)]

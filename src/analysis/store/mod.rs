@@ -17,13 +17,13 @@ use std::{slice, thread};
 use self::saved_runs::{RunSubject, SavedRun, SavedRuns, may_be_outdated};
 use super::error::AnalysisError;
 use super::monitor::Monitor;
-use crate::experiment::run_source::{KeyedRun, Measured, RunSource, ShouldContinue};
-use crate::experiment::workers;
-use crate::ordering::{CompactSet, StableSort as _};
+use crate::analysis::experiment::run_source::{KeyedRun, Measured, RunSource, ShouldContinue};
+use crate::analysis::study_store::builds::Build;
+use crate::analysis::study_store::run_log::RunLog;
+use crate::base::ordering::{CompactSet, StableSort as _};
+use crate::base::workers;
 use crate::record::revision::REVISION;
 use crate::simulation::RunStopped;
-use crate::study_store::builds::Build;
-use crate::study_store::run_log::RunLog;
 
 /// More threads would gain nothing, and might fail to start.
 const MAX_THREADS: NonZeroUsize = NonZeroUsize::new(1_024).expect("not zero");

@@ -8,11 +8,11 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use crate::analysis::error::{AnalysisError, invalid};
-use crate::ordering::CompactMap;
+use crate::analysis::study_store::builds::Build;
+use crate::base::ordering::CompactMap;
+use crate::base::words::by_count;
+use crate::node::systems;
 use crate::scenario::Scenario;
-use crate::study_store::builds::Build;
-use crate::systems;
-use crate::words::by_count;
 
 /// The code that a run exercises. A sample has some runs of every subject.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -8,21 +8,21 @@ use super::folder::StudyDir;
 use super::saved_runs::{RunSubject, SavedRun, may_be_outdated};
 use super::{RunStore, label, lock, with_resume_hint};
 use crate::analysis::error::{AnalysisError, invalid};
-use crate::experiment::design::WorkUnit;
-use crate::experiment::run_source::{Measured, ShouldContinue};
+use crate::analysis::experiment::design::WorkUnit;
+use crate::analysis::experiment::run_source::{Measured, ShouldContinue};
+use crate::analysis::study_store::builds::Build;
+use crate::analysis::study_store::journal::{EXACT_COLUMN, Journal};
+use crate::analysis::study_store::manifest::MANIFEST_FILE;
+use crate::analysis::study_store::revisions;
+use crate::analysis::study_store::run_log::RunLog;
+use crate::analysis::study_store::shard::Shard;
+use crate::base::ordering::{CompactMap, CompactSet, StableSort as _};
+use crate::base::user_files::staging::is_read_only;
 use crate::migrate::folder::state_folder;
-use crate::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::record::revision::REVISION;
 use crate::record::study::{ReplicationValues, StudyPlan};
 use crate::report::format;
 use crate::scenario::limits::REPLICATIONS;
-use crate::study_store::builds::Build;
-use crate::study_store::journal::{EXACT_COLUMN, Journal};
-use crate::study_store::manifest::MANIFEST_FILE;
-use crate::study_store::revisions;
-use crate::study_store::run_log::RunLog;
-use crate::study_store::shard::Shard;
-use crate::user_files::staging::is_read_only;
 
 /// Makes the runs of a study.
 pub(crate) trait Simulator: Sync {

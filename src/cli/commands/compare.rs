@@ -11,6 +11,8 @@ use crate::analysis::CompareRequest;
 use crate::analysis::compare::Study;
 use crate::analysis::compare::added_runs::Question;
 use crate::analysis::compare::results::StudyResults;
+use crate::analysis::study_store::shard::Shard;
+use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::help_footer;
 use crate::cli::output::output_file::OutputFile;
@@ -19,6 +21,7 @@ use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::output::ReportRequest;
 use crate::cli::study::{StudyArguments, fax_records, output, shard};
+use crate::node::systems;
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::{RankedStudy, Standing};
 use crate::record::revision::REVISION;
@@ -26,9 +29,6 @@ use crate::record::study::StudyPlan;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::FILE;
 use crate::report::{self, comparison};
-use crate::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::study_store::shard::Shard;
-use crate::systems;
 
 const EXAMPLES: &str = "  faxsim compare office.toml
   faxsim compare old.toml new.toml

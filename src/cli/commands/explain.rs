@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
+use crate::base::user_files::{Signature, hashes};
+use crate::base::words::pluralise;
 use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::output::output_file::OutputFile;
 use crate::cli::output::{scenario_notes, screen};
@@ -12,8 +14,6 @@ use crate::cli::{ScenarioArguments, file_name, help_footer};
 use crate::report::diagram::Diagram;
 use crate::report::lists;
 use crate::scenario::{Scenario, estimate_calls};
-use crate::user_files::{Signature, hashes};
-use crate::words::pluralise;
 
 const EXAMPLES: &str = "  faxsim explain office.toml
   faxsim explain office.toml --diagram site.svg

@@ -10,11 +10,14 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, value_parser};
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
+use crate::analysis::study_store::fingerprint::fingerprint;
+use crate::base::units::Span;
+use crate::base::words::pluralise;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::reporting::{ReportArguments, ReportWriter};
 use crate::cli::output::{checker_findings, counterexample_files, progress_lines, screen};
 use crate::cli::{file_name, help_footer, load, option_args, runner};
-use crate::external;
+use crate::node::external;
 use crate::protocol::hardened::Mutant;
 use crate::report::format::{self, shell_quote};
 use crate::report::invariants;
@@ -24,16 +27,13 @@ use crate::report::origin::Command;
 use crate::report::page::campaign as page;
 use crate::report::page::violation::ViolationReport;
 use crate::scenario::{FaultClass, LoadedScenario, Overrides, Scenario};
-use crate::study_store::fingerprint::fingerprint;
 use crate::trace::counterexample;
-use crate::units::Span;
 use crate::verify::fuzz::campaign::{self, CampaignConfig, CampaignResult, DETERMINISM};
 use crate::verify::fuzz::omissions::Omissions;
 use crate::verify::fuzz::plan::BaseNetwork;
 use crate::verify::invariants::Violation;
 use crate::verify::mutants;
 use crate::verify::own_marks::{MarkKind, OwnMarks};
-use crate::words::pluralise;
 
 const EXAMPLES: &str = "  faxsim fuzz office.toml
   faxsim fuzz office.toml --policy hardened --runs 100000

@@ -12,23 +12,23 @@ use clap::{Args, ValueEnum};
 use rand::TryRng as _;
 use rand::rngs::SysRng;
 
+use crate::base::ids::{JobId, ServerId};
+use crate::base::ordering::CompactSet;
+use crate::base::units::{Span, Time};
+use crate::base::user_files::staging;
+use crate::base::words::{format_thousands, pluralise};
 use crate::cli::exit::{Exit, Failure};
+use crate::cli::live::{
+    self, InjectedBug, LiveStats, PageImages, ServerError, Supervisor, SupervisorOptions,
+};
 use crate::cli::output::screen;
 use crate::cli::runner::{self, CountProgress, TimeProgress};
 use crate::cli::{ScenarioArguments, help_footer};
-use crate::ids::{JobId, ServerId};
-use crate::live::{
-    self, InjectedBug, LiveStats, PageImages, ServerError, Supervisor, SupervisorOptions,
-};
-use crate::ordering::CompactSet;
 use crate::record::revision::REVISION;
 use crate::report::{format, invariants};
 use crate::scenario::{self, LoadedScenario, Overrides, Scenario, quoted_list};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
-use crate::units::{Span, Time};
-use crate::user_files::staging;
 use crate::verify::fuzz::trial::{self, TrialResult};
-use crate::words::{format_thousands, pluralise};
 
 const EXAMPLES: &str = "  faxsim live office.toml
   faxsim live office.toml --stop server1:25

@@ -6,7 +6,8 @@ use serde_json::Value as Json;
 use crate::cli::exit::Failure;
 use crate::cli::help_footer;
 use crate::cli::output::screen;
-use crate::{external, scenario};
+use crate::node::external;
+use crate::scenario;
 
 const EXAMPLES: &str = "  faxsim schema > faxsim.schema.json
   faxsim schema compare

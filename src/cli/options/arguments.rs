@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
+use crate::analysis::study_store::fingerprint::fingerprint;
+use crate::analysis::study_store::originals;
 use crate::cli::output::scenario_notes;
 use crate::report::origin::{self, file_name, option_args};
 use crate::scenario::{self, LoadedScenario, Overrides, ScenarioError};
-use crate::study_store::fingerprint::fingerprint;
-use crate::study_store::originals;
 
 /// The scenario file and the overrides to apply to it.
 #[derive(Debug, Args)]

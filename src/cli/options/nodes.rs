@@ -7,12 +7,12 @@ use std::time::Duration;
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 
 use super::{policy_names, policy_option};
+use crate::base::units::Span;
 use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::interrupts;
 use crate::cli::output::{check_results, github, scenario_notes};
-use crate::external::{self, CommandLine, NodeError};
+use crate::node::external::{self, CommandLine, NodeError};
 use crate::report::format;
-use crate::units::Span;
 
 const NODE: &str = "node";
 const TIMEOUT: &str = "node-timeout";

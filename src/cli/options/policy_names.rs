@@ -7,8 +7,8 @@ use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Arg, Command, Error};
 
 use crate::cli::exit::{Exit, Failure};
+use crate::node::systems;
 use crate::scenario;
-use crate::systems;
 
 /// Checks that `name` can be given to a new policy.
 pub(in crate::cli) fn check_new_name(name: &str) -> Result<(), Failure> {

@@ -3,9 +3,9 @@
 use clap::{Arg, ArgMatches};
 
 use super::policy_names::PolicyNameParser;
+use crate::analysis::experiment::design::path_of;
 use crate::cli::Command;
 use crate::cli::exit::{Failure, usage};
-use crate::experiment::design::path_of;
 
 /// The option's ID, which is also that of the commands with a `--policy` of their own.
 pub(super) const ID: &str = "policy";

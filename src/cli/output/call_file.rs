@@ -7,17 +7,17 @@ use std::io::{BufWriter, Result, Write};
 use std::path::PathBuf;
 
 use super::folder::StagedFolder;
+use crate::base::ids::ServerId;
+use crate::base::ordering::CompactMap;
+use crate::base::units::{Span, Time};
 use crate::cli::exit::Failure;
 use crate::cli::runner::ErrorSlot;
-use crate::ids::ServerId;
-use crate::ordering::CompactMap;
 use crate::protocol::CallEnd;
 use crate::record::events::{Annotation, V34Rate};
 use crate::report::file_names::CALLS_FILE;
 use crate::report::xferfaxlog::{CallRecord, LogWriter};
 use crate::scenario::Scenario;
 use crate::simulation::{Direction, FinishedCall, Observer, TraceEvent};
-use crate::units::{Span, Time};
 
 /// An observer that writes one log record for each call.
 pub(in crate::cli) struct CallLogWriter<'r, W: Write> {

@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use super::output_file::OutputFile;
 use super::{github, screen};
+use crate::base::user_files::{Signature, hashes};
 use crate::cli::exit::{Exit, Failure};
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::junit;
-use crate::user_files::{Signature, hashes};
 
 const JUNIT_KIND: &str = "JUnit report";
 /// Precedes each line of a node's standard error in an event log.

@@ -4,11 +4,11 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use crate::cli::exit::{Exit, Failure};
+use crate::node::systems::Policy;
 use crate::protocol::PropertyKind;
 use crate::report::invariants;
 use crate::report::json::checks::{ProtocolJson, ViolationJson};
 use crate::report::page::violation::ViolationReport;
-use crate::systems::Policy;
 use crate::trace::counterexample;
 use crate::verify::own_marks::{MarkKind, OwnMarks};
 

@@ -4,8 +4,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::base::user_files::staging;
 use crate::cli::exit::Failure;
-use crate::user_files::staging;
 
 /// Writes related `files`, given as `(name, contents)`, into `folder` and returns their paths. If
 /// any of the names exists with different contents, all files get the same numeric suffix: `27.log`

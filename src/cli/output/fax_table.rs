@@ -5,15 +5,15 @@ use std::io::Write;
 
 use serde::Serialize;
 
-use crate::ids::{JobId, ServerId};
-use crate::ordering::{CompactSet, StableSort as _};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::ordering::{CompactSet, StableSort as _};
+use crate::base::units::Time;
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::{Annotation, Direction, Outcome, Settlement, TraceEvent};
 use crate::record::findings::HarmKind;
 use crate::report::csv::text_cell;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, classify_harm};
-use crate::units::Time;
 
 /// The fields of [`FaxRow`].
 pub(in crate::cli) const COLUMNS: [&str; 23] = [
@@ -158,7 +158,7 @@ impl<'s> FaxTable<'s> {
             accepted_s: acceptance.map(|(_, time)| time.as_secs_f64()),
             finished_s: finished.map(Time::as_secs_f64),
             read_s: is_read.then(|| now.as_secs_f64()),
-            delivery_time_s: delivery.map(crate::units::Span::as_secs_f64),
+            delivery_time_s: delivery.map(crate::base::units::Span::as_secs_f64),
             calls: fax.dials,
             outcome,
             reason: harm.map(|(_, reason)| reason.name()),

@@ -12,16 +12,16 @@ use std::path::{self, Path, PathBuf};
 
 use tempfile::TempDir;
 
+use crate::analysis::study_store::manifest::StudyManifest;
+use crate::analysis::study_store::origin_file::OriginFile;
+use crate::base::user_files::layout::{self, SCENARIO_FILE};
+use crate::base::user_files::staging::{self, TEMP_PREFIX};
+use crate::base::user_files::{self, hashes, inputs};
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::{interrupts, runner};
 use crate::migrate::folder::signature_in_report;
 use crate::report::origin::{self, Command, Origin};
 use crate::scenario::{LoadedScenario, Relocation};
-use crate::study_store::manifest::StudyManifest;
-use crate::study_store::origin_file::OriginFile;
-use crate::user_files::layout::{self, SCENARIO_FILE};
-use crate::user_files::staging::{self, TEMP_PREFIX};
-use crate::user_files::{self, hashes, inputs};
 
 /// An output folder whose files are staged until [`Self::publish`] is called.
 pub(in crate::cli) struct StagedFolder {

@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 
 use tempfile::NamedTempFile;
 
+use crate::base::user_files::{self, Signature, hashes, inputs, staging};
 use crate::cli::exit::{Failure, usage};
 use crate::cli::interrupts;
 use crate::scenario::is_device;
-use crate::user_files::{self, Signature, hashes, inputs, staging};
 
 /// The longest chain of symbolic links that is followed, as on Linux.
 const MAX_LINKS: usize = 40;

@@ -7,6 +7,7 @@ use clap::Args;
 
 use super::folder::StagedFolder;
 use super::screen;
+use crate::base::user_files::layout::{SCENARIO_FILE, chart_file};
 use crate::cli::exit::Failure;
 use crate::cli::study::output::report_location;
 use crate::report::diagram::Diagram;
@@ -15,7 +16,6 @@ use crate::report::origin::{Command, Origin};
 use crate::report::page;
 use crate::scenario::LoadedScenario;
 use crate::scenario::Scenario;
-use crate::user_files::layout::{SCENARIO_FILE, chart_file};
 
 /// The options of commands that can write a report.
 #[derive(Debug, Args)]

@@ -4,8 +4,8 @@ use std::sync::{Mutex, PoisonError};
 
 use super::screen;
 use crate::analysis::monitor::Monitor as _;
+use crate::base::ordering::CompactSet;
 use crate::cli::study::console::Console;
-use crate::ordering::CompactSet;
 use crate::scenario::Scenario;
 
 /// The notes printed so far. A command may load one file many times, with different overrides.

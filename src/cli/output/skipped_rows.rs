@@ -1,6 +1,6 @@
 //! Describes the rows of a call log that do not become fax calls.
 
-use crate::words::by_count;
+use crate::base::words::by_count;
 
 /// Formats `(record type, count)` pairs as a list that explains each type.
 pub(in crate::cli) fn summarize(rows: &[(&'static str, u32)]) -> String {

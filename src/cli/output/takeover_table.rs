@@ -3,12 +3,12 @@
 
 use std::io::Write;
 
-use crate::ids::JobId;
-use crate::ordering::CompactMap;
+use crate::base::ids::JobId;
+use crate::base::ordering::CompactMap;
+use crate::base::units::Time;
 use crate::record::events::{Annotation, Takeover, TraceEvent};
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, medium_label, takeover_cause_label};
-use crate::units::Time;
 
 struct Handover {
     start: Time,

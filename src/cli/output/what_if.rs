@@ -4,9 +4,9 @@
 use std::path::Path;
 
 use super::screen;
+use crate::node::systems;
 use crate::scenario::{LoadedScenario, Overrides, parse};
 use crate::sizing::what_if::{PageInput, WhatIfSession, page as what_if, self_contained_text};
-use crate::systems;
 
 /// The simulator as a gzipped WebAssembly module. Empty without the feature `what-if`.
 #[cfg(feature = "what-if")]

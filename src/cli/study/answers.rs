@@ -6,6 +6,8 @@ use anstream::adapter::strip_str;
 
 use crate::analysis::Analysis;
 use crate::analysis::store::study::revision_note;
+use crate::analysis::study_store::StoreError;
+use crate::analysis::study_store::answers::{self, SavedAnswer};
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::interrupts;
 use crate::cli::output::{scenario_notes, screen};
@@ -13,8 +15,6 @@ use crate::migrate::commands;
 use crate::record::revision::REVISION;
 use crate::report::origin::Command;
 use crate::report::page;
-use crate::study_store::StoreError;
-use crate::study_store::answers::{self, SavedAnswer};
 
 /// The place of one request's answer.
 pub(in crate::cli) struct AnswerFile<'f> {

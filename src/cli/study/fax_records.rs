@@ -4,16 +4,16 @@
 use std::num::NonZeroUsize;
 use std::path::Path;
 
+use crate::analysis::experiment::design::Design;
+use crate::base::user_files::Signature;
 use crate::cli::exit::Failure;
 use crate::cli::output::fax_table::{self, FaxTable};
 use crate::cli::output::output_file::OutputFile;
 use crate::cli::runner;
-use crate::experiment::design::Design;
 use crate::record::alternatives::Alternative;
 use crate::report::study_csv::KeyColumns;
 use crate::scenario::Scenario;
 use crate::simulation::{self};
-use crate::user_files::Signature;
 
 /// The rows of this many runs for each thread are kept in memory.
 const RUNS_PER_THREAD: usize = 8;

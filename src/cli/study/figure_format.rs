@@ -58,7 +58,7 @@ mod backend {
     use svg2pdf::{ConversionOptions, PageOptions};
 
     use super::FigureFormat;
-    use crate::user_files::{PNG_DPI, SVG_UNITS_PER_INCH};
+    use crate::base::user_files::{PNG_DPI, SVG_UNITS_PER_INCH};
 
     pub(super) fn convert_svg(svg: &str, format: FigureFormat) -> Result<Vec<u8>, String> {
         let mut options = usvg::Options::default();

@@ -3,10 +3,10 @@
 use clap::Args;
 
 use super::figure_format::FigureFormat;
+use crate::analysis::study_store::result_files::ResultFiles;
+use crate::base::user_files::layout::converted_chart_file;
 use crate::cli::exit::{Exit, Failure};
 use crate::report::figure::Size;
-use crate::study_store::result_files::ResultFiles;
-use crate::user_files::layout::converted_chart_file;
 
 /// The default font size, in points.
 const DEFAULT_FONT_SIZE: f64 = 8.0;

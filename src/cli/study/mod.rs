@@ -22,10 +22,10 @@ use crate::analysis::Analysis;
 use crate::analysis::files::ComparedFile;
 use crate::analysis::store::RunStore;
 use crate::analysis::store::folder::Storage;
+use crate::analysis::study_store::ownership::Outputs;
+use crate::analysis::study_store::shard::Shard;
+use crate::base::user_files::layout::SCENARIO_FILE;
 use crate::cli::options::arguments::load_for_study;
-use crate::study_store::ownership::Outputs;
-use crate::study_store::shard::Shard;
-use crate::user_files::layout::SCENARIO_FILE;
 
 /// Options for running a study and storing its results.
 #[derive(Debug, Args)]

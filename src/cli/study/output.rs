@@ -8,11 +8,15 @@ use super::figure_format::FigureFormat;
 use super::figure_options::FigureOptions;
 use crate::analysis::compare::first_runs;
 use crate::analysis::compare::results::StudyResults;
+use crate::analysis::experiment::design::Design;
 use crate::analysis::store::study::StudyRuns;
+use crate::analysis::study_store::ownership::{Outputs, publish_answer};
+use crate::analysis::study_store::result_files::ResultFiles;
+use crate::analysis::study_store::results::{self, ReportContext};
+use crate::base::user_files::staging::is_read_only;
 use crate::cli::exit::Failure;
 use crate::cli::interrupts;
 use crate::cli::output::scenario_notes;
-use crate::experiment::design::Design;
 use crate::record::ranking::RankedStudy;
 use crate::record::revision::REVISION;
 use crate::report::figure::study::shown_members;
@@ -20,10 +24,6 @@ use crate::report::file_names::RUNS_FILE;
 use crate::report::json;
 use crate::report::page;
 use crate::sizing::report::failover::render_warnings;
-use crate::study_store::ownership::{Outputs, publish_answer};
-use crate::study_store::result_files::ResultFiles;
-use crate::study_store::results::{self, ReportContext};
-use crate::user_files::staging::is_read_only;
 
 /// What a study's page needs, besides its results.
 #[derive(Clone, Copy)]

@@ -4,10 +4,10 @@
 use std::env;
 use std::path::Path;
 
+use crate::analysis::study_store::shard::Shard;
 use crate::cli::exit::Failure;
 use crate::cli::output::screen;
 use crate::report::format;
-use crate::study_store::shard::Shard;
 
 /// Says that `shard` has saved its `runs` in `folder`.
 pub(in crate::cli) fn print_done(

@@ -7,15 +7,15 @@ use std::path::Path;
 use serde_json::{Map, Value as Json, json};
 
 use crate::analysis::store::folder::StudyDir;
+use crate::analysis::study_store::journal::Journal;
+use crate::analysis::study_store::manifest::StudyManifest;
+use crate::base::words::format_count;
 use crate::cli::commands::compare::OutputFormat;
 use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::output::screen;
 use crate::record::study::{StudyMetric, Variation};
 use crate::report::text_table::render_table;
 use crate::report::{format, json};
-use crate::study_store::journal::Journal;
-use crate::study_store::manifest::StudyManifest;
-use crate::words::format_count;
 
 /// The runs of one variation.
 struct StoredVariation {

@@ -6,8 +6,8 @@ use std::collections::BinaryHeap;
 use super::SiteLog;
 use super::arrivals::MAX_TURNAROUND_SECS;
 use super::lines::fewest_lines;
-use crate::call_logs::Direction;
-use crate::units::Span;
+use crate::base::units::Span;
+use crate::scenario::call_logs::Direction;
 
 impl SiteLog {
     /// Returns for each call of the log whether it is one of `server` that started just after all

@@ -10,7 +10,7 @@ use std::sync::LazyLock;
 
 use super::arrivals::{Arrivals, DAY_SECS};
 use super::bunching::{Bunching, HOUR_SECS, MEASURES, Measures, ORDERS, WIDTHS, measure_hour};
-use crate::engine::{RandomStream, RandomStreams, choose_weighted};
+use crate::base::engine::{RandomStream, RandomStreams, choose_weighted};
 
 /// The sizes that a burst can have.
 const SIZES: [u32; 29] = [

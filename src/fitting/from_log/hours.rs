@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::{HOUR, HOURS_PER_DAY, HOURS_PER_WEEK};
-use crate::units::Date;
+use crate::base::units::Date;
 
 /// Returns the weekday of an hour of the week, from 0 for Monday.
 pub(super) const fn weekday(hour_of_week: usize) -> usize {

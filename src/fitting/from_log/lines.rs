@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
-use crate::units::{Date, Span};
+use crate::base::units::{Date, Span};
 
 /// Returns the fewest lines found on which each of `calls` can start at most `slack` after its date.
 /// Each has a date and a duration, and they are in the order of their dates.
@@ -51,7 +51,7 @@ fn fit_in_order(calls: &[(Date, Span)], slack: Span, lines: u32) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::RandomStreams;
+    use crate::base::engine::RandomStreams;
 
     #[test]
     fn starts_that_are_cut_to_the_minute_add_no_lines() {

@@ -35,15 +35,15 @@ pub(crate) use summary::SiteSummary;
 use self::hours::{HourlyCounts, pool_business_days};
 use self::lines::fewest_lines;
 use self::unusual::UnusualPeriods;
-use crate::call_logs::{
+use crate::base::ordering::{CompactMap, CompactSet, StableSort as _};
+use crate::base::units::{Date, Span, Time};
+use crate::scenario::calendar::Clock;
+use crate::scenario::call_logs::{
     Call, CallLog, CallOutcome, LogCapabilities, LogServers, LoggedFax, ObservedCall, ReadOptions,
     StringId,
 };
-use crate::ordering::{CompactMap, CompactSet, StableSort as _};
-use crate::scenario::calendar::Clock;
 use crate::scenario::sections::traffic::Direction;
 use crate::scenario::syntax::error::ScenarioError;
-use crate::units::{Date, Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
 const MINUTE: Span = Span::from_secs(60);

@@ -10,13 +10,13 @@ use super::rates::{self, FittedStage, fit_stages};
 use super::sizes::{self, SizeClass};
 use super::variation::FittedDays;
 use super::{HOUR, HOURS_PER_DAY, HOURS_PER_WEEK, SiteLog};
-use crate::call_logs::{Call, CallOutcome, LoggedFax, StringId};
-use crate::ordering::{CompactMap, CompactSet};
+use crate::base::ordering::{CompactMap, CompactSet};
+use crate::base::units::{Span, Time};
 use crate::scenario::calendar::Clock;
+use crate::scenario::call_logs::{Call, CallOutcome, LoggedFax, StringId};
 use crate::scenario::sections::era::{POST_SELECTION_DELAY, RING_CYCLE};
 use crate::scenario::sections::traffic::Direction;
 use crate::scenario::{DESCRIPTION, ScenarioWriter};
-use crate::units::{Span, Time};
 
 /// The minimum number of observed retries needed to estimate a retry interval.
 const MIN_RETRY_SAMPLES: usize = 5;

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::unusual::find_growth;
 use super::{HOUR, SiteLog};
-use crate::units::Span;
+use crate::base::units::Span;
 
 /// The most periods that one sentence names.
 const MAX_NAMED: usize = 5;

@@ -106,8 +106,8 @@ fn fit(counts: &HourlyCounts, weekday_excess: [f64; 7], is_pooled: bool) -> Vec<
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::base::units::{Date, Span};
     use crate::fitting::from_log::HOUR;
-    use crate::units::{Date, Span};
 
     /// Fits stages to the `dates` of a log that covers `hours` hours from a Monday.
     fn fit(dates: &[Date], hours: u64) -> Vec<FittedStage> {

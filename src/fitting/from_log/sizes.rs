@@ -1,8 +1,8 @@
 //! Models the joint distribution of page count and call duration. Faxes are grouped into classes by
 //! page count, and each class has its own distribution of call durations.
 
-use crate::ordering::CompactMap;
-use crate::units::Span;
+use crate::base::ordering::CompactMap;
+use crate::base::units::Span;
 
 /// The maximum page count of each class except the last, which is unbounded.
 const CLASS_MAX_PAGES: [u32; 8] = [1, 2, 3, 4, 6, 9, 14, 24];

@@ -4,11 +4,11 @@
 
 use super::blocking::{BlockingCurve, assign_lines};
 use super::{HOUR, HOURS_PER_DAY, SiteLog};
-use crate::call_logs::{Call, CallOutcome};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Date, Span};
+use crate::scenario::call_logs::{Call, CallOutcome};
 use crate::scenario::logs::replay::start_offsets;
 use crate::scenario::sections::traffic::Direction;
-use crate::units::{Date, Span};
 
 /// A fax is on time if it is delivered within this time of its submission, or of its first call if
 /// the submission time is unknown.

@@ -5,8 +5,8 @@ use super::rates::fit_stages;
 use super::unusual::{UnusualPeriods, find_growth};
 use super::variation::{FittedDays, fit_days};
 use super::{HOUR, HOURS_PER_WEEK};
-use crate::engine::RandomStreams;
-use crate::units::{Date, Span};
+use crate::base::engine::RandomStreams;
+use crate::base::units::{Date, Span};
 
 /// The relative volume of Monday to Sunday.
 const EVEN_WEEK: [f64; 7] = [1.0, 1.0, 1.0, 1.0, 1.0, 0.0, 0.0];

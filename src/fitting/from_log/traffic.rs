@@ -13,11 +13,11 @@ use super::model::{
 use super::rates::{FittedStage, fit_pooled_stages, fit_stages};
 use super::variation::{FittedDays, business_days_differ, fit_days};
 use super::{HOUR, HOURS_PER_DAY, SiteLog};
-use crate::call_logs::{LoggedFax, StringId};
-use crate::ordering::{CompactMap, CompactSet};
+use crate::base::ordering::{CompactMap, CompactSet};
+use crate::base::units::{Date, Span};
 use crate::scenario::ScenarioWriter;
+use crate::scenario::call_logs::{LoggedFax, StringId};
 use crate::scenario::sections::traffic::Direction;
-use crate::units::{Date, Span};
 
 /// The minimum number of redials that the fitted scenario allows a caller who does not get through.
 const MIN_REDIALS: u32 = 20;

@@ -6,11 +6,11 @@
 //! logged minute.
 
 use super::SiteLog;
-use crate::call_logs::Direction;
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
+use crate::base::units::Span;
 use crate::scenario::ScenarioWriter;
+use crate::scenario::call_logs::Direction;
 use crate::scenario::sections::turnaround::Turnarounds;
-use crate::units::Span;
 
 /// The step between the turnaround times that are tried, in seconds.
 const STEP: f64 = 0.25;
@@ -265,7 +265,7 @@ impl SiteLog {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::RandomStreams;
+    use crate::base::engine::RandomStreams;
 
     /// Logs the outgoing calls of one modem with `turnaround`, which gets Poisson arrivals at a
     /// fraction `load` of its capacity. Times are cut as HylaFAX does.

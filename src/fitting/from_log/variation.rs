@@ -5,7 +5,7 @@ use std::convert::identity;
 
 use super::HOURS_PER_WEEK;
 use super::hours::{HourlyCounts, is_business_day, pool_business_days, weekday};
-use crate::engine::normal_quantile;
+use crate::base::engine::normal_quantile;
 use crate::scenario::sections::day_variation::MAX_DAY_VARIATION;
 
 /// The significance level of the test for variation from day to day.

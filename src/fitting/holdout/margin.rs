@@ -3,10 +3,10 @@
 
 use super::statistic::line_tolerance;
 use super::{HoldoutTest, TARGET_BLOCKING};
+use crate::base::units::Time;
 use crate::fitting::from_log::{BlockingCurve, SiteLog, SiteSummary};
 use crate::scenario::ScenarioError;
 use crate::simulation::RunStopped;
-use crate::units::Time;
 
 /// The scatter of fewer days says little.
 const MIN_DAYS: usize = 5;

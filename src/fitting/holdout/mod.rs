@@ -10,11 +10,11 @@ pub(crate) use margin::{MarginCheck, Shortfall};
 pub(crate) use statistic::{Comparison, Statistic, Unit, Verdict};
 
 use self::recorder::CallRecorder;
-use crate::call_logs::{Direction, ObservedCall};
+use crate::base::units::{Span, Time};
 use crate::fitting::from_log::{SiteLog, SiteSummary};
+use crate::scenario::call_logs::{Direction, ObservedCall};
 use crate::scenario::{Overrides, Scenario, ScenarioError, parse};
 use crate::simulation::{RunStopped, Simulation};
-use crate::units::{Span, Time};
 
 /// The seeds of the model's runs.
 pub(crate) const SEEDS: [u64; 10] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];

@@ -2,12 +2,12 @@
 
 use std::collections::HashMap;
 
-use crate::call_logs::{CallOutcome, Direction, LogCapabilities, ObservedCall};
+use crate::base::units::Time;
 use crate::fitting::from_log::SiteLog;
 use crate::protocol::CallEnd;
 use crate::record::events::Annotation;
+use crate::scenario::call_logs::{CallOutcome, Direction, LogCapabilities, ObservedCall};
 use crate::simulation::{self, Observer, TraceEvent};
-use crate::units::Time;
 
 /// Records the calls of a run as the site's log would: details that the log lacks are omitted.
 pub(super) struct CallRecorder<'r> {

@@ -1,8 +1,8 @@
 //! Tests whether a statistic of a log could have come from a run of the model fitted to it.
 
 use super::TARGET_BLOCKING;
+use crate::base::statistics::interval;
 use crate::fitting::from_log::SiteSummary;
-use crate::statistics::interval;
 
 /// The confidence level of a test. At this level, a correct model differs significantly from the
 /// log in one comparison out of a hundred.

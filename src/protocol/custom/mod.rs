@@ -17,8 +17,8 @@ use serde::de::DeserializeOwned;
 use self::table::{StoredValue, Usage, Visitor};
 pub(super) use self::table::{message_handle, timer_handle};
 use super::{HandoverId, Input, Medium, Message, Node, Output, Timer};
-use crate::ids::{JobId, ServerId};
-use crate::units::{Bytes, Span};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::{Bytes, Span};
 
 /// The start of the Unicode plane whose characters mark custom messages. The offset of a character
 /// is the letter that traces show.

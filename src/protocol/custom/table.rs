@@ -12,9 +12,9 @@ use std::sync::{OnceLock, PoisonError, RwLock};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::CustomValue;
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::Bytes;
 use crate::protocol::HandoverId;
-use crate::units::Bytes;
 
 /// The memory that the values may take. Nothing can be freed, because a handle may be anywhere.
 const MAX_BYTES: usize = 1 << 30;
@@ -336,7 +336,7 @@ pub(in crate::protocol) mod timer_handle {
     use serde::{Deserialize, Deserializer, Serializer};
 
     use super::Usage;
-    use crate::ids::ServerId;
+    use crate::base::ids::ServerId;
 
     #[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes the field by reference")]
     pub(in crate::protocol) fn serialize<S: Serializer>(

@@ -11,7 +11,7 @@ use super::job::{
     SendPhase, Task,
 };
 use super::{Mutant, StepContext, TakeoverNotice};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{HandoverId, Message, Term};
 use crate::protocol::options::Delivery;

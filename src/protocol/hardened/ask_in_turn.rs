@@ -2,9 +2,9 @@
 //! messages does not grow with the length of the queue. An *inquiry* is one round of asking.
 
 use super::{Server, StepContext};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Span;
 use crate::protocol::interface::{Outbox, Output, Timer};
-use crate::units::Span;
 
 /// A long queue as a whole sends about as many inquiries as this number of faxes would if each
 /// asked once per `ask-again-after` interval. With a smaller value, idle lines at peers are found

@@ -6,7 +6,7 @@
 
 use super::StepContext;
 use super::job::{HandoverLink, InquiryStage, Job, PeerInquiry, SendPhase, Task};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, HandoverSide, Message, Term};
 use crate::protocol::options::Delivery;

@@ -9,7 +9,7 @@ use super::job::HandoverLink;
 use super::lan_paths::PathMessage;
 use super::replication::NOT_VOUCHING;
 use super::{Mutant, RecordMessage, StepContext};
-use crate::ids::{ClientId, ServerId};
+use crate::base::ids::{ClientId, ServerId};
 use crate::protocol::interface::{Node, Outbox};
 use crate::protocol::message::{HandoverPurpose, HandoverSide, Message};
 

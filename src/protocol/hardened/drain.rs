@@ -4,7 +4,7 @@
 
 use super::job::{HandoverLink, Job, SendPhase, Task};
 use super::{Mutant, StepContext};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::{HandoverPurpose, Message};
 use crate::protocol::parts::Part;

@@ -13,7 +13,7 @@ use super::job::{
 };
 use super::retry_delays::should_await_dead_helper;
 use super::{Mutant, StepContext};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::interface::{Medium, Node, Outbox, Output};
 use crate::protocol::message::{CallResult, HandoverPurpose, HandoverSide, Message, Term};
 

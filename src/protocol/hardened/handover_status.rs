@@ -12,7 +12,7 @@ use super::job::{
     SendPhase, Task,
 };
 use super::{Mutant, StepContext};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{HandoverPurpose, HandoverSide, Message};
 

@@ -12,7 +12,7 @@ use super::job::{
     Task,
 };
 use super::{Mutant, StepContext};
-use crate::ids::{ClientId, JobId};
+use crate::base::ids::{ClientId, JobId};
 use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output};
 use crate::protocol::message::{HandoverPurpose, HandoverSide, JobOptions, Message};
 use crate::protocol::parts::Part;

@@ -15,7 +15,7 @@ use super::job::{
     RetrievalState, SendPhase, Task,
 };
 use super::{Server, StepContext};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::HandoverSide;
 use crate::protocol::custom_policy::HelpRequest;
 use crate::protocol::interface::{DiagnosisReason, Medium, Outbox, Output, Timer};

@@ -8,7 +8,8 @@
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::units::{Bytes, Span};
 use crate::protocol::interface::Medium;
 use crate::protocol::job_table::{JobEntry, first_violation};
 use crate::protocol::message::{
@@ -18,7 +19,6 @@ use crate::protocol::message::{
 use crate::protocol::parts::Part;
 use crate::protocol::retries::FailedAttempts;
 use crate::protocol::selection::Peers;
-use crate::units::{Bytes, Span};
 
 /// Identifies one handover between this server and a peer. `round` was issued by the sending side.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -11,7 +11,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::StepContext;
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 use crate::protocol::{CustomValue, Medium, Message, Node, Outbox, Output, Timer};
 
 /// Whether this server's messages reach a peer over the LAN. This survives a restart, because the peer

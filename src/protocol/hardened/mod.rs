@@ -78,7 +78,7 @@ use super::message::{HandoverId, Message, Term};
 use super::options::WaitsAt;
 use super::parts::Parts;
 use super::selection::{self, HelperSelector, SelectionStrategy};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use job::{Job, Task};
 
 pub use mutant::Mutant;

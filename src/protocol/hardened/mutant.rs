@@ -3,7 +3,7 @@
 //!
 //! This file only describes the bugs. The protocol code injects each one behind a one-line
 //! `has_mutant` check. Those of reservations and timers are injected outside the protocol's state
-//! machine, into the in-memory state of the server's resources ([`VolatileState`](crate::station::VolatileState)).
+//! machine, into the in-memory state of the server's resources ([`VolatileState`](crate::node::station::VolatileState)).
 //!
 //! In the descriptions, a *mirror* is the peer that holds the second copy of a job (one fax), and
 //! the *journal* is a server's durable state. A fax is *in doubt* if it may or may not have been

@@ -7,7 +7,7 @@
 use super::peers::{self, Reachability};
 use super::replication::NOT_VOUCHING;
 use super::{HardenedSettings, Mutant, Server, StepContext};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::contract::{Assumptions, ClusterLayout, Protocol};
 use crate::protocol::interface::{DiagnosisReason, Input, Outbox};
 use crate::protocol::message::{HandoverId, HandoverSide, Message, Term};

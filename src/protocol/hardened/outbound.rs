@@ -10,7 +10,7 @@
 
 use super::job::{InquiryStage, Job, OutboundState, PageState, ReceptionState, SendPhase, Task};
 use super::{Mutant, Server, StepContext};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::contract::Protocol as _;
 use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, HandoverSide, Message, Term};

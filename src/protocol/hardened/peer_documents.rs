@@ -6,7 +6,7 @@
 
 use super::StepContext;
 use super::job::{HandoverLink, Job, RetrievalState, SendPhase, Task};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{HandoverPurpose, HandoverSide, Message, Term};
 

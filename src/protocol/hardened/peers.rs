@@ -14,7 +14,8 @@ use super::job::Job;
 use super::lan_paths::LanPath;
 use super::replication::Bypass;
 use super::{Mutant, StepContext};
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::Span;
 use crate::protocol::HandoverPurpose;
 use crate::protocol::ServerSetup;
 use crate::protocol::contract::Protocol;
@@ -24,7 +25,6 @@ use crate::protocol::interface::{
 use crate::protocol::message::{HandoverId, HandoverSide, Message};
 use crate::protocol::options::{Delivery, WhenCongested};
 use crate::protocol::parts::{Part, Parts};
-use crate::units::Span;
 
 /// A cut-off peer that may work alone soon sends the faxes that it shares with this server, so that
 /// a takeover gains little. It is probed this many times less often, which leaves callers the lines.

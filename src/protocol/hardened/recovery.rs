@@ -10,7 +10,7 @@ use super::peers::Reachability;
 use super::replication::Intents;
 use super::retry_delays::should_await_dead_helper;
 use super::{Mutant, Server, StepContext};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, HandoverSide};
 use crate::protocol::options::Delivery;

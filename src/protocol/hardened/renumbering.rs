@@ -7,7 +7,7 @@
 
 use super::Server;
 use super::job::{DocumentLocation, Handover, Job, SendPhase, Task};
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 use crate::protocol::message::HandoverId;
 
 /// Generates the same traversal for shared and for mutable references. The arguments are the names

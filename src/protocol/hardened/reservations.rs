@@ -12,13 +12,13 @@ use serde::{Deserialize, Serialize};
 use super::StepContext;
 use super::job::{HandoverLink, OutboundState, Task};
 use super::shortest_queue::parts_for_queueing;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Bytes;
 use crate::protocol::interface::{
     DiagnosisReason, DiagnosisResult, Outbox, Output, RequestTopic, Timer,
 };
 use crate::protocol::message::{FreeCapacity, HandoverId, HandoverSide, Message};
 use crate::protocol::parts::{Part, Parts};
-use crate::units::Bytes;
 
 /// Resources reserved for one job of a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

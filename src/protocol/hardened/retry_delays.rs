@@ -11,11 +11,11 @@ use super::job::{
     DocumentLocation, Handover, InboundState, Job, OutboundState, PageState, ReceptionState,
     RetrievalState, SendPhase, Task,
 };
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::Span;
 use crate::protocol::interface::Medium;
 use crate::protocol::options::Delivery;
 use crate::protocol::parts::Part;
-use crate::units::Span;
 
 /// The server state that a job's retry delay depends on.
 #[derive(Clone, Copy)]

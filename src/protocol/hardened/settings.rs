@@ -3,9 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 use super::Mutant;
+use crate::base::units::Span;
+use crate::protocol::settings::settings;
 use crate::protocol::{Delivery, SelectionStrategy, WaitsAt, WhenCongested};
-use crate::settings::settings;
-use crate::units::Span;
 
 settings! {
     /// Settings of the `hardened` policy.

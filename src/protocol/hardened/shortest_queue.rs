@@ -7,7 +7,7 @@
 
 use super::job::{HelpOffer, InquiryStage, Job, SendPhase};
 use super::{Server, StepContext};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::custom_policy::HelpRequest;
 use crate::protocol::interface::{DiagnosisResult, Outbox};
 use crate::protocol::message::FreeCapacity;

@@ -20,7 +20,7 @@
 //! | wanted, from the receiver | This message is always ignored. |
 
 use super::{HardenedSettings, RecordMessage, Server};
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 use crate::protocol::Protocol;
 use crate::protocol::interface::{DynOutbox, Input, Node, Output};
 use crate::protocol::message::{HandoverSide, Message};

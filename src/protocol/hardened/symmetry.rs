@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::Server;
 use super::job::{DocumentLocation, InquiryStage, Job, SendPhase, Task};
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 
 impl Server {
     /// Applies `map_id` to every server ID in the state. This server thereby gets the ID of

@@ -4,7 +4,7 @@
 
 use super::job::{ImageDelivery, InboundFax, InboundPhase, JobTask, PoolJob};
 use super::{DispatcherStep, Outbox};
-use crate::ids::{ClientId, JobId, ServerId};
+use crate::base::ids::{ClientId, JobId, ServerId};
 use crate::protocol::{CallEnd, JobOptions, Output};
 
 impl<O: Outbox> DispatcherStep<'_, O> {

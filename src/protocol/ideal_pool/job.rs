@@ -1,7 +1,7 @@
 //! The state of a job under the `ideal-pool` policy, which runs all servers as one pool: where the
 //! job's document is stored and what the job is waiting for.
 
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::{CallResult, FailedAttempts, JobOptions};
 
 /// One fax in the pool.

@@ -18,7 +18,7 @@ mod sending;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::ids::{ClientId, JobId, ServerId};
+use crate::base::ids::{ClientId, JobId, ServerId};
 use crate::protocol::setup::total_waiting_room;
 use crate::protocol::{
     Assumptions, ClusterLayout, DispatcherAction, Input, Message, Node, NodeView, Outbox, Output,

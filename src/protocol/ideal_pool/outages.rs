@@ -5,7 +5,7 @@ use super::job::{
     ImageDelivery, InboundFax, InboundPhase, JobTask, OutboundFax, OutboundPhase, PoolJob,
 };
 use super::{DispatcherAction, DispatcherStep, Outbox, ProcessorHealth};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, Output, Part, Timer};
 
 impl<O: Outbox> DispatcherStep<'_, O> {

@@ -5,7 +5,7 @@ use super::job::{
     ImageDelivery, InboundFax, InboundPhase, JobTask, OutboundFax, OutboundPhase, PoolJob,
 };
 use super::{DispatcherStep, Outbox};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::{
     CallEnd, CallResult, FailedAttempts, Header, Output, Protocol as _, Request, Timer,
 };

@@ -3,7 +3,7 @@
 //! actual check. The patent calls this component "internal state diagnosis" (reference numeral 17).
 
 use super::PatentStep;
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::interface::{DiagnosisReason, DiagnosisResult, Input, Outbox, Output};
 use crate::protocol::parts::{Part, Parts};
 use crate::protocol::selection::{self, SelectionStrategy};

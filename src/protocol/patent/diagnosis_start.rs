@@ -4,7 +4,7 @@
 //! 20).
 
 use super::PatentStep;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::interface::{DiagnosisReason, Outbox, RequestTopic};
 use crate::protocol::message::HandoverId;
 use crate::protocol::parts::Part;

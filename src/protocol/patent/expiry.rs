@@ -6,11 +6,11 @@
 //! message.
 
 use super::PatentStep;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Span;
 use crate::protocol::interface::{Input, Medium, Node, Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, HandoverId, HandoverSide, Message};
 use crate::protocol::spooler::FaxLocation;
-use crate::units::Span;
 
 /// The interval at which the helper is asked about an expired fax.
 const POLL_INTERVAL: Span = Span::from_secs(600);

@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::sharing::Fax;
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Bytes;
 use crate::protocol::job_table::JobTable;
 use crate::protocol::message::FreeCapacity;
 use crate::protocol::spooler::FaxLocation;
-use crate::units::Bytes;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub(super) struct ForwardedCopies {

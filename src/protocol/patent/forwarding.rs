@@ -15,14 +15,14 @@
 
 use super::PatentStep;
 use super::sharing::Fax;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Span;
 use crate::protocol::interface::{DiagnosisResult, Medium, Node, Outbox, Output};
 use crate::protocol::message::{CallResult, StateReport};
 use crate::protocol::parts::{Part, Parts};
 use crate::protocol::policy::{Policy, RankedSettings};
 use crate::protocol::selection;
 use crate::protocol::spooler::FaxLocation;
-use crate::units::Span;
 
 impl<O: Outbox> PatentStep<'_, O> {
     pub(super) const fn forwards_without_asking(&self) -> bool {

@@ -8,7 +8,7 @@
 
 use super::PatentStep;
 use super::sharing::InquiryStage;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::interface::{CallEnd, Input, Node, Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, Message};
 use crate::protocol::parts::Part;

@@ -33,7 +33,7 @@ use super::spooler::{
     self, ExpiryPolicy, FaxPhase, NotifyPolicy, PrecheckPolicy, Spooler, SpoolerConfig,
 };
 use super::{NodeView, ServerSetup};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use forwarded_copies::ForwardedCopies;
 use sharing::{Fax, FaxSharing, Inquiry};
 

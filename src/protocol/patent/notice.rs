@@ -11,8 +11,9 @@ use smallvec::SmallVec;
 
 use super::sharing::{FaxSharing, Inquiry, InquiryStage};
 use super::{PatentServer, PatentStep};
-use crate::ids::{JobId, ServerId};
-use crate::ordering::StableSort as _;
+use crate::base::ids::{JobId, ServerId};
+use crate::base::ordering::StableSort as _;
+use crate::base::units::Bytes;
 use crate::protocol::custom_policy::HelpRequest;
 use crate::protocol::interface::{
     DiagnosisReason, DiagnosisResult, Medium, Node, Outbox, Output, RequestTopic, Timer,
@@ -23,7 +24,6 @@ use crate::protocol::parts::{Part, Parts};
 use crate::protocol::policy::PatentSettings;
 use crate::protocol::selection::Peers;
 use crate::protocol::spooler::{FaxLocation, FaxPhase};
-use crate::units::Bytes;
 
 impl<'a, O: Outbox> PatentStep<'a, O> {
     /// Returns the policy's settings if the peers may be asked for help with this job. That

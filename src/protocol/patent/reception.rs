@@ -3,7 +3,7 @@
 
 use super::PatentStep;
 use super::sharing::Fax;
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 use crate::protocol::interface::{Input, Node, Outbox};
 use crate::protocol::message::Message;
 

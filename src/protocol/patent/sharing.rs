@@ -4,14 +4,14 @@
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Bytes;
 use crate::protocol::interface::Timer;
 use crate::protocol::job_table::first_violation;
 use crate::protocol::message::{CallResult, FreeCapacity, HandoverId};
 use crate::protocol::parts::Part;
 use crate::protocol::selection::Peers;
 use crate::protocol::spooler::{self, FaxLocation, FaxPhase};
-use crate::units::Bytes;
 
 /// A spooled fax together with its load-sharing state.
 pub(super) type Fax = spooler::SpooledFax<FaxSharing>;

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 
 /// A set of job IDs, as a sparse bitmap. Each entry covers 64 consecutive IDs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]

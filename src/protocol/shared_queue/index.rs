@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 use std::ops::Bound;
 
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::base::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::HandoverId;
 
 /// The place of a waiting job: its priority and its ID. The lowest is assigned first.

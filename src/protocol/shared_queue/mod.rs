@@ -18,12 +18,12 @@ mod index;
 mod queue;
 mod server;
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Span;
+use crate::protocol::settings::settings;
 use crate::protocol::{
     Assumptions, ClusterLayout, HandoverId, Input, Message, NodeView, Outbox, Protocol,
 };
-use crate::settings::settings;
-use crate::units::Span;
 use queue::QueueNode;
 use server::WorkerNode;
 

@@ -15,14 +15,14 @@ use smallvec::SmallVec;
 use super::SharedQueueSettings;
 use super::history::JobHistory;
 use super::index::{CachedIndex, QueueIndex, QueuePlace};
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::units::Span;
 use crate::protocol::retries::priority_after_failure;
 use crate::protocol::setup::total_waiting_room;
 use crate::protocol::{
     CallResult, ClusterLayout, FailedAttempts, HandoverId, HandoverSide, Header, Input, JobOptions,
     Medium, Message, Node, NodeView, Outbox, Output, Request, RetryPolicy, ServerSetup, Timer,
 };
-use crate::units::Span;
 
 /// The state of the queue node: its jobs and its view of the servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -12,7 +12,7 @@ use std::ops::Deref;
 use serde::{Deserialize, Serialize};
 
 use super::{HEARTBEAT, SharedQueueSettings};
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
 use crate::protocol::{
     CallEnd, CallResult, DiagnosisReason, DiagnosisResult, HandoverId, HandoverPurpose,
     HandoverSide, Header, Input, JobOptions, Medium, Message, Node, NodeView, Outbox, Output, Part,

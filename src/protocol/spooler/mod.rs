@@ -34,8 +34,8 @@ use super::line_queue::LineQueue;
 use super::message::{CallResult, HandoverId, Header, JobOptions, Message, Request};
 use super::parts::{Part, Parts};
 use super::retries::{FailedAttempts, RetryPolicy};
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
-use crate::units::Span;
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::units::Span;
 
 /// The interval at which an unacknowledged notification is resent to a client.
 const RENOTIFY_INTERVAL: Span = Span::from_secs(120);

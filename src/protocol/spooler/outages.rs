@@ -1,7 +1,7 @@
 //! Handles expiry, disk failures and restarts in the spooler.
 
 use super::{ExpiryPolicy, FaxLocation, FaxPhase, SharingState, SpoolerStep};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::CallResult;
 

@@ -3,7 +3,7 @@
 //! here. Bold letters, as in "message **e**", are the one-letter codes of the message types.
 
 use super::{FaxLocation, FaxPhase, NotifyPolicy, SharingState, SpooledFax, SpoolerStep};
-use crate::ids::{ClientId, JobId};
+use crate::base::ids::{ClientId, JobId};
 use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output, Timer};
 use crate::protocol::message::{Header, Message};
 use crate::protocol::parts::Part;

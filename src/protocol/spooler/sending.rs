@@ -2,7 +2,7 @@
 //! 63 and 60 in the patent).
 
 use super::{FaxPhase, NotifyPolicy, PrecheckPolicy, SharingState, SpoolerStep};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, Message};
 use crate::protocol::parts::Part;

@@ -3,9 +3,9 @@
 
 use proptest::prelude::*;
 
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::units::Bytes;
 use crate::protocol::*;
-use crate::units::Bytes;
 
 pub(super) fn job() -> impl Strategy<Value = JobId> {
     (1..5_u32).prop_map(JobId)
@@ -105,7 +105,7 @@ fn message() -> impl Strategy<Value = Message> {
         1 => (job(), term()).prop_map(|(job, term)| Message::Adopted { job, term }),
         1 => (0..3_u32).prop_map(|open_from| Message::Heartbeat { open_from }),
         1 => parts().prop_map(move |unusable| {
-            let (waiting, call_cost) = (1, crate::units::Span::ZERO);
+            let (waiting, call_cost) = (1, crate::base::units::Span::ZERO);
             Message::State(StateReport { unusable, free, waiting, call_cost })
         }),
         1 => (0..3_u32).prop_map(|taken| Message::WorkWanted { lines: 1, taken }),

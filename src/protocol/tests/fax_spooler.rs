@@ -1,6 +1,6 @@
 //! Tests of `FaxSpooler`, the building block for custom protocols.
 
-use crate::ids::{ClientId, FacsimileId, JobId};
+use crate::base::ids::{ClientId, FacsimileId, JobId};
 use crate::protocol::*;
 
 const JOB: JobId = JobId(1);

@@ -1,9 +1,9 @@
 //! Generates possible responses to a server's outputs, including ones that no correct peer would
 //! send. Such responses take a test deeper into a message exchange than arbitrary inputs do.
 
-use crate::ids::{ClientId, FacsimileId};
+use crate::base::ids::{ClientId, FacsimileId};
+use crate::base::units::Bytes;
 use crate::protocol::*;
-use crate::units::Bytes;
 
 const FREE_CAPACITY: FreeCapacity = FreeCapacity {
     memory: Bytes::ZERO,
@@ -69,7 +69,7 @@ pub(super) fn push_responses(output: &Output, inputs: &mut Vec<Input>) {
 }
 
 /// Returns the messages that `peer` could send in reply to `message`.
-fn peer_replies(message: Message, peer: crate::ids::ServerId) -> Vec<Message> {
+fn peer_replies(message: Message, peer: crate::base::ids::ServerId) -> Vec<Message> {
     let term = Term { number: 3, server: peer };
     match message {
         Message::Notice { trouble: shortage, job, round, .. } => {

@@ -6,9 +6,9 @@ use std::fmt::Debug;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::units::{Bytes, Span};
 use crate::protocol::*;
-use crate::units::{Bytes, Span};
 
 const JOB: JobId = JobId(1);
 const PEER: ServerId = ServerId(2);

@@ -8,9 +8,9 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::arbitrary::input;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Span;
 use crate::protocol::*;
-use crate::units::Span;
 
 /// Returns a custom selection strategy whose expression uses every variable, with factors large
 /// enough to overflow.

@@ -7,12 +7,12 @@ use super::Accessor::{
 use super::Better::{self, Less, More};
 use super::ValueKind::{self, Bytes, Count, Erlang, Fraction, Index, Time};
 use super::{Metric, MetricSpec};
+use crate::base::statistics::fairness::{coefficient_of_variation, jain, largest_to_mean};
 use crate::record::causes::Cause;
 use crate::record::events::Direction::{Incoming, Outgoing};
 use crate::record::{
     CallCounts, JobCounts, OnTimeCounts, Record, ServerRecord, TakeoverCount, TimeStats,
 };
-use crate::statistics::fairness::{coefficient_of_variation, jain, largest_to_mean};
 
 const HIGHER: Option<Better> = Some(More);
 const LOWER: Option<Better> = Some(Less);

@@ -4,11 +4,11 @@ use super::criteria::{Aspect, StudyCriteria, StudyCriterion};
 use super::differences::difference_of_findings;
 use super::rule::{Contest, Criterion, Pair};
 use super::series::{AlternativeRuns, Series, StudentBounds};
+use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
+use crate::base::statistics::significance::{Difference, PairedVerdict};
 use crate::record::alternatives::Alternative;
 use crate::record::conclusion::FindingsTable;
 use crate::record::metrics::{self, Better, DELIVERED_SHARE};
-use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
-use crate::statistics::significance::{Difference, PairedVerdict};
 
 /// The value by which an alternative is judged in one criterion.
 #[derive(Clone, Copy, Debug)]

@@ -4,12 +4,12 @@
 use super::criteria::{PERCENTAGE_POINT, StudyCriteria, StudyCriterion, tolerates_no_rise};
 use super::rule::Threshold;
 use super::series::{AlternativeRuns, Series};
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
+use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
+use crate::base::statistics::significance::{self, Difference, PairedVerdict};
 use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::FindingsTable;
 use crate::record::metrics::{self, Better};
-use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
-use crate::statistics::significance::{self, Difference, PairedVerdict};
 
 /// The difference of `own` from `other` in one metric.
 #[derive(Clone, Copy, Debug)]

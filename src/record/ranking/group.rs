@@ -6,10 +6,10 @@ use super::differences::{Differences, Gap, Shortfall};
 use super::gate::{self, Judgement};
 use super::rule::{self, Contest as _, Pair, Placing};
 use super::series::AlternativeRuns;
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
+use crate::base::statistics::interval::{Interval, MeanEstimate};
 use crate::record::alternatives::{Alternative, Group};
 use crate::record::conclusion::FindingsTable;
-use crate::statistics::interval::{Interval, MeanEstimate};
 
 /// Returns the runs of each of some alternatives, or `None` if they are not at hand.
 pub(crate) type ReadRuns<'r> = &'r mut dyn FnMut(&[Alternative]) -> Option<Vec<AlternativeRuns>>;

@@ -22,7 +22,7 @@ use super::alternatives::{self, Alternative, Dimension, Focus, Grouping, Sweep};
 use super::conclusion::{Conclusion, FindingIndex, FindingsTable};
 use super::metrics::{Better, DELIVERED_SHARE};
 use super::study_context::StudyContext;
-use crate::ordering::CompactSet;
+use crate::base::ordering::CompactSet;
 
 /// The rankings of the alternatives that differ in one dimension.
 #[derive(Clone, Debug)]

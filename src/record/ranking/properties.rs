@@ -6,13 +6,13 @@ use rand_chacha::ChaCha8Rng;
 
 use super::series::{AlternativeRuns, Series};
 use super::{RankedStudy, Ranking, Standing};
+use crate::base::statistics::estimate::Observation;
+use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::record::alternatives::{Alternative, Dimension, Focus};
 use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_METRICS, FindingsTable};
 use crate::record::metrics::{self, DELIVERED_SHARE};
 use crate::record::study::{Finding, StudyMetric, StudyPlan, Variation};
 use crate::record::study_targets::{Bound, StudyTarget};
-use crate::statistics::estimate::Observation;
-use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
 const RUNS: usize = 20;
 const FAXES: f64 = 1_000.0;

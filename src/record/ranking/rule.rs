@@ -7,7 +7,7 @@
 
 use std::cmp::Reverse;
 
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 
 /// Keeps rounding errors from deciding a value that is exactly at a threshold or a limit.
 const ROUNDING: f64 = 1e-12;

@@ -2,10 +2,10 @@
 
 use std::cell::RefCell;
 
-use crate::ordering::CompactMap;
-use crate::statistics::estimate::{Observation, PairedSample, PooledSample};
-use crate::statistics::interval::t_quantile;
-use crate::statistics::moments::Moments;
+use crate::base::ordering::CompactMap;
+use crate::base::statistics::estimate::{Observation, PairedSample, PooledSample};
+use crate::base::statistics::interval::t_quantile;
+use crate::base::statistics::moments::Moments;
 
 /// The confidence of the one bound that a sure win must survive. A winner must pass every test, so the
 /// tests need no correction for their number.

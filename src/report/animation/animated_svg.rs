@@ -12,7 +12,7 @@ use super::map::{MapLayout, Point};
 use super::pacing::Pacing;
 use super::render::{map_legend, render_map};
 use super::{CaptionKind, Recording};
-use crate::ordering::CompactSet;
+use crate::base::ordering::CompactSet;
 use crate::report::chart::svg::standalone_svg;
 use crate::report::format::{escape_xml, precise_span, wrap};
 

@@ -7,7 +7,7 @@
 //! from its edge of the map.
 
 use super::Topology;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 
 /// A position or size as `[x, y]`, with y pointing down.
 pub(super) type Point = [i32; 2];

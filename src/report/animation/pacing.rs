@@ -2,7 +2,7 @@
 //! follow and idle hours pass in seconds.
 
 use super::{CaptionKind, Recording};
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
 
 /// The minimum playback time after a major event: the start of a transfer, or a caption other than
 /// a `Detail`.

@@ -17,8 +17,8 @@ use std::sync::LazyLock;
 use maud::{Markup, PreEscaped, Render, html};
 
 use super::palette;
+use crate::base::user_files::layout::chart_file;
 use crate::report::format;
-use crate::user_files::layout::chart_file;
 
 /// The style sheet for charts. A page includes it once; a standalone file embeds its own copy.
 pub(crate) static STYLE: LazyLock<String> =

@@ -2,8 +2,8 @@
 
 use super::groups::{Groups, split_number};
 use super::wiring::{Kind, Relation};
-use crate::ordering::StableSort as _;
-use crate::words::pluralise;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::pluralise;
 
 /// Longer lists of names end in "and N more".
 const MAX_LISTED: usize = 3;

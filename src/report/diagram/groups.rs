@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::wiring::{Element, Kind, Relation, Wiring};
-use crate::ordering::{CompactMap, CompactSet};
+use crate::base::ordering::{CompactMap, CompactSet};
 
 /// With more boxes of one kind, the next coarser [`Detail`] is used.
 pub(super) const MAX_BOXES: usize = 12;

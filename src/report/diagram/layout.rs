@@ -6,7 +6,7 @@ use super::cards::{self, TextStyle};
 use super::groups::Groups;
 use super::wiring::{Kind, Relation};
 use super::{Mark, MarksOf};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 
 const CLIENT_COLUMN: usize = 0;
 const LAN_COLUMN: usize = 1;

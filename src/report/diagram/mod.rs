@@ -19,9 +19,9 @@ use self::groups::Groups;
 use self::layout::{Dimensions, Layout};
 pub(crate) use self::wiring::{Kind, Wiring};
 use super::chart::svg::{self, LegendEntry};
+use crate::base::user_files::layout::chart_file;
 use crate::report::file_names::SITE_CHART;
 use crate::scenario::Scenario;
-use crate::user_files::layout::chart_file;
 
 /// A result that is shown as a row in the box of a group.
 #[derive(Clone, Debug, Default)]

@@ -1,7 +1,7 @@
 //! Adds the mean utilisation of a run to the diagram.
 
 use super::{Diagram, Kind, Mark, Wiring};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::record::Record;
 use crate::report::chart::svg::LegendEntry;
 use crate::report::format::short_percentage;

@@ -1,6 +1,6 @@
 //! The elements of a site and the links between them.
 
-use crate::ids::{Part, ServerId};
+use crate::base::ids::{Part, ServerId};
 use crate::scenario::{FaxNumber, Name, Routing, Scenario};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,9 +3,9 @@
 
 use maud::html;
 
+use crate::base::words::pluralise;
 use crate::report::chart::svg::{FILE_WIDTH, css_percent, standalone_svg};
 use crate::report::format::abbreviate;
-use crate::words::pluralise;
 
 /// One bar of the chart.
 #[derive(Clone, Copy, Debug)]

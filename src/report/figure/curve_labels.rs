@@ -4,7 +4,7 @@
 use plotters::style::text_anchor::{HPos, VPos};
 
 use super::Size;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::report::chart::plotting::{
     Bounds, Canvas, INK, LINE_HEIGHT, PALE, draw_line, draw_text, draw_text_lines, lines_height,
     lines_width, scaled, text_style, text_width, wrap_to_width,

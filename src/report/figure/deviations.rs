@@ -3,7 +3,7 @@
 
 use maud::html;
 
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::report::chart::svg::{FILE_WIDTH, css_percent, standalone_svg};
 
 /// The distance from the centre line (the exact value) to the top and bottom edges, in pixels.

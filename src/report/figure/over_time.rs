@@ -4,11 +4,11 @@ use std::fmt::Write as _;
 
 use maud::{Markup, PreEscaped, html};
 
+use crate::base::units::Span;
 use crate::report::chart::svg::{
     FILE_WIDTH, css_percent, label_row, standalone_svg, stretch_to_width,
 };
 use crate::report::format;
-use crate::units::Span;
 
 /// One time series.
 #[derive(Clone, Debug)]

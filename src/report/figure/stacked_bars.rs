@@ -6,7 +6,7 @@
 use plotters::style::text_anchor::{HPos, VPos};
 
 use super::Size;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::report::chart::plotting::{
     Bounds, Canvas, INK, LINE_HEIGHT, PALE, bold_style, bold_width, draw_line, draw_text,
     draw_text_lines, fill_rectangle, lines_height, pack_into_parts, render_svg, scaled, text_style,

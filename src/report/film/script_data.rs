@@ -7,7 +7,7 @@
 use serde::Serialize;
 
 use super::FilmRun;
-use crate::ids::Part;
+use crate::base::ids::Part;
 use crate::record::state_history::{
     ImpairedPeriod, Impairment, ImpairmentKind, LineUse, ServerHistory, Track, TrunkHistory,
 };

@@ -7,10 +7,10 @@ pub(crate) mod study;
 
 use serde::{Serialize, Serializer};
 
+use crate::base::statistics::interval::Interval;
+use crate::base::statistics::significance::PairedVerdict;
 use crate::record::metrics::{self, Better};
 use crate::record::service::if_known;
-use crate::statistics::interval::Interval;
-use crate::statistics::significance::PairedVerdict;
 
 /// An object whose keys are data, in the order of their insertion.
 pub(crate) struct Keyed<T>(Vec<(String, T)>);

@@ -3,6 +3,8 @@
 use serde::Serialize;
 
 use super::{bounds, estimator_name, metric_value, pretty_print, round_portably, verdict_name};
+use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::base::statistics::significance::Difference;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::{Comparison, FindingIndex, FindingsTable};
 use crate::record::file_changes::FileChanges;
@@ -10,8 +12,6 @@ use crate::record::metrics::{self, Better};
 use crate::record::ranking::{Aspect, Contrast, CriterionValue, Gap, Place, RankedStudy, Ranking};
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::report::comparison::partial_values_warning;
-use crate::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::statistics::significance::Difference;
 
 /// The output of `faxsim compare --json`. A study runs each variation of the scenario under each policy.
 #[derive(Serialize)]
@@ -202,7 +202,7 @@ pub(crate) fn render(
             .then(|| gaps.map(|gap| gap_json(plan, gap)).collect()),
         findings: conclusion_json(study),
         rankings: rankings.map(|ranking| ranking_json(study, ranking)).collect(),
-        warm_up_s: plan.warm_up().map(crate::units::Span::as_secs_f64),
+        warm_up_s: plan.warm_up().map(crate::base::units::Span::as_secs_f64),
         file_changes: changes.iter().collect(),
         warnings: warnings.iter().cloned().chain(partial_values_warning(table)).collect(),
     })

@@ -7,10 +7,10 @@ use maud::html;
 
 use super::violation::{self, ViolationReport};
 use super::{collapsible, page_header, provenance, render_figure, status_icon};
+use crate::base::words::{by_count, format_thousands, pluralise};
 use crate::report::diagram::Diagram;
 use crate::report::figure::{Figure, bars};
 use crate::report::origin::Command;
-use crate::words::{by_count, format_thousands, pluralise};
 
 /// The name of the CSV file with the coverage counts.
 pub(crate) const COVERAGE_FILE: &str = "data/marks.csv";

@@ -4,13 +4,13 @@ use std::io::Write;
 
 use maud::{PreEscaped, html};
 
+use crate::base::words::format_thousands;
 use crate::record::findings::RunFindings;
 use crate::record::reruns::HarmOutcome;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent};
 use crate::report::file_names::RERUNS_FILE;
 use crate::report::format::wrap;
 use crate::report::reruns;
-use crate::words::format_thousands;
 
 pub(super) const CAPTION: &str = "The same run with one thing removed, or with plenty of it. Bold changes help by more than chance explains.";
 

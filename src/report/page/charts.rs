@@ -3,10 +3,10 @@
 
 use maud::{Markup, PreEscaped, html};
 
+use crate::base::user_files::layout::chart_file;
 use crate::report::figure::study::Chart;
 use crate::report::figure::{Figure, Size};
 use crate::report::file_names::PART_SUFFIX;
-use crate::user_files::layout::chart_file;
 
 /// The part of a page's width that a chart takes.
 #[derive(Clone, Copy, PartialEq, Eq)]

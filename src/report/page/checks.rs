@@ -8,12 +8,12 @@ use maud::{Markup, html};
 use super::{
     collapsible, page_header, provenance, render_figure, render_page, sequence_chart, status_icon,
 };
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::{by_count, pluralise};
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
 use crate::report::csv::text_cell;
 use crate::report::figure::{Figure, deviations};
 use crate::report::origin::Command;
-use crate::words::{by_count, pluralise};
 
 /// The name of the CSV file with all checks.
 pub(crate) const CHECKS_FILE: &str = "data/checks.csv";

@@ -3,7 +3,7 @@
 
 use maud::{Markup, html};
 
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::record::load_balance::ServerLoad;
 use crate::report::chart::svg::{SvgChart, css_percent};
 use crate::report::file_names::SERVER_LOAD_CHART;

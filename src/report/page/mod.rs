@@ -33,10 +33,10 @@ use super::figure::Figure;
 use super::format::warning;
 use super::origin::Command;
 use super::{format, sequence_svg};
+use crate::base::user_files::layout::chart_file;
+use crate::base::words::pluralise;
 use crate::record::revision::REVISION;
 use crate::report::file_names::SITE_CHART;
-use crate::user_files::layout::chart_file;
-use crate::words::pluralise;
 
 /// The file name of a report's main page.
 pub(crate) const FILE: &str = "index.html";

@@ -6,11 +6,11 @@ use std::io::Write;
 use maud::html;
 
 use super::{collapsible, page_header, provenance, render_figure, render_page, status_icon};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::format_thousands;
 use crate::report::chart::svg::css_percent;
 use crate::report::figure::{Figure, bars};
 use crate::report::origin::Command;
-use crate::words::format_thousands;
 
 /// The name of the CSV file with the results for all mutants.
 pub(crate) const MUTANTS_FILE: &str = "data/mutants.csv";

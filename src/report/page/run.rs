@@ -8,7 +8,9 @@ use super::{
     page_header, prose, provenance, render_page, render_warning, status_icon, timeline,
     what_if_link,
 };
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::units::Span;
+use crate::base::words::{by_count, format_thousands};
 use crate::record::findings::PartState;
 use crate::record::load_balance::ServerLoad;
 use crate::record::time_series::{NotableJob, OutagePeriod, RunData, TimeSeries};
@@ -24,8 +26,6 @@ use crate::report::headline::{self, Headline, SentenceLimits};
 use crate::report::origin::Command;
 use crate::scenario::Scenario;
 use crate::scenario::calendar::WEEK;
-use crate::units::Span;
-use crate::words::{by_count, format_thousands};
 
 const DIAGRAM_TITLE: &str = "Mean utilisation";
 const DIAGRAM_CAPTION: &str =

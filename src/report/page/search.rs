@@ -6,9 +6,9 @@ use maud::html;
 
 use super::violation::{self, ViolationReport};
 use super::{collapsible, page_header, provenance, render_figure};
+use crate::base::words::format_thousands;
 use crate::report::figure::{Figure, curves};
 use crate::report::origin::Command;
-use crate::words::format_thousands;
 
 /// The name of the CSV file with the number of states by depth.
 pub(crate) const DEPTHS_FILE: &str = "data/depths.csv";

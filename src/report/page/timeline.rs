@@ -16,7 +16,9 @@ use std::fmt::Write as _;
 
 use maud::{Markup, PreEscaped, html};
 
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
+use crate::base::words::{format_thousands, pluralise};
 use crate::record::time_series::{OutagePeriod, RunData, TimeSeries};
 use crate::record::timeline::{DeliveryClass, LineOccupancy, RunTimeline, ServerTimeline};
 use crate::report::chart::svg::{
@@ -25,8 +27,6 @@ use crate::report::chart::svg::{
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
 use crate::report::file_names::{TIMELINE_CHART, TIMELINE_FILE};
 use crate::report::format::{abbreviate, instant, short_span, time_in_run};
-use crate::units::{Span, Time};
-use crate::words::{format_thousands, pluralise};
 
 /// The maximum number of rows for servers, and likewise for trunks.
 const MAX_ROWS: usize = 8;

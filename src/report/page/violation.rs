@@ -4,9 +4,9 @@
 use maud::{Markup, html};
 
 use super::{collapsible, sequence_chart};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::capitalise;
 use crate::report::invariants;
-use crate::words::capitalise;
 
 /// An invariant violation and its counterexample, prepared for display.
 #[derive(Clone, Debug)]

@@ -12,8 +12,8 @@ use anstyle::{AnsiColor, Style};
 pub(crate) use self::table::{Cell, Table};
 pub(crate) use self::wrap::wrap;
 use super::format::warning;
+use crate::base::words::pluralise;
 use crate::record::sizing::TargetVerdict;
-use crate::words::pluralise;
 
 /// The meaning of a verdict or a cell, which its colour repeats.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

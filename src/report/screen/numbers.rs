@@ -1,7 +1,7 @@
 //! Rounds numbers to the digits that their confidence intervals support.
 
-use crate::statistics::interval::MeanEstimate;
-use crate::words::format_thousands;
+use crate::base::statistics::interval::MeanEstimate;
+use crate::base::words::format_thousands;
 
 /// The side to which a value is rounded. Against a target it is the worse one, so that a miss never looks like
 /// a pass.

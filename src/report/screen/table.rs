@@ -6,7 +6,7 @@ use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::Tone;
 use super::wrap::{phrases, wrap};
-use crate::words::pluralise;
+use crate::base::words::pluralise;
 
 const GAP: &str = "  ";
 /// Precedes the further lines of a row's name.

@@ -289,7 +289,7 @@ pub(crate) fn legend(markup: &str) -> Vec<svg::LegendEntry> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::units::Time;
+    use crate::base::units::Time;
 
     fn arrow(from: usize, to: usize, pstn: bool, end: ArrowEnd) -> Row {
         let at = Some(Timestamp::Instant(Time::from_nanos(43_210_000_000)));

@@ -6,7 +6,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::{CancelReason, ContinueReason, HandoverPurpose};
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::base::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{HandoverId, HandoverSide, Message, Node};
 use crate::record::events::{CallParties, Departure, Direction, Settlement, TraceEvent};
 use crate::scenario::Scenario;

@@ -6,13 +6,13 @@ use super::{
     BlockedCallOutcome, CallFailure, CancelReason, JobEnd, JobEvent, MessageKind, NetworkComponent,
     NetworkEvent, Reachability, Sentence, StoryMessage,
 };
-use crate::ids;
-use crate::ids::ServerId;
+use crate::base::ids;
+use crate::base::ids::ServerId;
+use crate::base::units::Time;
 use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{CallEnd, HandoverSide, Medium, Message, Node, Part, Parts, Request};
 use crate::record::events::{Departure, Outcome, Settlement, TraceEvent};
 use crate::scenario::Scenario;
-use crate::units::Time;
 
 /// Returns the number of the job that `message` concerns, or 0 for a custom message without one.
 fn job_number(message: &Message) -> Option<u32> {

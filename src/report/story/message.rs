@@ -5,11 +5,11 @@
 //! handover, one server passes a job to another. A second copy is a replica that a peer keeps in
 //! case the job's server fails.
 
+use crate::base::units::{Bytes, DotsPerInch};
 use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{CallResult, Message};
 pub(crate) use crate::protocol::{HandoverPurpose, Part};
 use crate::report::format;
-use crate::units::{Bytes, DotsPerInch};
 
 /// The reason why a server asks its peer to continue a handover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -25,11 +25,11 @@ pub(crate) use news::{
 pub(crate) use context::StoryContext;
 
 use super::format::{self, Timestamp};
+use crate::base::units::{Span, Time};
+use crate::base::words::join_with_and;
 use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{Message, Timer};
 use crate::scenario::MessageFault;
-use crate::units::{Span, Time};
-use crate::words::join_with_and;
 
 /// Width of a timestamp in characters. Timestamps are in seconds, so this is enough for about
 /// eleven days.
@@ -251,7 +251,7 @@ fn with_timestamp(at: Timestamp, sentence: &dyn fmt::Display) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::units::Time;
+    use crate::base::units::Time;
 
     #[test]
     fn line_starts_with_the_time_in_seconds() {

@@ -5,10 +5,10 @@
 use std::fmt;
 
 use super::message::{Part, about_job, describe_offered_part};
+use crate::base::units::Span;
+use crate::base::words::join_with_and;
 use crate::record::events::MessageFault;
 use crate::report::format;
-use crate::units::Span;
-use crate::words::join_with_and;
 
 /// How a job ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Warns about a policy whose availability cannot be told from what it declares.
 
+use crate::node::systems::Policy;
 use crate::scenario::sections::root::Scenario;
-use crate::systems::Policy;
 
 impl Scenario {
     /// Returns a warning for any result that reports availability, if that may be too high.

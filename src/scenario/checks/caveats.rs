@@ -1,10 +1,10 @@
 //! The reasons to doubt a scenario's results: the records and measurements behind it, servers
 //! that bypass its trunks, and events that never happen.
 
+use crate::base::units::{Span, Time};
 use crate::scenario::calendar::WEEK;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::{Arrivals, Fault, FaultSchedule, Traffic};
-use crate::units::{Span, Time};
 
 const NO_SUBMISSIONS: &str = "The replayed log has no submission times, so outgoing faxes are \
     offered at their first call. Delivery times leave out how long they had really been queued, \

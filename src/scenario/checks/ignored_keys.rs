@@ -4,14 +4,14 @@ use self::Family::{
     Custom, CustomStrategy, IdealPool, Negotiating, OrderedList, Ranked, SharedQueue, Standalone,
     StaticProxy,
 };
+use crate::base::units::Span;
+use crate::base::words::{by_count, join_with_and};
+use crate::node::systems::Policy;
 use crate::protocol::{self, RetryPolicy, SelectionStrategy};
 use crate::scenario::sections::load_balancers::Routing;
 use crate::scenario::sections::redundancy::CheckDepth;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::server_behaviour::{Profile, ServerBehaviour};
-use crate::systems::Policy;
-use crate::units::Span;
-use crate::words::{by_count, join_with_and};
 
 const DEFAULT_DIAGNOSIS_TIME: Span = Span::from_millis(1);
 const DEFAULT_SLOW_IMAGING: Span = Span::from_secs(30);

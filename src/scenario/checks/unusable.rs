@@ -4,8 +4,9 @@
 //! faults, because `faxsim failover` and `faxsim plan` add their own: a trunk or standby that is
 //! needed only after some failure counts as usable.
 
-use crate::ids::{ClientId, ServerId};
-use crate::ordering::CompactSet;
+use crate::base::ids::{ClientId, ServerId};
+use crate::base::ordering::CompactSet;
+use crate::base::units::EventRate;
 use crate::scenario::FaxNumber;
 use crate::scenario::sections::phone_numbers::{LoadBalancerSpec, PhoneNumber};
 use crate::scenario::sections::root::Scenario;
@@ -17,7 +18,6 @@ use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::Endpoint;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::EventRate;
 
 /// The maximum number of warnings about one scenario. A group may have thousands of members.
 const MAX_WARNINGS: usize = 10;

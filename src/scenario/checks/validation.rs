@@ -2,7 +2,7 @@
 //! warm-up time, the shared queue, line faults, and connectivity between LANs.
 
 use super::notes::Notes;
-use crate::ids::{LanId, Part, ServerId};
+use crate::base::ids::{LanId, Part, ServerId};
 use crate::scenario::peers::{self, PeerTopology};
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::topology::{BridgeSpec, ServerSpec};

@@ -17,10 +17,12 @@ use super::{
     LogRow, LoggedCalls, MessageFault, Named, PhoneNumber, RateStage, Replay, RetryIntervals,
     Route, Scenario, Service, Traffic, TrafficMix, WhenFull,
 };
-use crate::engine::Distribution;
-use crate::ordering::CompactMap;
+use crate::base::engine::Distribution;
+use crate::base::ordering::CompactMap;
+use crate::base::{ids, units};
+use crate::models::network;
+use crate::protocol;
 use crate::record::window::{Window, WindowedMetric};
-use crate::{ids, network, protocol, units};
 
 /// The hash of some values, which is the same for every word size.
 pub(crate) struct Content(blake3::Hasher);

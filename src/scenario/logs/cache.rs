@@ -11,16 +11,16 @@ use std::sync::{Arc, Mutex, PoisonError};
 use serde_json::{Value as Json, json};
 
 use super::fax_table::FaxTable;
-use crate::call_logs::{CallLog, CallLogError, LogText, Mapping, ReadOptions};
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
+use crate::base::units::{Date, Span, Time};
 use crate::scenario::calendar::{Clock, Moment};
+use crate::scenario::call_logs::{CallLog, CallLogError, LogText, Mapping, ReadOptions};
 use crate::scenario::sections::defaults;
 use crate::scenario::syntax::error::{ScenarioError, ScenarioSource, SourceLocation};
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::ValueParser;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::{Date, Span, Time};
 
 /// The traffic keys that refer to a log.
 const LOG_KEYS: [&str; 2] = ["log", "xferfaxlog"];
@@ -345,7 +345,7 @@ impl TrafficLog {
                 // An address `user@host` also matches an entity called `user`.
                 !is_defined(name) && !name.split('@').next().is_some_and(is_defined)
             }),
-            Self::Table(table) => table.parties().any(crate::call_logs::is_phone_number),
+            Self::Table(table) => table.parties().any(crate::scenario::call_logs::is_phone_number),
         }
     }
 }

@@ -15,20 +15,20 @@ use std::path::{Path, PathBuf};
 use super::logged_calls::{CallsByRow, LoggedCalls, link_to_preceding};
 use super::replay::StandIns;
 use super::stand_ins::EndpointMapper;
-use crate::call_logs::{
+use crate::base::ids::{ClientId, FacsimileId};
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Date, Span, Time};
+use crate::base::user_files::text::EncodingError;
+use crate::base::words::by_count;
+use crate::scenario::calendar::{Clock, Moment};
+use crate::scenario::call_logs::{
     Candidate, DELIMITERS, LogText, ParsedDate, Splitter, field_start_column, find_candidates,
     is_phone_number, parse_duration,
 };
-use crate::ids::{ClientId, FacsimileId};
-use crate::ordering::StableSort as _;
-use crate::scenario::calendar::{Clock, Moment};
 use crate::scenario::sections::traffic::{Direction, LogRow};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::units::{Date, Span, Time};
-use crate::user_files::text::EncodingError;
-use crate::words::by_count;
 
 /// Builds the error for a file that cannot be read, from its path and the reason.
 pub(in crate::scenario) type ReadErrorFn<'a> = &'a dyn Fn(&Path, &str) -> ScenarioError;

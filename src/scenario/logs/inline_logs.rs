@@ -54,7 +54,7 @@ fn format_rows(scenario: &Scenario, rows: &[LogRow], calls: &CallsByRow) -> Stri
             .and_then(|it| it.call_time)
             .or(row.call_time)
             .map_or_else(String::new, |duration| duration.as_secs_f64().to_string());
-        let at = row.at.since(crate::units::Time::ZERO);
+        let at = row.at.since(crate::base::units::Time::ZERO);
         let calls = calls.map_or_default(|calls| format!(",{calls}"));
         let _ = writeln!(text, "{at},{from},{to},{document},{pages},{duration}{calls}");
     }

@@ -5,11 +5,11 @@ use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
 
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
+use crate::base::units::Span;
 use crate::protocol::CallResult;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::sections::traffic::{Arrivals, Traffic};
-use crate::units::Span;
 
 /// The failures of a call, each with its name in a table of faxes.
 const FAILURES: [(CallResult, &str); 3] = [
@@ -122,7 +122,7 @@ impl LoggedCalls {
             }
             [name, seconds, pages] => self.failed.push(FailedCall {
                 result: FAILURES.iter().find(|it| it.1 == name)?.0,
-                duration: crate::call_logs::parse_duration(seconds, 1.0)?,
+                duration: crate::scenario::call_logs::parse_duration(seconds, 1.0)?,
                 pages: pages.parse().ok()?,
             }),
             _ => return None,

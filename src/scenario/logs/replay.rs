@@ -11,15 +11,15 @@ use std::sync::Arc;
 
 use super::logged_calls::{CallsByRow, FailedCall, LoggedCalls, ReplayDetails, link_to_preceding};
 use super::stand_ins::{self, EndpointMapper};
-use crate::call_logs::{Call, CallLog, CallOutcome, CallParty, LogServers, LoggedFax};
-use crate::ids::{ClientId, FacsimileId};
-use crate::ordering::StableSort as _;
+use crate::base::ids::{ClientId, FacsimileId};
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Date, Span, Time};
 use crate::protocol::CallResult;
+use crate::scenario::call_logs::{Call, CallLog, CallOutcome, CallParty, LogServers, LoggedFax};
 use crate::scenario::sections::traffic::{Direction, LogRow, Replay};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::names::Name;
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::units::{Date, Span, Time};
 
 const MINUTE: Span = Span::from_secs(60);
 

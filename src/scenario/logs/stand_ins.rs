@@ -9,12 +9,12 @@
 
 use std::collections::HashMap;
 
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::Date;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::names::{EntityId, Name};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::Value;
-use crate::units::Date;
 
 /// Returns the ID of the server called `name`.
 pub(super) fn find_server(name: &str, reader: &ScenarioReader) -> Option<ServerId> {

@@ -10,8 +10,9 @@ use super::traffic::{
     TrafficMix,
 };
 use super::{deadline, working_day};
-use crate::engine::Distribution;
-use crate::ordering::StableSort as _;
+use crate::base::engine::Distribution;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{EventRate, Span, Time};
 use crate::scenario::calendar::{Clock, DAY, Moment, WEEK};
 use crate::scenario::logs::cache::TrafficLog;
 use crate::scenario::logs::logged_calls::ReplayDetails;
@@ -20,7 +21,6 @@ use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{Endpoint, check_ascending};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::Table;
-use crate::units::{EventRate, Span, Time};
 
 /// The keys that select the arrival process. Exactly one must be set.
 const ARRIVAL_KEYS: [&str; 7] =
@@ -299,8 +299,8 @@ fn resolve_route(
 
 /// The senders or the recipients of a traffic source, classified by kind.
 enum EndpointList {
-    Clients(Vec<crate::ids::ClientId>),
-    Facsimiles(Vec<crate::ids::FacsimileId>),
+    Clients(Vec<crate::base::ids::ClientId>),
+    Facsimiles(Vec<crate::base::ids::FacsimileId>),
     /// Both clients and facsimiles.
     Mixed,
 }

@@ -4,8 +4,9 @@
 use super::phone_numbers::FaxNumberParser;
 use super::root::Scenario;
 use super::traffic::{Arrivals, Direction, Route};
-use crate::ids::{ClientId, LanId, Part, ServerId, TrunkId};
-use crate::ordering::CompactSet;
+use crate::base::ids::{ClientId, LanId, Part, ServerId, TrunkId};
+use crate::base::ordering::CompactSet;
+use crate::base::units::Span;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
@@ -17,7 +18,6 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::Table;
-use crate::units::Span;
 
 section! {
     /// Where a trunk or load balancer stands.

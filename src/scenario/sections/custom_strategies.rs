@@ -5,6 +5,7 @@
 use serde_json::{Value as Json, json};
 
 use super::root::Scenario;
+use crate::base::units::Span;
 use crate::protocol::{
     CustomPolicy, Expression, ExpressionError, OfferLimits, OfferRanking, POLICY_VARIABLES,
     SelectionStrategy,
@@ -19,7 +20,6 @@ use crate::scenario::syntax::parsers::{ValueParser, choice};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{Node, Table, Value, quote_string};
-use crate::units::Span;
 
 /// The values of the `ties` key, each with whether it breaks ties at random.
 const TIE_BREAKERS: [(&str, bool); 2] = [("chance", true), ("first", false)];

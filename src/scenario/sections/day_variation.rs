@@ -6,7 +6,7 @@
 
 use super::root::Scenario;
 use super::traffic::{Arrivals, Traffic};
-use crate::engine::normal_quantile;
+use crate::base::engine::normal_quantile;
 use crate::record::window::Window;
 
 /// The largest value of `day-variation`.

@@ -3,13 +3,13 @@
 use super::root::Scenario;
 use super::server_behaviour::has_hylafax_profile;
 use super::traffic::Traffic;
+use crate::base::units::Span;
 use crate::record::events::Direction;
 use crate::record::lateness::LateLimits;
 use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::reader::ScenarioReader;
-use crate::units::Span;
 
 /// The default lifetime of an outgoing fax, as in HylaFAX.
 pub(crate) const DEFAULT_EXPIRY: Span = Span::from_secs(3 * 3_600);

@@ -11,7 +11,7 @@
 
 use super::redundancy::ASSUME_REDUNDANT_KEY;
 use super::standby::is_standby_table;
-use crate::ordering::{CompactMap, CompactSet, StableSort as _};
+use crate::base::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::scenario::syntax::error::SourceLocation;
 use crate::scenario::syntax::groups::{self, COUNT_KEY};
 use crate::scenario::syntax::kind::EntityKind;

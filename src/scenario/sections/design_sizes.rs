@@ -3,7 +3,7 @@
 use serde_json::{Value as Json, json};
 
 use super::design::{ANY_NAME, DESIGN_KEY, describe_unknown, full_paths, overlap};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::scenario::LoadedScenario;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{ValueParser, integer, list};

@@ -3,6 +3,7 @@
 
 use serde_json::{Value as Json, json};
 
+use crate::base::units::{Span, Time};
 use crate::protocol::Node;
 pub(crate) use crate::record::events::MessageFault;
 use crate::scenario::syntax::error::ScenarioError;
@@ -14,7 +15,6 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{self, Value};
-use crate::units::{Span, Time};
 
 section! {
     /// LAN messages that are lost, duplicated or delayed. Losing all messages between two groups of

@@ -2,8 +2,9 @@
 //! them. The simulation needs only the sizes of pages, not their content.
 
 use super::page_files::{MeasuredPage, RESOLUTIONS, page_file};
-use crate::engine::Distribution;
-use crate::network::page::{PageSizes, Resolution, charts};
+use crate::base::engine::Distribution;
+use crate::base::units::Bytes;
+use crate::models::network::page::{PageSizes, Resolution, charts};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{
     NamesFiles, QuantityParser, ValueParser as _, choice, count_distribution, list, page_name,
@@ -12,7 +13,6 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{FileUse, Section, section};
 use crate::scenario::syntax::tree::Table;
-use crate::units::Bytes;
 
 section! {
     /// A custom page type, in addition to the ITU-T test charts itu1 to itu8: the pages of a file,

@@ -1,11 +1,11 @@
 //! The `[[drains]]` section: which server is taken out of service for planned downtime, when, and
 //! for how long.
 
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::{Span, Time};
 use crate::scenario::syntax::names::Name;
 use crate::scenario::syntax::parsers::{boolean, instant, name, quantity, text};
 use crate::scenario::syntax::section::section;
-use crate::units::{Span, Time};
 
 section! {
     /// Planned downtime of a server: it accepts no new calls or faxes, shuts down once it is idle,

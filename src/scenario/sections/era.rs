@@ -5,11 +5,11 @@ use std::fmt;
 
 use super::defaults::{apply_preset, entities_mut};
 use super::root::Scenario;
+use crate::base::units::Span;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::error::SourceLocation;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::tree::{Table, Value};
-use crate::units::Span;
 
 pub(in crate::scenario) const EQUIPMENT_KEY: &str = "equipment";
 

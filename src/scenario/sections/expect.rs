@@ -9,6 +9,9 @@ use serde_json::{Value as Json, json};
 use super::policy_names::PolicyNameParser;
 use super::protocol_checks::ProtocolChecks;
 use super::sequence::MessageParser;
+use crate::base::units::text::{Quantity, QuantityError};
+use crate::base::units::{Bytes, Span};
+use crate::migrate::words::Spelling;
 use crate::record::metrics;
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
 use crate::scenario::syntax::hints::{hint, quoted_list};
@@ -19,8 +22,6 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{FileUse, keys_of, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::text::{Quantity, QuantityError};
-use crate::units::{Bytes, Span};
 
 section! {
     /// An expectation that `faxsim test` checks against the scenario's runs.
@@ -339,7 +340,7 @@ fn parse_claim<'t>(text: &'t str, reader: &ScenarioReader) -> Result<MetricClaim
         return Err(error(text, message.to_owned()));
     };
     let unit = metric_unit(metric, reader).map_err(|message| error(metric, message))?;
-    if unit == "1" && limit.ends_with('%') && metrics::is_count(&metrics::canonical_name(metric)) {
+    if unit == "1" && limit.ends_with('%') && metrics::is_count(&canonical_metric_name(metric)) {
         return Err(error(limit, percentage_limit_message(metric, limit, reader)));
     }
     let value = parse_limit(unit, limit).map_err(|message| error(limit, message))?;
@@ -350,7 +351,7 @@ fn parse_claim<'t>(text: &'t str, reader: &ScenarioReader) -> Result<MetricClaim
         return Err(error(limit, message));
     }
     Ok(MetricClaim {
-        measure: metrics::canonical_name(metric),
+        measure: canonical_metric_name(metric),
         unit,
         comparison,
         limit: value,
@@ -361,7 +362,7 @@ fn parse_claim<'t>(text: &'t str, reader: &ScenarioReader) -> Result<MetricClaim
 /// Returns the error message for a percentage limit on a metric that is a count. The message
 /// suggests a related metric that is a percentage.
 fn percentage_limit_message(metric: &str, limit: &str, reader: &ScenarioReader) -> String {
-    let name = metrics::canonical_name(metric);
+    let name = canonical_metric_name(metric);
     let (prefix, suffix) = name.rsplit_once('.').unwrap_or(("", &name));
     let suggestion = match (prefix, suffix) {
         ("", "late") => {
@@ -401,7 +402,7 @@ pub(super) fn metric_unit(
             parse_quantity::<Span>(span.trim())?;
             format!("{prefix}(SPAN)")
         }
-        None => metrics::canonical_name(metric_name),
+        None => canonical_metric_name(metric_name),
     };
     let (prefix, rest) = pattern.split_once('.').unwrap_or((&pattern, ""));
     let entity_pattern = reader.names.find(prefix).and_then(|(kind, _)| {
@@ -473,7 +474,7 @@ fn parse_limit(unit: &str, text: &str) -> Result<f64, String> {
     if text.is_empty() {
         return Err("the limit is missing; add one after the operator".to_owned());
     }
-    if let Some(message) = crate::units::spellings::explain_comma(text) {
+    if let Some(message) = crate::base::units::spellings::explain_comma(text) {
         return Err(message);
     }
     match unit {
@@ -511,6 +512,15 @@ fn parse_number_or_percent(text: &str) -> Option<f64> {
 fn parse_decimal(text: &str) -> Option<f64> {
     let is_plain = text.chars().all(|c| c.is_ascii_digit() || c == '.');
     text.parse().ok().filter(|_| is_plain)
+}
+
+/// Returns a metric's name as results report it, with the duration in its shortest form: `within(60 min)`
+/// becomes `within(1 h)`. An older name becomes today's.
+pub(crate) fn canonical_metric_name(name: &str) -> String {
+    match (metrics::split_argument(name), metrics::span(name)) {
+        (Some((prefix, _)), Some(span)) => format!("{prefix}({span})"),
+        _ => Spelling::Today.metric(name),
+    }
 }
 
 #[cfg(test)]

@@ -5,8 +5,8 @@
 
 use super::faults::{ComponentParser, Fault};
 use super::root::Scenario;
-use crate::ids::Part;
-use crate::ordering::StableSort as _;
+use crate::base::ids::Part;
+use crate::base::ordering::StableSort as _;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::{list, named_tables};
@@ -27,7 +27,7 @@ section! {
 
 impl Scenario {
     /// Returns, for each failure domain, the servers whose disks are lost with it, sorted.
-    pub(crate) fn disks_by_domain(&self) -> Vec<Vec<crate::ids::ServerId>> {
+    pub(crate) fn disks_by_domain(&self) -> Vec<Vec<crate::base::ids::ServerId>> {
         let mut domains = Vec::new();
         for domain in &self.failure_domains {
             let disks =
@@ -69,7 +69,7 @@ pub(super) fn domain_index(node: &Node, reader: &ScenarioReader) -> Option<usize
 pub(super) fn first_part(index: usize, reader: &ScenarioReader) -> Result<Part, ScenarioError> {
     let parser = named_tables::<FailureDomain>();
     let domains = reader.required(reader.root, "failure_domains", &parser)?;
-    Ok(domains[index].parts.first().copied().unwrap_or(Part::Server(crate::ids::ServerId(0))))
+    Ok(domains[index].parts.first().copied().unwrap_or(Part::Server(crate::base::ids::ServerId(0))))
 }
 
 /// Rejects the keys of a fault that need a single part, if its `part` is a domain.

@@ -3,9 +3,10 @@
 use serde_json::{Value as Json, json};
 
 use super::failure_domains;
-use crate::ids::{Part, ServerId};
+use crate::base::ids::{Part, ServerId};
+use crate::base::ordering::CompactSet;
+use crate::base::units::{Span, Time};
 use crate::migrate::words;
-use crate::ordering::CompactSet;
 use crate::record::findings::Component;
 use crate::scenario::Scenario;
 use crate::scenario::syntax::error::ScenarioError;
@@ -18,7 +19,6 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::{Span, Time};
 
 section! {
     /// A component that fails: at fixed times (`at`), once at a random time (`between`), repeatedly

@@ -4,6 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::defaults::{apply_preset, entities_mut};
 use super::topology::{LanSpec, OtherTraffic};
+use crate::base::units::{BitRate, Time};
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::{
@@ -13,7 +14,6 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::KeyContent;
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::{BitRate, Time};
 
 const CONGESTED_KEY: &str = "congested-below";
 const CLEAR_KEY: &str = "clear-above";

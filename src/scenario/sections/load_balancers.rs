@@ -5,7 +5,8 @@ use super::call_paths::FaxNumber;
 use super::phone_numbers::PhoneNumber;
 use super::redundancy::CheckDepth;
 use super::root::Scenario;
-use crate::ids::{ClientId, ServerId};
+use crate::base::ids::{ClientId, ServerId};
+use crate::base::units::Span;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
@@ -14,7 +15,6 @@ use crate::scenario::syntax::parsers::{boolean, choice, integer, list, quantity}
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{Table, Value};
-use crate::units::Span;
 
 section! {
     /// How a hunt group distributes its calls.

@@ -9,17 +9,17 @@ use std::path::Path;
 
 use serde_json::{Value as Json, json};
 
-use crate::image::{self, MAX_FILE_MEGABYTES, PageImage};
-use crate::network::facsimile::t30::CallTimes;
-use crate::network::facsimile::{Capabilities, Coding, Modem, V34Rate};
-use crate::network::page::{PageSizes, Resolution};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Bytes, Span};
+use crate::models::image::{self, MAX_FILE_MEGABYTES, PageImage};
+use crate::models::network::facsimile::t30::CallTimes;
+use crate::models::network::facsimile::{Capabilities, Coding, Modem, V34Rate};
+use crate::models::network::page::{PageSizes, Resolution};
 use crate::scenario::syntax::error::{ScenarioError, ScenarioSource, SourceLocation};
 use crate::scenario::syntax::file;
 use crate::scenario::syntax::parsers::ValueParser;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::{Bytes, Span};
 
 /// The resolutions, by their names in scenario files.
 pub(super) const RESOLUTIONS: [(&str, Resolution); 2] =

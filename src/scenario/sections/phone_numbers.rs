@@ -4,7 +4,7 @@ use serde_json::{Value as Json, json};
 
 use super::call_paths::{FaxNumber, Place};
 use super::load_balancers::LoadBalancer;
-use crate::ids::{ClientId, LanId, ServerId};
+use crate::base::ids::{ClientId, LanId, ServerId};
 use crate::scenario::Scenario;
 use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;

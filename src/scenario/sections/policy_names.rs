@@ -9,8 +9,10 @@ use serde_json::{Value as Json, json};
 
 use super::root::Scenario;
 use super::strategy_names::STRATEGIES;
+use crate::base::ordering::CompactSet;
+use crate::base::units::Span;
 use crate::migrate::words::Spelling;
-use crate::ordering::CompactSet;
+use crate::node::systems::{self, Entry};
 use crate::protocol::{self, SelectionStrategy};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::{hint, quoted_list};
@@ -20,8 +22,6 @@ use crate::scenario::syntax::parsers::{ValueParser, integer, quantity};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{Node, Value};
-use crate::systems::{self, Entry};
-use crate::units::Span;
 
 section! {
     /// Settings of the selection strategies.

@@ -4,6 +4,9 @@
 
 use serde_json::{Map, Value as Json, json};
 
+use crate::base::units::Span;
+use crate::node::systems::{self, Entry, Policy};
+use crate::protocol::settings::{DescribedSettings, SettingInfo, SettingKind};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::key_for_field;
 use crate::scenario::syntax::parsers::{ValueParser, boolean, choice, integer, quantity};
@@ -12,9 +15,6 @@ use crate::scenario::syntax::section::{
     KeyContent, KeyDescription, LazySchema, Presence, Section, SectionDescription,
 };
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::settings::{DescribedSettings, SettingInfo, SettingKind};
-use crate::systems::{self, Entry, Policy};
-use crate::units::Span;
 
 /// Formats a JSON value as TOML on one line.
 pub(in crate::scenario) fn json_to_toml(value: &Json) -> String {

@@ -5,7 +5,8 @@ use super::call_paths::LineUse;
 use super::root::Scenario;
 use super::server_behaviour::ServerBehaviour;
 use super::topology::ServerSpec;
-use crate::ids::{LanId, ServerId};
+use crate::base::ids::{LanId, ServerId};
+use crate::base::units::{BitRate, Bytes, Span};
 use crate::protocol;
 use crate::scenario::syntax::error::SourceLocation;
 use crate::scenario::syntax::kind::EntityKind;
@@ -13,7 +14,6 @@ use crate::scenario::syntax::names::{Name, Named, declared_names};
 use crate::scenario::syntax::parsers::{name, quantity};
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::{BitRate, Bytes, Span};
 
 section! {
     /// The node that holds the queue and the spool under the policy `shared-queue`.

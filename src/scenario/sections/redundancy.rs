@@ -3,14 +3,14 @@
 
 use super::faults::ComponentParser;
 use super::root::Scenario;
-use crate::ids::Part;
+use crate::base::ids::Part;
+use crate::base::units::Span;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{choice, list, quantity};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{Table, Value};
-use crate::units::Span;
 
 pub(in crate::scenario) const ASSUME_REDUNDANT_KEY: &str = "assume-redundant";
 

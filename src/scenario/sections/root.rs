@@ -19,7 +19,8 @@ use super::targets::TargetParser;
 use super::topology::{BridgeSpec, ClientKeys, ClientSpec, FacsimileSpec, LanSpec, ServerSpec};
 use super::traffic::{Arrivals, Traffic, TrafficKeys};
 use super::trunks::TrunkSpec;
-use crate::ids::{Part, ServerId};
+use crate::base::ids::{Part, ServerId};
+use crate::base::units::{Date, Span, Time};
 use crate::protocol::OfferRanking;
 use crate::record::window::Window;
 use crate::scenario::calendar::Clock;
@@ -33,7 +34,6 @@ use crate::scenario::syntax::parsers::{
     table_array, text,
 };
 use crate::scenario::syntax::section::{keys_of, section};
-use crate::units::{Date, Span, Time};
 
 /// Unlike the other top-level keys, these are also valid names for parts.
 pub(in crate::scenario) const UNRESERVED_KEYS: [&str; 10] = [

@@ -4,12 +4,12 @@
 
 use serde_json::{Value as Json, json};
 
+use crate::node::systems;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::ValueParser;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::{Node, Value};
-use crate::systems;
 
 /// The lower-case letters of messages that do not concern a particular fax: a server's capacity
 /// report to the shared queue (`l`), that queue's restart (`o`), server state (`s`) and heartbeat

@@ -6,16 +6,16 @@ use std::fmt;
 use super::defaults::{apply_preset, entities_mut};
 use super::root::Scenario;
 use super::turnaround::{TurnaroundKeys, Turnarounds, add_measured_turnarounds};
-use crate::ids::{FacsimileId, ServerId};
-use crate::network::call_timing::CallTiming;
-use crate::network::facsimile::Modem;
+use crate::base::ids::{FacsimileId, ServerId};
+use crate::base::units::{BitRate, Span};
+use crate::models::network::call_timing::CallTiming;
+use crate::models::network::facsimile::Modem;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::error::SourceLocation;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::parsers::{boolean, choice_of, integer, probability, quantity};
 use crate::scenario::syntax::section::{keys_of, section};
 use crate::scenario::syntax::tree::{Table, Value};
-use crate::units::{BitRate, Span};
 
 section! {
     /// How a server uses its lines and orders its queue.

@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 use super::policy_names::{SelectionSettings, with_node_hint};
 use super::protocol_settings;
 use super::root::Scenario;
+use crate::node::systems::{Policy, SharedQueueSettings};
 use crate::protocol::{self, HardenedSettings, PatentSettings, RankedSettings, SelectionStrategy};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::{hint, quoted_list};
@@ -12,7 +13,6 @@ use crate::scenario::syntax::parsers::table;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{Section, SectionDescription, section};
 use crate::scenario::syntax::tree::{Table, Value};
-use crate::systems::{Policy, SharedQueueSettings};
 
 /// The settings of every policy.
 #[derive(Clone, Debug, PartialEq)]
@@ -137,7 +137,7 @@ impl Settings {
 
 impl Scenario {
     /// Returns the policy called `name`, configured with this scenario's settings, or `None` if the
-    /// name is unknown. `name` is one of [`crate::systems::entries`], optionally followed by a
+    /// name is unknown. `name` is one of [`crate::node::systems::entries`], optionally followed by a
     /// slash and a selection strategy.
     #[doc(hidden)]
     pub fn policy_named(&self, name: &str) -> Option<Policy> {

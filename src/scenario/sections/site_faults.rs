@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::faults::{Fault, FaultSchedule};
 use super::root::Scenario;
-use crate::ids::{Part, ServerId};
+use crate::base::ids::{Part, ServerId};
 
 impl Fault {
     /// Returns whether the fault is enabled and scheduled, but strikes only on an event that a run

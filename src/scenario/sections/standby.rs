@@ -1,7 +1,8 @@
 //! Standby servers, which are idle until they take over from a failed primary.
 
 use super::root::Scenario;
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::Span;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::peers::PeerTopology;
 use crate::scenario::syntax::entity_tables::named_tables;
@@ -12,7 +13,6 @@ use crate::scenario::syntax::parsers::{name, one_or_many, quantity, reject_dupli
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::{Table, Value};
-use crate::units::Span;
 
 const STANDBY_KEY: &str = "standby-for";
 

@@ -9,7 +9,7 @@ use serde_json::{Value as Json, json};
 use super::expect::metric_unit;
 use super::policy_names::PolicyNameParser;
 use crate::migrate::words;
-use crate::record::metrics::canonical_name;
+use crate::scenario::canonical_metric_name;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::hint;
 use crate::scenario::syntax::parsers::{
@@ -325,7 +325,7 @@ impl ValueParser for MetricNameParser {
             return Err(reader.type_error(node, &self.expected()));
         };
         match metric_unit(text, reader) {
-            Ok(_) => Ok(canonical_name(text)),
+            Ok(_) => Ok(canonical_metric_name(text)),
             Err(message) => Err(reader.error_at(&node.location, message)),
         }
     }

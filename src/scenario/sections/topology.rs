@@ -8,9 +8,10 @@ use super::phone_numbers::{PhoneNumber, phone_number};
 use super::server_behaviour::{RemoteBehaviour, ServerBehaviour};
 use super::standby::{Standby, StandbyKeys};
 use super::v34::{self, FacsimileV34, ServerV34};
-use crate::engine::Distribution;
-use crate::ids::{LanId, ServerId};
-use crate::network::facsimile::{Coding, Modem};
+use crate::base::engine::Distribution;
+use crate::base::ids::{LanId, ServerId};
+use crate::base::units::{BitRate, Bytes, DotsPerInch, Span, Time};
+use crate::models::network::facsimile::{Coding, Modem};
 use crate::protocol::CallEnd;
 use crate::scenario::hours::{WeeklyHours, hours};
 use crate::scenario::syntax::error::ScenarioError;
@@ -23,7 +24,6 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{keys_of, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::{BitRate, Bytes, DotsPerInch, Span, Time};
 
 section! {
     /// A LAN.

@@ -5,10 +5,11 @@
 use super::arrivals;
 use super::day_variation::MAX_DAY_VARIATION;
 use super::phone_numbers::{PhoneNumber, phone_number};
-pub use crate::call_logs::Direction;
-use crate::engine::Distribution;
-use crate::ids::{ClientId, FacsimileId};
+use crate::base::engine::Distribution;
+use crate::base::ids::{ClientId, FacsimileId};
+use crate::base::units::{Date, EventRate, Span, Time};
 use crate::scenario::calendar::Moment;
+pub use crate::scenario::call_logs::Direction;
 use crate::scenario::hours::{WeeklyHours, hours};
 use crate::scenario::logs::cache::LogPathParser;
 use crate::scenario::logs::logged_calls::ReplayDetails;
@@ -19,7 +20,6 @@ use crate::scenario::syntax::parsers::{
     probability, quantity, text, time_distribution,
 };
 use crate::scenario::syntax::section::{FileUse, section};
-use crate::units::{Date, EventRate, Span, Time};
 
 section! {
     /// A traffic source. Exactly one of `at`, `rate`, `stages`, `interval`, `sources`, `log` and

@@ -3,9 +3,10 @@
 #![expect(clippy::struct_field_names, reason = "fields are named after their keys")]
 
 use super::root::Scenario;
-use crate::ids::{ServerId, TrunkId};
-use crate::network::facsimile::Modem;
-use crate::network::trunk_errors::{Concealment, PacketLoss, Transport, TrunkErrors};
+use crate::base::ids::{ServerId, TrunkId};
+use crate::base::units::{BitRate, Bytes, Span};
+use crate::models::network::facsimile::Modem;
+use crate::models::network::trunk_errors::{Concealment, PacketLoss, Transport, TrunkErrors};
 use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
@@ -13,9 +14,8 @@ use crate::scenario::syntax::parsers::{choice_of, integer, probability, quantity
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::Table;
-use crate::units::{BitRate, Bytes, Span};
 
-// The range of the measurements in `tests/voip`.
+// The range of the measurements in `tests/references/voip`.
 const MAX_MEASURED_LOSS: f64 = 0.05;
 const MAX_MEASURED_REDUNDANCY: u32 = 3;
 const MAX_MEASURED_BURST: Span = Span::from_millis(120);

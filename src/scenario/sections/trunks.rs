@@ -6,8 +6,9 @@ use super::call_paths::{Place, TrunkRouting};
 use super::root::Scenario;
 use super::traffic::RateStage;
 use super::trunk_quality::{CallLimits, TrunkQuality};
-use crate::ids::{LanId, Part, ServerId, TrunkId};
-use crate::ordering::{CompactSet, StableSort as _};
+use crate::base::ids::{LanId, Part, ServerId, TrunkId};
+use crate::base::ordering::{CompactSet, StableSort as _};
+use crate::base::units::{Erlangs, EventRate, Span, Time};
 use crate::protocol::CallEnd;
 use crate::scenario::calendar::{Clock, DAY, Moment, WEEK};
 use crate::scenario::syntax::error::ScenarioError;
@@ -19,7 +20,6 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{keys_of, section};
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::{Erlangs, EventRate, Span, Time};
 
 section! {
     /// PSTN channels that several servers share, such as a SIP trunk or an ISDN PRI. Every incoming

@@ -9,6 +9,7 @@
 use super::defaults::{apply_preset, entities_mut};
 use super::root::Scenario;
 use super::traffic::{Arrivals, Traffic};
+use crate::base::units::Span;
 use crate::record::events::Direction;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
@@ -17,7 +18,6 @@ use crate::scenario::syntax::parsers::quantity;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
 use crate::scenario::syntax::tree::Table;
-use crate::units::Span;
 
 /// From hang-up to the next dial. `ModemResetDelay` (2.6 s) and `ModemSoftResetCmdDelay` (3 s) are part
 /// of it; with both at zero, it is 4.9 s.

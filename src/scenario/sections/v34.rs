@@ -6,8 +6,8 @@
 use super::defaults::{apply_preset, default_entities_mut, entities_mut};
 use super::era::Era;
 use super::root::Scenario;
-use crate::ids::{FacsimileId, ServerId, TrunkId};
-use crate::network::facsimile::{Modem, V34Rate};
+use crate::base::ids::{FacsimileId, ServerId, TrunkId};
+use crate::models::network::facsimile::{Modem, V34Rate};
 use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
 use crate::scenario::syntax::kind::EntityKind;

@@ -2,12 +2,12 @@
 
 use super::defaults::apply_preset;
 use super::traffic::StageKeys;
+use crate::base::units::spellings::find_unit;
+use crate::base::units::{EventRate, Span};
 use crate::scenario::calendar::Moment;
 use crate::scenario::syntax::error::SourceLocation;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::tree::{Table, Value};
-use crate::units::spellings::find_unit;
-use crate::units::{EventRate, Span};
 
 const OPENING_HOUR: u64 = 7;
 /// The percentage of the day's faxes in each hour from [`OPENING_HOUR`] on. The two peaks are an

@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use super::shorten::{shorten_message, shorten_quote};
-use crate::call_logs::CallLogError;
+use crate::scenario::call_logs::CallLogError;
 
 /// Some editors put this invisible character at the start of a file.
 const BYTE_ORDER_MARK: char = '\u{feff}';

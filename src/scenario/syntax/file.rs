@@ -5,9 +5,9 @@ use std::io::{self, ErrorKind, Read};
 use std::path::{self, Path};
 
 use super::error::ScenarioError;
-use crate::image;
-use crate::user_files::inputs::{self, InputKind};
-use crate::user_files::text::{self, EncodingError};
+use crate::base::user_files::inputs::{self, InputKind};
+use crate::base::user_files::text::{self, EncodingError};
+use crate::models::image;
 
 /// Maximum size of a scenario file, in megabytes.
 pub(in crate::scenario) const MAX_SCENARIO_MB: u64 = 64;

@@ -8,7 +8,7 @@
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 use super::kind::EntityKind;
 use super::tree::{Entry, Node, Table, Value};
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
 use crate::scenario::sections::redundancy::ASSUME_REDUNDANT_KEY;
 
 /// The key that holds the number of members of a group.

@@ -2,8 +2,8 @@
 //! spelling of keys.
 
 use super::section::SectionDescription;
-use crate::ordering::StableSort as _;
-use crate::words::join_with_or;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::join_with_or;
 
 /// The maximum number of items that [`quoted_list`] prints.
 const MAX_LISTED: usize = 12;

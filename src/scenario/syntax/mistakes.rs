@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use super::error::{ErrorScope, ScenarioError, ScenarioSource, SourceLocation};
 use super::tree::{self, Entry, Node, Table, Value};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 
 const MAX_LISTED: usize = 10;
 

@@ -9,12 +9,12 @@ use super::groups::{self, Group, Groups};
 use super::hints::{hint, quoted_list};
 use super::kind::EntityKind;
 use super::tree::{Node, Table, Value};
-use crate::ids::{BridgeId, ClientId, FacsimileId, LanId, ServerId, TrunkId};
-use crate::network::page::charts;
-use crate::ordering::CompactMap;
+use crate::base::ids::{BridgeId, ClientId, FacsimileId, LanId, ServerId, TrunkId};
+use crate::base::ordering::CompactMap;
+use crate::base::words::join_with_or;
+use crate::models::network::page::charts;
 use crate::record::metrics;
 use crate::scenario::sections::strategy_names::is_builtin_strategy;
-use crate::words::join_with_or;
 
 /// The regular expression for valid names.
 pub(in crate::scenario) const NAME_PATTERN: &str = "^[A-Za-z][A-Za-z0-9_-]*$";

@@ -10,7 +10,7 @@ use super::names::declared_names;
 use super::section::{KeyContent, KeyDescription, SectionDescription};
 use super::spelling::upgrade_keys;
 use super::tree::{Node, Table, Value};
-use crate::migrate;
+use crate::scenario::migrate;
 use crate::scenario::sections::root::UNRESERVED_KEYS;
 
 /// Command-line overrides of values in a scenario file.
@@ -32,7 +32,7 @@ pub(in crate::scenario) fn apply(
     source: &ScenarioSource,
 ) -> Result<(), ScenarioError> {
     for (index, option) in overrides.set.iter().enumerate() {
-        if migrate::scenario::names_removed_setting(option) {
+        if migrate::names_removed_setting(option) {
             continue;
         }
         let location = SourceLocation::SetOption(index);

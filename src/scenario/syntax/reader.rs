@@ -10,12 +10,12 @@ use super::names::NameTable;
 use super::parsers::ValueParser;
 use super::section::KeyContent;
 use super::tree::{Node, Table, Value};
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::Date;
+use crate::base::units::spellings::explain_comma;
 use crate::scenario::DESCRIPTION;
 use crate::scenario::calendar::Clock;
 use crate::scenario::logs::cache::LogCache;
-use crate::units::Date;
-use crate::units::spellings::explain_comma;
 
 /// The context that sections and value parsers need to resolve names and times and to report
 /// errors.

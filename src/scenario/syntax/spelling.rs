@@ -4,8 +4,8 @@
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 use super::section::{KeyContent, SectionDescription};
 use super::tree::{Entry, Node, Table, Value};
+use crate::base::ordering::StableSort as _;
 use crate::migrate::words::{self, Spelling};
-use crate::ordering::StableSort as _;
 
 /// The keys whose values name parts of servers.
 const PART_KEYS: [&str; 3] = ["part", "parts", "assume-redundant"];

@@ -282,7 +282,7 @@ fn syntax_error(source: &ScenarioSource, error: &toml::de::Error) -> ScenarioErr
 fn comma_hint(text: &str, offset: usize) -> Option<String> {
     let line_start = text.get(..offset)?.rfind('\n').map_or(0, |newline| newline + 1);
     let (_, value) = text[line_start..].lines().next()?.split_once('=')?;
-    crate::units::spellings::explain_comma(value.trim_start())
+    crate::base::units::spellings::explain_comma(value.trim_start())
 }
 
 /// Returns a hint if `text` starts with a typographic quote or a no-break space, as pasted from

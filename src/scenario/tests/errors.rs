@@ -2,7 +2,7 @@
 //! the loader accepts. Most messages are stored as snapshots.
 
 use super::{FULL_SCENARIO, parse_text, with_placeholder, with_unix_wording};
-use crate::ids::{ClientId, FacsimileId};
+use crate::base::ids::{ClientId, FacsimileId};
 use crate::scenario::{
     Arrivals, Direction, LogRow, Overrides, Replay, Scenario, load, parse, template,
 };

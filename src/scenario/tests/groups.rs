@@ -1,7 +1,7 @@
 //! Tests of groups (tables with a `count`): their expansion into members, and their errors.
 
 use super::options::assert_explain_round_trips;
-use crate::ids::{ClientId, LanId, Part, ServerId};
+use crate::base::ids::{ClientId, LanId, Part, ServerId};
 use crate::protocol::Node;
 use crate::scenario::{
     Arrivals, LoadedScenario, Name, Named, Overrides, Route, Scenario, ScenarioError, parse,

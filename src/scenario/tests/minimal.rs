@@ -2,7 +2,7 @@
 
 use super::options::assert_explain_round_trips;
 use super::parse_text;
-use crate::ids::{ClientId, FacsimileId, ServerId};
+use crate::base::ids::{ClientId, FacsimileId, ServerId};
 use crate::scenario::{Arrivals, LoadedScenario, Overrides, Route, Scenario, parse, schema};
 
 /// The smallest scenario with any traffic.

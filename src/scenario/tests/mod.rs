@@ -15,15 +15,15 @@ use std::io;
 use std::path::{MAIN_SEPARATOR, Path};
 
 use super::*;
-use crate::engine::Distribution;
-use crate::ids::{BridgeId, ClientId, FacsimileId, LanId, Part, ServerId};
-use crate::network::facsimile::{Coding, Modem};
-use crate::network::page::{Resolution, charts};
+use crate::base::engine::Distribution;
+use crate::base::ids::{BridgeId, ClientId, FacsimileId, LanId, Part, ServerId};
+use crate::base::units::{BitRate, Bytes, EventRate, Span, Time};
+use crate::models::network::facsimile::{Coding, Modem};
+use crate::models::network::page::{Resolution, charts};
+use crate::node::systems;
 use crate::protocol::{
     Delivery, HardenedSettings, Node, Policy, SelectionStrategy, WaitsAt, WhenCongested,
 };
-use crate::systems;
-use crate::units::{BitRate, Bytes, EventRate, Span, Time};
 
 /// A scenario that uses as many keys as can be combined. It starts on Monday at 08:00. IDs count
 /// from 0 in file order:

@@ -5,13 +5,13 @@
 use proptest::prelude::*;
 
 use super::{FULL_SCENARIO, hours_after_start, parse_text};
-use crate::ids::{LanId, ServerId};
+use crate::base::ids::{LanId, ServerId};
+use crate::base::units::{Bytes, Span};
 use crate::protocol::Mutant;
 use crate::scenario::{
     Arrivals, LoadedScenario, Overrides, Scenario, ScenarioError, parse, template,
 };
 use crate::tests::size::quick_or_full;
-use crate::units::{Bytes, Span};
 
 /// Loads the full scenario with each of `options` as a `--set` option.
 fn load_with(options: &[&str]) -> Result<LoadedScenario, ScenarioError> {
@@ -189,7 +189,7 @@ fn errors_quote_the_invalid_option() {
 fn unconfigured_policies_use_default_settings() {
     let loaded = crate::scenario::parse("a.toml", template(), &Overrides::default());
     let scenario = loaded.unwrap().scenario;
-    for entry in crate::systems::entries() {
+    for entry in crate::node::systems::entries() {
         assert_eq!(
             scenario.policy_named(entry.name()),
             Some(entry.default_policy()),

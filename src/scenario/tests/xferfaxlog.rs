@@ -2,9 +2,9 @@
 //! errors.
 
 use super::{with_placeholder, with_unix_wording};
-use crate::ids::{ClientId, FacsimileId};
+use crate::base::ids::{ClientId, FacsimileId};
+use crate::base::units::{Span, Time};
 use crate::scenario::{Arrivals, Direction, LoadedScenario, Overrides, Replay, parse};
-use crate::units::{Span, Time};
 
 /// Four rows of a real log; see `tests/fixtures/README.md`.
 const REAL_LOG: &str = include_str!("../../../tests/fixtures/xferfaxlog");

@@ -1,9 +1,9 @@
 //! The traffic that is not offered, or is offered later, because its clients are down.
 
-use crate::ids::{ClientId, Part};
+use crate::base::ids::{ClientId, Part};
+use crate::base::units::{Span, Time};
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Direction, FaultSchedule, Route, Scenario, Traffic};
-use crate::units::{Span, Time};
 
 impl Scenario {
     /// Returns the scenario without the sources and logged faxes whose senders are all down throughout

@@ -6,10 +6,10 @@
 //! Standard 1037C). Here, start times 15 minutes apart are tried. All hours that tie for the most
 //! expected traffic count as busy hours.
 
+use crate::base::units::{Span, Time};
 use crate::scenario::Scenario;
 use crate::scenario::calendar::Moment;
 use crate::scenario::sections::traffic::{Arrivals, RateStage, Route, Traffic};
-use crate::units::{Span, Time};
 
 /// The interval between candidate start times of the busy hour.
 const STEP: Span = Span::from_secs(900);

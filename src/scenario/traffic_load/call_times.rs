@@ -1,17 +1,17 @@
 //! The calls of each traffic source, timed by `holding-time`, by a log, or else by T.30.
 
 use super::profile::Load;
-use crate::engine::Distribution;
-use crate::ids::{ClientId, FacsimileId};
-use crate::network::call_timing::CallTiming;
-use crate::network::facsimile::t30::CallTimes;
-use crate::network::facsimile::{Capabilities, Coding, negotiate};
-use crate::ordering::CompactMap;
+use crate::base::engine::Distribution;
+use crate::base::ids::{ClientId, FacsimileId};
+use crate::base::ordering::CompactMap;
+use crate::base::units::{Span, Time};
+use crate::models::network::call_timing::CallTiming;
+use crate::models::network::facsimile::t30::CallTimes;
+use crate::models::network::facsimile::{Capabilities, Coding, negotiate};
 use crate::record::window::Window;
 use crate::scenario::{
     Arrivals, Direction, DocumentSpec, Endpoint, LogRow, Route, Scenario, Traffic,
 };
-use crate::units::{Span, Time};
 
 /// A mean call duration is taken over at most this many clients, and as many remote machines.
 const MAX_ENDPOINTS: usize = 16;

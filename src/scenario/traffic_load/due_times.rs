@@ -3,14 +3,14 @@
 use std::borrow::Cow;
 
 use super::busy_hour::step_times;
-use crate::engine::Distribution;
-use crate::ordering::StableSort as _;
+use crate::base::engine::Distribution;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::calendar::{Clock, Moment};
 use crate::scenario::hours::WeeklyHours;
 use crate::scenario::{Arrivals, Scenario, Traffic};
-use crate::units::{Span, Time};
 
 const INSTANT: Span = Span::from_nanos(1);
 /// The faxes of a burst become due within this time.

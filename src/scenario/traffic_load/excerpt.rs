@@ -4,12 +4,12 @@
 //! random numbers. So the two differ only in what earlier traffic has left behind.
 
 use super::busy_hour::{busiest_hours, disjoint_hours, step_times};
-use crate::engine::Distribution;
+use crate::base::engine::Distribution;
+use crate::base::units::Time;
 use crate::record::window::Window;
 use crate::scenario::FaultSchedule;
 use crate::scenario::sections::root::Scenario;
 use crate::scenario::sections::traffic::{Arrivals, Route, Traffic};
-use crate::units::Time;
 
 /// Batches with this mean size can leave a backlog that outlasts the lead-in of an excerpt.
 const LARGE_BATCH: f64 = 10.0;

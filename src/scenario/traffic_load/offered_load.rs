@@ -2,13 +2,13 @@
 //! simulation. Also lists the scenario's scheduled outages.
 
 use super::busy_hour::step_times;
-use crate::ids::{ClientId, Part};
+use crate::base::ids::{ClientId, Part};
+use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::sections::faults::FaultSchedule;
 use crate::scenario::sections::traffic::{Arrivals, Route, Traffic, TrafficMix};
 use crate::scenario::{Endpoint, Fault, LogRow, Scenario};
-use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
 /// Loads within this factor of each other count as equal, to absorb rounding errors in sums of

@@ -13,12 +13,12 @@ use super::offered_load::direction_of;
 use super::profile::{Load, LoadProfile};
 use super::schedule::{Entry, Schedule};
 use super::timeline::Timeline;
-use crate::ids::ClientId;
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ids::ClientId;
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Scenario, Traffic};
-use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
 const QUARTER_HOUR: Span = Span::from_secs(900);

@@ -2,9 +2,9 @@
 
 use super::busy_hour::{all_hours, busiest_hours, busiest_of, expected_events, step_times};
 use super::call_times::CallSource;
+use crate::base::units::Time;
 use crate::record::window::Window;
 use crate::scenario::{Scenario, TrunkSpec};
-use crate::units::Time;
 
 /// An hour is a peak if its load is more than this multiple of the mean.
 const MIN_PEAK_RATIO: f64 = 1.05;

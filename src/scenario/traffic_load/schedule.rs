@@ -5,10 +5,10 @@
 
 use super::due_times::Burst;
 use super::timeline::Timeline;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
-use crate::units::{Span, Time};
 
 /// The time for which faxes compete after a repair, and after they are due if they never expire.
 const AFTERMATH: Span = Span::from_secs(3_600);

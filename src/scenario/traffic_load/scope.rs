@@ -1,10 +1,10 @@
 //! The faxes that a metric covers, and the times at which a scenario has any.
 
+use crate::base::units::Time;
 use crate::record::events::Direction;
 use crate::record::metrics::{self, MetricSpec};
 use crate::record::window::Window;
 use crate::scenario::{Scenario, Traffic};
-use crate::units::Time;
 
 /// All faxes, or those of one direction, one traffic source, or both.
 #[derive(Clone, Copy)]

@@ -3,10 +3,10 @@
 //! respect: each load before, during and after it, each batch, and each closing time.
 
 use super::due_times::Burst;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
 use crate::record::window::Window;
 use crate::scenario::{Arrivals, Scenario};
-use crate::units::{Span, Time};
 
 const QUARTER_HOUR: Span = Span::from_secs(900);
 /// Converts between calls and the time of one line, where only the order of magnitude matters.

@@ -1,7 +1,7 @@
 //! Records the failed or saturated parts (components such as servers, disks, lines and trunks) that
 //! affected a fax, for root cause analysis.
 
-use crate::ids::{Part, ServerId};
+use crate::base::ids::{Part, ServerId};
 
 /// The failed or saturated parts that have affected one fax.
 #[derive(Clone, Copy, Debug)]

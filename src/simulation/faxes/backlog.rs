@@ -13,11 +13,11 @@
 //! cause.
 
 use super::jobs::Direction;
-use crate::ids::{JobId, Part, ServerId};
+use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::units::{Span, Time};
 use crate::record::causes::{Cause, MIN_NOTICEABLE_DELAY};
 use crate::scenario::Scenario;
 use crate::simulation::Core;
-use crate::units::{Span, Time};
 
 /// The extra queueing delay at a server, and the failed part that last added to it.
 #[derive(Clone, Copy, Debug)]

@@ -3,15 +3,15 @@
 
 use super::Faxes;
 use super::jobs::Direction;
-use crate::engine::Digest;
-use crate::ids::{JobId, ServerId};
+use crate::base::engine::Digest;
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::{Bytes, Span};
 use crate::protocol::{CallResult, HandoverPurpose, Header, Medium, Message, Node, Request};
 use crate::record::causes::FailureReason;
 use crate::scenario::{FacsimileSpec, Scenario};
 use crate::simulation::Context;
 use crate::simulation::observer::{Departure, DialAttempt, DialOutcome};
 use crate::simulation::telephony::calls::{Call, CallKind, FarEndResponse};
-use crate::units::{Bytes, Span};
 
 impl Faxes {
     /// Returns the `Departure` that represents, in the trace, the fax that `call` carries between a

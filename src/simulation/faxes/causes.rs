@@ -3,7 +3,7 @@
 
 use super::Faxes;
 use super::jobs::Direction;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::{CallResult, HandoverPurpose, Message, Part};
 use crate::record::causes::{Cause, FailureReason};
 use crate::simulation::Core;

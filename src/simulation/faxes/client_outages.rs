@@ -6,8 +6,8 @@
 use super::jobs::{Circulation, Direction, SubmissionState};
 use super::multi_recipient::due_and_expiry;
 use super::references::JobRef;
-use crate::ids::{ClientId, JobId, Part};
-use crate::ordering::StableSort as _;
+use crate::base::ids::{ClientId, JobId, Part};
+use crate::base::ordering::StableSort as _;
 use crate::protocol::Node;
 use crate::record::causes::Cause;
 use crate::record::events::Annotation;

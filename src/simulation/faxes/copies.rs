@@ -1,9 +1,9 @@
 //! Tracks the copies of a fax's image: where they arrive, and which jobs share them.
 
 use super::Faxes;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Time;
 use crate::simulation::Context;
-use crate::units::Time;
 
 impl Faxes {
     /// Records that `server` holds every page of the document.

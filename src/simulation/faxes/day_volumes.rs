@@ -1,10 +1,10 @@
 //! Samples the arrivals of a traffic source whose volume varies from day to day.
 
 use super::traffic::next_poisson_arrival;
-use crate::engine::{KeyedStreams, RandomStream, RandomStreams};
+use crate::base::engine::{KeyedStreams, RandomStream, RandomStreams};
+use crate::base::units::{Span, Time};
 use crate::scenario::calendar::DAY;
 use crate::scenario::{RateStage, Scenario, Traffic, day_factor};
-use crate::units::{Span, Time};
 
 /// The daily factors on the arrival rates of one traffic source.
 pub(crate) struct DayVolumes {

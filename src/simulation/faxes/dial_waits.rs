@@ -1,8 +1,8 @@
 //! Measures how long a fax that is ready to be sent waits for its first call.
 
 use super::Faxes;
-use crate::ids::JobId;
-use crate::units::{Span, Time};
+use crate::base::ids::JobId;
+use crate::base::units::{Span, Time};
 
 impl Faxes {
     /// Ends the wait for the first call: the call starts, a server fetches the job from the shared

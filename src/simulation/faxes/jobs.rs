@@ -13,17 +13,17 @@ use smallvec::SmallVec;
 use super::attribution::Attribution;
 use super::causes::initial_cause;
 use super::references::{JobRef, JobRefCounts};
-use crate::engine::EventKey;
-use crate::ids::{ClientId, FacsimileId, JobId, Part as FailingPart, ServerId};
-use crate::network::facsimile::Coding;
-use crate::network::page::PageSizes;
+use crate::base::engine::EventKey;
+use crate::base::ids::{ClientId, FacsimileId, JobId, Part as FailingPart, ServerId};
+use crate::base::units::{Bytes, Span, Time};
+use crate::models::network::facsimile::Coding;
+use crate::models::network::page::PageSizes;
+use crate::node::station::TransferKey;
 use crate::protocol::{CallResult, HandoverPurpose, Header, JobOptions, Medium, Message, Part};
 use crate::record::causes::{Cause, CauseTracker, FailureReason, TimeByCause};
 pub use crate::record::events::{Direction, Outcome};
 use crate::scenario::{DocumentSpec, Named, Scenario};
 use crate::simulation::telephony::call_history::CallHistory;
-use crate::station::TransferKey;
-use crate::units::{Bytes, Span, Time};
 
 /// The state of one fax, from arrival to outcome.
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]

@@ -6,9 +6,10 @@ use std::collections::BTreeSet;
 
 use super::causes::initial_cause;
 use super::jobs::{Direction, Job, Outcome};
-use crate::engine::DigestLevel;
-use crate::ids::{JobId, ServerId};
-use crate::network::gauge::TimeWeighted;
+use crate::base::engine::DigestLevel;
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::{Span, Time};
+use crate::models::network::gauge::TimeWeighted;
 use crate::protocol::{CallResult, Message};
 use crate::record::causes::{CauseTracker, LatencyBreakdown};
 use crate::record::events::{Annotation, CallFact};
@@ -16,7 +17,6 @@ use crate::scenario::Scenario;
 use crate::simulation::Core;
 use crate::simulation::context::RunStage;
 use crate::simulation::observer::{Settlement, TraceEvent};
-use crate::units::{Span, Time};
 
 /// Job counts by outcome, for the jobs that arrived after the warm-up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

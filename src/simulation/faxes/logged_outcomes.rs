@@ -2,12 +2,12 @@
 
 use super::Faxes;
 use super::causes::failure_reason_for;
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Span;
 use crate::protocol::CallResult;
 use crate::record::causes::FailureReason;
 use crate::scenario::FailedCall;
 use crate::simulation::telephony::calls::{CallKind, CallStage, FarEndResponse};
-use crate::units::Span;
 
 impl Faxes {
     /// Returns how attempt number `attempt` of `job` fails, counting from 1. A fax that was given

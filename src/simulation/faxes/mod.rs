@@ -33,10 +33,10 @@ pub(crate) mod traffic;
 use std::collections::BTreeSet;
 use std::ops::{Deref, DerefMut};
 
-use crate::engine::{KeyedStreams, RandomStream, RandomStreams};
-use crate::ids::{ClientId, JobId, ServerId};
+use crate::base::engine::{KeyedStreams, RandomStream, RandomStreams};
+use crate::base::ids::{ClientId, JobId, ServerId};
+use crate::base::units::Time;
 use crate::scenario::Scenario;
-use crate::units::Time;
 use jobs::JobTable;
 use ledger::JobStats;
 use traffic::FlowState;

@@ -5,7 +5,8 @@
 //! forwards the document to the next. The servers are unaware of these services.
 
 use super::jobs::{Circulation, Direction, ImageGroup, Outcome, ReadState, SubmissionState};
-use crate::ids::{ClientId, JobId, ServerId};
+use crate::base::ids::{ClientId, JobId, ServerId};
+use crate::base::units::Time;
 use crate::protocol::{Message, Node};
 use crate::record::causes::FailureReason;
 use crate::scenario::{Endpoint, Scenario, Service};
@@ -13,7 +14,6 @@ use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::Payload;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::{Context, Core};
-use crate::units::Time;
 
 impl Core<'_, '_> {
     /// Creates a job for each of `recipients`. Submits all of them, or only the first for a

@@ -7,7 +7,8 @@
 use super::Faxes;
 use super::client_outages;
 use super::jobs::ReadState;
-use crate::ids::{ClientId, JobId, ServerId};
+use crate::base::ids::{ClientId, JobId, ServerId};
+use crate::base::units::Span;
 use crate::protocol::{Input, Message, Node};
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
@@ -16,7 +17,6 @@ use crate::simulation::lans::sessions::Payload;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::server_choice::{ServerChoice, retrieval_server};
 use crate::simulation::{Context, Core, SimEvent};
-use crate::units::Span;
 
 impl Core<'_, '_> {
     /// Handles a fully received document, if the protocol leaves it to clients to check for

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 
 /// Keeps a job alive while something uses it, such as a message in transit, a call or a stored
 /// copy. Dropping the last reference queues the job for removal.

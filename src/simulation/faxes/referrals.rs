@@ -4,15 +4,15 @@
 
 use std::cmp::Reverse;
 
-use crate::ids::{JobId, ServerId};
-use crate::ordering::StableSort as _;
+use crate::base::ids::{JobId, ServerId};
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Bytes, Span};
 use crate::protocol::{Medium, Part};
 use crate::record::events::Annotation;
 use crate::simulation::lans::sessions::Transfer;
 use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::servers::{Servers, takeovers};
 use crate::simulation::{Context, Core, SimEvent};
-use crate::units::{Bytes, Span};
 
 /// How often a server tries to refer waiting clients. Referral is not immediate, because the server
 /// often frees enough space in the meantime by encoding or sending other faxes.

@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use super::Faxes;
 use super::jobs::Direction;
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Span;
 use crate::scenario::{self, Arrivals, CallsByRow, LoggedCalls, Traffic};
 use crate::simulation::{Core, SimEvent};
-use crate::units::Span;
 
 /// The state of a traffic source's replay.
 pub(super) struct ReplayState {

@@ -12,14 +12,14 @@
 
 use super::attribution::Attribution;
 use super::jobs::{Direction, Job, Outcome, ReadState};
-use crate::ids::{JobId, Part, ServerId};
+use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::units::{Bytes, Time};
 use crate::protocol::HandoverPurpose;
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::findings::PartState;
 use crate::simulation::Core;
 use crate::simulation::reactions::{detect_failures, request_review};
 use crate::simulation::telephony::path_changes;
-use crate::units::{Bytes, Time};
 
 impl Core<'_, '_> {
     /// Records that `part` has failed, is paused or is being drained, and calls `apply_failure` to

@@ -4,7 +4,7 @@
 
 use super::Faxes;
 use super::jobs::SubmissionState;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::Node;
 use crate::simulation::lans::sessions::Transfer;
 use crate::simulation::{Context, Core, FollowUp};

@@ -6,14 +6,14 @@ use super::day_volumes::DayVolumes;
 use super::jobs::{Direction, NewJob};
 use super::multi_recipient::{due_and_expiry, requested_send_time};
 use super::replay::ReplayState;
-use crate::engine::{Distribution, RandomStream, RandomStreams, choose_weighted};
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::engine::{Distribution, RandomStream, RandomStreams, choose_weighted};
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::units::{Span, Time};
 use crate::protocol::{JobOptions, Output};
 use crate::scenario::{
     Arrivals, DocumentSpec, Endpoint, RateStage, Route, Service, Traffic, TrafficMix,
 };
 use crate::simulation::{Context, Core, SimEvent};
-use crate::units::{Span, Time};
 
 /// The state of one traffic source.
 pub(crate) struct FlowState {

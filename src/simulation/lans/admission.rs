@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Bound;
 
-use crate::network::transport::Direction;
+use crate::models::network::transport::Direction;
 
 /// A document's position in the queue: `(is_from_client, priority, sequence number)`, lowest
 /// first. A lower priority value is more urgent. Documents from peers go before those from

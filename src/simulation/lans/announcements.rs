@@ -10,11 +10,11 @@ use slab::Slab;
 
 use super::messages::CONTROL_MESSAGE_SIZE;
 use super::sink::LanSink;
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::Time;
 use crate::protocol::{DiagnosisReason, Medium, Message, Node, Timer};
 use crate::simulation::servers::Servers;
 use crate::simulation::{Context, Core, SimEvent};
-use crate::units::Time;
 
 /// The batched state messages in transit.
 #[derive(Debug, Default)]

@@ -3,11 +3,11 @@
 
 use super::Lans;
 use super::sessions::Transfer;
+use crate::base::units::Span;
 use crate::protocol::{Message, Node};
 use crate::scenario::MessageFault;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::{Context, Core, SimEvent};
-use crate::units::Span;
 
 /// A delayed or duplicated message. It travels outside its session, so later messages may overtake
 /// it.

@@ -21,16 +21,16 @@ use smallvec::SmallVec;
 use super::Lans;
 use super::messages::CONTROL_MESSAGE_SIZE;
 use super::sink::LanSink;
-use crate::engine::EventKey;
-use crate::ids::{LanId, ServerId};
-use crate::ordering::StableSort as _;
+use crate::base::engine::EventKey;
+use crate::base::ids::{LanId, ServerId};
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
+use crate::node::station;
 use crate::protocol::{HandoverId, Input, Message, Node, Output, Timer};
 use crate::scenario::Scenario;
 use crate::simulation::observer::Observer;
 use crate::simulation::servers::Servers;
 use crate::simulation::{Context, Core, SimEvent};
-use crate::station;
-use crate::units::{Span, Time};
 
 /// The LAN model identifies what it carries by a token. Tokens from this value up identify a
 /// heartbeat group, and lower ones a transfer.

@@ -6,7 +6,7 @@
 
 use super::messages::CONTROL_MESSAGE_SIZE;
 use super::sessions::Payload;
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 use crate::protocol::{CallEnd, Input, Medium, Message, Node};
 use crate::simulation::Core;
 use crate::simulation::observer::TraceEvent;

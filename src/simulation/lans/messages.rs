@@ -10,8 +10,10 @@
 
 use super::Lans;
 use super::sessions::{Payload, Transfer, server_id};
-use crate::ids::{JobId, LanId, ServerId};
-use crate::network::transport::Direction;
+use crate::base::ids::{JobId, LanId, ServerId};
+use crate::base::units::Bytes;
+use crate::models::network::transport::Direction;
+use crate::node::station;
 use crate::protocol::{Input, Medium, Message, Node, Request};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::jobs::SubmissionState;
@@ -19,8 +21,6 @@ use crate::simulation::faxes::referrals::schedule_referrals;
 use crate::simulation::observer::{Departure, TraceEvent};
 use crate::simulation::server_choice::{ServerChoice, move_uploads};
 use crate::simulation::{Context, Core, DigestLevel, FollowUp};
-use crate::station;
-use crate::units::Bytes;
 
 /// The wire size of a control message: one segment with its TCP, IP and Ethernet headers.
 pub(crate) const CONTROL_MESSAGE_SIZE: Bytes = Bytes::new(128);

@@ -9,13 +9,13 @@
 //! another transfer waits for it.
 
 use super::sessions::{Payload, Stage, Transfer, server_id};
-use crate::ids::LanId;
-use crate::network::lan::fluid::MAX_SEGMENT_SIZE;
-use crate::network::transport::Direction;
+use crate::base::ids::LanId;
+use crate::base::units::{Span, Time};
+use crate::models::network::lan::fluid::MAX_SEGMENT_SIZE;
+use crate::models::network::transport::Direction;
 use crate::protocol::{Medium, Node};
 use crate::simulation::observer::Departure;
 use crate::simulation::{Core, SimEvent};
-use crate::units::{Span, Time};
 
 impl Core<'_, '_> {
     /// Starts whatever a session can send or deliver now. It is harmless to call this too often.

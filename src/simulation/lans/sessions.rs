@@ -12,14 +12,14 @@ use std::collections::hash_map::Entry;
 
 use smallvec::SmallVec;
 
-use crate::engine::{EventKey, FastMap};
-use crate::ids::{ClientId, JobId, ServerId};
-use crate::network::transport::{Direction, Transport};
-use crate::ordering::StableSort as _;
+use crate::base::engine::{EventKey, FastMap};
+use crate::base::ids::{ClientId, JobId, ServerId};
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Bytes, Time};
+use crate::models::network::transport::{Direction, Transport};
 use crate::protocol::{JobOptions, Message, Node};
 use crate::simulation::connections::{Connection, ConnectionTable};
 use crate::simulation::faxes::references::JobRef;
-use crate::units::{Bytes, Time};
 
 /// A message or document sent from one node to another.
 #[derive(Debug)]
@@ -469,7 +469,7 @@ impl Sessions {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::ClientId;
+    use crate::base::ids::ClientId;
     use crate::protocol::{CallResult, Header, Request};
 
     const SERVER: Node = Node::Server(ServerId(0));

@@ -2,11 +2,11 @@
 
 use std::collections::VecDeque;
 
-use crate::engine::{EventKey, EventQueue};
-use crate::ids::LanId;
-use crate::network::lan::{LanEvent, LanEventSink};
+use crate::base::engine::{EventKey, EventQueue};
+use crate::base::ids::LanId;
+use crate::base::units::Time;
+use crate::models::network::lan::{LanEvent, LanEventSink};
 use crate::simulation::{FollowUp, SimEvent};
-use crate::units::Time;
 
 /// Forwards the LAN model's timers to the event queue, and its notifications to the queue of
 /// follow-ups (work to do at the current instant).

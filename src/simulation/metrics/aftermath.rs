@@ -3,7 +3,8 @@
 //! Every fax that is due and unfinished is followed to its end, and counts as failed if it is stuck.
 //! Later faxes still compete for the lines, but are not measured, and nothing else fails.
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::{Span, Time};
 use crate::record::causes::Cause;
 use crate::record::events::{Annotation, Direction};
 use crate::record::window::Window;
@@ -15,7 +16,6 @@ use crate::simulation::faxes::jobs::{Job, Outcome};
 use crate::simulation::faxes::ledger::settlement;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::{Core, Progress, RunStopped};
-use crate::units::{Span, Time};
 
 /// A fax that has not ended this long after the run and its last repair is stuck.
 const MAX_AFTERMATH: Span = Span::from_secs(2 * 86_400);

@@ -11,13 +11,13 @@ use smallvec::SmallVec;
 
 use super::busy_hours::{ALL_TIME, BusyHourCache, BusyHourFinder, BusyHoursId, BusyIntervals};
 use super::endpoints::EndpointIndex;
-use crate::ids::ServerId;
-use crate::ordering::{CompactMap, CompactSet};
+use crate::base::ids::ServerId;
+use crate::base::ordering::{CompactMap, CompactSet};
+use crate::base::units::Time;
 use crate::record::events::UnansweredCall;
 use crate::record::{CallCounts, CallStats};
 use crate::scenario::{PhoneNumber, Scenario};
 use crate::simulation::observer::{DialAttempt, DialOutcome};
-use crate::units::Time;
 
 /// Counts the call attempts of a run by endpoint and by traffic source.
 #[derive(Clone, Debug)]

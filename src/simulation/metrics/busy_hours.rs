@@ -2,11 +2,11 @@
 //! that the scenario is expected to offer. Does not depend on the outcome of any call.
 
 use super::endpoints::EndpointIndex;
-use crate::ids::ClientId;
-use crate::ordering::CompactMap;
+use crate::base::ids::ClientId;
+use crate::base::ordering::CompactMap;
+use crate::base::units::Time;
 use crate::scenario::traffic_load::busy_hour::{busiest_hours, disjoint_hours, step_times};
 use crate::scenario::{Arrivals, Direction, Replay, Route, Scenario};
-use crate::units::Time;
 
 /// The index of a set of busy hours in the list that [`BusyHourFinder::into_intervals`] returns.
 pub(crate) type BusyHoursId = usize;

@@ -1,7 +1,7 @@
 //! Indexes the endpoints at which calls are counted. An incoming call is counted at the fax number
 //! that was called, and an outgoing call at the server that makes it.
 
-use crate::ids::{ClientId, ServerId};
+use crate::base::ids::{ClientId, ServerId};
 use crate::scenario::dialled_number_index;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::DialAttempt;

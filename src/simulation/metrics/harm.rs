@@ -4,8 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::ids::{Part, ServerId};
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ids::{Part, ServerId};
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::units::Span;
 use crate::record::Record;
 use crate::record::causes::{
     Cause, CauseTotals, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY,
@@ -18,7 +19,6 @@ use crate::record::reruns::TestedCauses;
 use crate::record::timeline::SecondsByCause;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
-use crate::units::Span;
 
 /// The kind of harm, the `Direction` as an index, the reason, the failed part and the saturated
 /// part.

@@ -4,7 +4,9 @@
 //! believe. The queries share no code with the protocols' search for a helper (a peer that takes
 //! over a fax).
 
-use crate::ids::{JobId, Part, ServerId};
+use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::units::{Bytes, Span, Time};
+use crate::node::station::{ImagingState, SpaceLevel};
 use crate::protocol::Node;
 use crate::record::causes::Cause;
 use crate::scenario::Scenario;
@@ -12,8 +14,6 @@ use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::telephony::calls::CallKind;
 use crate::simulation::{Observer, Simulation};
-use crate::station::{ImagingState, SpaceLevel};
-use crate::units::{Bytes, Span, Time};
 
 /// The approximate size of one page as a bitmap.
 const TYPICAL_PAGE_SIZE: Bytes = Bytes::new(256 * 1024);

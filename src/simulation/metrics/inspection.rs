@@ -1,8 +1,10 @@
 //! Read-only access to the true state of the jobs and servers in a running simulation, for
 //! invariant checkers and other inspection.
 
-use crate::engine::Digest;
-use crate::ids::{JobId, LanId, ServerId};
+use crate::base::engine::Digest;
+use crate::base::ids::{JobId, LanId, ServerId};
+use crate::base::units::{Bytes, Span, Time};
+use crate::node::systems::DynNode;
 use crate::protocol::{CallResult, Message, Node, NodeState, NodeView, Timer};
 use crate::simulation::Simulation;
 use crate::simulation::faxes::jobs::{self, Circulation, Outcome, SubmissionState};
@@ -10,8 +12,6 @@ use crate::simulation::observer::Observer;
 use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::servers::site::Site;
 use crate::simulation::telephony::calls::CallKind;
-use crate::systems::DynNode;
-use crate::units::{Bytes, Span, Time};
 
 /// The true state of a job, independent of what the servers believe.
 #[derive(Clone, Copy, Debug)]

@@ -9,6 +9,7 @@ use std::iter;
 use std::ops::Range;
 
 use super::outcomes::sole_directions;
+use crate::base::units::{Span, Time};
 use crate::record::metrics::{DEFAULT_LIMITS, span};
 use crate::record::{OnTimeCounts, ServiceLevel};
 use crate::scenario::calendar::{Clock, Moment};
@@ -17,7 +18,6 @@ use crate::scenario::traffic_load::due_times::due_time;
 use crate::scenario::{Scenario, Traffic};
 use crate::simulation::faxes::jobs::{Direction, Outcome};
 use crate::simulation::observer::Settlement;
-use crate::units::{Span, Time};
 
 /// Counts on-time deliveries among the jobs that become due in one interval of a run.
 #[derive(Debug)]

@@ -1,13 +1,13 @@
 //! Counts the outcomes and times of faxes, for each direction and for each traffic source.
 
 use super::on_time::OnTimeCounter;
+use crate::base::units::{Span, Time};
 use crate::record::causes::{CauseTotals, LatencyBreakdown};
 use crate::record::events::{Direction, Outcome, Settlement};
 use crate::record::lateness::LateLimits;
 use crate::record::spans::SpanSample;
 use crate::record::{FaxStats, JobCounts, Record};
 use crate::scenario::{Scenario, Traffic};
-use crate::units::{Span, Time};
 
 /// Returns for each source the direction that has all its faxes and no others, if there is one. Such a
 /// source needs no totals of its own.

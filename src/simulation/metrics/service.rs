@@ -9,7 +9,8 @@
 //! Only a level that lasts counts. Levels that come and go within one instant are artefacts of the
 //! order in which events are handled.
 
-use crate::ids::{JobId, Part};
+use crate::base::ids::{JobId, Part};
+use crate::base::units::{Span, Time};
 use crate::record::causes::Cause;
 use crate::record::events::Annotation;
 use crate::record::service::{ServiceRecord, UNRECOVERED};
@@ -18,7 +19,6 @@ use crate::scenario::Scenario;
 use crate::simulation::Core;
 use crate::simulation::faxes::jobs::Job;
 use crate::simulation::reachability::{ServiceModel, directions_in_use, is_service_down};
-use crate::units::{Span, Time};
 
 /// The service metrics of one window, as they accumulate.
 #[derive(Clone, Copy, Debug)]

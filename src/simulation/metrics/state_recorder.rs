@@ -1,9 +1,10 @@
 //! Records the [`StateHistory`] of a run, from the true state after each event. The cost of an event does
 //! not depend on the number of waiting faxes.
 
-use crate::engine::FastMap;
-use crate::ids::{JobId, LanId, Part, ServerId, TrunkId};
-use crate::network::pstn::LineState;
+use crate::base::engine::FastMap;
+use crate::base::ids::{JobId, LanId, Part, ServerId, TrunkId};
+use crate::base::units::{Span, Time};
+use crate::models::network::pstn::LineState;
 use crate::record::state_history::{
     DiskLevel, ImpairedPeriod, Impairment, ImpairmentKind, LineUse, ServerHistory, StateHistory,
     Track, TrunkHistory,
@@ -14,7 +15,6 @@ use crate::simulation::observer::Observer;
 use crate::simulation::servers::site::Site;
 use crate::simulation::telephony::calls::CallKind;
 use crate::simulation::{Core, Simulation};
-use crate::units::{Span, Time};
 
 /// The history ends after this many changes, which take about 1.5 MB in a page.
 const MAX_CHANGES: usize = 400_000;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::record::events::Direction;
 use crate::record::takeovers::{TakenFaxes, TakeoverKind};
 

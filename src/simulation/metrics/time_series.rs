@@ -4,8 +4,9 @@
 //! event handling is unaffected. An observer records the other data, such as outages and takeovers.
 //! In a takeover, a fax moves from a server that needs help to a peer, its helper.
 
-use crate::ids::ServerId;
-use crate::ordering::CompactMap;
+use crate::base::ids::ServerId;
+use crate::base::ordering::CompactMap;
+use crate::base::units::Time;
 use crate::record::Results;
 use crate::record::state_history::StateHistory;
 use crate::record::time_series::{
@@ -15,7 +16,6 @@ use crate::scenario::{Drain, Scenario};
 use crate::simulation::faxes::jobs::Outcome;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::simulation::{Core, Progress, RunStopped, Simulation};
-use crate::units::Time;
 
 /// The number of intervals in a time series.
 pub(crate) const INTERVAL_COUNT: usize = 360;

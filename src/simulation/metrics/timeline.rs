@@ -4,7 +4,8 @@
 use std::collections::BTreeMap;
 
 use super::time_series::INTERVAL_COUNT;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Time;
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::Annotation;
 use crate::record::timeline::{
@@ -13,7 +14,6 @@ use crate::record::timeline::{
 use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::{Direction, Outcome};
 use crate::simulation::observer::{CallParties, Observer, Settlement, TraceEvent};
-use crate::units::Time;
 
 /// The maximum number of calls recorded individually. More would be indistinguishable in a chart.
 const MAX_CALLS: usize = 6_000;

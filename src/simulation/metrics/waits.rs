@@ -2,15 +2,15 @@
 //! against waste. These are plain counts: none of them comes from the code that assigns lines,
 //! channels or servers.
 
-use crate::ids::{JobId, LanId, Part, ServerId, TrunkId};
+use crate::base::ids::{JobId, LanId, Part, ServerId, TrunkId};
+use crate::base::units::{Bytes, Span};
+use crate::node::station::ImagingState;
 use crate::protocol::Node;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::lans::sessions::server_id;
 use crate::simulation::observer::Observer;
 use crate::simulation::telephony::trunks::ChannelsInUse;
 use crate::simulation::{Access, Core, Simulation};
-use crate::station::ImagingState;
-use crate::units::{Bytes, Span};
 
 /// A read-only view of a run's waiting faxes and idle resources.
 pub(crate) struct WaitFacts<'r, 's>(&'r Core<'s, 'r>);

@@ -3,7 +3,8 @@
 use std::ops::{ControlFlow, RangeInclusive};
 
 use super::{MetricsCollector, ResourceMetrics};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::{Span, Time};
 use crate::record::Results;
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::{Annotation, Takeover};
@@ -13,7 +14,6 @@ use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::Outcome;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::simulation::{Core, Progress, RunStopped, Simulation, StateSummary, try_run};
-use crate::units::{Span, Time};
 
 /// Runs a scenario and returns the value of each of `probes`. A probe is a metric with an optional
 /// time window.

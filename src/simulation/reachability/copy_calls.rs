@@ -4,10 +4,10 @@
 //! ones: the question about the disk, its answer, and the report of the copy. Only short documents make it before the caller hangs up.
 
 use super::active_traffic;
-use crate::engine::{RandomStream, RandomStreams};
-use crate::ids::{FacsimileId, ServerId};
-use crate::network::facsimile::t30::{CallTimes, longest_hold};
-use crate::network::facsimile::{Capabilities, V34Rate, negotiate};
+use crate::base::engine::{RandomStream, RandomStreams};
+use crate::base::ids::{FacsimileId, ServerId};
+use crate::models::network::facsimile::t30::{CallTimes, longest_hold};
+use crate::models::network::facsimile::{Capabilities, V34Rate, negotiate};
 use crate::scenario::{Arrivals, Direction, DocumentSpec, Route, Scenario};
 use crate::simulation::faxes::traffic::sample_page_types;
 use crate::simulation::servers::site::{facsimile_capabilities, server_capabilities};

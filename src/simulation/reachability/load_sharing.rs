@@ -3,14 +3,14 @@
 
 use super::NetworkState;
 use super::offers::{Reply, Respondent, Round};
-use crate::ids::{Part, ServerId};
-use crate::ordering::StableSort as _;
+use crate::base::ids::{Part, ServerId};
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Bytes, Span};
 use crate::protocol::{
     FreeCapacity, LoadSharing, Negotiation, Part as Shortage, PeersTried, Polling, QueueOffers,
     RenderedBy,
 };
 use crate::record::events::Direction;
-use crate::units::{Bytes, Span};
 
 /// What a protocol that declares nothing is taken to do: the best that is possible.
 pub(super) const UNDECLARED: LoadSharing =

@@ -1,7 +1,7 @@
 //! The probable outcome of asking the peers for offers, in a network that is otherwise idle.
 
-use crate::ids::ServerId;
-use crate::ordering::StableSort as _;
+use crate::base::ids::ServerId;
+use crate::base::ordering::StableSort as _;
 use crate::protocol::{FreeCapacity, Part, Polling, SelectionStrategy, ServerSetup};
 
 /// A probability of bad luck in every round that does not count as an outage.

@@ -1,10 +1,10 @@
 //! Follows the calls that get past a server or trunk that drops every fax, because it is busy.
 
 use super::{CallLoad, NetworkState};
-use crate::ids::{Part, ServerId, TrunkId};
+use crate::base::ids::{Part, ServerId, TrunkId};
+use crate::base::units::Span;
 use crate::record::events::Direction;
 use crate::simulation::call_loads::CallFailure;
-use crate::units::Span;
 
 impl NetworkState<'_, '_> {
     /// Returns the number of calls in `direction` that `trunk` can take for `server` at once.

@@ -1,7 +1,7 @@
 //! Follows the second copy of a fax, if the policy accepts none without it.
 
 use super::{NetworkState, copy_calls};
-use crate::ids::{Part, ServerId};
+use crate::base::ids::{Part, ServerId};
 use crate::protocol::Assumptions;
 use crate::record::events::Direction;
 use crate::scenario::{ClientSpec, Named};

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Time;
+use crate::node::systems::Policy;
 use crate::protocol::Message;
 use crate::record::{Record, Unobserved};
-use crate::systems::Policy;
-use crate::units::Time;
 
 /// The number of faxes from which finished ones are removed.
 const MIN_FAXES_TO_PRUNE: usize = 1_024;

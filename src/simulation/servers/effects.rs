@@ -2,7 +2,9 @@
 //! network models.
 
 use super::site::Site;
-use crate::ids::{JobId, Part as FailingPart, ServerId};
+use crate::base::ids::{JobId, Part as FailingPart, ServerId};
+use crate::base::units::Bytes;
+use crate::node::station::{self, DiagnosisRequest, ResourceReadings, StationEffect};
 use crate::protocol::{
     CallResult, DiagnosisReason, Input, Medium, Message, Node, Output, Part, Request,
 };
@@ -14,8 +16,6 @@ use crate::simulation::lans::sessions::Payload;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::telephony::line_assignment::request_line_review;
 use crate::simulation::{Core, FollowUp, SimEvent};
-use crate::station::{self, DiagnosisRequest, ResourceReadings, StationEffect};
-use crate::units::Bytes;
 
 impl Core<'_, '_> {
     /// Applies and pops the effects on the stack from index `first` upwards. The stack is

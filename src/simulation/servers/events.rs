@@ -3,10 +3,16 @@
 
 use super::loop_guard::{ChainGuard, LoopGuard};
 use super::site::Site;
-use crate::engine::{EventKey, RandomStream, RandomStreams};
-use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::network::imaging::ImageProcessor;
-use crate::network::pstn::TrunkGroup;
+use crate::base::engine::{EventKey, RandomStream, RandomStreams};
+use crate::base::ids::{FacsimileId, JobId, ServerId};
+use crate::base::units::{Bytes, Span, Time};
+use crate::models::network::imaging::ImageProcessor;
+use crate::models::network::pstn::TrunkGroup;
+use crate::node::station::{
+    DiagnosisRequest, DocumentInfo, Environment, Event, JobAddresses, StationEffect,
+    find_wrong_address,
+};
+use crate::node::systems::{Policy, crash, step_log};
 use crate::protocol::{
     Assumptions, DiagnosisReason, DispatcherAction, Input, Outbox, Output, Part, Timer,
 };
@@ -20,12 +26,6 @@ use crate::simulation::telephony::Telephony;
 use crate::simulation::telephony::channel_waits::{DialPreparations, TurnaroundAdmission};
 use crate::simulation::telephony::schedules::next_window_opening;
 use crate::simulation::{Context, Core};
-use crate::station::{
-    DiagnosisRequest, DocumentInfo, Environment, Event, JobAddresses, StationEffect,
-    find_wrong_address,
-};
-use crate::systems::{Policy, crash, step_log};
-use crate::units::{Bytes, Span, Time};
 
 /// Output buffers and random streams for stepping the stations.
 pub(crate) struct StepState {

@@ -5,15 +5,15 @@
 //! Session feedback means that the protocol is told how each transfer ended.
 
 use super::takeovers;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Bytes;
+use crate::node::station::Event;
 use crate::protocol::{HandoverPurpose, Medium, Message, Node, Output, Request};
 use crate::simulation::Core;
 use crate::simulation::faxes::jobs::{Direction, Handover};
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::{Payload, Transfer};
 use crate::simulation::observer::{Takeover, TraceEvent};
-use crate::station::Event;
-use crate::units::Bytes;
 
 impl Core<'_, '_> {
     /// Starts transferring job `id` to a peer. If the sender is still receiving the fax, sends the

@@ -3,12 +3,12 @@
 
 use super::Servers;
 use super::site::Site;
-use crate::ids::{JobId, Part as FailingPart, ServerId};
-use crate::network::page::charts::STANDARD_PAGE;
+use crate::base::ids::{JobId, Part as FailingPart, ServerId};
+use crate::base::units::{Bytes, Time};
+use crate::models::network::page::charts::STANDARD_PAGE;
+use crate::node::station::ImagingState;
 use crate::protocol::{Input, Part};
 use crate::simulation::{Context, Core, SimEvent};
-use crate::station::ImagingState;
-use crate::units::{Bytes, Time};
 
 impl Site {
     /// Returns the state in which a diagnosis finds the image processor.

@@ -1,7 +1,7 @@
 //! The faxes that wait for a line of a server, in its node or in the queue for their number.
 
 use super::Servers;
-use crate::ids::{FacsimileId, ServerId};
+use crate::base::ids::{FacsimileId, ServerId};
 use crate::simulation::{Context, FollowUp};
 
 impl Servers<'_> {

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Time;
+use crate::node::systems::crash;
 use crate::protocol::{Input, Message, Node, Output};
-use crate::systems::crash;
-use crate::units::Time;
 
 /// The length at which a chain of messages counts as a loop.
 const MAX_CHAIN: u32 = 10_000;

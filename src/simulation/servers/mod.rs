@@ -1,4 +1,4 @@
-//! The servers, and the shared queue if there is one. Each is a [station](crate::station) (a
+//! The servers, and the shared queue if there is one. Each is a [station](crate::node::station) (a
 //! protocol state machine with its resources) plus models of its disk, lines and image processor.
 //! The models add delays and collect metrics.
 //!
@@ -32,12 +32,12 @@ use smallvec::SmallVec;
 
 use super::faxes::references::JobRef;
 use super::{Context, FollowUp};
-use crate::ids::{LanId, Part, ServerId};
+use crate::base::ids::{LanId, Part, ServerId};
+use crate::base::units::Time;
+use crate::node::station::{DiagnosisRequest, Disk};
+use crate::node::systems::{DynNode, Policy};
 use crate::protocol::{Node, ServerSetup};
 use crate::scenario::{Fault, PeerTopology, Scenario};
-use crate::station::{DiagnosisRequest, Disk};
-use crate::systems::{DynNode, Policy};
-use crate::units::Time;
 use custom_requests::{BlindSpots, CustomRequests};
 use dispatcher::Dispatcher;
 use site::Site;

@@ -5,14 +5,14 @@
 //! A handover call is a call between two servers that carries the fax to the helper. A facsimile is
 //! a remote fax machine.
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::{Bytes, Span};
+use crate::node::station::{self, PageState};
 use crate::protocol::{CallEnd, Output};
 use crate::record::causes::Cause;
 use crate::simulation::Core;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::telephony::calls::{CallKind, CallStage, RemoteEnd};
-use crate::station::{self, PageState};
-use crate::units::{Bytes, Span};
 
 impl Core<'_, '_> {
     /// Stores and confirms the current page of a handover call at the helper, or queues the call

@@ -1,14 +1,14 @@
 //! Which servers can take a client, a document or a call at present.
 
 use super::Servers;
-use crate::ids::{Part, ServerId};
-use crate::network::facsimile::{Capabilities, negotiate};
+use crate::base::ids::{Part, ServerId};
+use crate::base::units::{Bytes, Time};
+use crate::models::network::facsimile::{Capabilities, negotiate};
+use crate::node::station::SpaceLevel;
 use crate::simulation::Context;
 use crate::simulation::faxes::jobs::Job;
 use crate::simulation::lans::Lans;
 use crate::simulation::observer::DialOutcome;
-use crate::station::SpaceLevel;
-use crate::units::{Bytes, Time};
 
 impl Servers<'_> {
     /// Returns whether the disk of `server` is up, and its free space would stay above the

@@ -2,14 +2,14 @@
 //! A server that already has the image is sent only a leg's header, which is its metadata. The
 //! image is encoded in a format that all its recipients support.
 
-use crate::ids::{JobId, ServerId};
-use crate::network::facsimile::{Coding, negotiate};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Bytes;
+use crate::models::network::facsimile::{Coding, negotiate};
+use crate::node::station::Event;
 use crate::protocol::Node;
 use crate::simulation::Core;
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
-use crate::station::Event;
-use crate::units::Bytes;
 
 impl Core<'_, '_> {
     /// Returns the full size of job `id` on the disk of `server`, or zero if it is not stored

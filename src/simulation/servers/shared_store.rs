@@ -7,11 +7,11 @@
 //! deadlock: Merlin and Schweitzer, IEEE Trans. Commun. 28(3), 1980.)
 
 use super::Servers;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Bytes;
+use crate::node::station::Event;
 use crate::scenario::Scenario;
 use crate::simulation::{Context, Core, FollowUp};
-use crate::station::Event;
-use crate::units::Bytes;
 
 impl Core<'_, '_> {
     /// Writes `bytes` of a client's upload to the disk of `server` and reserves as much in the

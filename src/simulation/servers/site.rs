@@ -6,14 +6,17 @@ use std::collections::{BTreeSet, VecDeque};
 
 use slab::Slab;
 
-use crate::engine::{EventKey, FastMap};
-use crate::ids::{FacsimileId, JobId, LanId, ServerId};
-use crate::network::disk::Occupancy;
-use crate::network::facsimile::{Capabilities, Coding};
-use crate::network::gauge::TimeWeighted;
-use crate::network::imaging::ImageProcessor;
-use crate::network::lan::{BridgeConfig, LanConfig};
-use crate::network::pstn::TrunkGroup;
+use crate::base::engine::{EventKey, FastMap};
+use crate::base::ids::{FacsimileId, JobId, LanId, ServerId};
+use crate::base::units::{BitRate, Bytes, Span, Time};
+use crate::models::network::disk::Occupancy;
+use crate::models::network::facsimile::{Capabilities, Coding};
+use crate::models::network::gauge::TimeWeighted;
+use crate::models::network::imaging::ImageProcessor;
+use crate::models::network::lan::{BridgeConfig, LanConfig};
+use crate::models::network::pstn::TrunkGroup;
+use crate::node::station::{Disk, Station};
+use crate::node::systems::{DynNode, Policy};
 use crate::protocol::{Assumptions, Mutant, PeersTried, RetryPolicy, ServerSetup};
 use crate::scenario::{
     BridgeSpec, FacsimileSpec, LanSpec, Name, PeerTopology, Scenario, ServerBehaviour, ServerSpec,
@@ -26,9 +29,6 @@ use crate::simulation::pauses::Pause;
 use crate::simulation::telephony::channel_waits::DialPreparations;
 use crate::simulation::telephony::dial_order::LineWaiters;
 use crate::simulation::telephony::line_assignment::LineReviews;
-use crate::station::{Disk, Station};
-use crate::systems::{DynNode, Policy};
-use crate::units::{BitRate, Bytes, Span, Time};
 
 /// The simulated state of one server, or of the shared queue.
 #[derive(Debug)]

@@ -4,14 +4,14 @@
 //! After a failback it is drained again, and finishes or hands over what it has.
 
 use super::{Servers, dispatcher};
-use crate::ids::{Part, ServerId};
+use crate::base::ids::{Part, ServerId};
+use crate::base::units::Time;
 use crate::protocol::Input;
 use crate::scenario::Scenario;
 use crate::simulation::detection::Detection;
 use crate::simulation::reactions::detect_failures;
 use crate::simulation::telephony::path_changes;
 use crate::simulation::{Context, Core, FollowUp, SimEvent};
-use crate::units::Time;
 
 /// The state of one standby server.
 #[derive(Clone, Copy, Debug)]

@@ -1,12 +1,12 @@
 //! Reports who takes over a fax, and why. A protocol knows only which part it lacks, so the reason comes
 //! from the true state of the server.
 
-use crate::ids::{JobId, Part as FailingPart, ServerId};
+use crate::base::ids::{JobId, Part as FailingPart, ServerId};
+use crate::base::units::Time;
 use crate::protocol::{Medium, Part};
 use crate::record::events::Annotation;
 use crate::record::takeovers::{TakeoverKind, TakeoverReason};
 use crate::simulation::Core;
-use crate::units::Time;
 
 /// Reports that `to` has got `job` from `from`, which has lacked `shortage` since it was `requested_at`.
 pub(crate) fn report_handover(

@@ -1,15 +1,15 @@
 //! Server timers, implemented as events in the simulation's queue. Each server's node (its protocol
 //! state machine) arms them and is notified when they expire.
 
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::Span;
+use crate::node::station;
 use crate::protocol::{CallEnd, Output, Timer};
 use crate::record::causes::Cause;
 use crate::simulation::faxes::attribution::Attribution;
 use crate::simulation::lans::failure_detector::adjust_for_clock;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::{Core, SimEvent};
-use crate::station;
-use crate::units::Span;
 
 impl Core<'_, '_> {
     /// Arms `timer` to expire after `span` on the server's own clock.

@@ -6,15 +6,15 @@
 
 use super::calls::{Call, CallKind, ChannelSource, RemoteEnd};
 use super::trunks::ChannelGrant;
-use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::network::facsimile::V34Rate;
+use crate::base::ids::{FacsimileId, JobId, ServerId};
+use crate::base::units::{Span, Time};
+use crate::models::network::facsimile::V34Rate;
+use crate::node::station;
 use crate::protocol::CallEnd;
 use crate::simulation::servers::Servers;
 use crate::simulation::telephony::dial_order::dial_waiting_faxes_for;
 use crate::simulation::telephony::schedules::next_window_opening;
 use crate::simulation::{Context, Core};
-use crate::station;
-use crate::units::{Span, Time};
 
 /// HylaFAX's scheduler runs this long after a fax becomes ready, so that faxes that are submitted
 /// together share a call (`faxQueueApp::setReady`).

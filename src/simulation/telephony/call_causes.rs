@@ -4,14 +4,14 @@
 
 use super::calls::{Call, CallKind, CallStage, RemoteEnd};
 use super::load_balancing::BalancerRoute;
-use crate::ids::{JobId, Part, ServerId};
+use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::units::Time;
 use crate::protocol::{CallEnd, HandoverPurpose};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::{Annotation, Obstacle, UnansweredCall};
 use crate::simulation::Core;
 use crate::simulation::access::TrunkAccess;
 use crate::simulation::observer::{DialOutcome, TraceEvent};
-use crate::units::Time;
 
 impl Core<'_, '_> {
     /// Records the failed or full part, if any, that prevents a newly dialled call from being

@@ -6,18 +6,18 @@ use std::ops::Range;
 
 use super::calls::{Call, CallKind, CallStage};
 use super::trunks::ChannelGrant;
-use crate::engine::{KeyedStreams, RandomStream, RandomStreams};
-use crate::ids::{JobId, TrunkId};
-use crate::network::facsimile::t30::CallTimes;
-use crate::network::trunk_errors::{LossyCall, TrunkErrors};
+use crate::base::engine::{KeyedStreams, RandomStream, RandomStreams};
+use crate::base::ids::{JobId, TrunkId};
+use crate::base::units::{BitRate, Bytes, Span, Time};
+use crate::models::network::facsimile::t30::CallTimes;
+use crate::models::network::trunk_errors::{LossyCall, TrunkErrors};
 use crate::protocol::CallEnd;
 use crate::scenario::Scenario;
 use crate::simulation::faxes::Faxes;
 use crate::simulation::{Core, SimEvent};
-use crate::units::{BitRate, Bytes, Span, Time};
 
 /// The time from the answer until HylaFAX hangs up, if it has no page to send. Measured in the run
-/// `k-last-page` in `tests/hylafax/calibration`.
+/// `k-last-page` in `tests/references/hylafax/calibration`.
 const EMPTY_CALL_TIME: Span = Span::from_millis(7_300);
 
 /// The reason why a call drops although no part has failed.

@@ -2,12 +2,12 @@
 //! page.
 
 use super::call_drops::DropCause;
-use crate::ids::{ServerId, TrunkId};
+use crate::base::ids::{ServerId, TrunkId};
+use crate::base::units::Time;
 use crate::protocol::CallEnd;
 use crate::protocol::FaxAttempts;
 use crate::record::causes::FailureReason;
 use crate::scenario::{CrashRecovery, ServerBehaviour};
-use crate::units::Time;
 
 /// The state that the calls of one fax leave behind.
 #[derive(Clone, Copy, Debug, Default, Hash)]

@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
+use crate::base::units::{Span, Time};
 use crate::scenario::CallLimits;
-use crate::units::{Span, Time};
 
 const SECOND: Span = Span::from_secs(1);
 const MINUTE: Span = Span::from_secs(60);

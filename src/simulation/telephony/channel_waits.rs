@@ -8,10 +8,10 @@
 
 use super::Telephony;
 use super::turnaround::Purpose;
-use crate::ids::{JobId, ServerId};
-use crate::network::pstn::TrunkGroup;
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Span;
+use crate::models::network::pstn::TrunkGroup;
 use crate::simulation::Core;
-use crate::units::Span;
 
 /// A server's turnarounds before dials.
 #[derive(Clone, Copy, Debug, Default)]

@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::base::ids::{FacsimileId, JobId, ServerId};
 use crate::protocol::{Input, Part, Timer};
 use crate::simulation::servers::Servers;
 use crate::simulation::{Context, Core, FollowUp};

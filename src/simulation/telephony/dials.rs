@@ -4,7 +4,7 @@
 
 use super::calls::RemoteEnd;
 use super::load_balancing::BalancerRoute;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::simulation::Core;
 use crate::simulation::observer::{DialOutcome, TraceEvent};
 

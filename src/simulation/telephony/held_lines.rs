@@ -6,7 +6,7 @@ use super::Telephony;
 use super::batches::{Batch, Continuation};
 use super::calls::{Call, CallKind, RemoteEnd};
 use super::schedules::next_window_opening;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, Input, Timer};
 use crate::record::causes::Cause;
 use crate::record::events::{Annotation, CallFact};

@@ -2,7 +2,7 @@
 
 use super::load_balancing::BalancerRoute;
 use super::trunks::{ChannelUse, TrunkRoute};
-use crate::ids::{JobId, Part, ServerId};
+use crate::base::ids::{JobId, Part, ServerId};
 use crate::simulation::Core;
 
 /// The progress of one call from server to server.

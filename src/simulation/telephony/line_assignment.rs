@@ -11,12 +11,12 @@ use smallvec::SmallVec;
 use super::Telephony;
 use super::trunk_pools::planned_calls;
 use super::trunks::ChannelGrant;
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::base::ids::{FacsimileId, JobId, ServerId};
+use crate::base::units::Time;
+use crate::node::station;
 use crate::protocol::{CallEnd, Input, Output, Part};
 use crate::simulation::servers::Servers;
 use crate::simulation::{Context, Core, FollowUp};
-use crate::station;
-use crate::units::Time;
 
 /// The reviews of a server's idle lines.
 ///

@@ -9,13 +9,13 @@ use std::cmp::Reverse;
 
 use super::Telephony;
 use super::calls::CallKind;
-use crate::engine::{KeyedStreams, RandomStreams};
-use crate::ids::{JobId, Part, ServerId};
+use crate::base::engine::{KeyedStreams, RandomStreams};
+use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::units::Time;
 use crate::scenario::{FaxNumber, Routing, Scenario, dialled_number_index};
 use crate::simulation::Core;
 use crate::simulation::access::Access;
 use crate::simulation::health_check::HealthCheck;
-use crate::units::Time;
 
 /// The servers that one inbound call is offered to.
 pub(crate) struct BalancerRoute<'s> {

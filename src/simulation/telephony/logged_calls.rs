@@ -2,12 +2,12 @@
 //! and faxes that shared a call do so again. The server's own rules still decide when it retries.
 
 use super::calls::{CallKind, ChannelSource};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Span;
+use crate::node::station;
 use crate::protocol::{CallEnd, CallResult};
 use crate::record::causes::Cause;
 use crate::simulation::{Core, FollowUp};
-use crate::station;
-use crate::units::Span;
 
 /// How often a fax that waits for the call of another checks whether that call can still come.
 const RECHECK_INTERVAL: Span = Span::from_secs(10);

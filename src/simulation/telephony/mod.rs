@@ -41,10 +41,10 @@ mod wrong_numbers;
 use std::ops::{Index, IndexMut};
 
 use super::connections::ConnectionTable;
-use crate::engine::RandomStreams;
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::base::engine::RandomStreams;
+use crate::base::ids::{FacsimileId, JobId, ServerId};
+use crate::base::units::Time;
 use crate::scenario::Scenario;
-use crate::units::Time;
 use call_drops::CallErrors;
 use calls::{Call, CallKind, FacsimileState, RemoteEnd};
 use load_balancing::Balancers;

@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 
 use super::Telephony;
 use super::batches::SCHEDULER_DELAY;
-use crate::engine::EventKey;
-use crate::ids::{JobId, ServerId};
+use crate::base::engine::EventKey;
+use crate::base::ids::{JobId, ServerId};
+use crate::node::station;
 use crate::protocol::Timer;
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::{Context, Core, FollowUp, SimEvent};
-use crate::station;
 
 /// The holds, by the fax that waits for its retry and by its server.
 pub(crate) type NumberHolds = BTreeMap<(JobId, ServerId), NumberHold>;

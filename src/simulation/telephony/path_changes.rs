@@ -3,7 +3,7 @@
 
 use super::calls::{Call, CallKind, RemoteEnd};
 use super::line_assignment::request_line_review;
-use crate::ids::{Part, ServerId};
+use crate::base::ids::{Part, ServerId};
 use crate::protocol::CallEnd;
 use crate::simulation::Core;
 use crate::simulation::access::{Access, TrunkAccess};

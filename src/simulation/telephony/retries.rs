@@ -4,8 +4,9 @@
 
 use super::call_history::EndedCall;
 use super::calls::{Call, RemoteEnd};
-use crate::ids::{JobId, ServerId};
-use crate::network::facsimile::Modem;
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Time;
+use crate::models::network::facsimile::Modem;
 use crate::protocol::{Assumptions, CallResult, RetryPolicy};
 use crate::protocol::{CallEnd, Timer, priority_after_failure};
 use crate::record::causes::{Cause, FailureReason};
@@ -14,7 +15,6 @@ use crate::simulation::Core;
 use crate::simulation::context::Context;
 use crate::simulation::faxes::causes::failure_reason_for;
 use crate::simulation::faxes::jobs::Job;
-use crate::units::Time;
 
 impl Core<'_, '_> {
     /// Prepares the next attempt after the outgoing `call`. Returns the end to report to the

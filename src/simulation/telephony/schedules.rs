@@ -4,15 +4,15 @@
 use std::collections::BTreeMap;
 
 use super::Telephony;
-use crate::ids::{FacsimileId, JobId, Part, ServerId};
+use crate::base::ids::{FacsimileId, JobId, Part, ServerId};
+use crate::base::units::Time;
+use crate::node::station;
 use crate::protocol::{CallEnd, Input, Output};
 use crate::record::causes::Cause;
 use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::Job;
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::{Context, Core, SimEvent};
-use crate::station;
-use crate::units::Time;
 
 /// Dials postponed until their send window opens. Two servers may each have one for the same job.
 #[derive(Debug, Default)]

@@ -2,10 +2,10 @@
 //! transfers).
 
 use super::calls::{CallKind, RemoteEnd};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::node::station::Event;
 use crate::protocol::{Medium, Message, Node};
 use crate::simulation::Core;
-use crate::station::Event;
 
 impl Core<'_, '_> {
     /// Seizes a line at each server and returns both ends of the call: the calling server with its

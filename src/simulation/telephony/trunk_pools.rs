@@ -1,9 +1,9 @@
 //! Groups the servers that compete for trunk channels. Two servers are in the same pool if they
 //! share a trunk, or are linked through other servers that do.
 
-use crate::ids::{ServerId, TrunkId};
+use crate::base::ids::{ServerId, TrunkId};
+use crate::base::units::Span;
 use crate::scenario::{Scenario, ServerBehaviour, WhenFull};
-use crate::units::Span;
 
 /// The trunk pools of a scenario.
 #[derive(Debug, Default)]

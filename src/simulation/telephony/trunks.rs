@@ -7,9 +7,10 @@
 use super::Telephony;
 use super::call_rates::{CallRateLimit, NextCall};
 use super::trunk_pools::TrunkPools;
-use crate::engine::{Distribution, RandomStream, RandomStreams};
-use crate::ids::{JobId, Part, ServerId, TrunkId};
-use crate::network::gauge::TimeWeighted;
+use crate::base::engine::{Distribution, RandomStream, RandomStreams};
+use crate::base::ids::{JobId, Part, ServerId, TrunkId};
+use crate::base::units::{Span, Time};
+use crate::models::network::gauge::TimeWeighted;
 use crate::protocol::CallEnd;
 use crate::record::events::Annotation;
 use crate::scenario::{FaxNumber, RateStage, Scenario, WhenFull};
@@ -17,7 +18,6 @@ use crate::simulation::access::{Access, TrunkAccess};
 use crate::simulation::faxes::traffic::next_poisson_arrival;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::{Context, Core, Direction, FollowUp, SimEvent};
-use crate::units::{Span, Time};
 
 /// The kind of call that occupies a channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

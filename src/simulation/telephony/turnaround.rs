@@ -4,9 +4,11 @@
 
 use super::batches::Batch;
 use super::calls::{Call, CallKind};
-use crate::engine::EventKey;
-use crate::ids::{JobId, ServerId};
-use crate::network::pstn::LineState;
+use crate::base::engine::EventKey;
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::{Span, Time};
+use crate::models::network::pstn::LineState;
+use crate::node::station;
 use crate::protocol::{CallEnd, Input};
 use crate::record::causes::Cause;
 use crate::record::events::{Annotation, TurnaroundEvent};
@@ -14,8 +16,6 @@ use crate::scenario::sections::turnaround::HoldingTime;
 use crate::simulation::connections::Connection;
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::{Core, SimEvent};
-use crate::station;
-use crate::units::{Span, Time};
 
 /// The line token of the turnaround with ID 0. Lower tokens are the IDs of calls.
 const FIRST_TOKEN: u32 = 1 << 31;

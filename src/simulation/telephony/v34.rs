@@ -4,9 +4,9 @@
 use super::Telephony;
 use super::calls::{CallKind, RemoteEnd};
 use super::trunks::ChannelGrant;
-use crate::engine::{Digest, KeyedStreams, RandomStreams};
-use crate::ids::{FacsimileId, JobId, ServerId};
-use crate::network::facsimile::V34Rate;
+use crate::base::engine::{Digest, KeyedStreams, RandomStreams};
+use crate::base::ids::{FacsimileId, JobId, ServerId};
+use crate::models::network::facsimile::V34Rate;
 use crate::scenario::Scenario;
 use crate::simulation::Core;
 

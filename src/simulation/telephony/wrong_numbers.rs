@@ -2,9 +2,9 @@
 //!
 //! To a protocol, such a call is an unanswered one.
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Span;
 use crate::simulation::Core;
-use crate::units::Span;
 
 /// How long a person listens to the calling tone before hanging up. This is an assumption.
 pub(super) const LISTENING_TIME: Span = Span::from_secs(10);

@@ -1,9 +1,9 @@
 //! Tests that protocols registered by downstream code run exactly like built-in ones.
 
 use super::{network, network_with};
+use crate::node::systems::{Policy, wrap_as_registered};
 use crate::scenario::Scenario;
 use crate::simulation::Simulation;
-use crate::systems::{Policy, wrap_as_registered};
 use crate::tests::size::quick_or_full;
 
 const SERVER_FAULT: &str = r#"

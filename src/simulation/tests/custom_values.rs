@@ -3,15 +3,15 @@
 use serde::{Deserialize, Serialize};
 
 use super::{S14, S15, network};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::{Bytes, Span, Time};
+use crate::node::systems::{Entry, Policy};
 use crate::protocol::{
     ClusterLayout, CustomValue, Decoded, FaxSpooler, Input, Medium, Message, Node, NodeView,
     Outbox, Output, Protocol,
 };
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, RunStopped, Simulation, Step, TraceEvent};
-use crate::systems::{Entry, Policy};
-use crate::units::{Bytes, Span, Time};
 
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 struct Parcel {

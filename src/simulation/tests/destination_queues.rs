@@ -1,7 +1,7 @@
 //! Tests of faxes queued for a number that the server is already calling.
 
 use super::{FAX, OUTGOING_JOB, S14, ScriptedRun, network_with};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::{CallEnd, Input, Output, Part};
 
 /// A second fax to the same number, which expires after 20 s.

@@ -34,14 +34,14 @@ fn heartbeat_is_not_traced_or_hashed_as_an_ordinary_message() {
     script.run_until(20);
     let (heartbeats_before, digest_before) = (
         heartbeat_count(&script),
-        script.sim.state.context.digest.get(crate::engine::DigestLevel::Messages),
+        script.sim.state.context.digest.get(crate::base::engine::DigestLevel::Messages),
     );
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     script.run_until(21);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
     assert_eq!(heartbeat_count(&script), heartbeats_before + 1);
     assert_eq!(
-        script.sim.state.context.digest.get(crate::engine::DigestLevel::Messages),
+        script.sim.state.context.digest.get(crate::base::engine::DigestLevel::Messages),
         digest_before
     );
     let is_departure = |event: &&TraceEvent| matches!(event, TraceEvent::Departure(_));
@@ -53,13 +53,13 @@ fn heartbeats_do_not_pile_up_while_the_lan_is_down() {
     let scenario = idle_network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.fail(ids::Part::Lan(crate::ids::LanId(0)));
+    script.fail(ids::Part::Lan(crate::base::ids::LanId(0)));
     for _ in 0..10 {
         script.execute(S14, heartbeat_to(S15, Medium::Lan));
     }
     // Only one heartbeat is waiting for the LAN.
     assert_eq!(script.sim.state.lans.sessions().iter().count(), 1);
-    script.repair(ids::Part::Lan(crate::ids::LanId(0)));
+    script.repair(ids::Part::Lan(crate::base::ids::LanId(0)));
     script.run_until(30);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
@@ -82,7 +82,7 @@ fn delayed_heartbeat_neither_blocks_others_nor_lets_them_pile_up() {
     script.run_until(37);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
     // The delayed heartbeat arrives while another is waiting for the LAN to be repaired.
-    script.fail(ids::Part::Lan(crate::ids::LanId(0)));
+    script.fail(ids::Part::Lan(crate::base::ids::LanId(0)));
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     script.run_until(50);
     assert_eq!(script.take_inputs(), [heartbeat_received()]);
@@ -96,11 +96,11 @@ fn crash_discards_the_pending_heartbeat() {
     let scenario = idle_network(&[]);
     let mut script = ScriptedRun::new(&scenario);
     script.run_until(20);
-    script.fail(ids::Part::Lan(crate::ids::LanId(0)));
+    script.fail(ids::Part::Lan(crate::base::ids::LanId(0)));
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     script.fail(ids::Part::Server(S14));
     script.repair(ids::Part::Server(S14));
-    script.repair(ids::Part::Lan(crate::ids::LanId(0)));
+    script.repair(ids::Part::Lan(crate::base::ids::LanId(0)));
     script.inputs.clear();
     script.execute(S14, heartbeat_to(S15, Medium::Lan));
     script.run_until(30);
@@ -113,14 +113,14 @@ fn queued_heartbeat_arrives_only_if_the_peer_is_up() {
         let scenario = idle_network(&[]);
         let mut script = ScriptedRun::new(&scenario);
         script.run_until(20);
-        script.fail(ids::Part::Lan(crate::ids::LanId(0)));
+        script.fail(ids::Part::Lan(crate::base::ids::LanId(0)));
         script.execute(S14, heartbeat_to(S15, Medium::Lan));
         script.fail(ids::Part::Server(S15));
         if is_repaired {
             script.repair(ids::Part::Server(S15));
         }
         script.inputs.clear();
-        script.repair(ids::Part::Lan(crate::ids::LanId(0)));
+        script.repair(ids::Part::Lan(crate::base::ids::LanId(0)));
         script.run_until(30);
         script.inputs.retain(|(_, input)| matches!(input, Input::Received { .. }));
         assert_eq!(script.take_inputs(), expected);

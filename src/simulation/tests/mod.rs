@@ -16,14 +16,14 @@ mod time_series;
 
 use super::observer::{Observer, TraceEvent};
 use super::{FollowUp, Simulation};
-use crate::ids;
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::ids;
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::units::{Bytes, Span, Time};
 use crate::protocol::{
     DiagnosisReason, HandoverId, HandoverPurpose, HandoverSide, HardenedSettings, Header, Input,
     Medium, Message, Node, Output, Part, Parts, Policy, Request, RequestTopic, Timer,
 };
 use crate::scenario::{self, Overrides, Scenario};
-use crate::units::{Bytes, Span, Time};
 
 #[test]
 fn simulation_is_send() {
@@ -128,7 +128,7 @@ impl<'s> ScriptedRun<'s> {
         let policy = Policy::Hardened(HardenedSettings::default());
         let sim = Simulation::start(
             scenario,
-            &crate::systems::Policy::Servers(policy),
+            &crate::node::systems::Policy::Servers(policy),
             None,
             EventLog::default(),
         );

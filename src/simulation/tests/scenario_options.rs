@@ -4,10 +4,10 @@
 //! patent's protocol, and `policy=conventional` servers without load sharing.
 
 use super::super::observer::{Observer, TraceEvent};
+use crate::base::units::Time;
 use crate::record::Record;
 use crate::scenario::{self, Overrides, Scenario};
 use crate::simulation;
-use crate::units::Time;
 
 /// Two servers with one line each, a client PC and a remote fax machine, simulated for an hour.
 /// Every call takes 60 s, and the LAN and image processing take practically no time.

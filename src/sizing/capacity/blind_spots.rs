@@ -3,7 +3,9 @@
 
 use super::observer::RunObservation;
 use super::trial::Trial;
-use crate::experiment::default_targets::{VOICE_BLOCKING, capacity_targets, voice_metrics};
+use crate::analysis::experiment::default_targets::{
+    VOICE_BLOCKING, capacity_targets, voice_metrics,
+};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::window::Window;

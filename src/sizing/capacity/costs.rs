@@ -4,13 +4,13 @@
 
 use super::effort::MIN_REPORTED_RUNS;
 use super::planner::Planner;
+use crate::base::statistics::moments::Moments;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::capacity::formula::has_redials;
 use crate::sizing::capacity::search::Search;
 use crate::sizing::results::capacity::{
     CostAnalysis, CostEstimate, Counter, Prices, SituationKind,
 };
-use crate::statistics::moments::Moments;
 
 impl<E> Planner<'_, '_, E> {
     /// Finds the cheapest capacity for the baseline situation, which is the scenario as written.

@@ -7,7 +7,7 @@
 //! ACM Transactions on Database Systems 28, 140-174), with a bound on the cost.
 
 use super::candidates::Point;
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::capacity::search::Search;
 
@@ -184,7 +184,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::statistics::erlang;
+    use crate::base::statistics::erlang;
 
     /// Returns the verdict on 1 % blocking, which is inconclusive within a factor of `doubt`.
     fn erlang_verdict(lines: usize, erlangs: f64, doubt: f64) -> TargetVerdict {

@@ -3,8 +3,8 @@
 
 use super::trial::{PlanRuns, Situation, Trial};
 use super::{effort, guided_search};
-use crate::engine::Distribution;
-use crate::ordering::CompactMap;
+use crate::base::engine::Distribution;
+use crate::base::ordering::CompactMap;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Arrivals, Scenario};
 use crate::sizing::capacity::search::Search;

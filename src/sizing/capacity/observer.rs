@@ -6,7 +6,8 @@ mod call_rates;
 use serde::{Deserialize, Serialize};
 
 use super::resource::SizedResource;
-use crate::ids::Part;
+use crate::base::ids::Part;
+use crate::base::units::{Span, Time};
 use crate::record::causes::{Cause, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
 use crate::record::events::{Annotation, Obstacle};
 use crate::record::window::Window;
@@ -16,7 +17,6 @@ use crate::simulation::{
     CallParties, Direction, FinishedCall, Observer, Outcome, Settlement, TraceEvent,
 };
 use crate::sizing::results::capacity::{Counter, Counters};
-use crate::units::{Span, Time};
 use call_rates::CallRates;
 
 const HOURS_PER_DAY: usize = 24;

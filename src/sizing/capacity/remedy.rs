@@ -5,8 +5,9 @@
 use super::observer::{Affected, RunObservation};
 use super::resource::SizedResource;
 use super::trial::{PlanRuns, Situation, Trial};
-use crate::experiment::causes::{CAPACITIES, MIN_RELIEF, needed_together};
-use crate::ids::Part;
+use crate::analysis::experiment::causes::{CAPACITIES, MIN_RELIEF, needed_together};
+use crate::base::ids::Part;
+use crate::base::units::Span;
 use crate::record::causes::Cause;
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
@@ -14,7 +15,6 @@ use crate::record::reruns::{Relief, ReliefKind};
 use crate::scenario::{FaultSchedule, Scenario};
 use crate::simulation::{ServiceModel, is_service_down};
 use crate::sizing::results::capacity::{Bottleneck, Counter};
-use crate::units::Span;
 
 /// A test of a shortage simulates about this many faxes, in at least `MIN_TEST_RUNS` runs.
 const TEST_FAXES: f64 = 20_000.0;

@@ -1,6 +1,6 @@
 //! The resource that capacity planning sizes: the channels of trunks, or the lines of servers.
 
-use crate::experiment::offered::UNLIMITED_LINES;
+use crate::analysis::experiment::offered::UNLIMITED_LINES;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::{Axis, LoadedScenario, Scenario};
 use crate::sizing::cases::CaseError;

@@ -2,7 +2,7 @@
 //! that give a verdict, so a search that picks the luckiest design does not also confirm it.
 
 use super::trial::{PlanRuns, Situation};
-use crate::experiment::run_source::{CaseRun, Extent};
+use crate::analysis::experiment::run_source::{CaseRun, Extent};
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::cases::evaluation::{Evaluator, Judge, RunLimit};
 use crate::sizing::cases::excerpts::ExcerptPlan;

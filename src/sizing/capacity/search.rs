@@ -3,10 +3,10 @@
 
 use std::ops::Range;
 
-use crate::experiment::verdict::met_if;
+use crate::base::statistics::moments::Moments;
 use crate::record::sizing::TargetVerdict;
+use crate::scenario::verdict::met_if;
 use crate::sizing::cases::evaluation::{Judge, RunLimit};
-use crate::statistics::moments::Moments;
 
 /// A bisection search over candidate values, identified by index. The search assumes that each
 /// candidate performs at least as well as the ones before it.

@@ -8,12 +8,13 @@ use super::effort;
 use super::guided_search::Pass;
 use super::observer::{CapacityObserver, ObservationScope, RunObservation};
 use super::resource::SizedResource;
-use crate::experiment::busy_hour::busy_hour;
-use crate::experiment::run_source::{
+use crate::analysis::experiment::busy_hour::busy_hour;
+use crate::analysis::experiment::run_source::{
     CaseRun, Extent, KeyedRun, Measured, RunSource, ShouldContinue,
 };
-use crate::ids::Part;
-use crate::ordering::StableSort as _;
+use crate::base::ids::Part;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::findings::Component;
 use crate::record::metrics;
@@ -29,7 +30,6 @@ use crate::sizing::cases::{self, Case, CaseError};
 use crate::sizing::results::capacity::{
     Assessment, Counter, Counters, SituationKind, TargetResult,
 };
-use crate::units::{Span, Time};
 
 /// Without excerpts, the first pass of a search gives each candidate this many runs.
 const LOCATING_RUNS: u32 = 3;

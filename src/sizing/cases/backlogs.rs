@@ -1,9 +1,9 @@
 //! Finds the periods of a run in which the delayed faxes of a source go out. They may have waited behind
 //! other faxes, for their recipients' hours or for anything else, so only a run can tell when that is.
 
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
 use crate::record::window::Window;
-use crate::units::{Span, Time};
 
 /// A fax that arrives this long after it is due has been delayed.
 const MIN_DELAY: Span = Span::from_secs(600);

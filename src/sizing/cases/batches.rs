@@ -1,8 +1,8 @@
 //! Gives the batches of a site as much time as their faxes have, to test whether they decide its size.
 
 use super::error::CaseError;
-use crate::experiment::batches::{batch_time, outgoing_sources, yielding_priority};
-use crate::experiment::default_targets::on_time_metric;
+use crate::analysis::experiment::batches::{batch_time, outgoing_sources, yielding_priority};
+use crate::analysis::experiment::default_targets::on_time_metric;
 use crate::record::events::Direction::Outgoing;
 use crate::record::metrics;
 use crate::scenario::LoadedScenario;

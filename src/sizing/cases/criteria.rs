@@ -3,15 +3,16 @@
 //! limited to a time window.
 
 use super::evaluation::has_uneven_runs;
-use crate::experiment::target_windows::{TargetWindows, is_diluted_by_time};
+use crate::analysis::experiment::target_windows::{TargetWindows, is_diluted_by_time};
+use crate::base::statistics::estimate::{Estimate, Observation, PooledSample};
+use crate::base::units::Span;
 use crate::record::events::Direction;
-use crate::record::metrics::{self, canonical_name, is_clear_majority, needs_deliveries};
+use crate::record::metrics::{self, is_clear_majority, needs_deliveries};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
+use crate::scenario::canonical_metric_name;
 use crate::scenario::traffic_load::scope::FaxScope;
 use crate::scenario::{Arrivals, MetricClaim, Scenario};
-use crate::statistics::estimate::{Estimate, Observation, PooledSample};
-use crate::units::Span;
 
 const HOUR: Span = Span::from_secs(3_600);
 
@@ -218,7 +219,7 @@ impl Criteria {
         outage: Window,
         window: Window,
     ) {
-        let metric = canonical_name(&targets.claims[target].measure);
+        let metric = canonical_metric_name(&targets.claims[target].measure);
         let (scope, is_diluted) =
             (FaxScope::of_metric(scenario, &metric), is_diluted_by_time(&metric));
         let load =
@@ -254,7 +255,7 @@ impl Criteria {
         self.outage_windows.push(hour);
         let first = self.checks.len();
         for target in 0..self.claims.len() {
-            let metric = canonical_name(&self.claims[target].measure);
+            let metric = canonical_metric_name(&self.claims[target].measure);
             let direction = metrics::direction(&metric);
             let has_faxes = direction.is_none_or(|measured| measured == Direction::Outgoing)
                 || hour.length() == HOUR && scenario.has_traffic(hour, direction);

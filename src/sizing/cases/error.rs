@@ -1,10 +1,10 @@
 //! The reasons why a request cannot be expanded into cases.
 
+use crate::base::units::Span;
 use crate::record::window::Window;
 use crate::scenario::calendar::Clock;
 use crate::scenario::limits::MAX_LOAD;
 use crate::scenario::{Scenario, ScenarioError};
-use crate::units::Span;
 
 /// An invalid target, situation or outage.
 #[derive(Clone, Debug, thiserror::Error)]

@@ -9,14 +9,14 @@
 //! So excerpts are not used where a backlog may reach into their windows on some days only.
 
 use super::criteria::{Criteria, TargetCheck};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::statistics::estimate::PooledSample;
+use crate::base::statistics::moments::Moments;
+use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::window::Window;
 use crate::scenario::{FaultSchedule, Scenario};
-use crate::statistics::estimate::PooledSample;
-use crate::statistics::moments::Moments;
-use crate::units::{Span, Time};
 
 /// The shortest time for which traffic is offered before a window.
 const MIN_LEAD_IN: Span = Span::from_secs(900);

@@ -1,8 +1,8 @@
 //! Finds the numbers that survive a failure only by moving to another trunk. A site can choose its
 //! outgoing carrier, but needs an agreement for that.
 
-use crate::ids::{Part, ServerId, TrunkId};
-use crate::ordering::CompactSet;
+use crate::base::ids::{Part, ServerId, TrunkId};
+use crate::base::ordering::CompactSet;
 use crate::scenario::{FaxNumber, Scenario};
 use crate::simulation::{Access, TrunkAccess};
 use crate::sizing::results::failover::MovedNumber;

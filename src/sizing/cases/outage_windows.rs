@@ -1,13 +1,14 @@
 //! Chooses the time windows in which a target must hold in a situation, with or without an outage.
 
-use crate::experiment::target_windows::{HOUR, TargetWindows, is_diluted_by_time};
-use crate::record::metrics::{self, canonical_name};
+use crate::analysis::experiment::target_windows::{HOUR, TargetWindows, is_diluted_by_time};
+use crate::base::units::Span;
+use crate::record::metrics::{self};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::MetricClaim;
 use crate::scenario::calendar::DAY;
+use crate::scenario::canonical_metric_name;
 use crate::scenario::traffic_load::scope::FaxScope;
 use crate::sizing::cases::criteria::Targets;
-use crate::units::Span;
 
 /// Unless a target has a time limit, a fax counts as unfinished for this long.
 const USUAL_FAX_TIME: Span = Span::from_secs(600);
@@ -64,7 +65,7 @@ impl TargetWindows<'_> {
     /// Returns the metrics and windows in which `claim`, one of `targets`, holds apart from any outage.
     pub(crate) fn of_run(&self, claim: &MetricClaim, targets: &Targets) -> Vec<WindowedMetric> {
         let (scenario, run, metric) =
-            (self.scenario, self.scenario.measured_window(), canonical_name(&claim.measure));
+            (self.scenario, self.scenario.measured_window(), canonical_metric_name(&claim.measure));
         let (all_hours_metric, scope) =
             (metrics::without_busy_hour(&metric), FaxScope::of_metric(scenario, &metric));
         let (mut probes, mut windows) = (Vec::new(), Vec::new());

@@ -2,7 +2,7 @@
 //! combinations to simulate.
 
 use super::error::CaseError;
-use crate::ids::Part;
+use crate::base::ids::Part;
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::results::capacity::{OutageSubject, PartSelection};
 

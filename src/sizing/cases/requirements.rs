@@ -2,14 +2,14 @@
 
 use super::error::CaseError;
 use super::{situations, times};
-use crate::experiment::default_targets::{
+use crate::analysis::experiment::default_targets::{
     VOICE_BLOCKING, default_targets, voice_metrics, with_deadline_targets,
 };
+use crate::base::units::{Span, Time};
 use crate::scenario::calendar::Moment;
 use crate::scenario::{Comparison, LoadedScenario, MetricClaim};
 use crate::sizing::cases::criteria::{Criteria, Period, Targets};
 use crate::sizing::results::capacity::{OutageSpec, OutageSubject, SituationKind};
-use crate::units::{Span, Time};
 
 /// The user's requirements as text. Names of parts and metrics are resolved for each candidate
 /// design, because designs may differ in their servers.

@@ -4,10 +4,10 @@
 use super::error::CaseError;
 use super::parts::select_parts;
 use super::requirements::Requirements;
+use crate::base::units::Span;
 use crate::scenario::LoadedScenario;
 use crate::scenario::calendar::Moment;
 use crate::sizing::results::capacity::{OutageSpec, SituationKind};
-use crate::units::Span;
 
 /// Parses `SITUATION` or `SITUATION: TARGET, TARGET`, where a target is a service target such as
 /// `calls.busy <= 2 %`. Returns the situation, followed by its copies for other

@@ -12,8 +12,9 @@
 //! Runs [choose among them](crate::sizing::cases::evaluation::worst_time).
 
 use super::error::{CaseError, RunExtent};
-use crate::experiment::busy_hour::busy_hour;
-use crate::ordering::StableSort as _;
+use crate::analysis::experiment::busy_hour::busy_hour;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
 use crate::record::metrics;
 use crate::record::window::Window;
 use crate::scenario::calendar::{DAY, Moment};
@@ -21,7 +22,6 @@ use crate::scenario::traffic_load::peaks::Peaks;
 use crate::scenario::traffic_load::scope::FaxScope;
 use crate::scenario::{MetricClaim, Scenario};
 use crate::sizing::cases::outage_windows::time_limit;
-use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
 

@@ -7,16 +7,16 @@ use std::collections::BTreeMap;
 
 use super::backlogs::{Backlog, Delivery, middle_of_largest_batch};
 use super::times::{TimeHints, length_for, outage_starts};
-use crate::experiment::run_source::{KeyedRun, Measured, ShouldContinue};
-use crate::ids::JobId;
-use crate::ordering::StableSort as _;
+use crate::analysis::experiment::run_source::{KeyedRun, Measured, ShouldContinue};
+use crate::base::ids::JobId;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
 use crate::record::causes::LatencyBreakdown;
 use crate::record::window::Window;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::traffic_load::peaks::Peaks;
 use crate::scenario::{Arrivals, Scenario};
 use crate::simulation::{self, Observer, RunStopped, Settlement, TraceEvent};
-use crate::units::{Span, Time};
 
 const HOUR: Span = Span::from_secs(3_600);
 /// A time of a backlog is left out if another candidate is at most this much earlier.

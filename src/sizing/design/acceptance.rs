@@ -7,7 +7,7 @@ use super::binding::Case;
 use super::candidate::Candidate;
 use super::screening::{Effort, Screening};
 use super::{Search, SearchError};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::cases::evaluation::judge::GROSS_SLACK;
 use crate::sizing::results::capacity::TargetResult;

@@ -2,14 +2,14 @@
 //! both consist of these.
 
 use super::{new_parts, reservations};
-use crate::experiment::batches::lower_priorities;
-use crate::ids::{Part, ServerId};
+use crate::analysis::experiment::batches::lower_priorities;
+use crate::base::ids::{Part, ServerId};
+use crate::base::units::{Bytes, Span};
 use crate::protocol::Assumptions;
 use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Name, Scenario};
 use crate::sizing::capacity::formula::traffic_directions;
 use crate::sizing::results::failover::TWO_COPIES;
 use crate::sizing::results::proposal::{ChangeKind, Delay, Item, NewPart, PriceList};
-use crate::units::{Bytes, Span};
 
 /// The values to which a delay can be cut, in seconds.
 const DELAY_STEPS: [u64; 3] = [30, 10, 5];

@@ -2,7 +2,7 @@
 
 use super::actions::Action;
 use super::candidate::Structure;
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::sizing::results::capacity::TargetResult;
 use crate::sizing::results::proposal::Miss;
 

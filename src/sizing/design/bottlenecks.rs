@@ -4,7 +4,7 @@ use std::slice;
 
 use super::actions::{self, Action};
 use super::remedies::{HARDENED, Remedy, RemedyList, purchases};
-use crate::ids::Part;
+use crate::base::ids::Part;
 use crate::record::findings::Component;
 use crate::scenario::LoadedScenario;
 use crate::sizing::failures::selection::Failure;

@@ -5,8 +5,8 @@ use std::slice;
 
 use super::actions::{self, Action, Edit};
 use super::reservations::reserved;
-use crate::ids::Part;
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ids::Part;
+use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::scenario::traffic_load::call_times::CallSource;
 use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};
 use crate::sizing::failures::selection::{self, Failure};

@@ -10,7 +10,7 @@ use super::candidate::{Candidate, Structure, sized_parts};
 use super::repair::Grade;
 use super::sizing::{MIN_SAVING, SizedDesign};
 use super::{Search, SearchError};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::scenario::Scenario;
 use crate::sizing::results::proposal::Item;
 

@@ -8,7 +8,7 @@ use super::candidate::{Candidate, Site, SizeGroup, Structure, sized_parts};
 use super::changes::changed_keys;
 use super::sizer::{Fit, Sizer, by_kind};
 use super::{price_list, reservations, sizing};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{LoadedScenario, ScenarioError};
 use crate::sizing::results::capacity::TargetResult;

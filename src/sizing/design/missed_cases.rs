@@ -6,7 +6,7 @@ use super::binding::{Case, Trial};
 use super::candidate::Candidate;
 use super::screening::Effort;
 use super::{Search, SearchError};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::sizing::cases::evaluation::worst_time::TimeChoice;
 use crate::sizing::results::capacity::{TargetResult, keep_worse_results};
 use crate::sizing::results::failover::Impact;

@@ -57,7 +57,7 @@ use self::runs::{SearchRuns, SearchSource};
 use self::screening::Screener;
 use self::sizing::SizedDesign;
 pub(crate) use self::voice::VoiceGuard;
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{CrashRecovery, DesignOptions, ScenarioError};
 use crate::sizing::capacity::missing_targets;

@@ -6,8 +6,8 @@ use super::actions::{
     server_id,
 };
 use super::candidate::{next_size, size_path, sized_parts};
-use crate::ids::{LanId, Part, ServerId};
-use crate::ordering::StableSort as _;
+use crate::base::ids::{LanId, Part, ServerId};
+use crate::base::ordering::StableSort as _;
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::results::proposal::{ChangeKind, Item, NewPart};
 

@@ -8,7 +8,7 @@ use super::actions::Action;
 use super::candidate::{Candidate, SizeGroup, Structure};
 use super::sizing::MIN_SAVING;
 use super::{Search, SearchError, reservations};
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::sizing::results::proposal::{ChangeKind, Item, Miss};
 
 /// The lines or channels that a design keeps for callers, by the name of their part.

@@ -3,10 +3,10 @@
 use super::actions::{Action, Edit};
 use super::candidate::{listed_sizes, size_path, sized_parts};
 use super::sizing::{lines_for, peak_erlangs};
-use crate::call_logs::Direction;
-use crate::ids::Part;
+use crate::base::ids::Part;
 use crate::record::window::Window;
 use crate::record::{events, metrics};
+use crate::scenario::call_logs::Direction;
 use crate::scenario::traffic_load::peaks::Peaks;
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::results::capacity::TargetResult;

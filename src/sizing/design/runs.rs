@@ -1,7 +1,7 @@
 //! The runs of a search, in the form in which a store makes and keeps them.
 
 use super::SearchError;
-use crate::experiment::run_source::{KeyedRun, Measured, RunSource, ShouldContinue};
+use crate::analysis::experiment::run_source::{KeyedRun, Measured, RunSource, ShouldContinue};
 use crate::scenario::Scenario;
 use crate::simulation::RunStopped;
 use crate::sizing::cases::evaluation::FaxBudget;

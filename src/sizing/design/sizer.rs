@@ -4,7 +4,7 @@
 use std::slice;
 
 use super::candidate::{Candidate, SizeGroup};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::sizing::results::proposal::{Item, PriceList};
 
 /// The steps by which a design grows, each in tenths of the largest part of its kind. Ample sizes follow.

@@ -8,13 +8,13 @@ use super::candidate::{Candidate, SizeGroup, Structure};
 use super::screening::Effort;
 use super::sizer::{Fit, Sizer, by_kind};
 use super::{Search, SearchError};
-use crate::call_logs::Direction;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::statistics::erlang;
+use crate::base::units::Span;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
+use crate::scenario::call_logs::Direction;
 use crate::scenario::traffic_load::call_times::CallSource;
-use crate::statistics::erlang;
-use crate::units::Span;
 
 /// A smaller saving is within the precision of the sizes.
 pub(super) const MIN_SAVING: f64 = 0.03;

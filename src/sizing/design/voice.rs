@@ -2,8 +2,8 @@
 //! clearly above both its usual limit and its present value.
 
 use super::runs::{CaseRuns, SearchRun};
-use crate::experiment::default_targets::VOICE_BLOCKING;
-use crate::experiment::run_source::RunSource;
+use crate::analysis::experiment::default_targets::VOICE_BLOCKING;
+use crate::analysis::experiment::run_source::RunSource;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{LoadedScenario, Scenario};

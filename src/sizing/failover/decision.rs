@@ -3,8 +3,8 @@
 use super::request::{CaseOptions, FailoverRequest};
 use super::study::FailureStudy;
 use crate::analysis::error::{AnalysisError, invalid};
+use crate::analysis::experiment::outage::Outage;
 use crate::analysis::store::RunStore;
-use crate::experiment::outage::Outage;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::LoadedScenario;
 use crate::sizing::capacity::Situation;

@@ -1,6 +1,7 @@
 //! Fails each part in turn, ranks the failures, and proposes changes.
 
 mod decision;
+pub(crate) mod migrate;
 mod request;
 mod study;
 
@@ -10,6 +11,7 @@ pub(crate) use self::study::FailureStudy;
 use crate::analysis::Analysis;
 use crate::analysis::error::AnalysisError;
 use crate::analysis::store::with_resume_hint;
+use crate::analysis::study_store::run_log;
 use crate::record::file_changes::FileChanges;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
@@ -19,7 +21,6 @@ use crate::sizing::report::json::failover;
 use crate::sizing::results::decision::Decision;
 use crate::sizing::results::failover::FailoverFindings;
 use crate::sizing::results::failover_comparison::FailoverComparison;
-use crate::study_store::run_log;
 
 /// The result of [`Analysis::failover`].
 #[derive(Clone, Debug)]

@@ -5,14 +5,14 @@ use serde::{Deserialize, Serialize};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::policies::{expand_all, resolve};
+use crate::analysis::study_store::fingerprint::fingerprint;
+use crate::base::units::Span;
 use crate::migrate::words::Spelling;
 use crate::record::conclusion::IDEAL_POLICY;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{LoadedScenario, ScenarioFile};
 use crate::sizing::cases::Requirements;
 use crate::sizing::failures::{DEFAULT_REPLICATIONS, FailureQuery};
-use crate::study_store::fingerprint::fingerprint;
-use crate::units::Span;
 
 /// The options of `faxsim failover`. The default fails every part for an hour, at its worst time.
 #[derive(Clone, Debug, Default)]

@@ -7,14 +7,18 @@ use std::slice;
 
 use super::request::{CaseOptions, FailoverRequest};
 use crate::analysis::error::{AnalysisError, invalid};
+use crate::analysis::experiment::design::WorkUnit;
+use crate::analysis::experiment::run_source::{Measured, RunSource, ShouldContinue};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::store::folder::StudyDir;
 use crate::analysis::store::saved_runs::RunSubject;
 use crate::analysis::store::study::{Simulator, StudyRuns, check_replications};
+use crate::analysis::study_store::manifest::{FailoverEntry, StudyManifest};
+use crate::analysis::study_store::ownership::Outputs;
+use crate::analysis::study_store::shard::Shard;
 use crate::analysis::{Analysis, check_least_replications};
-use crate::experiment::design::WorkUnit;
-use crate::experiment::run_source::{Measured, RunSource, ShouldContinue};
-use crate::ordering::{CompactMap, CompactSet, StableSort as _};
+use crate::base::ordering::{CompactMap, CompactSet, StableSort as _};
+use crate::base::user_files::layout::STATE_FOLDER;
 use crate::record::study::ReplicationValues;
 use crate::scenario::alignment::TrafficAlignment;
 use crate::sizing::failures::{
@@ -22,10 +26,6 @@ use crate::sizing::failures::{
     pilot_runs, settle_classes,
 };
 use crate::sizing::results::failover::FailoverFindings;
-use crate::study_store::manifest::{FailoverEntry, StudyManifest};
-use crate::study_store::ownership::Outputs;
-use crate::study_store::shard::Shard;
-use crate::user_files::layout::STATE_FOLDER;
 
 /// More runs than this for pairs of failures get a warning.
 const MANY_RUNS: u64 = 50_000;

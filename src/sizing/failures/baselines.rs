@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use super::splicing::Baseline;
-use crate::experiment::run_source::Measured;
+use crate::analysis::experiment::run_source::Measured;
 use crate::simulation::RunStopped;
 
 /// A baseline takes about 25 kB. One that is dropped too early only costs a run.

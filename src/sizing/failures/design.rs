@@ -12,10 +12,11 @@ use super::baselines::BaselineCache;
 use super::measurement::{Measurement, RunValues};
 use super::selection::{self, Failure};
 use super::splicing::{Baseline, Replication};
-use crate::engine::chance;
-use crate::experiment::outage::Outage;
-use crate::experiment::run_source::Measured;
-use crate::ordering::CompactMap;
+use crate::analysis::experiment::outage::Outage;
+use crate::analysis::experiment::run_source::Measured;
+use crate::base::engine::chance;
+use crate::base::ordering::CompactMap;
+use crate::base::units::{Span, Time};
 use crate::record::metrics::MetricSpec;
 use crate::record::study::{StudyMetric, StudyPlan, Variation};
 use crate::record::window::Window;
@@ -30,7 +31,6 @@ use crate::sizing::cases::evaluation::worst_time::PILOT_RUNS;
 use crate::sizing::cases::times::{self, TimeHints};
 use crate::sizing::design::{Remedy, RemedyList};
 use crate::sizing::results::failover::DOMAIN_KIND;
-use crate::units::{Span, Time};
 
 /// A run with fewer faxes costs less than the checkpoints of its baseline.
 const MIN_SPLICED_FAXES: f64 = 200.0;

@@ -2,7 +2,8 @@
 
 use std::cell::RefCell;
 
-use crate::experiment::backlog::BacklogSeries;
+use crate::analysis::experiment::backlog::BacklogSeries;
+use crate::base::units::Time;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::events::Annotation;
 use crate::record::findings::HarmKind;
@@ -11,7 +12,6 @@ use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Settlement, TraceEvent, classify_harm};
 use crate::sizing::results::failover::HarmEstimates;
-use crate::units::Time;
 
 /// The counts that follow those of [`HarmEstimates::NAMES`]: the received faxes that nobody can read,
 /// for each direction those that are offered and get through during the outage, and those not submitted.

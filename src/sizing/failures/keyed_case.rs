@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 
 use super::{FailoverDesign, RunValues};
-use crate::experiment::run_source::{KeyedRun, ShouldContinue};
+use crate::analysis::experiment::run_source::{KeyedRun, ShouldContinue};
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::simulation::RunStopped;

@@ -3,7 +3,9 @@
 
 use super::harm::{FURTHER_COUNTS, HarmTally};
 use super::selection::Failure;
-use crate::experiment::backlog::BACKLOG_INTERVALS;
+use crate::analysis::experiment::backlog::BACKLOG_INTERVALS;
+use crate::base::statistics::estimate::{Observation, PooledSample};
+use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::service::is_unrecovered;
@@ -14,8 +16,6 @@ use crate::scenario::content_hash::{Content, HasContent};
 use crate::sizing::cases::criteria::{Criteria, Period, Targets};
 use crate::sizing::results::capacity::{ServiceTarget, TargetResult};
 use crate::sizing::results::failover::{HarmEstimates, Impact};
-use crate::statistics::estimate::{Observation, PooledSample};
-use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 
 /// The values of one run: the probes of the criteria, the [counts](super::harm::HarmCounts) of
 /// faxes, and the backlog over time.

@@ -1,7 +1,7 @@
 //! Lists the failures to try, with one representative for each set of identical ones.
 
-use crate::ids::{Part, ServerId};
-use crate::ordering::CompactMap;
+use crate::base::ids::{Part, ServerId};
+use crate::base::ordering::CompactMap;
 use crate::scenario::{LoadedScenario, NetworkGraph, Scenario};
 use crate::simulation::Access;
 use crate::sizing::results::failover::DOMAIN_KIND;

@@ -13,11 +13,11 @@ use std::ops::ControlFlow;
 
 use super::harm::{HarmCounts, HarmTally};
 use super::measurement::{Measurement, RunValues};
-use crate::experiment::backlog::BacklogSeries;
+use crate::analysis::experiment::backlog::BacklogSeries;
+use crate::base::units::{Span, Time};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
 use crate::simulation::{self, Checkpoints, RunStopped, StateSummary};
-use crate::units::{Span, Time};
 
 /// Traffic starts this long before the oldest fax that the outage meets.
 const LEAD_IN: Span = Span::from_secs(1_200);
@@ -298,10 +298,10 @@ mod tests {
     use rand_chacha::ChaCha8Rng;
 
     use super::*;
-    use crate::experiment::outage::Outage;
+    use crate::analysis::experiment::outage::Outage;
+    use crate::base::statistics::moments::Moments;
     use crate::scenario::{Overrides, parse};
     use crate::sizing::cases::Requirements;
-    use crate::statistics::moments::Moments;
     use crate::tests::seeds::first_seed;
     use crate::tests::size::quick_or_full;
 

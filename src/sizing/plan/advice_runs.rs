@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 
 use crate::analysis::error::AnalysisError;
+use crate::analysis::experiment::run_source::{KeyedRun, Measured, RunSource};
 use crate::analysis::store::RunStore;
-use crate::experiment::run_source::{KeyedRun, Measured, RunSource};
 use crate::scenario::Scenario;
 use crate::sizing::cases::evaluation::FaxBudget;
 

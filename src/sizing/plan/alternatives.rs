@@ -4,7 +4,7 @@
 use super::judge::SituationJudge;
 use super::{Answer, Plan, PlanRequest, PlanSearch};
 use crate::analysis::error::AnalysisError;
-use crate::experiment::outage::Outage;
+use crate::analysis::experiment::outage::Outage;
 use crate::scenario::Scenario;
 use crate::sizing::results::plan_advice::{PresentSite, SettingAdvice, SizeWithoutFaults};
 

@@ -2,7 +2,7 @@
 
 use super::{Answer, Plan, PlanSearch, with_free_settings};
 use crate::analysis::error::{AnalysisError, invalid};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::scenario::{Axis, unquote};
 use crate::sizing::capacity::resource::SizedResource;
 use crate::sizing::capacity::{CapacityRequest, PlanRuns, plan_capacity};

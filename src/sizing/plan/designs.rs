@@ -4,7 +4,7 @@
 
 use super::{Answer, Plan, PlanSearch, with_free_settings};
 use crate::analysis::error::{AnalysisError, invalid};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Axis, unquote};
 use crate::sizing::capacity::PlanRuns;

@@ -2,7 +2,7 @@
 
 use super::PlanSearch;
 use crate::analysis::error::AnalysisError;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::LoadedScenario;
 use crate::sizing::capacity::Situation;

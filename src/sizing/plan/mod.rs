@@ -11,8 +11,6 @@
 mod advice_runs;
 mod alternatives;
 mod answer;
-#[cfg(test)]
-mod answer_tests;
 mod batches;
 mod capacity;
 mod designs;
@@ -23,6 +21,8 @@ mod pilot_runs;
 mod present;
 mod search;
 mod study;
+#[cfg(test)]
+mod tests;
 mod work_peaks;
 
 use std::cell::RefCell;
@@ -36,6 +36,8 @@ use crate::analysis::files::ComparedFile;
 use crate::analysis::store::folder::Storage;
 use crate::analysis::store::study::{check_replications, restart_note};
 use crate::analysis::{Analysis, check_least_replications};
+use crate::base::units::Time;
+use crate::base::words::join_with_and;
 use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
 use crate::report::origin::{Command, option_args};
@@ -51,8 +53,6 @@ use crate::sizing::report::failover::set_options;
 use crate::sizing::results::capacity::Prices;
 use crate::sizing::results::designs::EquipmentPrices;
 use crate::sizing::results::plan_advice::PlanAdvice;
-use crate::units::Time;
-use crate::words::join_with_and;
 
 /// The runs after which a search along one key gives up on a value that is near its limit.
 const KEY_SEARCH_RUNS: u32 = 1_000;

@@ -1,7 +1,7 @@
 //! Lets a store keep the pilot runs that measure the offered load.
 
-use crate::experiment::offered::{OfferedLoad, offered};
-use crate::experiment::run_source::{KeyedRun, ShouldContinue};
+use crate::analysis::experiment::offered::{OfferedLoad, offered};
+use crate::analysis::experiment::run_source::{KeyedRun, ShouldContinue};
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::simulation::RunStopped;

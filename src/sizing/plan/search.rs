@@ -10,6 +10,9 @@ use crate::analysis::compare::recorded_metrics;
 use crate::analysis::error::AnalysisError;
 use crate::analysis::store::folder::{Storage, StudyDir};
 use crate::analysis::store::study::StudyRuns;
+use crate::analysis::study_store::manifest::StudyManifest;
+use crate::analysis::study_store::run_log;
+use crate::base::words::capitalise;
 use crate::record::sizing::{AnalyticEstimates, Sizing, SizingTrial, TargetVerdict};
 use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
 use crate::sizing::capacity::bisection::{self, Bisection};
@@ -24,9 +27,6 @@ use crate::sizing::design::change_for;
 use crate::sizing::report::capacity::summary::ResultColumn;
 use crate::sizing::report::capacity::{RunClock, details, verdict};
 use crate::sizing::results::capacity::{BusyDaySizing, SituationKind, TargetResult};
-use crate::study_store::manifest::StudyManifest;
-use crate::study_store::run_log;
-use crate::words::capitalise;
 
 /// A smaller fraction of busy signals would be shown as 0.0 %.
 const MIN_BUSY_FRACTION: f64 = 0.0005;

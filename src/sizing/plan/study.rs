@@ -5,16 +5,17 @@ use std::slice;
 
 use crate::analysis::busy_signals::BusySignalMetrics;
 use crate::analysis::error::{AnalysisError, invalid};
+use crate::analysis::experiment::design::{Design, WorkUnit, variations};
+use crate::analysis::experiment::run_source::{KeyedRun as _, Measured, RunSource, ShouldContinue};
 use crate::analysis::store::RunStore;
 use crate::analysis::store::saved_runs::RunSubject;
 use crate::analysis::store::study::{Simulator, StudyRuns};
-use crate::experiment::design::{Design, WorkUnit, variations};
-use crate::experiment::run_source::{KeyedRun as _, Measured, RunSource, ShouldContinue};
-use crate::ordering::CompactMap;
-use crate::record::metrics::{canonical_name, offered_metric};
+use crate::base::ordering::CompactMap;
+use crate::record::metrics::offered_metric;
 use crate::record::study::ReplicationValues;
 use crate::record::window::WindowedMetric;
 use crate::scenario::Combine;
+use crate::scenario::canonical_metric_name;
 use crate::sizing::capacity::candidates::{CandidateError, Candidates};
 use crate::sizing::capacity::{RunObservation, RunSpec, Situation};
 use crate::sizing::cases::CaseError;
@@ -102,7 +103,8 @@ fn add_measurements(
     let measured = criteria.checked_probes().iter().map(|probe| probe.metric.clone());
     for metric in targets.chain(TAKEOVER_METRICS.map(str::to_owned)).chain(offered).chain(measured)
     {
-        if !metrics.iter().any(|name| canonical_name(name) == canonical_name(&metric)) {
+        if !metrics.iter().any(|name| canonical_metric_name(name) == canonical_metric_name(&metric))
+        {
             metrics.push(metric);
         }
     }

@@ -2,9 +2,9 @@
 
 use crate::analysis::error::AnalysisError;
 use crate::analysis::store::RunStore;
+use crate::base::units::Time;
 use crate::scenario::Scenario;
 use crate::sizing::cases::WorkPeaks;
-use crate::units::Time;
 
 impl RunStore {
     /// Returns the further times at which an outage of `scenario` may be worst.

@@ -1,8 +1,8 @@
 //! Words the advice on batches that have no deadline.
 
+use crate::base::words::join_with_and;
 use crate::report::format::shell_quote;
 use crate::sizing::results::batch_advice::{AdvisedChange, BatchAdvice, RelaxedBatch};
-use crate::words::join_with_and;
 
 /// Returns the finding, its consequence, and the lines to add.
 pub(crate) fn sentences(advice: Option<&BatchAdvice>) -> Vec<String> {

@@ -4,12 +4,12 @@ use std::fmt::Write as _;
 
 use anstyle::Style;
 
+use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
+use crate::base::words::{by_count, join_with_and};
 use crate::record::sizing::{AnalyticEstimates, POOLED_SUFFIX, Sizing, SizingTrial, TargetVerdict};
 use crate::report::comparison::format_estimate_in;
 use crate::report::format;
 use crate::report::tables::render_table;
-use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
-use crate::words::{by_count, join_with_and};
 
 /// Renders the result, a table of the values tried, and any estimates from formulas and rules of
 /// thumb. The `warnings` go directly below the result, and the `notes` above the table.

@@ -4,11 +4,11 @@ use std::fmt::Write as _;
 
 use anstyle::Style;
 
+use crate::base::words::{format_thousands, join_with_and};
 use crate::record::events::Direction;
 use crate::report::format::{self, availability};
 use crate::report::text_table::render_table;
 use crate::sizing::results::year::{Obstacle, PartShare, YEAR, Year, YearlyDowntime, YearlyMissed};
-use crate::words::{format_thousands, join_with_and};
 
 pub(super) const HEADING: &str = "An average year";
 pub(super) const COLUMNS: [&str; 6] =

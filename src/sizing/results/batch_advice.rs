@@ -1,6 +1,6 @@
 //! The finding that a site needs its size only because a batch is as urgent as other faxes.
 
-use crate::units::Span;
+use crate::base::units::Span;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct BatchAdvice {

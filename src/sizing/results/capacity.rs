@@ -7,6 +7,8 @@
 //! as normal operation, higher load or an outage.
 
 use super::designs::SizesByPart;
+use crate::base::statistics::interval::MeanEstimate;
+use crate::base::units::{Span, Time};
 use crate::record::causes::Cause;
 use crate::record::findings::Component;
 use crate::record::lateness::LateLimits;
@@ -14,8 +16,6 @@ use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 use crate::scenario::equipment::Equipment;
-use crate::statistics::interval::MeanEstimate;
-use crate::units::{Span, Time};
 
 /// How a situation differs from the scenario as written.
 #[derive(Clone, Debug, PartialEq)]

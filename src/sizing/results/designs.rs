@@ -2,9 +2,9 @@
 //! scenario keys, such as the number of servers and the lines of each.
 
 use super::capacity::{Assessment, Bottleneck, BottleneckChange, SituationKind};
+use crate::base::units::{Span, Time};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::equipment::{Equipment, PartSize};
-use crate::units::{Span, Time};
 
 /// The price of one item of each kind. Items without a price are left out of the cost.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

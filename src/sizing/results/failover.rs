@@ -2,13 +2,13 @@
 //! the remedies for the worst ones.
 
 use super::capacity::{TargetResult, keep_worse_results};
-use crate::ordering::CompactSet;
+use crate::base::ordering::CompactSet;
+use crate::base::statistics::interval::MeanEstimate;
+use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::lateness::LateLimits;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
-use crate::statistics::interval::MeanEstimate;
-use crate::units::{Span, Time};
 
 /// The [kind](FailureFinding::kind) of a named group of parts that fail together.
 pub(crate) const DOMAIN_KIND: &str = "failure domain";

@@ -6,7 +6,7 @@ use super::failover_ranking::{FailoverLead, FailoverRanking};
 use super::failure_changes::{
     FailoverAlternative, FailureChange, PairComparison, Trend, match_failures, tried_failure,
 };
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::record::file_changes::{Condition, FileChanges};
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;

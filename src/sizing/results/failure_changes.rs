@@ -3,13 +3,13 @@
 
 use super::capacity::TargetResult;
 use super::failover::{FailoverFindings, HarmEstimates, Impact, PolicyFindings};
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate, mean_from_moments};
+use crate::base::statistics::moments::Moments;
+use crate::base::statistics::significance::{self, Difference, PairedVerdict};
 use crate::record::file_changes::FileChanges;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
-use crate::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate, mean_from_moments};
-use crate::statistics::moments::Moments;
-use crate::statistics::significance::{self, Difference, PairedVerdict};
 
 /// A change of one failure below this fraction of the values is negligible, unless it is a whole fax.
 const NEGLIGIBLE_FRACTION: f64 = 0.01;

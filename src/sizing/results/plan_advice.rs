@@ -3,9 +3,9 @@
 use super::batch_advice::BatchAdvice;
 use super::capacity::{SituationKind, SituationResult, TargetResult};
 use super::proposal::Change;
+use crate::base::units::{Span, Time};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::equipment::{Equipment, PartSize};
-use crate::units::{Span, Time};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PlanAdvice {

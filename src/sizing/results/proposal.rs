@@ -2,7 +2,7 @@
 
 use super::capacity::TargetResult;
 use super::failover::PolicyFindings;
-use crate::units::{Bytes, Span};
+use crate::base::units::{Bytes, Span};
 
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]

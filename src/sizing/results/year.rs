@@ -1,6 +1,6 @@
 //! An average year of a scenario's random failures: downtime, missed faxes, and their causes.
 
-use crate::statistics::interval::Interval;
+use crate::base::statistics::interval::Interval;
 
 /// The length of a year of 365 days, in seconds.
 pub(crate) const YEAR: f64 = 365.0 * 86_400.0;

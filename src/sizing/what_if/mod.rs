@@ -17,7 +17,8 @@ mod site;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
+use crate::base::words::capitalise;
 use crate::report::{format, tables};
 use crate::scenario::{LoadedScenario, ScenarioError};
 use crate::simulation;
@@ -25,7 +26,6 @@ use crate::sizing::capacity::incremental::{IncrementalPlanner, RunCache};
 use crate::sizing::design::add_changes;
 use crate::sizing::results::capacity::{CapacityPlan, SizedTrunk};
 use crate::sizing::what_if::page::{SliderResult, WhatIfView, render_controls, render_outputs};
-use crate::words::capitalise;
 use peaks::PeakPlanners;
 use site::Site;
 pub(crate) use site::{PageInput, self_contained_text};

@@ -4,10 +4,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::outage::Outage;
-use crate::experiment::run_source::KeyedRun as _;
-use crate::ids::Part;
-use crate::ordering::StableSort as _;
+use crate::analysis::experiment::outage::Outage;
+use crate::analysis::experiment::run_source::KeyedRun as _;
+use crate::base::ids::Part;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::Span;
+use crate::base::words::capitalise;
+use crate::node::systems;
 use crate::scenario::{
     Arrivals, Axis, Fault, FaultSchedule, LoadedScenario, Overrides, Scenario, Traffic, parse,
     unquote,
@@ -19,9 +22,6 @@ use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::cases::{CaseError, Requirements, WorkPeaks, add_voice_targets};
 use crate::sizing::results::capacity::{OutageSpec, OutageSubject, SituationKind};
 use crate::sizing::what_if::page::{Control, ControlKind};
-use crate::systems;
-use crate::units::Span;
-use crate::words::capitalise;
 
 /// The approximate number of capacities that are plotted on each curve of results against capacity.
 const CURVE_POINTS: usize = 12;

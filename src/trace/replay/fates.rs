@@ -5,8 +5,8 @@
 //! The model may change the round (handover number) in a message while it is in transit. So
 //! messages are matched by sender, receiver, one-letter code and job, not by their full contents.
 
-use crate::ids::JobId;
-use crate::ordering::CompactMap;
+use crate::base::ids::JobId;
+use crate::base::ordering::CompactMap;
 use crate::protocol::Node;
 use crate::simulation::Departure;
 use crate::trace::rows::MessageFate;

@@ -5,9 +5,10 @@
 
 use super::fates::FateTracker;
 use super::source::{EntryKind, ReplayEntry};
-use crate::ids;
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
-use crate::ordering::CompactSet;
+use crate::base::ids;
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::ordering::CompactSet;
+use crate::base::units::{Bytes, Span};
 use crate::protocol::{
     CallEnd, HandoverSide, Header, Input, Medium, Message, Node, Output, Part, Parts, Request,
     Timer,
@@ -18,7 +19,6 @@ use crate::scenario::Scenario;
 use crate::simulation::{Departure, TraceEvent};
 use crate::trace::participants::node_name;
 use crate::trace::rows::MessageFate;
-use crate::units::{Bytes, Span};
 use crate::verify::replay::ReplayObserver;
 use crate::verify::world::{
     Action, ClientState, Envelope, IncomingCall, JobProgress, Payload, World,

@@ -1,10 +1,11 @@
 //! A trace source for the recorded replay of a model checker's log. Nodes (servers, clients and
 //! the remote fax machine) are named as in the log, and events have step numbers instead of times.
 
-use crate::ids;
+use crate::base::ids;
 use std::fmt::Write as _;
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::{NANOS_PER_SECOND, Time};
 use crate::protocol::Node;
 use crate::report::format::Timestamp;
 use crate::report::story::{NetworkEvent, Sentence, StoryContext, sentence_for_event};
@@ -14,7 +15,6 @@ use crate::trace::listener::TraceObserver;
 use crate::trace::rows::{ChartRow, MessageFate, state_changes};
 use crate::trace::story::Narrator;
 use crate::trace::{TraceError, TraceSource, WriteErrorSlot};
-use crate::units::{NANOS_PER_SECOND, Time};
 use crate::verify::world::Setting;
 
 /// An event and the step in which it occurred.

@@ -1,8 +1,8 @@
 //! Records which kinds of messages, timers and faults occurred in a model checker search. A search
 //! says nothing about how a protocol handles the kinds that did not occur.
 
+use crate::node::systems::Policy;
 use crate::protocol::{Message, Part, Timer};
-use crate::systems::Policy;
 use crate::verify::exemptions::ExemptionCounts;
 use crate::verify::world::{Action, Payload, World};
 

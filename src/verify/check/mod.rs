@@ -8,8 +8,6 @@
 //! early at its `size_limit`, for which `memory` estimates its size.
 
 mod coverage;
-#[cfg(test)]
-mod custom_value_tests;
 mod graph;
 mod memory;
 mod search;
@@ -17,6 +15,8 @@ mod size_limit;
 mod space;
 mod starts;
 pub(crate) mod system;
+#[cfg(test)]
+mod tests;
 mod visited;
 pub(crate) mod within_steps;
 
@@ -37,8 +37,8 @@ use super::plurals::format_job_ids;
 use super::replay::{Replayer, ViolationPoint};
 pub(crate) use super::world::TimerOrder;
 use super::world::{Action, Setting};
-use crate::ids::JobId;
-use crate::ordering::StableSort as _;
+use crate::base::ids::JobId;
+use crate::base::ordering::StableSort as _;
 
 /// Resource limits for a search.
 #[derive(Clone, Copy, Debug)]

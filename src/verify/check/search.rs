@@ -17,7 +17,7 @@ use super::space::SearchSpace;
 use super::starts::Start;
 use super::system::{HashedState, Reductions, State, StateInterner, Step, System};
 use super::visited::VisitedTable;
-use crate::systems::Policy;
+use crate::node::systems::Policy;
 use crate::verify::exemptions::ExemptionUses;
 use crate::verify::invariants::{self, NO_CRASH, Violation};
 use crate::verify::own_marks::OwnMarks;
@@ -470,8 +470,8 @@ impl<'a> Worker<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::node::systems::{SharedQueueSettings, wrap_as_registered};
     use crate::protocol::{self, HardenedSettings};
-    use crate::systems::{SharedQueueSettings, wrap_as_registered};
     use crate::tests::size::quick_or_full;
     use crate::verify::check::{ExtraFaults, TimerOrder, timeless};
 

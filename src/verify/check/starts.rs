@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use std::ops::ControlFlow;
 
 use super::system::ChoiceEnumerator;
-use crate::engine::FingerprintHasher;
+use crate::base::engine::FingerprintHasher;
 use crate::verify::world::{StartingWorld, World};
 
 /// Identifies an initial state.

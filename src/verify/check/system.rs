@@ -12,10 +12,10 @@ use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use crate::engine::FingerprintHasher;
-use crate::ids::{ClientId, JobId, ServerId};
+use crate::base::engine::FingerprintHasher;
+use crate::base::ids::{ClientId, JobId, ServerId};
+use crate::node::systems::Policy;
 use crate::protocol::{CallEnd, Input, JobOptions, Node, Output, Timer};
-use crate::systems::Policy;
 use crate::verify::invariants;
 use crate::verify::log::{ActionLine, ChosenAction};
 use crate::verify::world::{

@@ -8,7 +8,7 @@ use super::generator;
 use super::plan::BaseNetwork;
 use super::shrink::Counterexample;
 use super::trial::{self, MarkedTrial};
-use crate::experiment::in_order;
+use crate::base::in_order;
 use crate::scenario::ScenarioError;
 use crate::verify::invariants::{NO_CRASH, Violation};
 use crate::verify::own_marks::OwnMarks;

@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::ids::{JobId, Part, ServerId};
+use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::units::{Span, Time};
 use crate::protocol::hardened::RecordMessage;
 use crate::protocol::{Medium, Message, Node, Timer};
 use crate::scenario::MessageFault;
 use crate::simulation::{Departure, Direction, Outcome, Settlement, Takeover, TraceEvent};
-use crate::units::{Span, Time};
 use crate::verify::exemptions::ExemptionCounts;
 
 /// Defines the enum of coverage points and their names.

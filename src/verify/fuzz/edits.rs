@@ -4,7 +4,7 @@
 use toml::Value;
 
 use super::plan::PlanAction;
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 use crate::scenario::{Name, Named, Scenario};
 
 /// Returns the number of servers that can hold copies: all but the standbys, which are idle.

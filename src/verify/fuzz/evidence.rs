@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::ids::{JobId, Part, ServerId};
+use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::units::{Span, Time};
 use crate::protocol::{CallEnd, Node};
 use crate::record::window::Window;
 use crate::scenario::{Disturbance, FaultSchedule, Scenario};
 use crate::simulation::TraceEvent;
-use crate::units::{Span, Time};
 use crate::verify::ledger::CallLedger;
 
 /// A server counts as impaired for this long after a fault, until its peers have heard from it.

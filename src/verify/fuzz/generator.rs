@@ -11,10 +11,10 @@ use super::edits::{
 use super::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 use super::random::Sampler;
 use super::{redundancy, situations, trial};
-use crate::engine::RandomStreams;
+use crate::base::engine::RandomStreams;
+use crate::base::units::{Span, Time};
+use crate::node::systems::Policy;
 use crate::scenario::{Scenario, ScenarioError};
-use crate::systems::Policy;
-use crate::units::{Span, Time};
 
 /// The simulated time allowed for a run, which ends earlier if it becomes quiescent: two hours for
 /// the plan's actions, plus the stall timeout. A run is extended if its actions take longer.

@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::coverage_points::{CoverageCounts, CoveragePoint, CoverageTracker};
 use super::evidence::FaultEvidence;
-use crate::ids::{JobId, Part, ServerId};
+use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::units::{Span, Time};
+use crate::node::systems::{Policy, RegisteredProtocol};
 use crate::protocol::{self, CallEnd, Guarantees, Node};
 use crate::record::events::{Annotation, CallFact};
 use crate::scenario::Scenario;
 use crate::simulation::{Direction, FinishedCall, Observer, Outcome, Simulation, TraceEvent};
-use crate::systems::{Policy, RegisteredProtocol};
-use crate::units::{Span, Time};
 use crate::verify::ledger::CallLedger;
 use crate::verify::own_marks::OwnMarks;
 

@@ -5,7 +5,7 @@ use toml::{Table, Value};
 
 use super::plan::{BaseNetwork, FuzzPlan, PlanAction, PlanActionKind};
 use super::redundancy::{OFFICE, STANDBY};
-use crate::ids::Part;
+use crate::base::ids::Part;
 use crate::scenario::{FaultClass, LoadedScenario, Scenario};
 
 #[derive(Clone, Debug, Default)]

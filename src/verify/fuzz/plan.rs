@@ -8,8 +8,8 @@ use toml::{Table, Value};
 
 use super::edits::names;
 use super::omissions::Omissions;
+use crate::base::units::Span;
 use crate::scenario::{self, LoadedScenario, NetworkHeader, Overrides, Scenario, ScenarioError};
-use crate::units::Span;
 
 /// The network to which plans are applied: a scenario without its traffic and faults.
 #[derive(Clone, Debug)]

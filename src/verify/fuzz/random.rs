@@ -1,6 +1,6 @@
 //! Random sampling for the plan generators.
 
-use crate::engine::RandomStream;
+use crate::base::engine::RandomStream;
 
 /// Samples values from a random stream.
 pub(super) struct Sampler(pub(super) RandomStream);

@@ -6,8 +6,8 @@ use toml::Value;
 use super::edits::{format_millis, format_seconds, names};
 use super::plan::{PlanAction, PlanActionKind};
 use super::random::Sampler;
-use crate::engine::RandomStreams;
-use crate::ordering::StableSort as _;
+use crate::base::engine::RandomStreams;
+use crate::base::ordering::StableSort as _;
 use crate::scenario::{Routing, Scenario};
 
 const LOAD_BALANCER: &str = "fuzz-load-balancer";

@@ -5,9 +5,9 @@ use toml::Value;
 
 use super::plan::{FuzzPlan, PlanAction, PlanActionKind};
 use super::trial;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::{Span, Time};
 use crate::scenario::Scenario;
-use crate::units::{Span, Time};
 
 /// The key of a fault that strikes within a step.
 const CRASH_POINT_KEY: &str = "before-output";

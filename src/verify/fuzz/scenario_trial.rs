@@ -8,10 +8,10 @@ use super::invariants::incremental::SafetyChecker;
 use super::invariants::{self, ObservedRun};
 use super::monitor::LivenessMonitor;
 use super::trial::{self, MarkedTrial, Settling};
+use crate::base::units::{Span, Time};
 use crate::protocol::PropertyKind;
 use crate::scenario::Scenario;
 use crate::simulation::{Progress, RunStopped};
-use crate::units::{Span, Time};
 use crate::verify::invariants::Violation;
 
 /// How long faxes may all stand still, waiting for a weekly send window or for their reader.

@@ -11,7 +11,7 @@ use super::edits::{
 };
 use super::plan::{PlanAction, PlanActionKind};
 use super::random::Sampler;
-use crate::engine::RandomStreams;
+use crate::base::engine::RandomStreams;
 use crate::scenario::Scenario;
 
 /// One hour in seconds, the unit of all times in this module.

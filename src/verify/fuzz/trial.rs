@@ -10,12 +10,12 @@ use super::invariants::{self, ObservedRun};
 use super::monitor::LivenessMonitor;
 use super::observer::InvariantObserver;
 use super::plan::{BaseNetwork, FuzzPlan};
-use crate::engine::Digest;
+use crate::base::engine::Digest;
+use crate::base::units::{Span, Time};
+use crate::node::systems::crash;
 use crate::protocol::PropertyKind;
 use crate::scenario::{Arrivals, FaultSchedule, Scenario, ScenarioError, Traffic};
 use crate::simulation::Simulation;
-use crate::systems::crash;
-use crate::units::{Span, Time};
 use crate::verify::invariants::Violation;
 use crate::verify::own_marks::OwnMarks;
 

@@ -11,7 +11,7 @@ use serde::Deserialize;
 
 use super::transcript::{MessageNaming, RecordedRun, Transcript};
 use super::{DIGEST_LEVELS, GoldenRecord, header_comment};
-use crate::engine::{Digest, DigestLevel};
+use crate::base::engine::{Digest, DigestLevel};
 use crate::migrate::golden::{self, DigestRecord, GoldenFile};
 
 /// The maximum number of lines stored as plain text. Longer transcripts are compressed.

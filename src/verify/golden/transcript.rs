@@ -4,17 +4,17 @@
 use std::fmt;
 
 use super::{Checkpoints, Divergence, GoldenRecord};
-use crate::engine::{Digest, DigestLevel};
-use crate::ids::JobId;
+use crate::base::engine::{Digest, DigestLevel};
+use crate::base::ids::JobId;
+use crate::base::ordering::CompactMap;
+use crate::base::units::Time;
 use crate::migrate::golden::{digested_outcome, is_redefined, upgrade_line};
-use crate::ordering::CompactMap;
 use crate::record::Results;
 use crate::record::metrics::MetricValue;
 use crate::record::revision::REVISION;
 use crate::record::service::if_known;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Outcome, Settlement, TraceEvent};
-use crate::units::Time;
 use crate::verify::letters;
 
 /// The maximum number of lines stored: enough for a whole day's traffic in an office scenario.

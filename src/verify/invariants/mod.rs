@@ -15,9 +15,9 @@ use std::fmt;
 
 use super::ledger::RESULTS_ARE_TRUE;
 use super::world::World;
+use crate::node::systems::crash::Crash;
+use crate::node::systems::{BrokenInvariant, Policy};
 use crate::protocol::PropertyKind;
-use crate::systems::crash::Crash;
-use crate::systems::{BrokenInvariant, Policy};
 use crate::verify::exemptions::ExemptionUses;
 
 /// A violated invariant and a description of the violation.

@@ -2,11 +2,11 @@
 //! resources are leaked. At that point every fault is repaired, no more messages are lost, and
 //! clients have requested their documents.
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::words::format_count;
 use crate::verify::exemptions::{Exemption, ExemptionUses};
 use crate::verify::plurals::format_jobs;
 use crate::verify::world::{ClientState, Job, JobProgress, RunState, World};
-use crate::words::format_count;
 
 /// Returns the number of permanently failed servers.
 fn dead_server_count(world: &World) -> u32 {

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::ordering::CollectByInsertion as _;
+use crate::base::ordering::CollectByInsertion as _;
 use crate::protocol::CallResult;
 use crate::verify::exemptions::ExemptionUses;
 use crate::verify::world::{JobProgress, World};

@@ -9,12 +9,12 @@
 //! may wait for the queue's messages. The queue's own jobs are not checked: they wait for a line, a
 //! server or a client.
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::words::format_count;
+use crate::node::station::Reservation;
 use crate::protocol::{Assumptions, Node, Timer};
-use crate::station::Reservation;
 use crate::verify::plurals::format_job_ids;
 use crate::verify::world::{Envelope, JobProgress, Payload, TransferKey, World};
-use crate::words::format_count;
 
 /// Checks only protocols that declare this guarantee. The patent's protocol, for example, does not
 /// declare it: a job that waits for one of its server's own resources has no timer.

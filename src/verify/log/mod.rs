@@ -13,8 +13,8 @@ use self::syntax::SyntaxError;
 use super::invariants::Violation;
 use super::replay::Replayer;
 use super::world::{Action, Budget, JobSpec, Setting};
+use crate::base::units::Span;
 use crate::scenario::{ActionLog, LogBudget, LogHeader, LogLine, ScenarioError};
-use crate::units::Span;
 
 /// The initial conditions of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,7 +4,7 @@
 use std::fmt;
 
 use super::{Diagnosis, TransferKey};
-use crate::ids::{ClientId, JobId, ServerId};
+use crate::base::ids::{ClientId, JobId, ServerId};
 use crate::protocol::{
     CallEnd, DiagnosisReason, HandoverPurpose, Message, Node, Part, Parts, Timer,
 };

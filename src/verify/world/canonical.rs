@@ -7,7 +7,7 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use super::{Action, Budget, Envelope, Payload, Site, World};
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 use crate::protocol::{Node, Timer};
 
 impl World {

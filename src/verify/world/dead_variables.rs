@@ -15,7 +15,7 @@
 //!   module resets it when the server fails.
 
 use super::{Payload, RunState, Site, World};
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 use crate::protocol::{HandoverId, Message, Node};
 
 impl World {

@@ -6,10 +6,10 @@
 use std::collections::BTreeMap;
 
 use super::{Action, World};
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::Span;
+use crate::node::systems::Policy;
 use crate::protocol::{Node, Timer};
-use crate::systems::Policy;
-use crate::units::Span;
 
 /// The order in which timers fire.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,7 +4,7 @@
 use smallvec::SmallVec;
 
 use super::{JobSpec, Setting};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::{Assumptions, CallResult, FaxAttempts, RetryPolicy};
 
 /// A call that violates a declared guarantee.

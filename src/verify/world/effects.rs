@@ -6,14 +6,14 @@ use super::{
     CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, JobProgress, Payload,
     Transfer, TransferKey, World, pages_to_bytes,
 };
-use crate::units::Span;
+use crate::base::units::Span;
 use smallvec::SmallVec;
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::node::station::{self, Event, JobAddresses, StationEffect, find_wrong_address};
 use crate::protocol::{
     CallEnd, HandoverId, HandoverPurpose, Input, Medium, Message, Node, Output, Request, Timer,
 };
-use crate::station::{self, Event, JobAddresses, StationEffect, find_wrong_address};
 
 /// Returns the job, round and purpose of the handover if `message` carries a document.
 const fn handover_of(message: &Message) -> Option<(JobId, HandoverId, HandoverPurpose)> {

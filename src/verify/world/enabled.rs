@@ -4,10 +4,10 @@ use super::{
     Action, CallStage, ClientState, DESTINATION, Diagnosis, Envelope, IncomingCall, JobProgress,
     PageState, Payload, RunState, Transfer, TransferKey, World, pages_to_bytes,
 };
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Bytes;
+use crate::node::station::IncomingKey;
 use crate::protocol::{CallEnd, DiagnosisReason, Message, Node, Part, RequestTopic};
-use crate::station::IncomingKey;
-use crate::units::Bytes;
 
 /// The server components that can fail. A line failure is modelled as a dropped call instead.
 const FALLIBLE_PARTS: [Part; 3] = [Part::Disk, Part::Modem, Part::Imaging];
@@ -385,7 +385,7 @@ impl World {
 
 impl Envelope {
     pub(super) const fn image_request(
-        client: crate::ids::ClientId,
+        client: crate::base::ids::ClientId,
         to: ServerId,
         job: JobId,
     ) -> Self {

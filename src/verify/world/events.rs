@@ -6,11 +6,11 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use super::{DESTINATION, Job, JobProgress, Transfer, World};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Bytes;
+use crate::node::station::{DocumentInfo, Environment, Event, StationEffect};
+use crate::node::systems::Policy;
 use crate::protocol::{DispatcherAction, HandoverPurpose, Output};
-use crate::station::{DocumentInfo, Environment, Event, StationEffect};
-use crate::systems::Policy;
-use crate::units::Bytes;
 
 /// The outputs with which a protocol node responds to one input.
 pub(super) type Outputs = SmallVec<Output, 8>;

@@ -1,7 +1,7 @@
 //! Tells the ledger which faxes each fault, loss or delay has touched.
 
 use super::{Action, Envelope, Payload, World};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::{CallEnd, Node, Timer};
 
 impl World {

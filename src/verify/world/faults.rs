@@ -4,9 +4,9 @@
 use std::sync::Arc;
 
 use super::{ClientState, RunState, Site, TransferKey, World};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::node::station::Event;
 use crate::protocol::{Input, Node, Part};
-use crate::station::Event;
 
 impl World {
     /// Stops server `id` and leaves it in `state`: `Down` if it can restart, otherwise `Gone`.

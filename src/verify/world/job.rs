@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::JobSpec;
-use crate::ids::{ClientId, JobId, ServerId};
+use crate::base::ids::{ClientId, JobId, ServerId};
 use crate::protocol::{CallResult, JobOptions};
 
 /// The ledger entry for one fax.

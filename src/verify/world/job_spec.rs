@@ -4,9 +4,9 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::ids::ClientId;
+use crate::base::ids::ClientId;
+use crate::base::words::by_count;
 use crate::protocol::JobOptions;
-use crate::words::by_count;
 
 /// The specification of a job to be submitted. Each `u32` is a page count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

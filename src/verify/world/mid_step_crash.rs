@@ -6,9 +6,9 @@
 use smallvec::SmallVec;
 
 use super::{Action, CrashPoint, RunState, World};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::node::station::Event;
 use crate::protocol::{CallResult, Message, Output};
-use crate::station::Event;
 
 impl Action {
     /// Parses an [`Action::StopWithin`].

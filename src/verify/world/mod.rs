@@ -1,5 +1,5 @@
 //! The untimed model used by model checking, random walks and replays. It runs the real
-//! [servers](crate::station), and the shared queue if there is one, without a clock or network
+//! [servers](crate::node::station), and the shared queue if there is one, without a clock or network
 //! models. A [`World`] is one complete state of the model, and every possible transition is an
 //! [`Action`].
 //!
@@ -44,21 +44,21 @@ pub use setting::{Budget, Setting};
 use site::pages_to_bytes;
 pub(crate) use site::{Diagnosis, RunState, Site};
 
-pub(crate) use crate::station::{PageState, TransferKey};
+pub(crate) use crate::node::station::{PageState, TransferKey};
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use smallvec::SmallVec;
 
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::base::ids::{FacsimileId, JobId, ServerId};
+use crate::base::units::{Bytes, Span};
+use crate::node::station::Event;
+use crate::node::systems::crash::{self, Crash};
+use crate::node::systems::{DynNode, Policy, step_log};
 use crate::protocol::{
     Assumptions, CallEnd, ClusterLayout, HandoverSide, Input, Message, NodeState, Output, Timer,
 };
-use crate::station::Event;
-use crate::systems::crash::{self, Crash};
-use crate::systems::{DynNode, Policy, step_log};
-use crate::units::{Bytes, Span};
 use crate::verify::ledger::CallLedger;
 
 /// A document transfer in progress between two servers.

@@ -25,9 +25,9 @@
 use smallvec::SmallVec;
 
 use super::{Envelope, Payload, World};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::node::systems::{DynNode, crash};
 use crate::protocol::{HandoverId, HandoverSide, Input, Message, Node, Output};
-use crate::systems::{DynNode, crash};
 
 impl World {
     /// Removes all no-op messages from the network. They have no effect whenever they arrive, so

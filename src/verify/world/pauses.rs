@@ -7,7 +7,7 @@
 //! then the pause.
 
 use super::{Action, ClientState, Envelope, World};
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 use crate::protocol::Node;
 
 /// A server's job timers and custom timers are suspended while this many of its messages are queued at paused

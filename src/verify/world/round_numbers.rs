@@ -12,7 +12,7 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use super::{Envelope, Payload, Site, World};
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
 use crate::protocol::{DiagnosisReason, HandoverId, Message, Node};
 
 /// One server's round numbers that are in use, sorted.

@@ -1,7 +1,7 @@
 //! The configuration of the untimed model and its fault budget.
 
 use super::job_spec::JobSpec;
-use crate::systems::Policy;
+use crate::node::systems::Policy;
 
 /// The configuration of the untimed model: its servers, jobs and fault budget.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::{Bytes, Span};
+use crate::node::station::{Disk, Station};
+use crate::node::systems::DynNode;
 use crate::protocol::{DiagnosisReason, Mutant, Parts, RetryPolicy, ServerSetup};
-use crate::station::{Disk, Station};
-use crate::systems::DynNode;
-use crate::units::{Bytes, Span};
 
 /// Whether a server is up, down or permanently failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -21,8 +21,8 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use super::{ClientState, Diagnosis, Envelope, Job, JobProgress, Payload, Site, World};
-use crate::ids::ServerId;
-use crate::ordering::CollectByInsertion as _;
+use crate::base::ids::ServerId;
+use crate::base::ordering::CollectByInsertion as _;
 use crate::protocol::{DiagnosisReason, Message, Node, Term};
 
 impl World {

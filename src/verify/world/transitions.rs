@@ -11,10 +11,10 @@ use super::{
     JobProgress, Payload, RunState, TransferKey, World, pages_to_bytes,
 };
 
-use crate::ids::{FacsimileId, JobId, ServerId};
+use crate::base::ids::{FacsimileId, JobId, ServerId};
+use crate::base::units::Bytes;
+use crate::node::station::{self, Event, ImagingState, ResourceReadings};
 use crate::protocol::{CallEnd, Header, Input, Message, Node, Part, Request, Timer};
-use crate::station::{self, Event, ImagingState, ResourceReadings};
-use crate::units::Bytes;
 
 impl World {
     pub(super) fn execute(&mut self, action: Action) {

@@ -1,5 +1,5 @@
 //! Enforces the layered architecture by scanning the source text: which module may use which other.
-//! Each folder of `sizing` counts as a module of its own. Also checks
+//! Some folders of `analysis` and `sizing` count as layers of their own. Also checks
 //! that protocol code avoids sources of nondeterminism. Comments are ignored.
 
 use std::collections::BTreeSet;
@@ -10,11 +10,14 @@ use regex_lite::Regex;
 
 use crate::support::repository;
 
-/// The modules that every other one may use.
-const UTILITIES: [&str; 2] = ["ordering", "words"];
+/// The layers in which some folders are layers of their own.
+const DIVIDED: [&str; 2] = ["analysis", "sizing"];
 
-/// The features that stand on top of the core. The core may only re-export their items.
-const FEATURES: [&str; 3] = ["sizing", "fitting", "live"];
+/// The features that stand on top of the core.
+const FEATURES: [&str; 2] = ["sizing", "fitting"];
+
+/// The one file that names a higher layer: the library's users find all analyses in one module.
+const FACADE: &str = "src/analysis/mod.rs";
 
 /// The one dependency that points upwards: a failure is analysed together with its remedies.
 const CYCLE: (&str, &str) = ("sizing::failures", "sizing::design");
@@ -22,7 +25,7 @@ const CYCLE: (&str, &str) = ("sizing::failures", "sizing::design");
 /// The modules that search or simulate, and get their runs from their callers.
 const WITHOUT_IO: [&str; 7] = [
     "simulation",
-    "experiment",
+    "analysis::experiment",
     "sizing::cases",
     "sizing::capacity",
     "sizing::failures",
@@ -31,9 +34,8 @@ const WITHOUT_IO: [&str; 7] = [
 ];
 
 /// Each part of `migrate` with the files that may call it, which are the readers of its data.
-const MIGRATE_CALLERS: [(&str, &[&str]); 11] = [
-    ("commands", &["analysis/mod.rs", "cli/study/answers.rs", "study_store/manifest.rs"]),
-    ("failover", &["cli/commands/failover/mod.rs", "cli/commands/failover/saved.rs"]),
+const MIGRATE_CALLERS: [(&str, &[&str]); 9] = [
+    ("commands", &["analysis/mod.rs", "cli/study/answers.rs", "analysis/study_store/manifest.rs"]),
     (
         "folder",
         &[
@@ -42,30 +44,38 @@ const MIGRATE_CALLERS: [(&str, &[&str]); 11] = [
             "cli/commands/failover/saved.rs",
             "cli/commands/merge.rs",
             "cli/output/folder.rs",
-            "study_store/answers.rs",
-            "study_store/journal.rs",
-            "study_store/manifest.rs",
-            "study_store/origin_file.rs",
-            "study_store/ownership.rs",
-            "study_store/result_files.rs",
+            "analysis/study_store/answers.rs",
+            "analysis/study_store/journal.rs",
+            "analysis/study_store/manifest.rs",
+            "analysis/study_store/origin_file.rs",
+            "analysis/study_store/ownership.rs",
+            "analysis/study_store/result_files.rs",
+            "sizing/failover/migrate.rs",
             "test_runner/find.rs",
         ],
     ),
     ("golden", &["verify/golden/file.rs", "verify/golden/transcript.rs"]),
-    ("journal", &["study_store/journal.rs", "study_store/run_log.rs", "study_store/run_values.rs"]),
+    (
+        "journal",
+        &[
+            "analysis/study_store/journal.rs",
+            "analysis/study_store/run_log.rs",
+            "analysis/study_store/run_values.rs",
+        ],
+    ),
     ("live", &["cli/commands/replay/journals.rs"]),
-    ("metrics", &["study_store/manifest.rs"]),
-    ("scenario", &["scenario/action_log.rs", "scenario/mod.rs", "scenario/syntax/overrides.rs"]),
+    ("metrics", &["analysis/study_store/manifest.rs"]),
     // The unit tests of `report` check the earlier wording of each sentence.
     ("story", &["test_runner/golden.rs", "report/story/message.rs", "report/story/news/tests.rs"]),
-    ("study", &["report/origin.rs", "study_store/manifest.rs"]),
+    ("study", &["report/origin.rs", "analysis/study_store/manifest.rs"]),
     (
         "words",
         &[
             "analysis/mod.rs",
             "cli/options/older_words.rs",
-            "experiment/design.rs",
-            "record/metrics.rs",
+            "analysis/experiment/design.rs",
+            "scenario/sections/expect.rs",
+            "sizing/failover/migrate.rs",
             "scenario/action_log.rs",
             "scenario/sections/design.rs",
             "scenario/sections/faults.rs",
@@ -74,7 +84,7 @@ const MIGRATE_CALLERS: [(&str, &[&str]); 11] = [
             "scenario/syntax/section.rs",
             "scenario/syntax/spelling.rs",
             "sizing/failover/request.rs",
-            "systems/registry.rs",
+            "node/systems/registry.rs",
             "test_runner/cases.rs",
         ],
     ),
@@ -92,178 +102,61 @@ const OLDER_FORMAT: &str = concat!(
     r"|--rules\b|--survive-server|\ball-counts|\blog_hashes\b|\bask-in-turn\b",
 );
 
-/// Each module with the lower modules that it may use, from the lowest layer up.
+/// Each layer with the lower ones that it may use besides `base` and `migrate`, from the lowest up.
 const LAYERS: &[(&str, &[&str])] = &[
-    ("ordering", &[]),
-    ("words", &[]),
-    ("units", &[]),
-    ("ids", &[]),
-    ("user_files", &[]),
-    ("engine", &["units"]),
-    ("settings", &["units"]),
-    ("protocol", &["units", "ids", "settings"]),
-    ("disk", &["units", "ids", "engine"]),
-    ("network", &["units", "ids", "engine", "disk"]),
-    ("image", &["units", "network"]),
-    ("systems", &["units", "ids", "protocol"]),
-    ("external", &["units", "ids", "protocol", "systems"]),
-    ("station", &["units", "ids", "disk", "protocol", "systems"]),
-    ("statistics", &["units"]),
-    ("record", &["units", "ids", "protocol", "network", "statistics"]),
-    ("call_logs", &["units", "user_files"]),
-    (
-        "scenario",
-        &[
-            "units",
-            "ids",
-            "user_files",
-            "engine",
-            "settings",
-            "network",
-            "image",
-            "protocol",
-            "systems",
-            "record",
-            "call_logs",
-        ],
-    ),
-    (
-        "simulation",
-        &[
-            "units", "ids", "engine", "protocol", "station", "network", "systems", "record",
-            "scenario",
-        ],
-    ),
-    (
-        "experiment",
-        &["units", "ids", "engine", "protocol", "statistics", "record", "scenario", "simulation"],
-    ),
-    (
-        "verify",
-        &[
-            "units",
-            "ids",
-            "engine",
-            "protocol",
-            "station",
-            "systems",
-            "statistics",
-            "record",
-            "scenario",
-            "simulation",
-            "experiment",
-        ],
-    ),
-    ("report", &["units", "ids", "user_files", "protocol", "statistics", "record", "scenario"]),
-    ("migrate", &["units", "user_files", "protocol", "record", "scenario", "report"]),
-    (
-        "study_store",
-        &[
-            "units",
-            "ids",
-            "user_files",
-            "systems",
-            "statistics",
-            "record",
-            "scenario",
-            "experiment",
-            "report",
-        ],
-    ),
+    ("base", &[]),
+    ("protocol", &[]),
+    ("models", &[]),
+    ("record", &["protocol", "models"]),
+    ("migrate", &["protocol", "record"]),
+    ("node", &["protocol", "models"]),
+    ("scenario", &["protocol", "models", "record", "node"]),
+    ("simulation", &["protocol", "models", "record", "node", "scenario"]),
+    ("verify", &["protocol", "record", "node", "scenario", "simulation"]),
+    // A report never simulates.
+    ("report", &["protocol", "record", "scenario"]),
+    ("trace", &["protocol", "record", "node", "scenario", "simulation", "verify", "report"]),
+    ("analysis::experiment", &["protocol", "record", "scenario", "simulation"]),
+    ("analysis::study_store", &["record", "node", "scenario", "report", "analysis::experiment"]),
     (
         "analysis",
         &[
-            "units",
-            "user_files",
             "protocol",
-            "systems",
-            "statistics",
             "record",
+            "node",
             "scenario",
             "simulation",
-            "experiment",
             "report",
-            "study_store",
-        ],
-    ),
-    (
-        "trace",
-        &[
-            "units",
-            "ids",
-            "protocol",
-            "systems",
-            "record",
-            "scenario",
-            "simulation",
-            "verify",
-            "report",
+            "analysis::experiment",
+            "analysis::study_store",
         ],
     ),
     (
         "test_runner",
         &[
-            "units",
-            "engine",
-            "ids",
             "protocol",
-            "systems",
-            "statistics",
             "record",
+            "node",
             "scenario",
             "simulation",
             "verify",
             "report",
-            "study_store",
             "trace",
-            "call_logs",
-            "user_files",
+            "analysis::study_store",
         ],
     ),
-    (
-        "live",
-        &["units", "ids", "protocol", "network", "image", "systems", "scenario", "simulation"],
-    ),
-    (
-        "fitting",
-        &[
-            "units",
-            "ids",
-            "engine",
-            "protocol",
-            "statistics",
-            "record",
-            "call_logs",
-            "scenario",
-            "simulation",
-        ],
-    ),
-    ("sizing::results", &["units", "statistics", "record", "scenario"]),
+    ("sizing::results", &["record", "scenario"]),
     (
         "sizing::cases",
-        &[
-            "units",
-            "ids",
-            "engine",
-            "statistics",
-            "record",
-            "scenario",
-            "simulation",
-            "experiment",
-            "sizing::results",
-        ],
+        &["record", "scenario", "simulation", "analysis::experiment", "sizing::results"],
     ),
     (
         "sizing::capacity",
         &[
-            "units",
-            "ids",
-            "engine",
-            "statistics",
             "record",
             "scenario",
             "simulation",
-            "experiment",
+            "analysis::experiment",
             "sizing::results",
             "sizing::cases",
         ],
@@ -271,14 +164,10 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "sizing::failures",
         &[
-            "units",
-            "ids",
-            "engine",
-            "statistics",
             "record",
             "scenario",
             "simulation",
-            "experiment",
+            "analysis::experiment",
             "sizing::results",
             "sizing::cases",
         ],
@@ -286,45 +175,26 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "sizing::design",
         &[
-            "units",
-            "ids",
             "protocol",
-            "statistics",
             "record",
-            "call_logs",
             "scenario",
             "simulation",
-            "experiment",
+            "analysis::experiment",
             "sizing::results",
             "sizing::cases",
             "sizing::capacity",
             "sizing::failures",
         ],
     ),
-    // A report never simulates.
-    (
-        "sizing::report",
-        &[
-            "units",
-            "user_files",
-            "ids",
-            "statistics",
-            "record",
-            "scenario",
-            "report",
-            "sizing::results",
-        ],
-    ),
+    ("sizing::report", &["record", "scenario", "report", "sizing::results"]),
     (
         "sizing::what_if",
         &[
-            "units",
-            "ids",
-            "systems",
+            "node",
             "record",
             "scenario",
             "simulation",
-            "experiment",
+            "analysis::experiment",
             "report",
             "sizing::results",
             "sizing::cases",
@@ -336,13 +206,12 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "sizing::plan",
         &[
-            "units",
             "record",
             "scenario",
             "simulation",
-            "experiment",
+            "analysis::experiment",
             "report",
-            "study_store",
+            "analysis::study_store",
             "analysis",
             "sizing::results",
             "sizing::cases",
@@ -354,14 +223,12 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "sizing::failover",
         &[
-            "units",
-            "user_files",
             "record",
             "scenario",
             "simulation",
-            "experiment",
+            "analysis::experiment",
             "report",
-            "study_store",
+            "analysis::study_store",
             "analysis",
             "sizing::results",
             "sizing::cases",
@@ -372,27 +239,22 @@ const LAYERS: &[(&str, &[&str])] = &[
             "sizing::plan",
         ],
     ),
+    ("fitting", &["protocol", "record", "scenario", "simulation"]),
     (
         "cli",
         &[
-            "units",
-            "ids",
             "protocol",
-            "systems",
-            "statistics",
+            "models",
+            "node",
             "record",
-            "call_logs",
             "scenario",
             "simulation",
-            "live",
-            "external",
-            "experiment",
+            "analysis::experiment",
             "verify",
             "report",
-            "study_store",
+            "analysis::study_store",
             "trace",
             "test_runner",
-            "user_files",
             "analysis",
             "fitting",
             "sizing::results",
@@ -406,8 +268,11 @@ const LAYERS: &[(&str, &[&str])] = &[
 ];
 
 /// Names that would let the protocol code depend on more than its inputs: on clocks, hash order,
-/// floating-point arithmetic or randomness.
-const FORBIDDEN_IN_PROTOCOL: [&str; 9] = [
+/// floating-point arithmetic, randomness or files.
+const FORBIDDEN_IN_PROTOCOL: [&str; 12] = [
+    "engine",
+    "statistics",
+    "user_files",
     "std::time",
     "Instant",
     "SystemTime",
@@ -458,7 +323,7 @@ fn read_sources() -> Vec<SourceFile> {
         let depth = modules.len() - usize::from(modules.last() == Some(&"mod"));
         let text = fs::read_to_string(path).expect("a source file is text");
         let module = match modules[..] {
-            ["sizing", folder, ..] if folder != "mod" => format!("sizing::{folder}"),
+            [top, folder, ..] => layer_of(top, folder),
             _ => modules[0].to_owned(),
         };
         SourceFile { path: relative_path, module, depth, text: without_comments(&text) }
@@ -518,32 +383,61 @@ fn find_paths<'t>(text: &'t str, prefix: &str) -> Vec<(usize, &'t str)> {
     paths
 }
 
-/// Returns the line number and name of every module that `text` refers to: through `crate::`,
+/// Returns the layer that contains the module `top::folder`.
+fn layer_of(top: &str, folder: &str) -> String {
+    let path = format!("{top}::{folder}");
+    if LAYERS.iter().any(|(layer, _)| *layer == path) { path } else { top.to_owned() }
+}
+
+/// Returns the line number and name of every layer that `text` refers to: through `crate::`,
 /// through `faxsim::`, or through `super::` repeated `depth` times, where `depth` is the file's
 /// module nesting depth. Other items at the crate root are returned too.
 fn find_module_uses(text: &str, depth: usize) -> Vec<(usize, String)> {
     let mut uses = Vec::new();
     for root_prefix in ["crate::", "faxsim::", &"super::".repeat(depth)] {
-        let folders = find_paths(text, &format!("{root_prefix}sizing::"));
+        let mut folders = Vec::new();
+        for top in DIVIDED {
+            for (line, folder) in find_paths(text, &format!("{root_prefix}{top}::")) {
+                folders.push((line, layer_of(top, folder)));
+            }
+        }
         for (line, module) in find_paths(text, root_prefix) {
-            if module != "sizing" || folders.iter().all(|folder| folder.0 != line) {
+            if !DIVIDED.contains(&module) || folders.iter().all(|folder| folder.0 != line) {
                 uses.push((line, module.to_owned()));
             }
         }
-        uses.extend(folders.iter().map(|(line, folder)| (*line, format!("sizing::{folder}"))));
+        uses.extend(folders);
     }
     uses
 }
 
-/// Like [`find_module_uses`], but also finds the folders of `sizing` that name each other through `super::`.
+/// Like [`find_module_uses`], but also finds the folders of a divided layer that name each other through `super::`.
 fn find_dependencies(source: &SourceFile) -> Vec<(usize, String)> {
     let mut uses = find_module_uses(&source.text, source.depth);
-    if source.module.starts_with("sizing::") {
+    if let Some((top, _)) = source.module.split_once("::") {
         for (line, folder) in find_paths(&source.text, &"super::".repeat(source.depth - 1)) {
-            uses.push((line, format!("sizing::{folder}")));
+            uses.push((line, format!("{top}::{folder}")));
         }
     }
     uses
+}
+
+fn position_of(layer: &str) -> Option<usize> {
+    LAYERS.iter().position(|(name, _)| *name == layer)
+}
+
+/// Returns whether `source` is part of `migrate`, or a migration within a higher layer.
+fn is_migration(source: &SourceFile) -> bool {
+    source.module == "migrate" || Path::new(&source.path).ends_with("migrate.rs")
+}
+
+/// Returns the paths that start with an imported `migrate`.
+fn short_migrate_paths(source: &SourceFile) -> Vec<(usize, &str)> {
+    if source.text.contains("use crate::migrate;") {
+        find_paths(&source.text, "migrate::")
+    } else {
+        Vec::new()
+    }
 }
 
 fn is_feature(module: &str) -> bool {
@@ -582,6 +476,19 @@ fn every_module_is_assigned_to_a_layer() {
 }
 
 #[test]
+fn crate_root_lists_the_layers_in_order() {
+    let root = fs::read_to_string(repository().join("src/lib.rs")).unwrap();
+    let declaration = Regex::new(r"(?m)^(?:pub )?mod (\w+);").unwrap();
+    let declared: Vec<_> =
+        declaration.captures_iter(&root).map(|found| found[1].to_owned()).collect();
+    let mut expected: Vec<_> = LAYERS.iter().map(|(layer, _)| leading_identifier(layer)).collect();
+    expected.dedup();
+    expected.retain(|layer| *layer != "main");
+    expected.extend(["internals", "tests"]);
+    assert_eq!(declared, expected);
+}
+
+#[test]
 fn allowed_dependencies_point_only_to_lower_layers() {
     for (layer, (module, allowed)) in LAYERS.iter().enumerate() {
         for dependency in *allowed {
@@ -602,12 +509,14 @@ fn modules_use_only_allowed_dependencies() {
             let is_module =
                 LAYERS.iter().any(|(module, _)| *module == dependency) || dependency == "sizing";
             let statement = source.text.lines().nth(line - 1).unwrap_or_default();
+            let is_in_facade =
+                Path::new(&source.path) == Path::new(FACADE) && statement.starts_with("pub use ");
             // `MIGRATE_CALLERS` restricts the uses of `migrate`.
-            let is_allowed = dependency == "migrate"
-                || UTILITIES.contains(&dependency.as_str())
+            let is_allowed = dependency == "base"
+                || dependency == "migrate" && position_of(&source.module) > position_of("migrate")
                 || allowed.contains(&dependency.as_str())
                 || (source.module.as_str(), dependency.as_str()) == CYCLE
-                || is_feature(&dependency) && statement.starts_with("pub use ");
+                || is_in_facade;
             if is_module && dependency != source.module && !is_allowed {
                 let SourceFile { path: file_path, module, .. } = &source;
                 violations.push(format!(
@@ -642,7 +551,10 @@ fn only_the_readers_of_stored_data_call_migrate() {
     let mut callers = BTreeSet::new();
     for source in read_sources().iter().filter(|source| source.module != "migrate") {
         let path = source.path.replace('\\', "/");
-        for (_, part) in find_paths(&source.text, "migrate::") {
+        for (_, part) in find_paths(&source.text, "crate::migrate::")
+            .into_iter()
+            .chain(short_migrate_paths(source))
+        {
             callers.insert((part.to_owned(), path.clone()));
         }
     }
@@ -673,11 +585,12 @@ fn scanner_finds_numbered_revisions() {
 fn only_migrate_knows_older_formats() {
     let patterns = [NUMBERED_REVISION, OLDER_FORMAT].map(|pattern| Regex::new(pattern).unwrap());
     let mut violations = Vec::new();
-    for SourceFile { path, module, .. } in read_sources() {
-        if module == "migrate" || Path::new(&path) == Path::new("src/record/revision.rs") {
+    for source in read_sources() {
+        let path = &source.path;
+        if is_migration(&source) || Path::new(path) == Path::new("src/record/revision.rs") {
             continue;
         }
-        let text = fs::read_to_string(repository().join(&path)).unwrap();
+        let text = fs::read_to_string(repository().join(path)).unwrap();
         for (number, line) in (1..).zip(text.lines()) {
             if patterns.iter().any(|pattern| pattern.is_match(line)) {
                 violations.push(format!("{path}:{number}: {}", line.trim()));

@@ -27,12 +27,12 @@ fn compare(script: &str, arguments: &[&str]) -> Output {
 }
 
 fn replay(options: &str) -> Output {
-    compare("tests/policies/replay.py", &options.split(' ').collect::<Vec<_>>())
+    compare("tests/references/policies/replay.py", &options.split(' ').collect::<Vec<_>>())
 }
 
 #[cfg(unix)]
 fn compare_messages(node: &Path, options: &[&str]) -> Output {
-    compare("tests/patent/messages.py", &[&[node.to_str().unwrap()], options].concat())
+    compare("tests/references/patent/messages.py", &[&[node.to_str().unwrap()], options].concat())
 }
 
 fn text(output: &Output) -> String {

@@ -1,6 +1,6 @@
 //! Compares the routing of load balancers with calls recorded through a real Kamailio by the script
-//! `tests/kamailio/measure`. Three servers `a`, `b` and `c` get the same calls in both.
-//! Silent trunks are compared likewise with the recording of `tests/kamailio/measure-trunks`.
+//! `tests/references/kamailio/measure`. Three servers `a`, `b` and `c` get the same calls in both.
+//! Silent trunks are compared likewise with the recording of `tests/references/kamailio/measure-trunks`.
 
 use faxsim::simulation::{DialOutcome, Observer, TraceEvent};
 use faxsim::units::Time;
@@ -19,7 +19,7 @@ struct Experiment {
 }
 
 fn experiments() -> Vec<Experiment> {
-    let recording: Table = include_str!("../../kamailio/recorded.toml").parse().unwrap();
+    let recording: Table = include_str!("../../references/kamailio/recorded.toml").parse().unwrap();
     let tables = recording["experiments"].as_array().unwrap().iter();
     tables
         .map(|it| Experiment { recording: recording.clone(), keys: it.as_table().unwrap().clone() })
@@ -185,7 +185,7 @@ fn simulate_silent_trunk(experiment: &Value) -> f64 {
         assert!(set.contains(&option.as_str()), "{set:?} lacks {option}");
     }
     let mut letters = CallLetters(String::new());
-    run_with(include_str!("../../kamailio/trunks-site.toml"), &set, &mut letters);
+    run_with(include_str!("../../references/kamailio/trunks-site.toml"), &set, &mut letters);
     count(&letters.0, "?")
 }
 
@@ -197,8 +197,10 @@ fn mean_count(repetitions: &Value) -> f64 {
 #[test]
 fn a_silent_trunk_loses_as_many_calls_as_under_kamailio_except_just_before_its_repair() {
     const LIMIT: f64 = 0.15;
-    let experiments: Table = include_str!("../../kamailio/trunks-predicted.toml").parse().unwrap();
-    let recording: Table = include_str!("../../kamailio/trunks-recorded.toml").parse().unwrap();
+    let experiments: Table =
+        include_str!("../../references/kamailio/trunks-predicted.toml").parse().unwrap();
+    let recording: Table =
+        include_str!("../../references/kamailio/trunks-recorded.toml").parse().unwrap();
     let mut misses = Vec::new();
     for (name, experiment) in &experiments {
         let simulated = simulate_silent_trunk(experiment);
@@ -211,5 +213,9 @@ fn a_silent_trunk_loses_as_many_calls_as_under_kamailio_except_just_before_its_r
             misses.push(name.as_str());
         }
     }
-    assert_eq!(misses, ["no-probing", "no-probing-few-lines"], "see tests/kamailio/README.md");
+    assert_eq!(
+        misses,
+        ["no-probing", "no-probing-few-lines"],
+        "see tests/references/kamailio/README.md"
+    );
 }

@@ -1,4 +1,4 @@
-//! Compares transfers on a loaded LAN with the Linux TCP transfers that are recorded in `tests/lan`.
+//! Compares transfers on a loaded LAN with the Linux TCP transfers that are recorded in `tests/references/lan`.
 
 use std::fmt::Write as _;
 
@@ -46,7 +46,7 @@ struct Recording(Vec<RecordedTransfer>);
 
 impl Recording {
     fn read() -> Self {
-        let text = include_str!("../../lan/transfers.csv");
+        let text = include_str!("../../references/lan/transfers.csv");
         Self(csv::Reader::from_reader(text.as_bytes()).deserialize().map(Result::unwrap).collect())
     }
 

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use crate::base::words::pluralise;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::reporting::ReportWriter;
 use crate::cli::output::{checker_findings, counterexample_files};
@@ -17,7 +18,6 @@ use crate::scenario::canonical_policy_name;
 use crate::trace::counterexample;
 use crate::verify::check::{Report, SearchSpace, SizeLimit, System};
 use crate::verify::own_marks::{MarkKind, OwnMarks};
-use crate::words::pluralise;
 
 pub(super) struct Findings<'s> {
     policy_name: &'s str,

@@ -14,19 +14,19 @@ use serde_json::json;
 
 use self::findings::Findings;
 use super::mutants;
+use crate::analysis::experiment::design::path_of;
 use crate::analysis::policies::resolve;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::options::policy_names::PolicyNameParser;
 use crate::cli::output::reporting::ReportArguments;
 use crate::cli::output::{checker_findings, progress_lines, screen};
 use crate::cli::{file_name, help_footer, option_args, runner};
-use crate::experiment::design::path_of;
-use crate::external;
+use crate::node::external;
+use crate::node::systems::{self, Entry, Policy};
 use crate::protocol::Delivery;
 use crate::protocol::hardened::Mutant;
 use crate::report::origin::Command;
 use crate::scenario::{self, Overrides};
-use crate::systems::{self, Entry, Policy};
 use crate::verify::check::{
     self, ExtraFaults, Reductions, SearchSpace, SizeLimit, System, TimerOrder,
 };

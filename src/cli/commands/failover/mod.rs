@@ -12,8 +12,15 @@ use serde::Deserialize;
 
 use self::proposed_files::ProposedFile;
 use super::compare::OutputFormat;
+use crate::analysis::experiment::design::path_of;
 use crate::analysis::store::study::restart_note;
+use crate::analysis::study_store::manifest::{FailoverEntry, StudyManifest};
+use crate::analysis::study_store::ownership::Outputs;
+use crate::analysis::study_store::proposed_file::name_in_report;
+use crate::analysis::study_store::result_files::ResultFiles;
+use crate::analysis::study_store::shard::Shard;
 use crate::analysis::{self, Analysis, FailoverRequest};
+use crate::base::user_files::staging::is_read_only;
 use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::options::arguments::load_for_study;
 use crate::cli::output::{scenario_notes, screen};
@@ -22,18 +29,11 @@ use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::output::publish;
 use crate::cli::study::{StudyArguments, shard};
 use crate::cli::{help_footer, interrupts};
-use crate::experiment::design::path_of;
-use crate::migrate::failover::FailoverResults;
 use crate::record::sizing::TargetVerdict;
 use crate::report::origin::Command;
 use crate::report::page;
+use crate::sizing::failover::migrate::FailoverResults;
 use crate::sizing::failover::{CaseOptions, FailureStudy};
-use crate::study_store::manifest::{FailoverEntry, StudyManifest};
-use crate::study_store::ownership::Outputs;
-use crate::study_store::proposed_file::name_in_report;
-use crate::study_store::result_files::ResultFiles;
-use crate::study_store::shard::Shard;
-use crate::user_files::staging::is_read_only;
 
 const EXAMPLES: &str = "  faxsim failover office.toml --report failures --open
   faxsim failover office.toml --propose better.toml

@@ -3,7 +3,9 @@
 use std::path::Path;
 use std::slice;
 
+use crate::analysis::study_store::result_files::ResultFiles;
 use crate::analysis::{Analysis, Failover};
+use crate::base::user_files::layout::chart_file;
 use crate::cli::commands::compare::OutputFormat;
 use crate::cli::exit::Failure;
 use crate::cli::output::{scenario_notes, screen};
@@ -21,8 +23,6 @@ use crate::sizing::report::page::failover;
 use crate::sizing::report::page::failover::ComparisonView;
 use crate::sizing::results::failover::FailoverFindings;
 use crate::sizing::results::failover_comparison::FailoverComparison;
-use crate::study_store::result_files::ResultFiles;
-use crate::user_files::layout::chart_file;
 
 /// Formats `result` for standard output. `report` is the folder of the page.
 pub(super) fn render(

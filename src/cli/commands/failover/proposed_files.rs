@@ -2,11 +2,11 @@
 
 use std::path::PathBuf;
 
+use crate::analysis::study_store::proposed_file;
+use crate::base::user_files::Signature;
 use crate::cli::exit::Failure;
 use crate::cli::output::output_file::OutputFile;
 use crate::scenario::LoadedScenario;
-use crate::study_store::proposed_file;
-use crate::user_files::Signature;
 
 pub(super) struct ProposedFile {
     pub(super) path: PathBuf,

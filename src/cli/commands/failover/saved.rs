@@ -4,15 +4,15 @@ use std::fs;
 use std::path::Path;
 
 use crate::analysis::store::study::revision_note;
+use crate::analysis::study_store::manifest::StudyManifest;
 use crate::cli::commands::compare::OutputFormat;
 use crate::cli::exit::{Exit, Failure, usage};
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::{answers, stored_runs};
-use crate::migrate::failover::FailoverResults;
 use crate::migrate::folder::{FLAT_FAILURES, is_flat};
 use crate::record::sizing::TargetVerdict;
 use crate::report::file_names::FAILURES_FILE;
-use crate::study_store::manifest::StudyManifest;
+use crate::sizing::failover::migrate::FailoverResults;
 
 /// Prints the results in `folder`, or its runs if it has no results.
 pub(in crate::cli) fn show_folder(

@@ -4,9 +4,9 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
+use crate::base::user_files::staging;
 use crate::cli::exit::{Exit, Failure};
 use crate::scenario::is_device;
-use crate::user_files::staging;
 
 /// Returns an error if `path` exists, or cannot name a file.
 pub(super) fn check_new(path: &Path) -> Result<(), Failure> {

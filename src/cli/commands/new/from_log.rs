@@ -9,11 +9,11 @@ use toml::{Table, Value};
 
 use super::file::{check_new, write_all_new, write_new};
 use super::{reading, validation};
-use crate::call_logs::{CallLogError, Mapping, ReadOptions};
 use crate::cli::exit::Failure;
 use crate::cli::output::scenario_notes;
 use crate::fitting::from_log::SiteLog;
 use crate::report::format;
+use crate::scenario::call_logs::{CallLogError, Mapping, ReadOptions};
 use crate::scenario::{Relocation, ScenarioError};
 
 #[derive(Debug, Args)]

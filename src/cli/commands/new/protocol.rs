@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 
+use crate::base::user_files::staging;
 use crate::cli::exit::{Failure, usage};
 use crate::cli::options::policy_names::check_new_name;
 use crate::cli::output::folder::absolute_path;
 use crate::report::format;
-use crate::user_files::staging;
 
 /// The example programs that a new project starts from.
 const RUST_EXAMPLE: &str = include_str!("../../../../examples/own-protocol.rs");
@@ -165,7 +165,7 @@ impl ProtocolArguments {
         }
         let path: PathBuf = absolute_path(Path::new(source))
             .ok()
-            .filter(|path| path.join("src/systems/registry.rs").is_file())
+            .filter(|path| path.join("src/node/systems/registry.rs").is_file())
             .ok_or_else(|| {
                 usage(format_args!(
                     "--source {source}: this folder does not contain the faxsim source"

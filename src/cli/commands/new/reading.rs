@@ -2,10 +2,10 @@
 
 use std::fmt::Write;
 
-use crate::call_logs::{Aspect, CallLog, LogServers, Origin, Reading};
+use crate::base::words::{by_count, format_count};
 use crate::cli::output::skipped_rows;
 use crate::report::format;
-use crate::words::{by_count, format_count};
+use crate::scenario::call_logs::{Aspect, CallLog, LogServers, Origin, Reading};
 
 /// The width at which the list of columns is wrapped.
 const LINE_WIDTH: usize = 100;

@@ -6,13 +6,13 @@ use std::path::Path;
 use clap::Args;
 use toml::{Table, Value};
 
+use crate::base::units::EventRate;
+use crate::base::units::spellings::{explain_comma, find_unit};
+use crate::base::words::by_count;
 use crate::cli::exit::{Exit, Failure};
 use crate::report::format;
 use crate::scenario::ScenarioWriter;
 use crate::scenario::sections::working_day::BUSY_HOUR_FRACTION;
-use crate::units::EventRate;
-use crate::units::spellings::{explain_comma, find_unit};
-use crate::words::by_count;
 
 /// The pages per day that one line handles, by the rule of thumb of one line for each page per
 /// minute in the busy hour (R. Wildes, Rightsizing your fax server, Dialogic, 2018). That is 60

@@ -3,7 +3,8 @@
 
 use std::fmt::Write;
 
-use crate::call_logs::{CallOutcome, Direction};
+use crate::base::units::{Span, Time};
+use crate::base::words::format_count;
 use crate::cli::exit::Failure;
 use crate::cli::runner;
 use crate::fitting::from_log::{SiteLog, SiteSummary};
@@ -12,8 +13,7 @@ use crate::fitting::holdout::{
     Verdict,
 };
 use crate::report::{format, tables};
-use crate::units::{Span, Time};
-use crate::words::format_count;
+use crate::scenario::call_logs::{CallOutcome, Direction};
 
 /// The name that advice gives to a scenario that replays the log.
 pub(super) const REPLAY_FILE: &str = "replay.toml";

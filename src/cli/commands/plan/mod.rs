@@ -10,6 +10,7 @@ use clap::{ArgGroup, Args, value_parser};
 
 use self::prices::PriceOptions;
 use crate::analysis::store::folder::Storage;
+use crate::analysis::study_store::fingerprint::fingerprint;
 use crate::analysis::{self, AnalysisError, PlanRequest};
 use crate::cli::exit::{Failure, usage};
 use crate::cli::help_footer;
@@ -27,7 +28,6 @@ use crate::sizing::plan::Answer;
 use crate::sizing::report::page::capacity::ScenarioSource;
 use crate::sizing::report::page::{capacity, designs};
 use crate::sizing::what_if::PageInput;
-use crate::study_store::fingerprint::fingerprint;
 
 const EXAMPLES: &str = "  faxsim plan site.toml --report answer --open
   faxsim plan site.toml --also \"40 % more\" --also \"server down at 10:00\"

@@ -2,12 +2,12 @@
 
 use clap::Args;
 
+use crate::base::units::Span;
 use crate::cli::exit::{Failure, usage};
 use crate::cli::option_args;
 use crate::scenario::MAX_PRICE;
 use crate::sizing::results::capacity::Prices;
 use crate::sizing::results::designs::EquipmentPrices;
-use crate::units::Span;
 
 /// Explains the syntax of `--line-cost`.
 const PRICE_HINT: &str = "give a price and the simulated time that it pays for. With 22 working days a month, 25 a month is \

@@ -8,23 +8,23 @@ use std::path::Path;
 use super::super::live::{REVISION_FILE, SCENARIO_FILE, end_time};
 use super::super::trace::{self, TraceFormat};
 use super::{Replay, ReplayFormat};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::units::Time;
+use crate::base::words::pluralise;
 use crate::cli::exit::{Exit, Failure};
+use crate::cli::live::{JOURNAL_FILE, JournalEntry, SERVERS_FOLDER, read_journal};
 use crate::cli::load;
 use crate::cli::output::screen;
 use crate::cli::runner::{self, ConsoleDriver};
-use crate::ids::{JobId, ServerId};
-use crate::live::{JOURNAL_FILE, JournalEntry, SERVERS_FOLDER, read_journal};
 use crate::migrate;
-use crate::ordering::{CompactMap, StableSort as _};
 use crate::record::revision::REVISION;
 use crate::report::format;
 use crate::scenario::{Overrides, Scenario};
 use crate::simulation::{Observer, Simulation, Step, TraceEvent};
 use crate::trace::ScenarioRun;
 use crate::trace::checked_run::CheckedRun;
-use crate::units::Time;
 use crate::verify::fuzz::trial::{self, TrialResult};
-use crate::words::pluralise;
 
 /// Replays the journals in `folder`.
 pub(super) fn replay(replay: &Replay, folder: &Path) -> Result<(), Failure> {

@@ -12,15 +12,16 @@ use std::path::PathBuf;
 use clap::{Args, ValueEnum};
 
 use super::trace;
+use crate::base::ids::JobId;
+use crate::base::words::format_count;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::help_footer;
 use crate::cli::output::screen;
-use crate::ids::JobId;
+use crate::node::systems::Policy;
+use crate::node::systems::step_log::{Detail, StepLog};
 use crate::record::revision::REVISION;
 use crate::report::invariants;
 use crate::scenario::{ActionLog, LogLine, Scenario};
-use crate::systems::Policy;
-use crate::systems::step_log::{Detail, StepLog};
 use crate::trace::TraceSource;
 use crate::trace::replay::recorder::ReplayRecorder;
 use crate::trace::replay::source::{self, RecordedReplay};
@@ -29,7 +30,6 @@ use crate::verify::invariants::Violation;
 use crate::verify::log::{self, ActionLine, LogStart};
 use crate::verify::replay::replay_and_count;
 use crate::verify::replay::{RandomTail, ReplayResult, SkippedLine, ViolationPoint};
-use crate::words::format_count;
 
 const EXAMPLES: &str = "  faxsim replay found/27.log
   faxsim replay found/27.log --format story

@@ -6,11 +6,12 @@ use std::io::{self, Write as _};
 
 use super::super::trace;
 use super::{Replay, ReplayFormat};
+use crate::base::ids::JobId;
+use crate::base::words::format_count;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::load;
 use crate::cli::output::screen;
 use crate::cli::runner::ConsoleDriver;
-use crate::ids::JobId;
 use crate::report::format;
 use crate::scenario::{ActionLog, NetworkHeader};
 use crate::trace::ScenarioRun;
@@ -20,7 +21,6 @@ use crate::verify::fuzz::plan::{FuzzPlan, PlanActionKind};
 use crate::verify::fuzz::saved_run::SavedRun;
 use crate::verify::fuzz::trial::{self, TrialResult};
 use crate::verify::log::format_comment;
-use crate::words::format_count;
 
 /// Replays `log`, given its parsed `header`.
 pub(super) fn replay(

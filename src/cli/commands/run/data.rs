@@ -2,6 +2,7 @@
 
 use std::io::Write as _;
 
+use crate::base::user_files::layout::SCENARIO_FILE;
 use crate::cli::exit::Failure;
 use crate::cli::output::fax_table::{self, FaxTable};
 use crate::cli::output::folder::StagedFolder;
@@ -15,7 +16,6 @@ use crate::report::file_names::{
 use crate::report::origin::Command;
 use crate::report::{csv, json, page};
 use crate::scenario::LoadedScenario;
-use crate::user_files::layout::SCENARIO_FILE;
 
 /// The results that every folder of a run has.
 pub(super) const RESULT_FILES: [&str; 8] = [

@@ -12,7 +12,10 @@ use clap::{Args, ValueEnum};
 
 use self::data::{RESULT_FILES, RunTables};
 use crate::analysis::AnalysisError;
+use crate::analysis::experiment::backlog::BacklogSeries;
+use crate::analysis::experiment::causes;
 use crate::analysis::store::RunStore;
+use crate::base::units::Span;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::call_file::CallLogWriter;
 use crate::cli::output::fax_table::FaxTable;
@@ -24,8 +27,6 @@ use crate::cli::runner::ErrorSlot;
 use crate::cli::study::console::Console;
 use crate::cli::study::output::report_location;
 use crate::cli::{ScenarioArguments, help_footer, option_args, runner};
-use crate::experiment::backlog::BacklogSeries;
-use crate::experiment::causes;
 use crate::record::reruns::TestStatus;
 use crate::record::{Record, Results};
 use crate::report::origin::Origin;
@@ -34,7 +35,6 @@ use crate::report::{json, page, run_summary};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::simulation::TimelineRecorder;
 use crate::sizing::what_if::PageInput;
-use crate::units::Span;
 
 const EXAMPLES: &str = "  faxsim run office.toml
   faxsim run office.toml --seed 7 --set server1.lines=6

@@ -1,10 +1,10 @@
 //! Prints notes to standard error before a run, about behaviour that the user may not expect.
 
+use crate::analysis::experiment::lan_load::lan_loads;
 use crate::analysis::policies::queue_warning;
+use crate::base::units::Time;
 use crate::cli::output::{screen, skipped_rows};
-use crate::experiment::lan_load::lan_loads;
 use crate::scenario::{Arrivals, Scenario, ServerBehaviour};
-use crate::units::Time;
 
 pub(super) fn print(scenario: &Scenario) {
     note_skipped_input(scenario);

@@ -2,6 +2,7 @@
 //! files.
 
 use super::stories;
+use crate::base::user_files::layout::chart_file;
 use crate::cli::exit::Failure;
 use crate::cli::output::folder::StagedFolder;
 use crate::cli::runner::ConsoleDriver;
@@ -15,7 +16,6 @@ use crate::report::page::run::{self, ExpectationResult, RunReport};
 use crate::report::page::{self, FILE};
 use crate::scenario::Scenario;
 use crate::trace::{self, animation};
-use crate::user_files::layout::chart_file;
 use crate::verify::expect;
 
 /// Writes the page, the animation and the charts, and adds their names to the other `files`.

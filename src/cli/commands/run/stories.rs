@@ -3,9 +3,10 @@
 
 use std::cell::RefCell;
 
+use crate::base::ids::JobId;
+use crate::base::units::{Span, Time};
 use crate::cli::exit::Failure;
 use crate::cli::runner::ConsoleDriver;
-use crate::ids::JobId;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::time_series::NotableJob;
 use crate::report::format::Timestamp;
@@ -15,7 +16,6 @@ use crate::simulation::TraceEvent;
 use crate::trace::ScenarioRun;
 use crate::trace::listener::{TraceListener, TraceNotification, TraceObserver};
 use crate::trace::story::Narrator;
-use crate::units::{Span, Time};
 
 const MAX_STORY_LINES: usize = 60;
 

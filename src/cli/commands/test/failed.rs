@@ -5,10 +5,10 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
+use crate::base::ordering::CompactSet;
+use crate::base::user_files::staging;
 use crate::cli::exit::{Exit, Failure};
-use crate::ordering::CompactSet;
 use crate::record::verdict::{CheckRecord, CheckVerdict, belongs_to_file};
-use crate::user_files::staging;
 
 const FILE: &str = ".faxsim-failed";
 

@@ -10,11 +10,11 @@ use std::time::Duration;
 
 use indicatif::ProgressBar;
 
+use crate::base::workers::run_parallel;
 use crate::cli::exit::Failure;
 use crate::cli::load;
 use crate::cli::output::{check_results, counterexample_files, progress_lines};
 use crate::cli::runner::{self, ConsoleDriver, CountProgress};
-use crate::experiment::workers::run_parallel;
 use crate::record::verdict::CheckRecord;
 use crate::scenario::{LoadedScenario, Overrides, Scenario, ScenarioError};
 use crate::simulation::{Progress, RunStopped};

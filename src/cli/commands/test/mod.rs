@@ -12,6 +12,7 @@ use std::time::Duration;
 use clap::Args;
 
 use self::host::TestHost;
+use crate::base::ordering::CompactSet;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::check_results::{self, format_totals};
 use crate::cli::output::checker_findings;
@@ -20,8 +21,7 @@ use crate::cli::output::reporting::{ReportArguments, ReportWriter};
 use crate::cli::output::scenario_notes;
 use crate::cli::output::screen;
 use crate::cli::{help_footer, option_args};
-use crate::external;
-use crate::ordering::CompactSet;
+use crate::node::external;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::format;
 use crate::report::origin::Command;

@@ -8,21 +8,21 @@ use std::io::{self, Write};
 use clap::builder::PossibleValue;
 use clap::{Args, ValueEnum};
 
+use crate::base::ids::JobId;
+use crate::base::words::pluralise;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::reporting::ReportArguments;
 use crate::cli::output::screen;
 use crate::cli::runner::ConsoleDriver;
 use crate::cli::{ScenarioArguments, help_footer};
-use crate::ids::JobId;
+use crate::node::systems::Policy;
+use crate::node::systems::step_log::{Detail, StepLog};
 use crate::simulation::{Outcome, Settlement};
-use crate::systems::Policy;
-use crate::systems::step_log::{Detail, StepLog};
 use crate::trace::animation::{self, AnimatedSvg};
 use crate::trace::chart_image::{self, ChartImage, MAX_IMAGE_ROWS};
 use crate::trace::checked_run::CheckedRun;
 use crate::trace::{ScenarioRun, TraceError, TraceSource, chrome, story, text};
 use crate::verify::fuzz::scenario_trial::{self, Scope};
-use crate::words::pluralise;
 
 const EXAMPLES: &str = "  faxsim trace office.toml --job 1
   faxsim trace office.toml --job 1 --format story

@@ -7,14 +7,14 @@ use std::fs;
 use std::io::ErrorKind;
 
 use super::{Trace, warn_if_truncated};
+use crate::analysis::study_store::fingerprint::fingerprint;
+use crate::base::ids::JobId;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::runner::ConsoleDriver;
 use crate::cli::{file_name, option_args};
-use crate::ids::JobId;
 use crate::report::page::sequence::{self, ExpectedChart, SequenceReport};
 use crate::report::{csv, page};
 use crate::scenario::LoadedScenario;
-use crate::study_store::fingerprint::fingerprint;
 use crate::test_runner::LETTERS_EXTENSION;
 use crate::trace::chart_image::{ChartImage, draw_svg_with_paragraphs};
 use crate::trace::report::{
@@ -104,7 +104,7 @@ impl Trace {
         let text = match fs::read(&path) {
             _ if self.job.is_some() => return Ok(None),
             Ok(bytes) => {
-                crate::user_files::text::decode(&bytes).map_err(|error| invalid(&error))?
+                crate::base::user_files::text::decode(&bytes).map_err(|error| invalid(&error))?
             }
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(invalid(&error)),

@@ -21,7 +21,7 @@ use super::super::{Server, StepContext};
 use super::Replica;
 use super::members::{Member, Ownership};
 use super::timers::ReplicationTimer;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::{CustomValue, Delivery, Message, Outbox, Output, Timer};
 
 /// The announcements between this server and one peer. Odd numbers begin a bypass, and even ones end

@@ -10,7 +10,7 @@ use smallvec::SmallVec;
 
 use super::super::peers;
 use super::record::Phase;
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::hardened::job::SendPhase;
 use crate::protocol::hardened::peers::PeerState;
 use crate::protocol::hardened::{Mutant, StepContext};

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::message::HandoverId;
 
 /// The `open_from` of a heartbeat that does not vouch. No round has this number, so the heartbeat

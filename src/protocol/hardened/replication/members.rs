@@ -10,12 +10,12 @@ use super::super::peers::Reachability;
 use super::placement::CopySearch;
 use super::record::{Custody, Errand, Phase, Progress, RecordMessage, Release, Vote};
 use super::{Replica, Role};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::{Bytes, Span};
 use crate::protocol::hardened::peers::{self, PeerState};
 use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::Outbox;
 use crate::protocol::selection::Peers;
-use crate::units::{Bytes, Span};
 
 /// The state that only the owner keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -34,9 +34,9 @@ mod owner;
 mod placement;
 mod record;
 mod relay;
-#[cfg(test)]
-mod stored_text_tests;
 mod takeover;
+#[cfg(test)]
+mod tests;
 mod timers;
 mod verification;
 mod voter;
@@ -46,13 +46,13 @@ use serde::{Deserialize, Serialize};
 use super::job::Job;
 use super::peers::PeerState;
 use super::{Server, StepContext};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::{Bytes, Span};
 use crate::protocol::Delivery;
 use crate::protocol::NodeView;
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::job_table::JobEntry;
 use crate::protocol::message::{HandoverId, Message, Request, Term};
-use crate::units::{Bytes, Span};
 pub(super) use bypass::Bypass;
 pub(super) use intents::Intents;
 pub(super) use isolation::{Isolation, NOT_VOUCHING};

@@ -7,7 +7,8 @@ use super::members::{Member, Ownership};
 use super::record::{Phase, Progress, Record, RecordMessage, Release};
 use super::takeover::FIRST_TERM;
 use super::{Replica, Role};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Span;
 use crate::protocol::hardened::job::{
     Job, PageState, ReceptionState, RetrievalState, SendPhase, Task,
 };
@@ -15,7 +16,6 @@ use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, HandoverPurpose, Message, Term};
 use crate::protocol::options::Delivery;
-use crate::units::Span;
 
 impl Replica {
     /// Returns whether this server has handed the fax back to its sender, who may bring it again.

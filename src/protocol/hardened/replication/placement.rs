@@ -7,13 +7,13 @@ use smallvec::SmallVec;
 use super::members::Ownership;
 use super::record::Custody;
 use super::{Replica, acceptance_timer};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Span;
 use crate::protocol::hardened::job::HandoverLink;
 use crate::protocol::hardened::peers::{self, PeerState};
 use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::{Outbox, Output};
 use crate::protocol::message::{HandoverPurpose, Message, Request};
-use crate::units::Span;
 
 /// After this many transfers that were too slow, the next has no time limit.
 const MAX_SLOW_TRANSFERS: u8 = 16;

@@ -7,11 +7,11 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Bytes;
 use crate::protocol::custom::CustomValue;
 use crate::protocol::message::{CallResult, Message, Term};
 use crate::protocol::retries::FailedAttempts;
-use crate::units::Bytes;
 
 /// The facts about a fax that a takeover needs. Only the server named in `term` writes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 //! It keeps no record of that fax. The peer becomes the first owner, and confirms the handover only
 //! once it has the second copy. That confirmation lets the relaying server confirm the last page.
 
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::hardened::StepContext;
 use crate::protocol::hardened::job::{HandoverLink, PageState};
 use crate::protocol::interface::{Outbox, Output};

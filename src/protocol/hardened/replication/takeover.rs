@@ -7,7 +7,7 @@ use smallvec::SmallVec;
 use super::members::{Member, Ownership};
 use super::record::{Appointment, Custody, Phase, Progress, Record, RecordMessage, Release, Vote};
 use super::{Replica, Role};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::hardened::job::{Job, PageState};
 use crate::protocol::hardened::peers;
 use crate::protocol::hardened::{Mutant, StepContext};

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use serde::{Deserialize, Serialize};
 
 use super::super::{Mutant, StepContext};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::{CustomValue, Outbox, Timer};
 
 #[derive(Serialize, Deserialize)]

@@ -7,9 +7,9 @@ use super::super::{StepContext, peers};
 use super::Replica;
 use super::members::{Member, Ownership};
 use super::record::{Phase, Progress};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
+use crate::base::units::Span;
 use crate::protocol::{CallResult, Delivery, Outbox, Output, Timer};
-use crate::units::Span;
 
 /// Finds out whether a fax is due, because nobody can have dialled one that is not. A node has no
 /// clock, but the timer for a time that has passed fires before the record's next timeout.

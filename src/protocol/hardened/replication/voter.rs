@@ -3,7 +3,7 @@
 use super::Role;
 use super::record::{Custody, Errand, Phase, Progress, Record, RecordMessage, Release, Vote};
 use super::takeover::FIRST_TERM;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::hardened::job::{HandoverLink, Job, ReceptionState};
 use crate::protocol::hardened::{Mutant, StepContext};
 use crate::protocol::interface::{

@@ -30,9 +30,9 @@
 mod peers;
 mod results;
 
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::units::{Bytes, Span};
 use crate::protocol::*;
-use crate::units::{Bytes, Span};
 
 const JOB: JobId = JobId(1);
 const CLIENT: ClientId = ClientId(0);

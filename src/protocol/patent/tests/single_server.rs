@@ -4,9 +4,9 @@
 //! parts, such as its lines and modem.
 
 use super::super::PatentServer;
-use crate::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::ids::{ClientId, FacsimileId, JobId, ServerId};
+use crate::base::units::{Bytes, Span};
 use crate::protocol::*;
-use crate::units::{Bytes, Span};
 
 /// The `patent` policy.
 const PATENT: Policy = Policy::Patent(PatentSettings {

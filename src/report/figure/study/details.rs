@@ -2,7 +2,8 @@
 //! the delivery time, and the backlog of the first run.
 
 use super::{Chart, Placement, StudyCharts, with_bounds};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::{capitalise, join_truncated};
 use crate::record::alternatives::Dimension;
 use crate::record::load_balance::{AlternativeLoad, ServerLoad};
 use crate::record::metrics::percentile_family;
@@ -18,7 +19,6 @@ use crate::report::file_names::{
 use crate::report::format::{number, short_percentage, short_span};
 use crate::report::metric_labels::metric_title;
 use crate::report::page::load_balance;
-use crate::words::{capitalise, join_truncated};
 
 impl StudyCharts<'_> {
     pub(in crate::report) fn load_balance(&self) -> Option<Chart> {

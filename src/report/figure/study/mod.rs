@@ -8,7 +8,9 @@ mod sweep;
 use self::sweep::SweepCharts;
 use super::row_plot::{Marks, Row, RowPlot};
 use super::{Figure, Size};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::statistics::interval::Interval;
+use crate::base::words::capitalise;
 use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{FindingIndex, IDEAL_POLICY};
 use crate::record::metrics::{self, Better, MAX_LEFT_OUT, MetricSpec};
@@ -25,8 +27,6 @@ use crate::report::file_names::{
 };
 use crate::report::format::short_percentage;
 use crate::report::metric_labels::{DisplayUnit, metric_heading};
-use crate::statistics::interval::Interval;
-use crate::words::capitalise;
 
 /// Bars would look alike if the shortest had this fraction of the longest. Such means are drawn as dots,
 /// whose axis need not start at zero.

@@ -14,6 +14,7 @@ use super::{
     collapsible, page_header, prose, render_page, render_warning, site_figure, site_figures,
     warnings_link,
 };
+use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::{IDEAL_POLICY, constant_value};
 use crate::record::file_changes::FileChanges;
@@ -28,7 +29,6 @@ use crate::report::file_names::{RUNS_FILE, SERVERS_FILE, SUMMARY_FILE, SUMMARY_J
 use crate::report::format::per_run_note;
 use crate::report::metric_labels::{direction_hint, metric_heading};
 use crate::report::scoreboard::{BoardBuilder, BoardSize, MAX_COLUMNS, Scoreboard};
-use crate::statistics::interval::DEFAULT_CONFIDENCE;
 
 /// The origin of a study, as stated on its page.
 #[derive(Clone, Debug)]

@@ -3,6 +3,8 @@
 use maud::{Markup, html};
 
 use super::overview::{main_metrics, sweep_metrics};
+use crate::base::statistics::significance::PairedVerdict;
+use crate::base::words::join_with_and;
 use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_HARMS};
 use crate::record::file_changes::FileChanges;
@@ -12,8 +14,6 @@ use crate::record::sweep_ranges::SweepRanges;
 use crate::report::conclusion::Figures;
 use crate::report::file_changes::conditions_prefix;
 use crate::report::metric_labels::{metric_heading, metric_title};
-use crate::statistics::significance::PairedVerdict;
-use crate::words::join_with_and;
 
 const MAX_TILES: usize = 3;
 /// A longer lead would push the charts off the first screen of a phone.

@@ -2,10 +2,10 @@
 
 use maud::{Markup, html};
 
+use crate::base::words::capitalise;
 use crate::report::chart::svg::css_percent;
 use crate::report::figure::stacked_bars::scale_end;
 use crate::report::scoreboard::{Column, MISS_MARK, Row, Score, Scoreboard};
-use crate::words::capitalise;
 
 /// The first columns of amounts have bars. More would leave each too short to compare.
 const MAX_BARS: usize = 2;

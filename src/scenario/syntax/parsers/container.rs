@@ -5,12 +5,12 @@ use std::marker::PhantomData;
 use serde_json::{Value as Json, json};
 
 use super::ValueParser;
+use crate::base::words::by_count;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::names::Named;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::{KeyContent, Section};
 use crate::scenario::syntax::tree::{Node, Value};
-use crate::words::by_count;
 
 /// Accepts a list whose items are read by `item`.
 pub(in crate::scenario) fn list<S: ValueParser>(item: S) -> ListParser<S> {

@@ -5,13 +5,13 @@ use serde_json::{Value as Json, json};
 
 use super::number::quantity;
 use super::{ValueParser, integer};
-use crate::engine::Distribution;
+use crate::base::engine::Distribution;
+use crate::base::units::Span;
+use crate::base::units::text::pattern;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::{hint, quoted_list};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::{Node, Table, Value};
-use crate::units::Span;
-use crate::units::text::pattern;
 
 /// Accepts a distribution of durations, which it converts to seconds.
 pub(in crate::scenario) fn time_distribution() -> DistributionParser {

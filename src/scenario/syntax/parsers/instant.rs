@@ -6,12 +6,12 @@ use serde_json::{Value as Json, json};
 
 use super::ValueParser;
 use super::container::{ListParser, list, one_or_many};
+use crate::base::units::text::{Quantity, QuantityError, SEPARATOR_PATTERN, pattern};
+use crate::base::units::{Span, Time};
 use crate::scenario::calendar::{Clock, Moment, TIME_PATTERN, WEEKDAY_PATTERN};
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::{Node, Value};
-use crate::units::text::{Quantity, QuantityError, SEPARATOR_PATTERN, pattern};
-use crate::units::{Span, Time};
 
 /// The latest accepted time since the start of the run: 100 years.
 const MAX_SINCE_START: Span = Span::from_secs(36_525 * 86_400);

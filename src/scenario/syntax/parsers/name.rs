@@ -6,8 +6,8 @@ use std::marker::PhantomData;
 use serde_json::{Value as Json, json};
 
 use super::ValueParser;
-use crate::ids::{ClientId, FacsimileId};
-use crate::network::page::charts;
+use crate::base::ids::{ClientId, FacsimileId};
+use crate::models::network::page::charts;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::hint;
 use crate::scenario::syntax::kind::EntityKind;

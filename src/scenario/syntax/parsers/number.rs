@@ -5,10 +5,10 @@ use std::ops::RangeInclusive;
 use serde_json::{Value as Json, json};
 
 use super::ValueParser;
+use crate::base::units::text::{Quantity, QuantityError, format_range, pattern};
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::{Node, Value};
-use crate::units::text::{Quantity, QuantityError, format_range, pattern};
 
 /// Accepts an integer in `low..=high`.
 pub(in crate::scenario) fn integer<T: Copy + Into<i128>>(low: T, high: T) -> IntegerParser<T> {

@@ -3,11 +3,11 @@
 use serde_json::{Value as Json, json};
 
 use super::ValueParser;
+use crate::base::units::DotsPerInch;
+use crate::base::units::text::SEPARATOR_PATTERN;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::{Node, Value};
-use crate::units::DotsPerInch;
-use crate::units::text::SEPARATOR_PATTERN;
 
 /// Accepts a resolution such as "72 dpi", or "300x600 dpi" (horizontal by vertical).
 pub(in crate::scenario) fn dots_per_inch() -> DpiParser {

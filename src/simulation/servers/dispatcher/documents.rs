@@ -2,14 +2,14 @@
 //! instantly and at no cost.
 
 use super::Dispatcher;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Bytes;
+use crate::node::station::Event;
 use crate::protocol::{HandoverSide, Input, Output};
 use crate::simulation::faxes::jobs::Direction;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::servers::site::Site;
 use crate::simulation::{Context, Core};
-use crate::station::Event;
-use crate::units::Bytes;
 
 impl Dispatcher {
     /// Returns the first server other than `excluded` that `has_space` and is not about to fail.

@@ -13,13 +13,13 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use super::Servers;
-use crate::ids::{Part as FailingPart, ServerId};
+use crate::base::ids::{Part as FailingPart, ServerId};
+use crate::base::units::Bytes;
+use crate::node::station::Event;
 use crate::protocol::{Part, ideal_pool};
 use crate::simulation::Core;
 use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::telephony::dial_order::LineWaiters;
-use crate::station::Event;
-use crate::units::Bytes;
 use queue::PoolQueue;
 
 /// The simulator's side of a central dispatcher. A run has one if its protocol declares

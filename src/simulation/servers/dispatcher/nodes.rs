@@ -2,14 +2,14 @@
 //! except in an ideal pool, where all share the dispatcher's node, which never fails.
 
 use super::Dispatcher;
-use crate::ids::ServerId;
+use crate::base::ids::ServerId;
+use crate::base::units::Time;
+use crate::node::systems::DynNode;
 use crate::protocol::NodeState;
 use crate::simulation::Context;
 use crate::simulation::servers::Servers;
 use crate::simulation::servers::site::Site;
 use crate::simulation::telephony::dial_order::LineWaiters;
-use crate::systems::DynNode;
-use crate::units::Time;
 
 impl Dispatcher {
     #[cold]

@@ -11,11 +11,11 @@ use std::ops::Bound;
 
 use slab::Slab;
 
-use crate::engine::FastMap;
-use crate::ids::{ClientId, JobId, ServerId};
-use crate::network::transport::Direction;
+use crate::base::engine::FastMap;
+use crate::base::ids::{ClientId, JobId, ServerId};
+use crate::base::units::Bytes;
+use crate::models::network::transport::Direction;
 use crate::simulation::lans::admission::AdmissionQueue;
-use crate::units::Bytes;
 
 /// A waiting document: its job, and the token of its transfer.
 pub(super) type Submission = (JobId, u32);

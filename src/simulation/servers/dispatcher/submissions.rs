@@ -6,8 +6,9 @@ use std::collections::BinaryHeap;
 
 use super::Dispatcher;
 use super::queue::{GroupId, GroupKey, Pass, Submission};
-use crate::ids::{ClientId, LanId, ServerId};
-use crate::network::transport;
+use crate::base::ids::{ClientId, LanId, ServerId};
+use crate::base::units::Bytes;
+use crate::models::network::transport;
 use crate::protocol::{Input, Part};
 use crate::simulation::Core;
 use crate::simulation::faxes::jobs::Job;
@@ -15,7 +16,6 @@ use crate::simulation::lans::sessions::Sessions;
 use crate::simulation::server_choice::ServerChoice;
 use crate::simulation::servers::Servers;
 use crate::simulation::servers::site::Site;
-use crate::units::Bytes;
 
 /// Groups of waiting documents, each with its oldest document. The oldest of all comes first.
 type GroupsByAge = BinaryHeap<Reverse<(Submission, GroupId)>>;

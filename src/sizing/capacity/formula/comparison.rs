@@ -2,7 +2,7 @@
 
 use super::load::{BusyHourLoad, Sharing, whole_run};
 use super::{apply_formula, has_fixed_times, ignored_effects};
-use crate::experiment::offered::{OfferedLoad, UNLIMITED_LINES, sum};
+use crate::analysis::experiment::offered::{OfferedLoad, UNLIMITED_LINES, sum};
 use crate::record::sizing::{AnalyticEstimates, POOLED_SUFFIX};
 use crate::scenario::{MetricClaim, Scenario};
 use crate::sizing::capacity::resource::SizedResource;

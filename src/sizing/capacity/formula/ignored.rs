@@ -2,9 +2,9 @@
 
 use super::load::{BusyHourLoad, splitter};
 use super::{has_redials, traffic_directions};
+use crate::base::units::Span;
 use crate::scenario::{Routing, Scenario, Traffic};
 use crate::sizing::capacity::resource::SizedResource;
-use crate::units::Span;
 
 /// Returns the effects in `scenario` that the Erlang formulas ignore.
 pub(super) fn ignored_effects(

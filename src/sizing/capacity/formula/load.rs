@@ -1,14 +1,14 @@
 //! Divides the calls among groups of lines, and finds each group's load in its heaviest hour.
 
 use super::target::LineGroup;
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::units::Span;
 use crate::record::window::Window;
 use crate::scenario::traffic_load::busy_hour::step_times;
 use crate::scenario::traffic_load::call_times::CallSource;
 use crate::scenario::traffic_load::profile::{Load, LoadProfile};
 use crate::scenario::{Direction, LoadBalancer, Routing, Scenario, TrunkSpec};
 use crate::sizing::capacity::resource::SizedResource;
-use crate::units::Span;
 
 /// The calls that can use the lines of any server. Other outgoing calls use their client's first
 /// server, and other incoming calls the servers behind the dialled number.

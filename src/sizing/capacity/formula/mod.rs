@@ -10,10 +10,10 @@ use self::ignored::ignored_effects;
 use self::load::{BusyHourLoad, Sharing, active_servers, mean_call, mean_turnaround_secs};
 use self::target::{ErlangTarget, is_about_incoming};
 use super::resource::SizedResource;
+use crate::base::statistics::erlang;
 use crate::record::metrics;
 use crate::scenario::{Arrivals, Direction, MetricClaim, Route, Scenario, Traffic};
 use crate::sizing::results::capacity::{FormulaEstimate, SituationKind, SituationResult};
-use crate::statistics::erlang;
 
 /// Returns the analytic estimate for the target that limits the capacity or, if that target has no
 /// formula, for the first target that has one. Returns `None` if no formula applies, or if `result`

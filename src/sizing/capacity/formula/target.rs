@@ -1,9 +1,9 @@
 //! The number of lines that Erlang's formulas require for a target: B for blocking, C for delays.
 
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
+use crate::base::statistics::erlang;
 use crate::record::metrics;
 use crate::scenario::{Comparison, MetricClaim};
-use crate::statistics::erlang;
 
 /// The upper bound of the search for a line count.
 const MAX_LINES: u32 = 100_000;

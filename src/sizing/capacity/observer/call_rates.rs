@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::ids::{JobId, Part, TrunkId};
+use crate::base::ids::{JobId, Part, TrunkId};
+use crate::base::units::{Span, Time};
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::{DialAttempt, DialOutcome};
 use crate::scenario::Scenario;
 use crate::simulation::Settlement;
-use crate::units::{Span, Time};
 
 /// A limit is to blame for a wait in which this fraction of the permitted calls started.
 const SATURATION: f64 = 0.9;

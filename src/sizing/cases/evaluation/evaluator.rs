@@ -3,7 +3,7 @@
 
 use super::judge::{Evidence, Judge};
 use super::run_limit::RunLimit;
-use crate::experiment::run_source::{CaseRun, Extent, RunSource};
+use crate::analysis::experiment::run_source::{CaseRun, Extent, RunSource};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 use crate::sizing::cases::criteria::Criteria;

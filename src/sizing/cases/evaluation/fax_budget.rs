@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::run_limit::RUN_OVERHEAD;
-use crate::experiment::run_source::KeyedRun;
+use crate::analysis::experiment::run_source::KeyedRun;
 
 /// Each distinct run counts once, even if it was saved earlier. So a search stops at the same point on any
 /// machine, and when it is resumed.

@@ -1,15 +1,15 @@
 //! Decides from an estimate whether a target is met or missed, or how many runs that needs.
 
 use super::run_limit::RunLimit;
-use crate::experiment::stopping::MIN_REPLICATIONS;
-use crate::experiment::verdict::{is_extreme_limit, met_if};
+use crate::analysis::experiment::stopping::MIN_REPLICATIONS;
+use crate::base::statistics::estimate::Estimate;
+use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
+use crate::base::statistics::moments::Moments;
+use crate::base::statistics::significance::{self, Difference, PairedVerdict};
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
+use crate::scenario::verdict::{is_extreme_limit, met_if};
 use crate::scenario::{Comparison, MetricClaim};
-use crate::statistics::estimate::Estimate;
-use crate::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
-use crate::statistics::moments::Moments;
-use crate::statistics::significance::{self, Difference, PairedVerdict};
 
 /// A target on a fraction allows some calls or faxes to fail. It counts as met only if the runs
 /// contain so many calls or faxes that it allows at least this many failures. Failures come in

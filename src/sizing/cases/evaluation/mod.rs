@@ -2,8 +2,8 @@
 //!
 //! | Layer | Answers |
 //! |---|---|
-//! | [`crate::experiment::run_source::RunSource`] | The results of a run: computed, spliced, or read from a journal |
-//! | [`crate::statistics::estimate`] | A metric's value and interval, or a paired difference |
+//! | [`crate::analysis::experiment::run_source::RunSource`] | The results of a run: computed, spliced, or read from a journal |
+//! | [`crate::base::statistics::estimate`] | A metric's value and interval, or a paired difference |
 //! | [`Judge`] | Met, missed, or how many runs it needs within a [`RunLimit`] |
 //! | [`Evaluator`] | Whether one design meets all targets in all cases, and which case limits it |
 //! | [`worst_time`] | At which of several times an outage is judged |

@@ -1,7 +1,7 @@
 //! The budget for deciding one case of one design. A run of a small site shows few calls and costs
 //! little, so the budget counts simulated faxes rather than runs.
 
-use crate::experiment::busy_hour::busy_hour;
+use crate::analysis::experiment::busy_hour::busy_hour;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 

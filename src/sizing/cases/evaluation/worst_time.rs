@@ -2,7 +2,7 @@
 //! runs judge, because the worst of several samples is worse than its time really is.
 
 use super::judge::AMPLE_SLACK;
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::results::capacity::TargetResult;
 

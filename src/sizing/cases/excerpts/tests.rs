@@ -2,10 +2,10 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use super::*;
+use crate::base::statistics::interval::mean_from_moments;
 use crate::scenario::{Overrides, parse};
 use crate::simulation::measure_probes;
 use crate::sizing::cases::criteria::{Period, Targets};
-use crate::statistics::interval::mean_from_moments;
 use crate::tests::size::quick_or_full;
 
 const BUSY_HOUR_TARGET: &str = "calls.incoming.answered.busiest_hour >= 99 %";

@@ -7,8 +7,8 @@
 
 use std::collections::BinaryHeap;
 
-use crate::ids::Part;
-use crate::ordering::CompactMap;
+use crate::base::ids::Part;
+use crate::base::ordering::CompactMap;
 use crate::scenario::{Fault, FaultSchedule, Scenario};
 use crate::simulation::ServiceModel;
 use crate::sizing::results::year::Obstacle;

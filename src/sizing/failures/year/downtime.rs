@@ -5,9 +5,9 @@
 //! repairs wait for a crew. `takeovers` adds what the ages do not capture.
 
 use super::chain::{FaultChain, StateProbabilities};
+use crate::base::units::{Span, Time};
 use crate::simulation::{Served, ServiceModel, is_service_down};
 use crate::sizing::results::year::{PartShare, YEAR, YearlyDowntime};
-use crate::units::{Span, Time};
 
 /// A combination of ages that is less likely than this is counted with the older ones.
 const MIN_PROBABILITY: f64 = 1e-13;

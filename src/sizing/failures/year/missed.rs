@@ -3,16 +3,16 @@
 
 use super::chain::FaultChain;
 use super::outages::{Outage, OutageSampler};
-use crate::engine::{RandomStream, RandomStreams};
-use crate::experiment::run_source::{KeyedRun, Measured, ShouldContinue};
+use crate::analysis::experiment::run_source::{KeyedRun, Measured, ShouldContinue};
+use crate::base::engine::{RandomStream, RandomStreams};
+use crate::base::statistics::interval::{self, DEFAULT_CONFIDENCE, Interval};
+use crate::base::units::{Span, Time};
 use crate::record::service::is_unrecovered;
 use crate::scenario::calendar::{DAY, Moment, WEEK};
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{Arrivals, Fault, FaultSchedule, RateStage, Scenario};
 use crate::simulation::{self, RunStopped, ServiceModel};
 use crate::sizing::results::year::{Obstacle, PartShare, YEAR, YearlyMissed};
-use crate::statistics::interval::{self, DEFAULT_CONFIDENCE, Interval};
-use crate::units::{Span, Time};
 
 const HOUR: f64 = 3_600.0;
 /// Outages are added until their runs take this many simulated days.

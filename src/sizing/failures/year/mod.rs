@@ -13,13 +13,13 @@ mod takeovers;
 
 use self::chain::FaultChain;
 use self::missed::YearRun;
-use crate::experiment::run_source::RunSource;
-use crate::ordering::StableSort as _;
+use crate::analysis::experiment::run_source::RunSource;
+use crate::base::ordering::StableSort as _;
+use crate::base::units::Span;
 use crate::scenario::calendar::WEEK;
 use crate::scenario::{FaultSchedule, Scenario};
 use crate::simulation::ServiceModel;
 use crate::sizing::results::year::{PartShare, Year};
-use crate::units::Span;
 
 type YearRuns<'r, E> = &'r mut dyn for<'s> RunSource<YearRun<'s>, (f64, bool), E>;
 

@@ -8,13 +8,13 @@
 
 use super::chain::{FaultChain, FaultState};
 use super::downtime::served;
-use crate::engine::{RandomStream, choose_weighted};
-use crate::ordering::CompactMap;
+use crate::base::engine::{RandomStream, choose_weighted};
+use crate::base::ordering::CompactMap;
+use crate::base::units::{Span, Time};
 use crate::scenario::Scenario;
 use crate::scenario::calendar::WEEK;
 use crate::simulation::ServiceModel;
 use crate::sizing::results::year::YEAR;
-use crate::units::{Span, Time};
 
 /// The number of candidates from which each outage is chosen.
 const CANDIDATES: u32 = 200;

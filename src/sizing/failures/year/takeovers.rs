@@ -9,13 +9,13 @@
 use super::chain::FaultChain;
 use super::downtime::{self, AgeClasses, AgedFault};
 use super::outages::{Outage, OutageSampler};
-use crate::engine::RandomStreams;
-use crate::ordering::{CompactMap, StableSort as _};
+use crate::base::engine::RandomStreams;
+use crate::base::ordering::{CompactMap, StableSort as _};
+use crate::base::statistics::interval::{self, DEFAULT_CONFIDENCE};
+use crate::base::units::{Span, Time};
 use crate::scenario::Scenario;
 use crate::simulation::{ReactionReplay, Reactions, Served, ServiceModel, is_service_down};
 use crate::sizing::results::year::{Obstacle, PartShare, YearlyDowntime};
-use crate::statistics::interval::{self, DEFAULT_CONFIDENCE};
-use crate::units::{Span, Time};
 
 /// Outages are sampled until they have this many failures in all.
 const FAILURES: usize = 30_000;

@@ -3,13 +3,13 @@
 
 use super::terminal::BOLD;
 use super::{RunClock, TargetLabels, describe_condition, parts};
+use crate::base::words::{join_with_and, lowercase_first};
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::report::batch_advice;
 use crate::sizing::report::failover::{changes, set_options};
 use crate::sizing::results::capacity::SituationKind;
 use crate::sizing::results::plan_advice::{PlanAdvice, PresentSite, SettingAdvice};
 use crate::sizing::results::proposal::ChangeKind;
-use crate::words::{join_with_and, lowercase_first};
 
 const WITHOUT_SETTINGS: &str = "Without that change";
 

@@ -2,9 +2,9 @@
 //! lines or channels), and a table of nearby capacities.
 
 use super::{capacity_scope, format_approx, format_capacity, format_money};
+use crate::base::words::by_count;
 use crate::report::format::spell_out_span;
 use crate::sizing::results::capacity::{CapacityPlan, CostAnalysis, CostEstimate};
-use crate::words::by_count;
 
 /// Returns a sentence that names the number of lines or channels with the lowest total cost. If the
 /// runs are inconclusive, it names a range, or says that the number is unknown.

@@ -5,14 +5,14 @@ use std::fmt::Write as _;
 
 use super::terminal::BOLD;
 use super::{RunClock, TargetLabels, advice, describe_condition, details, kind_label, verdict};
+use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::base::words::{by_count, capitalise, format_thousands, join_with_and, pluralise};
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
 use crate::report::text_table::render_table;
 use crate::sizing::results::capacity::{Assessment, Bottleneck, SituationKind, TargetResult};
 use crate::sizing::results::designs::{Design, DesignPlan, SearchedRange};
 use crate::sizing::results::plan_advice::PlanAdvice;
-use crate::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::words::{by_count, capitalise, format_thousands, join_with_and, pluralise};
 
 /// The most inconclusive designs that the table lists.
 const MAX_UNDECIDED_ROWS: usize = 8;

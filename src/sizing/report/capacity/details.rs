@@ -7,6 +7,7 @@
 //! current capacity.
 
 use super::{RunClock, TargetLabels, days, format_approx, name_parts, parts, rate_period, trunks};
+use crate::base::words::{by_count, join_with_and};
 use crate::record::causes::FailureReason;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
@@ -19,7 +20,6 @@ use crate::sizing::results::capacity::{
     Assessment, CapacityPlan, Counter, Headroom, PlanningInput, SituationKind, SituationResult,
     TargetResult,
 };
-use crate::words::{by_count, join_with_and};
 
 /// The smallest fraction of calls worth mentioning.
 const MIN_REPORTED_FRACTION: f64 = 0.005;

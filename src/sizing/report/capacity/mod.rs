@@ -32,6 +32,8 @@ pub(crate) mod verdict;
 pub(crate) use self::target::TargetLabels;
 use self::target::format_percent;
 pub(crate) use self::terminal::render_text;
+use crate::base::units::{Span, Time};
+use crate::base::words::{capitalise, format_thousands, join_with_and};
 use crate::record::findings::Component;
 use crate::record::window::Window;
 use crate::report::format::{self, spell_out_span};
@@ -40,8 +42,6 @@ use crate::sizing::results::capacity::{
     CapacityPlan, CostAnalysis, OutageSpec, OutageSubject, PartSelection, SituationKind,
     SituationResult,
 };
-use crate::units::{Span, Time};
-use crate::words::{capitalise, format_thousands, join_with_and};
 
 /// Formats `number` with thousands separators, rounded to a whole number of at most three
 /// significant digits. A number below 1 keeps one decimal.

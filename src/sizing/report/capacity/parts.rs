@@ -3,12 +3,12 @@
 use super::designs::format_cost;
 use super::verdict::describe_bottleneck;
 use super::{RunClock, describe_condition};
+use crate::base::words::{format_count, join_with_and};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::equipment::{Equipment, PartSize};
 use crate::sizing::report::failover::set_options;
 use crate::sizing::results::capacity::{CapacityPlan, SituationKind};
 use crate::sizing::results::designs::SizesByPart;
-use crate::words::{format_count, join_with_and};
 
 /// Returns a phrase such as "23 channels and 4 lines", with the totals of a site.
 pub(crate) fn name_equipment(Equipment { servers, lines, channels }: Equipment) -> String {

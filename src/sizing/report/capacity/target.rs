@@ -2,14 +2,14 @@
 //! such as "at most 1 % of calls get a busy signal". A metric with the unit `"1"` is a fraction or
 //! a count.
 
+use crate::base::statistics::interval::MeanEstimate;
+use crate::base::words::capitalise;
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, spell_out_span};
 use crate::report::screen::numbers::{self, Rounding};
 use crate::sizing::results::capacity::{ServiceTarget, TargetResult};
-use crate::statistics::interval::MeanEstimate;
-use crate::words::capitalise;
 
 /// The display texts for a target.
 pub(crate) struct TargetLabels {

@@ -1,7 +1,7 @@
 //! Explains what a capacity means if several trunks are sized together.
 
+use crate::base::words::join_with_and;
 use crate::sizing::results::capacity::{CapacityPlan, SituationKind, SituationResult};
-use crate::words::join_with_and;
 
 /// Names the size of each trunk that is enough in `situation`, if they differ.
 pub(super) fn describe_sizes(plan: &CapacityPlan, situation: &SituationResult) -> Option<String> {

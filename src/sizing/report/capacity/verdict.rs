@@ -7,7 +7,8 @@ use super::{
     RunClock, TargetLabels, advice, capacity_scope, costs, describe_condition, format_capacity,
     format_volume, name_parts, parts,
 };
-use crate::ids::Part;
+use crate::base::ids::Part;
+use crate::base::words::{by_count, capitalise, join_with_and};
 use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
@@ -19,7 +20,6 @@ use crate::sizing::results::capacity::{
     Remedy, RequiredCapacity, SituationKind, SituationResult, TargetResult,
 };
 use crate::sizing::results::plan_advice::PlanAdvice;
-use crate::words::{by_count, capitalise, join_with_and};
 
 /// Returns the headline sentences: the cheapest capacity if prices are given, one sentence for each
 /// situation whose targets are missed or inconclusive, and one for all the other situations

@@ -1,9 +1,9 @@
 //! Finds and words the harm that the changes of a proposal add, although they may meet every target.
 
 use super::changes::names;
+use crate::base::statistics::interval::MeanEstimate;
 use crate::report::format::number;
 use crate::sizing::results::failover::{Impact, PolicyFindings};
-use crate::statistics::interval::MeanEstimate;
 
 /// The unreadable faxes have no confidence interval. They have risen if they exceed this multiple of
 /// their earlier number by a whole fax.

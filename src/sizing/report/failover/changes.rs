@@ -1,10 +1,10 @@
 //! Says in plain words what to change, from what to what, and why.
 
 use super::{MAX_LISTED, list};
+use crate::base::words::{by_count, pluralise};
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::report::capacity::TargetLabels;
 use crate::sizing::results::proposal::{Change, ChangeKind, Delay, Item, Miss, NewPart};
-use crate::words::{by_count, pluralise};
 
 pub(super) fn names(names: &[String]) -> String {
     list(names.to_vec(), MAX_LISTED)

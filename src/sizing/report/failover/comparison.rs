@@ -4,7 +4,8 @@ use super::pair::{COUNT_NOUNS, heading};
 use super::tables::{self, COUNT_HEADINGS, TextTable};
 use super::terminal::{self, BOLD};
 use super::{MAX_LISTED, clock, list};
-use crate::ordering::CompactSet;
+use crate::base::ordering::CompactSet;
+use crate::base::words::{join_with_and, pluralise};
 use crate::record::file_changes::{Condition, FileChanges};
 use crate::record::sizing::TargetVerdict;
 use crate::report::conclusion::name_or_count;
@@ -19,7 +20,6 @@ use crate::sizing::results::failover_ranking::FailoverLead;
 use crate::sizing::results::failure_changes::{
     FailoverAlternative, FailureChange, PairComparison, Respect, Trend,
 };
-use crate::words::{join_with_and, pluralise};
 
 impl<'a> FailoverComparison<'a> {
     /// Compares the policies of all `files`, whose later ones have these `changes`. Returns `None` if there

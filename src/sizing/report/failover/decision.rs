@@ -1,15 +1,15 @@
 //! Phrases the opening of the page, the capacity of the site, and the assumptions behind the findings.
 
 use super::{MAX_LISTED, clock, list};
-use crate::ordering::CompactSet;
+use crate::base::ordering::CompactSet;
+use crate::base::units::Span;
+use crate::base::words::{capitalise, pluralise};
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
 use crate::scenario::Scenario;
 use crate::sizing::report::capacity::{TargetLabels, format_approx};
 use crate::sizing::results::capacity::TargetResult;
 use crate::sizing::results::failover::{FailoverFindings, FailureFinding, PolicyFindings};
-use crate::units::Span;
-use crate::words::{capitalise, pluralise};
 
 /// Returns the verdict under the first policy, and the sentences below it.
 pub(crate) fn opening(findings: &FailoverFindings) -> [String; 2] {

@@ -23,7 +23,8 @@ pub(crate) use self::summary::summary;
 pub(crate) use self::terminal::{render_text, render_warnings};
 use super::batch_advice;
 use super::capacity::{RunClock, TargetLabels};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::{join_truncated, join_with_and, pluralise};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
@@ -36,7 +37,6 @@ use crate::sizing::results::failover::{
     FailoverFindings, FailureFinding, Impact, MovedNumber, PolicyFindings, failure_name,
     is_above_zero,
 };
-use crate::words::{join_truncated, join_with_and, pluralise};
 
 const EXACT_VALUES: &str = "exact values, which hold only for this very traffic";
 

@@ -2,7 +2,8 @@
 
 use super::tables::{self, COUNT_HEADINGS};
 use super::{MAX_LISTED, clock, list};
-use crate::ordering::{CompactSet, StableSort as _};
+use crate::base::ordering::{CompactSet, StableSort as _};
+use crate::base::words::join_with_and;
 use crate::record::file_changes::{Condition, FileChanges};
 use crate::record::sizing::TargetVerdict;
 use crate::report::file_changes::conditions_prefix;
@@ -11,7 +12,6 @@ use crate::sizing::results::failover::Impact;
 use crate::sizing::results::failure_changes::{
     FailureChange, PairComparison, Respect, Trend, tried_failure,
 };
-use crate::words::join_with_and;
 
 /// The number of failures that a headline names in one place.
 const MAX_NAMED: usize = 4;

@@ -4,7 +4,8 @@ use super::added_harm::{self, Harm};
 use super::changes::names;
 use super::tables::TextTable;
 use super::{clock, describe_count, policy_clause};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::{join_with_and, pluralise};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
@@ -20,7 +21,6 @@ use crate::sizing::results::failover::{
 use crate::sizing::results::proposal::{
     CarrierAlternative, Change, ChangeKind, Item, Miss, Proposal,
 };
-use crate::words::{join_with_and, pluralise};
 
 /// Says what the proposal achieves, and in exactly which failures.
 pub(crate) fn heading(findings: &FailoverFindings, proposal: &Proposal) -> String {

@@ -4,7 +4,8 @@ use super::{
     Conclusions, changes, clock, describe_assumptions, describe_uncounted, list, proposal,
     remedy_notes, set_options, tables,
 };
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::pluralise;
 use crate::record::file_changes::FileChanges;
 use crate::record::sizing::TargetVerdict;
 use crate::report::screen::{Budget, Cell, Summary, Table, Tone, numbers};
@@ -16,7 +17,6 @@ use crate::sizing::results::failover::{FailoverFindings, FailureFinding, Impact,
 use crate::sizing::results::failover_comparison::FailoverComparison;
 use crate::sizing::results::failure_changes::FailoverAlternative;
 use crate::sizing::results::proposal::{ChangeKind, Proposal};
-use crate::words::pluralise;
 
 const MAX_FAILURES: usize = 5;
 const MAX_FAILURES_BESIDE_PROPOSAL: usize = 2;

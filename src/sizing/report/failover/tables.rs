@@ -1,6 +1,7 @@
 //! The headings and cells of the tables of failures and remedies.
 
 use super::{clock, label};
+use crate::base::statistics::interval::MeanEstimate;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
 use crate::report::format::number;
@@ -9,7 +10,6 @@ use crate::sizing::results::decision::Decision;
 use crate::sizing::results::failover::{
     FailoverFindings, FailureFinding, HarmEstimates, Impact, RemedyFinding, is_above_zero,
 };
-use crate::statistics::interval::MeanEstimate;
 
 /// The name of the row that holds the totals of the runs without a failure.
 const BASELINE: &str = "no failure (totals)";

@@ -14,6 +14,8 @@ use std::fmt::Write as _;
 use maud::{Markup, PreEscaped, html};
 
 use super::capacity_charts::{hourly_usage_chart, other_target_chart, target_chart};
+use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::base::words::{capitalise, lowercase_first};
 use crate::record::causes::MIN_NOTICEABLE_DELAY;
 use crate::record::sizing::TargetVerdict;
 use crate::report::diagram::Diagram;
@@ -33,8 +35,6 @@ use crate::sizing::results::capacity::{
     CapacityPlan, CostAnalysis, Counter, SituationResult, TargetResult,
 };
 use crate::sizing::results::plan_advice::PlanAdvice;
-use crate::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::words::{capitalise, lowercase_first};
 
 pub(crate) const STYLE: &str = include_str!("capacity.css");
 

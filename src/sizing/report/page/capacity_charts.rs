@@ -2,6 +2,7 @@
 
 use maud::{Markup, html};
 
+use crate::base::words::capitalise;
 use crate::record::sizing::TargetVerdict;
 use crate::report::chart::axis::{linear_ticks, tick_labels};
 use crate::report::chart::lines::{HEIGHT, Line, LineChart, Stroke};
@@ -13,7 +14,6 @@ use crate::sizing::report::capacity::{
     TargetLabels, capacity_scope, format_approx, situation_name,
 };
 use crate::sizing::results::capacity::{CapacityPlan, SituationResult, TargetResult};
-use crate::words::capitalise;
 
 /// The part of the width that stays free for the labels of the y axis.
 const LABEL_MARGIN: f64 = 0.1;

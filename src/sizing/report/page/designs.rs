@@ -6,7 +6,7 @@ use std::ops::Range;
 use maud::{Markup, PreEscaped, html};
 
 use super::capacity::{STYLE, ScenarioSource, data_url, render_header, render_target_result};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
 use crate::report::origin::Command;
 use crate::report::page;

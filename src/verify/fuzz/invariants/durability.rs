@@ -5,9 +5,9 @@
 use std::cell::LazyCell;
 
 use super::ObservedRun;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::{Bytes, Span};
 use crate::simulation::JobFacts;
-use crate::units::{Bytes, Span};
 use crate::verify::exemptions::{Exemption, ExemptionUses};
 
 /// Reports one of the `lost_jobs`, whose final outcome is "lost". The simulation removes such a job from

@@ -5,7 +5,7 @@
 //! only every few events.
 
 use super::{CheckScope, ObservedRun, check_scope, durability};
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::verify::exemptions::ExemptionUses;
 use crate::verify::invariants::Violation;
 

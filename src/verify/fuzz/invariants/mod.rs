@@ -17,7 +17,7 @@ mod valid_requests;
 pub(super) mod waste;
 
 pub(crate) use super::observer::ObservedRun;
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::protocol::PropertyKind;
 use crate::simulation::JobFacts;
 use crate::verify::exemptions::ExemptionUses;

@@ -3,7 +3,7 @@
 
 use super::durability::loss_exemption;
 use super::{ObservedRun, durability};
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
 use crate::simulation::JobFacts;
 use crate::verify::exemptions::{Exemption, ExemptionUses};
 use crate::verify::plurals::{format_job_ids, format_jobs};

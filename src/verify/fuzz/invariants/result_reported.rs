@@ -3,7 +3,7 @@
 
 use super::ObservedRun;
 use super::durability::loss_exemption;
-use crate::ids::JobId;
+use crate::base::ids::JobId;
 use crate::verify::exemptions::ExemptionUses;
 
 pub(super) fn find_violation(

@@ -1,9 +1,9 @@
 //! Tells whether a fax waits for a resource that a peer has to spare.
 
 use super::ObservedRun;
-use crate::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId};
+use crate::base::units::Time;
 use crate::simulation::JobFacts;
-use crate::units::Time;
 use crate::verify::exemptions::Exemption;
 
 /// A fax that waits at a server for a line, a trunk, disk space or a second copy.

@@ -17,11 +17,11 @@
 use std::collections::BTreeMap;
 
 use super::ObservedRun;
-use crate::ids::{JobId, Part, ServerId};
+use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::units::{Bytes, Span, Time};
 use crate::protocol::Timer;
 use crate::scenario::Name;
 use crate::simulation::WaitFacts;
-use crate::units::{Bytes, Span, Time};
 
 pub(in crate::verify::fuzz) const NO_IDLE_LINE: &str = "no fax waits beside an idle line";
 pub(in crate::verify::fuzz) const NO_STRANDED_CLIENT: &str = "no client waits at the wrong server";

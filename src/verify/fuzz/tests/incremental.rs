@@ -1,11 +1,11 @@
 //! Compares the checks of the touched jobs with those of all jobs, in generated runs of every mutant.
 
+use crate::base::units::Time;
+use crate::node::systems::crash::{self, Crash};
 use crate::protocol::hardened::Mutant;
 use crate::scenario::{self, Overrides};
 use crate::simulation::Simulation;
-use crate::systems::crash::{self, Crash};
 use crate::tests::size::quick_or_full;
-use crate::units::Time;
 use crate::verify::exemptions::ExemptionUses;
 use crate::verify::fuzz::generator;
 use crate::verify::fuzz::invariants::incremental::SafetyChecker;

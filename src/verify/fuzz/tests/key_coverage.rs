@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use toml::{Table, Value};
 
-use crate::ids::Part;
+use crate::base::ids::Part;
 use crate::scenario::{self, Fault, Overrides};
 use crate::verify::fuzz::generator;
 use crate::verify::fuzz::plan::BaseNetwork;

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use super::relations::{self, Agreement, Relation, SitePair, replace_all};
 use super::sites::Site;
-use crate::engine::RandomStreams;
+use crate::base::engine::RandomStreams;
 use crate::scenario::Scenario;
 use crate::simulation;
 use crate::tests::seeds::first_seed;

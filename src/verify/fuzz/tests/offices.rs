@@ -4,14 +4,14 @@
 use std::collections::BTreeMap;
 
 use super::sites::Site;
-use crate::ids::{JobId, LanId, Part, TrunkId};
+use crate::base::ids::{JobId, LanId, Part, TrunkId};
+use crate::base::units::{Span, Time};
 use crate::protocol::Node;
 use crate::record::events::Annotation;
 use crate::scenario::{Arrivals, Route, Scenario};
 use crate::simulation::{self, Direction, FinishedCall, Observer, TraceEvent};
 use crate::tests::seeds::experiment_seeds;
 use crate::tests::size::quick_or_full;
-use crate::units::{Span, Time};
 
 #[derive(Default)]
 struct Trace {

@@ -4,7 +4,7 @@
 use toml::{Table, Value};
 
 use super::sites::{Site, value};
-use crate::ids::Part;
+use crate::base::ids::Part;
 use crate::scenario::Scenario;
 use crate::verify::fuzz::random::Sampler;
 

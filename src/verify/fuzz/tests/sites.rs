@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 use super::key_coverage::{Exemption, add_keys, assert_generated_or_exempt};
-use crate::engine::RandomStreams;
+use crate::base::engine::RandomStreams;
 use crate::scenario::Scenario;
 use crate::scenario::{self, LoadedScenario, Overrides, ScenarioError};
 use crate::verify::fuzz::edits::names;

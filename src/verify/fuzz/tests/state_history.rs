@@ -1,12 +1,12 @@
 //! Compares the history that the animation draws with the events and metrics of the same run, on generated sites.
 
 use super::sites::Site;
+use crate::base::units::Time;
 use crate::record::events::Annotation;
 use crate::record::state_history::{LineUse, StateHistory, Track};
 use crate::scenario::Scenario;
 use crate::simulation::{self, FinishedCall, Observer, Simulation, TraceEvent};
 use crate::tests::seeds::first_seed;
-use crate::units::Time;
 
 const SITE_COUNT: u64 = 120;
 

@@ -5,12 +5,12 @@ use std::fmt::Write as _;
 use std::ops::Range;
 
 use super::sites::Site;
-use crate::engine::RandomStreams;
+use crate::base::engine::RandomStreams;
+use crate::base::units::Time;
 use crate::scenario::{self, Overrides, Scenario};
 use crate::simulation::{self, Simulation};
 use crate::tests::seeds::experiment_seeds;
 use crate::tests::size::quick_or_full;
-use crate::units::Time;
 use crate::verify::fuzz::invariants::waste::{self, SharedQueueMonitor};
 use crate::verify::fuzz::observer::InvariantObserver;
 use crate::verify::fuzz::random::Sampler;

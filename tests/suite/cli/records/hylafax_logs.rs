@@ -16,7 +16,7 @@ const POLICIES: [&str; 5] = ["conventional", "patent", "hardened", "shared-queue
 /// Returns the log of a calibration run, or else the fixture called `name`.
 fn real_log(name: &str) -> String {
     let tests = repository().join("tests");
-    fs::read_to_string(tests.join(format!("hylafax/calibration/{name}/xferfaxlog")))
+    fs::read_to_string(tests.join(format!("references/hylafax/calibration/{name}/xferfaxlog")))
         .or_else(|_| {
             fs::read_to_string(tests.join(format!("fixtures/xferfaxlogs/{name}.xferfaxlog")))
         })

@@ -1,4 +1,4 @@
-//! Holds the ranking and the gate against `tests/ranking/ranking_reference.py`, on generated sites. The same oracle
+//! Holds the ranking and the gate against `tests/references/ranking/ranking_reference.py`, on generated sites. The same oracle
 //! judges further runs, to measure how often a verdict is wrong.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -120,7 +120,7 @@ struct Oracle {
 impl Oracle {
     /// Judges the runs in the folder `study` of `dir`, from the replication `first_run` on.
     fn of(dir: &TestDir, first_run: u32) -> Self {
-        let script = repository().join("tests/ranking/ranking_reference.py");
+        let script = repository().join("tests/references/ranking/ranking_reference.py");
         let arguments = [script.to_str().unwrap(), "study", &first_run.to_string()];
         let output = dir.command_for("python3", arguments).output().unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));

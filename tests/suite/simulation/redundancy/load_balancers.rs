@@ -1,4 +1,4 @@
-//! The routing of load balancers, against queueing theory and cases counted by hand. `tests/kamailio`
+//! The routing of load balancers, against queueing theory and cases counted by hand. `tests/references/kamailio`
 //! compares it with a real load balancer.
 
 use faxsim::internals::engine::RandomStreams;

@@ -51,7 +51,7 @@ struct CrashRun {
 
 impl CrashRun {
     fn load(kind: &str, name: &str) -> Self {
-        let folder = repository().join("tests/hylafax").join(kind).join(name);
+        let folder = repository().join("tests/references/hylafax").join(kind).join(name);
         let experiment = Experiment::load(&folder.join("scenario.toml"));
         Self { experiment, events: read(&folder.join("events.tsv")), folder }
     }
@@ -255,7 +255,10 @@ fn published_hylafax_crashes() {
             writeln!(table, "| {link} | {title} | {dials} | {sent} | {verdict} |").unwrap();
         }
         let (page, table) = match kind {
-            "calibration" => ("tests/hylafax/README.md", table.replace("../tests/hylafax/", "")),
+            "calibration" => (
+                "tests/references/hylafax/README.md",
+                table.replace("../tests/references/hylafax/", ""),
+            ),
             _ => ("docs/accuracy.md", table),
         };
         doc_figures::check_section(page, &format!("crash-{kind}"), &table);

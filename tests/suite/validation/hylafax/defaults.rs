@@ -66,7 +66,7 @@ fn published_hylafax_defaults() {
         let error_of_1993 = mean_of_1993.error();
         writeln!(table, "| {run} | {delivered} | {mean} | {error_of_1993:+.0} % |").unwrap();
     }
-    for entry in fs::read_dir(repository().join("tests/hylafax/validation")).unwrap() {
+    for entry in fs::read_dir(repository().join("tests/references/hylafax/validation")).unwrap() {
         let run = link(&entry.unwrap().path());
         assert!(table.contains(&run), "the table lacks {run}");
     }

@@ -31,7 +31,7 @@ struct PairRun {
 
 impl PairRun {
     fn load(name: &str) -> Self {
-        let folder = repository().join("tests/hylafax/validation").join(name);
+        let folder = repository().join("tests/references/hylafax/validation").join(name);
         let experiment = Experiment::load(&folder.join("scenario.toml"));
         Self { experiment, events: read(&folder.join("events.tsv")), folder }
     }

@@ -1,4 +1,4 @@
-//! Compares faxsim with a real HylaFAX. The rig in `tests/hylafax` stages a scenario on real servers and
+//! Compares faxsim with a real HylaFAX. The rig in `tests/references/hylafax` stages a scenario on real servers and
 //! records the calls; these tests simulate the same scenario and compare it with the recording.
 //!
 //! The constants of the profile and the defaults were taken from the runs in `calibration/`. The runs
@@ -43,7 +43,7 @@ struct RecordedRun {
 
 impl RecordedRun {
     fn load(kind: &str, name: &str) -> Self {
-        let folder = repository().join("tests/hylafax").join(kind).join(name);
+        let folder = repository().join("tests/references/hylafax").join(kind).join(name);
         Self { experiment: Experiment::load(&folder.join("scenario.toml")), folder }
     }
 

@@ -92,9 +92,9 @@ fn compare_today(run: &RecordedRun) -> Comparison<'_> {
 #[ignore = "checks the docs"]
 fn published_hylafax_tables() {
     doc_figures::check_section(
-        "tests/hylafax/README.md",
+        "tests/references/hylafax/README.md",
         "calibration",
-        &table(&calibration_runs(), compare_today).replace("../tests/hylafax/", ""),
+        &table(&calibration_runs(), compare_today).replace("../tests/references/hylafax/", ""),
     );
     let validation = table(&validation_runs(), RecordedRun::compare_as_predicted);
     doc_figures::check_section(PAGE, "validation", &validation);

@@ -34,7 +34,7 @@ struct GroupRun {
 
 impl GroupRun {
     fn load(name: &str) -> Self {
-        let folder = repository().join("tests/hylafax").join(name);
+        let folder = repository().join("tests/references/hylafax").join(name);
         Self { experiment: Experiment::load(&folder.join("scenario.toml")), folder }
     }
 

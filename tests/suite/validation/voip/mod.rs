@@ -1,5 +1,5 @@
 //! Compares simulated calls over a lossy trunk with recorded ones, which were measured after the
-//! model's constants were fixed. `tests/voip/README.md` describes the measurements.
+//! model's constants were fixed. `tests/references/voip/README.md` describes the measurements.
 
 mod study;
 
@@ -26,7 +26,7 @@ struct CellResult {
 
 fn validation_cells() -> Vec<Row> {
     let mut reader =
-        csv::Reader::from_path(repository().join("tests/voip/validation.csv")).unwrap();
+        csv::Reader::from_path(repository().join("tests/references/voip/validation.csv")).unwrap();
     reader.deserialize().map(Result::unwrap).collect()
 }
 

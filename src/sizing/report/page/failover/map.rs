@@ -1,7 +1,7 @@
 //! Colours the diagram of the site by the harm that the failure of each part does.
 
 use super::anchor;
-use crate::ordering::CompactMap;
+use crate::base::ordering::CompactMap;
 use crate::report::chart::svg::LegendEntry;
 use crate::report::diagram::{Diagram, Kind, Mark, Wiring};
 use crate::report::format;

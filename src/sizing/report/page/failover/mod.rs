@@ -10,6 +10,8 @@ mod targets;
 use maud::{Markup, PreEscaped, html};
 
 pub(crate) use self::comparison::ComparisonView;
+use crate::base::user_files::layout::chart_file;
+use crate::base::words::capitalise;
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::file_names::{
     FAILURES_FILE, PROPOSED_SITE_CHART, SITE_CHART, SUMMARY_JSON_FILE, TIMELINE_FILE,
@@ -24,8 +26,6 @@ use crate::sizing::report::failover as text;
 use crate::sizing::report::failover::tables::{self, TextTable};
 use crate::sizing::results::decision::Decision;
 use crate::sizing::results::failover::{FailoverFindings, FailureFinding};
-use crate::user_files::layout::chart_file;
-use crate::words::capitalise;
 
 const OTHER_MODEL: &str = "These results are from another version of faxsim, and may be out of \
     date. To simulate again and search for changes, repeat the command with --force.";

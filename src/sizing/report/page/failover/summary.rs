@@ -3,7 +3,8 @@
 use maud::{Markup, html};
 
 use super::{anchor, targets};
-use crate::ordering::StableSort as _;
+use crate::base::ordering::StableSort as _;
+use crate::base::words::pluralise;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
 use crate::report::metric_labels::describe_late_limits;
@@ -15,7 +16,6 @@ use crate::sizing::results::failover::{
     FailoverFindings, FailureFinding, Impact, PolicyFindings, is_above_zero,
 };
 use crate::sizing::results::proposal::{Change, ChangeKind, Proposal};
-use crate::words::pluralise;
 
 /// The number of failures that matter most.
 const MAX_ROWS: usize = 10;

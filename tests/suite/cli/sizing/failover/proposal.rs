@@ -192,7 +192,7 @@ fn kept_parts_and_keys_stay() {
         let original: Value =
             toml::from_str(&fs::read_to_string(dir.path("office.toml")).unwrap()).unwrap();
         let (proposal, file) = propose(&dir, &options);
-        assert_ne!(changes(&proposal), []);
+        assert!(!changes(&proposal).is_empty());
         assert_eq!(file.pointer(pointer), original.pointer(pointer), "{keep}");
     }
     let error = one_server("[design]\nkeep = ['fax.line']\n")

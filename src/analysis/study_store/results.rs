@@ -1,0 +1,170 @@
+//! Writes the result files of a finished study (a comparison of policies over many runs). The
+//! output is byte-identical however the runs were divided among processes.
+
+use std::io;
+
+use super::StoreError;
+use super::journal::Journal;
+use super::result_files::ResultFiles;
+use super::{load_balance, percentiles};
+use crate::analysis::experiment::design::{Design, WorkUnit};
+use crate::base::user_files::layout::chart_file;
+use crate::record::alternatives::Dimension;
+use crate::record::file_changes::FileChanges;
+use crate::record::ranking::RankedStudy;
+use crate::record::run_details::{FirstRun, RunDetails};
+use crate::report::diagram::Diagram;
+use crate::report::figure::Size;
+use crate::report::figure::study::{Placement, StudyCharts, shown_members};
+use crate::report::file_names::{
+    RUNS_FILE, SERVERS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, TIMELINE_FILE,
+};
+use crate::report::page::{FILE, study as page};
+use crate::report::study_csv::{self, RunTable};
+
+/// Stages the result tables and the `summary` in JSON. `journal` holds the values of the finished runs, and
+/// `replications` the number of replications of each variation.
+pub(crate) fn stage_tables(
+    files: &mut ResultFiles<'_>,
+    study: &RankedStudy<'_>,
+    journal: &mut Journal,
+    replications: &[u32],
+    summary: &str,
+) -> Result<(), StoreError> {
+    let plan = study.table.plan;
+    let servers = load_balance::server_names(journal);
+    files.stage(RUNS_FILE, &mut |out| {
+        write_runs(RunTable::of_metrics(plan, out)?, journal, replications)
+    })?;
+    files.stage(SERVERS_FILE, &mut |out| {
+        write_runs(RunTable::of_servers(plan, &servers, out)?, journal, replications)
+    })?;
+    files.stage(SUMMARY_FILE, &mut |out| study_csv::summary(study, out))?;
+    files.stage_bytes(SUMMARY_JSON_FILE, summary.as_bytes())
+}
+
+fn write_runs(
+    mut table: RunTable<'_, impl io::Write>,
+    journal: &mut Journal,
+    replications: &[u32],
+) -> csv::Result<()> {
+    let metrics: Vec<_> = table.metrics().into_iter().map(Some).collect();
+    for (variation, &count) in replications.iter().enumerate() {
+        for replication in 1..=count {
+            let unit = WorkUnit { variation: variation as u32, replication };
+            let values = journal.named_values(unit, &metrics);
+            let values = values.map_err(io::Error::other)?;
+            table.write(variation, replication, &values)?;
+        }
+    }
+    table.finish()
+}
+
+/// The maximum number of replications whose individual values the report plots.
+const MAX_RUNS_SHOWN: u32 = 200;
+
+/// The inputs of a study's report, apart from its results.
+pub(crate) struct ReportContext<'a> {
+    pub(crate) provenance: page::StudyProvenance,
+    pub(crate) warnings: &'a [String],
+    pub(crate) changes: &'a [FileChanges],
+    /// For the diagram. `None` if the scenario cannot be loaded, as in a folder without its logs.
+    pub(crate) design: Option<&'a Design>,
+    pub(crate) first_runs: Vec<FirstRun>,
+}
+
+/// Returns the variations whose sites the report shows: one for each file, or else the worst.
+fn shown_variations(study: &RankedStudy<'_>) -> Vec<usize> {
+    let plan = study.table.plan;
+    if !plan.compares_files() {
+        return vec![study.conclusion.worst_variation];
+    }
+    let mut variations: Vec<_> = study
+        .detailed(Dimension::Variation)
+        .group
+        .members
+        .iter()
+        .map(|member| member.variation)
+        .collect();
+    variations.dedup_by_key(|variation| plan.variations[*variation].file());
+    variations
+}
+
+/// Reads the data for the charts that need more than the study's findings.
+fn read_details(
+    study: &RankedStudy<'_>,
+    journal: &mut Journal,
+    replications: &[u32],
+) -> Result<RunDetails, StoreError> {
+    let plan = study.table.plan;
+    let members = shown_members(study, study.detailed(study.series()));
+    let mut details = RunDetails::default();
+    for &member in &members {
+        let mut runs = Vec::new();
+        for replication in 1..=replications[member.variation].min(MAX_RUNS_SHOWN) {
+            let rows =
+                journal.outcome(WorkUnit { variation: member.variation as u32, replication })?;
+            runs.extend(rows.into_iter().skip(member.policy).step_by(plan.policies.len()));
+        }
+        details.runs.push((member, runs));
+    }
+    let variations = if study.series() == Dimension::Variation && study.x_axis.is_none() {
+        members.iter().map(|member| member.variation).collect()
+    } else {
+        shown_variations(study)
+    };
+    details.loads =
+        load_balance::read(plan, journal, replications, &variations).unwrap_or_default();
+    details.percentiles = percentiles::read_percentiles(study, journal, replications)?;
+    // The chart would only show noise for less than a fax in twenty runs.
+    details.has_losses = study.context.losses.values().flatten().any(|&faxes| faxes >= 0.05);
+    details.has_times = study.context.times.is_some();
+    Ok(details)
+}
+
+/// Stages the HTML report and its charts.
+/// `stage_conversion` is called with the name, without an extension, and the SVG text of each chart.
+pub(crate) fn stage_report<E: From<StoreError>>(
+    files: &mut ResultFiles<'_>,
+    study: &RankedStudy<'_>,
+    (journal, replications): (&mut Journal, &[u32]),
+    context: &ReportContext<'_>,
+    size: Size,
+    stage_conversion: impl Fn(&mut ResultFiles<'_>, &str, &str) -> Result<(), E>,
+) -> Result<(), E> {
+    let mut details = read_details(study, journal, replications)?;
+    details.first_runs.clone_from(&context.first_runs);
+    if !details.first_runs.is_empty() {
+        let plan = study.table.plan;
+        files
+            .stage(TIMELINE_FILE, &mut |out| study_csv::timeline(plan, &details.first_runs, out))?;
+    }
+    let mut sites = Vec::new();
+    if let Some(design) = context.design {
+        for variation in shown_variations(study) {
+            sites.push((
+                study.variation_name(variation).to_owned(),
+                Diagram::of_site(design.scenario(variation, study.main_policy)),
+            ));
+        }
+    }
+    let figures =
+        StudyCharts { study, details: &details, size, placement: Placement::File }.figures();
+    let page = page::StudyPage {
+        study,
+        details: &details,
+        figures: &figures,
+        sites: &sites,
+        changes: context.changes,
+        warnings: context.warnings,
+        provenance: &context.provenance,
+    };
+    for figure in &figures {
+        stage_conversion(files, &figure.name, &figure.svg)?;
+        files.stage_bytes(&chart_file(&figure.name), figure.svg.as_bytes())?;
+    }
+    if let Some((name, svg)) = sites.last().map(|(_, diagram)| diagram.file()) {
+        files.stage_bytes(&name, svg.as_bytes())?;
+    }
+    Ok(files.stage_bytes(FILE, page.render().as_bytes())?)
+}
