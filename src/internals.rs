@@ -71,7 +71,7 @@ pub mod scenario {
 }
 
 pub mod simulation {
-    pub use crate::simulation::faxes::ledger::Ledger;
+    pub use crate::simulation::accounts::ledger::Ledger;
     pub use crate::simulation::handle::Simulation;
 }
 

@@ -1,7 +1,7 @@
 //! Stops a run whose backlog would exhaust the memory. Limits that the scenario alone decides are
 //! checked when it is parsed.
 
-use super::Core;
+use super::faxes::Faxes;
 use crate::base::ids::JobId;
 use crate::base::units::Time;
 use crate::scenario::limits::{FAXES_ALIVE, Limit, MESSAGES_IN_TRANSIT, PAGES_ALIVE};
@@ -47,42 +47,53 @@ impl RunLimits {
         self.exceeded.as_deref().cloned().map(RunStopped::LimitExceeded).map_or(Ok(()), Err)
     }
 
-    #[cold]
-    fn stop_at(&mut self, now: Time, limit: Limit) {
-        let place = format!("run stopped at {:.0} s", now.since(Time::ZERO).as_secs_f64());
-        self.exceeded = Some(Box::new(limit.error(place)));
-    }
-}
-
-impl Core<'_, '_> {
     /// Stops the run unless there is room for the jobs of `count` more documents of `traffic`.
-    pub(super) fn check_room_for_documents(&mut self, traffic: &Traffic, count: u64) {
+    pub(super) fn check_documents(
+        &mut self,
+        now: Time,
+        faxes: &Faxes,
+        traffic: &Traffic,
+        count: u64,
+    ) {
         let recipients = match traffic.mix().map(|mix| &mix.route) {
             Some(Route::ToAll(_, _, recipients)) => recipients.len() as u64,
             _ => 1,
         };
-        let alive = count.saturating_mul(recipients).saturating_add(self.faxes.alive_count());
-        if alive > FAXES_ALIVE.maximum {
-            self.limits.stop_at(self.context.now, FAXES_ALIVE);
+        if count.saturating_mul(recipients).saturating_add(faxes.alive_count())
+            > FAXES_ALIVE.maximum
+        {
+            self.stop_at(now, FAXES_ALIVE);
         }
     }
 
     /// Stops the run if a protocol sends messages faster than the LANs can ever carry them.
-    pub(super) fn check_room_for_message(&mut self) {
-        if self.lans.sessions().transfer_count() as u64 >= MESSAGES_IN_TRANSIT.maximum {
-            self.limits.stop_at(self.context.now, MESSAGES_IN_TRANSIT);
+    pub(super) fn check_messages(&mut self, now: Time, in_transit: usize) {
+        if in_transit as u64 >= MESSAGES_IN_TRANSIT.maximum {
+            self.stop_at(now, MESSAGES_IN_TRANSIT);
         }
     }
 
-    /// Counts the pages of the new job `id` for each of its `recipients`, and stops the run if
-    /// there are too many.
-    pub(super) fn count_new_pages(&mut self, id: JobId, recipients: usize) {
-        self.limits.page_bound += u64::from(self.faxes.get(id).page_count()) * recipients as u64;
-        if self.limits.page_bound > PAGES_ALIVE.maximum {
-            self.limits.page_bound = self.faxes.iter().map(|job| u64::from(job.page_count())).sum();
-            if self.limits.page_bound > PAGES_ALIVE.maximum {
-                self.limits.stop_at(self.context.now, PAGES_ALIVE);
+    /// Counts the pages of the new job `id` for each of its `recipients`, and stops the run if there are too
+    /// many.
+    pub(super) fn count_new_pages(
+        &mut self,
+        now: Time,
+        faxes: &Faxes,
+        id: JobId,
+        recipients: usize,
+    ) {
+        self.page_bound += u64::from(faxes.get(id).page_count()) * recipients as u64;
+        if self.page_bound > PAGES_ALIVE.maximum {
+            self.page_bound = faxes.iter().map(|job| u64::from(job.page_count())).sum();
+            if self.page_bound > PAGES_ALIVE.maximum {
+                self.stop_at(now, PAGES_ALIVE);
             }
         }
+    }
+
+    #[cold]
+    fn stop_at(&mut self, now: Time, limit: Limit) {
+        let place = format!("run stopped at {:.0} s", now.since(Time::ZERO).as_secs_f64());
+        self.exceeded = Some(Box::new(limit.error(place)));
     }
 }

@@ -20,25 +20,20 @@
 
 #![expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
 
-mod access;
-mod availability;
+pub(crate) mod accounts;
 mod call_loads;
 mod connections;
 mod context;
-mod detection;
-mod drain;
+mod fault_path;
 mod faults;
 pub(crate) mod faxes;
 pub(crate) mod handle;
-mod health_check;
 mod lans;
 mod limits;
 mod metrics;
 mod observer;
-mod outages;
-mod pauses;
 mod reachability;
-mod reactions;
+mod recorder;
 mod routes;
 mod send_path;
 mod server_choice;
@@ -49,9 +44,10 @@ mod telephony;
 mod tests;
 
 pub use crate::record::events::MessageFault;
-pub(crate) use access::{Access, TrunkAccess};
+pub(crate) use accounts::ledger::Ledger;
+pub(crate) use faults::access::{Access, TrunkAccess};
+pub(crate) use faults::reactions::{ReactionReplay, Reactions};
 pub use faxes::jobs::{Direction, Outcome};
-pub(crate) use faxes::ledger::Ledger;
 pub(crate) use handle::Simulation;
 pub use limits::RunStopped;
 pub use metrics::MetricsCollector;
@@ -67,7 +63,6 @@ pub(crate) use metrics::windows::{
 };
 pub(crate) use metrics::{medium_label, takeover_cause_label};
 pub(crate) use reachability::{Served, ServiceModel, is_service_down};
-pub(crate) use reactions::{ReactionReplay, Reactions};
 pub(crate) use state_summary::StateSummary;
 
 pub(crate) use observer::Step;
@@ -88,16 +83,18 @@ use crate::record::Results;
 use crate::record::events::Annotation;
 use crate::record::window::Window;
 use crate::scenario::{PeerTopology, Scenario};
+use accounts::backlog::Backlogs;
 use context::{Context, RunStage};
-use detection::Detection;
-use drain::schedule_drains;
+use faults::detection::Detection;
+use faults::drain::{DrainStage, schedule_drains};
+use faults::outages::Outages;
 use faults::{Faults, schedule_background_traffic};
 use faxes::Faxes;
 use faxes::reading::schedule_poll;
 use lans::Lans;
 use lans::failure_detector::HeartbeatScheduler;
 use metrics::service::ServiceTracker;
-use outages::Outages;
+use recorder::Reporting;
 use servers::Servers;
 use servers::events::StepState;
 use telephony::Telephony;
@@ -174,7 +171,7 @@ enum SimEvent {
     /// A server refers clients to its peers because their faxes do not fit on its disk.
     ReferClients { server: ServerId },
     /// A drain, which takes a server out of service gracefully, reaches `stage`.
-    Drain { drain: u32, stage: drain::DrainStage },
+    Drain { drain: u32, stage: DrainStage },
     /// A standby is ready, or a failure is noticed.
     ReactionDue,
     /// Repaired clients take up their work.
@@ -243,6 +240,7 @@ pub(crate) struct RunState<'s, O: ?Sized> {
     outages: Outages,
     detection: Detection<'s>,
     service: ServiceTracker<'s>,
+    backlogs: Backlogs,
     /// The number of events handled, excluding [`SimEvent::HeartbeatsDue`].
     event_count: u64,
     /// The start of the current measurement period.
@@ -251,14 +249,8 @@ pub(crate) struct RunState<'s, O: ?Sized> {
     traffic_until: Time,
     /// The same for faults and drains.
     faults_until: Time,
-    /// Sees each event before `observer` does, without the cost of a dynamic call. It gets no calls
-    /// of [`Observer::step`] and [`Observer::after_event`].
-    collector: Option<Box<MetricsCollector>>,
+    reporting: Reporting,
     state_recorder: Option<Box<metrics::state_recorder::StateRecorder>>,
-    /// Whether `observer` or `state_recorder` needs to be called at all.
-    is_observed: bool,
-    /// Whether only the outcomes of faxes are reported, because traffic is measured over the run's length.
-    hides_traffic: bool,
     observer: O,
 }
 
@@ -363,15 +355,19 @@ impl<'s, O: Observer> Simulation<'s, O> {
             outages: Outages::default(),
             detection: Detection::new(scenario),
             service: ServiceTracker::new(),
+            backlogs: Backlogs::new(servers.len()),
             event_count: 0,
             measured_since: Time::ZERO,
             traffic_until: Time::MAX,
             faults_until: Time::MAX,
             servers,
-            collector,
+            reporting: Reporting {
+                collector,
+                is_observed: !observer.ignores_everything(),
+                hides_traffic: false,
+                length: scenario.length,
+            },
             state_recorder: None,
-            hides_traffic: false,
-            is_observed: !observer.ignores_everything(),
             observer,
         };
         let mut simulation = Self { state };
@@ -400,7 +396,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
         core.run_to_end(progress)?;
         core.end_measurement();
         metrics::aftermath::follow(core, None, progress)?;
-        core.report_remaining_faxes();
+        core.accounts().close();
         Ok(())
     }
 
@@ -422,7 +418,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
 
     /// Settles the jobs that are lost for good, as the end of a run does.
     pub(crate) fn settle_lost_jobs(&mut self) {
-        self.core_mut().settle_lost_jobs();
+        self.core_mut().accounts().settle_lost_jobs();
     }
 
     /// Checks the accounting invariants: all stored bytes are accounted for, every reserved line
@@ -442,7 +438,7 @@ impl Core<'_, '_> {
     fn start(&mut self) {
         let scenario = self.context.scenario;
         schedule_background_traffic(&mut self.context);
-        self.schedule_faults();
+        self.faults.schedule(&mut self.context, &self.servers);
         schedule_drains(&mut self.context);
         self.schedule_facsimile_hours();
         self.telephony.start_background_calls(&mut self.context);
@@ -463,7 +459,7 @@ impl Core<'_, '_> {
         }
         self.run_follow_ups();
         for server in self.servers.ids() {
-            servers::imaging::warn_dispatcher_if_slow(self, server);
+            self.warn_dispatcher_if_slow(server);
         }
     }
 
@@ -500,7 +496,7 @@ impl Core<'_, '_> {
         if !self.context.follow_ups.is_empty() || self.faxes.has_unreferenced() {
             self.run_follow_ups();
         }
-        if self.is_observed && !self.hides_traffic {
+        if self.reporting.is_observed && !self.reporting.hides_traffic {
             self.observer.after_event(self.context.now, self.event_count, &self.context.digest);
             if self.state_recorder.is_some() {
                 self.sample_state();
@@ -528,7 +524,7 @@ impl Core<'_, '_> {
         match event {
             SimEvent::Arrival { .. } | SimEvent::BackgroundCall { .. }
                 if self.context.now > self.traffic_until => {}
-            SimEvent::Fault { .. } | SimEvent::Drain { stage: drain::DrainStage::Start, .. }
+            SimEvent::Fault { .. } | SimEvent::Drain { stage: DrainStage::Start, .. }
                 if self.context.now > self.faults_until => {}
             SimEvent::Arrival { flow } => self.on_flow_arrival(flow),
             SimEvent::SpacedArrival { flow } => self.generate_document(flow),
@@ -604,7 +600,7 @@ impl Core<'_, '_> {
             if !self.faxes.has_unreferenced() {
                 return;
             }
-            self.remove_unreferenced_jobs();
+            self.accounts().remove_unreferenced_jobs();
         }
     }
 
@@ -663,7 +659,7 @@ impl Core<'_, '_> {
     /// Ends the run where it is.
     fn finish(&mut self) -> FinishedRun<()> {
         let finished = self.end_measurement();
-        FinishedRun { ledger: self.report_remaining_faxes(), ..finished }
+        FinishedRun { ledger: self.accounts().close(), ..finished }
     }
 
     /// Ends a run that has reached its length, once its unfinished faxes have been followed. See
@@ -674,9 +670,9 @@ impl Core<'_, '_> {
         progress: Progress,
     ) -> Result<FinishedRun<()>, RunStopped> {
         let finished = self.end_measurement();
-        self.hides_traffic = true;
+        self.reporting.hides_traffic = true;
         metrics::aftermath::follow(self, outage, progress)?;
-        Ok(FinishedRun { ledger: self.report_remaining_faxes(), ..finished })
+        Ok(FinishedRun { ledger: self.accounts().close(), ..finished })
     }
 
     /// Ends a run that [`Simulation::measured`] created.
@@ -689,14 +685,14 @@ impl Core<'_, '_> {
     }
 
     fn take_collector(&mut self) -> MetricsCollector {
-        *self.collector.take().expect("the run collects metrics")
+        *self.reporting.collector.take().expect("the run collects metrics")
     }
 
     /// Settles the jobs that are lost for good, and returns all that is measured over the length of the run.
     fn end_measurement(&mut self) -> FinishedRun<()> {
-        self.settle_lost_jobs();
+        self.accounts().settle_lost_jobs();
         client_outages::count_held_faxes(self);
-        let in_flight = metrics::aftermath::in_flight(self).map(faxes::ledger::settlement);
+        let in_flight = metrics::aftermath::in_flight(self).map(accounts::ledger::settlement);
         for job in in_flight.collect::<Vec<_>>() {
             self.emit_annotation(Annotation::InFlightAtEnd(job));
         }
@@ -716,41 +712,6 @@ impl Core<'_, '_> {
             parts: metrics::ResourceMetrics::read(self),
         }
     }
-
-    /// Reports the jobs that have no outcome or no result, and returns the final counts.
-    fn report_remaining_faxes(&mut self) -> Ledger {
-        let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
-        for id in unsettled.map(|job| job.id).collect::<Vec<_>>() {
-            self.charge_final_backlog(id);
-        }
-        let in_flight: Vec<_> = self
-            .faxes
-            .iter()
-            .filter(|job| job.outcome.is_none() && job.counted)
-            .map(|job| {
-                (
-                    faxes::ledger::settlement(job),
-                    faxes::ledger::latency_breakdown(job, self.context.now, self.context.scenario),
-                )
-            })
-            .collect();
-        assert_eq!(
-            in_flight.len() as u64,
-            self.faxes.stats().ledger().in_flight,
-            "the ledger's in-flight count matches the unsettled jobs"
-        );
-        for (settlement, breakdown) in in_flight {
-            // A job in flight is reported as a settlement without an outcome.
-            self.emit(&TraceEvent::Settled(settlement));
-            self.emit_latency(&settlement, &breakdown);
-        }
-        let remaining: Vec<_> = self.faxes.iter().map(|job| (job.id, job.arrived)).collect();
-        for (job, arrived) in remaining {
-            self.report_missing_result(job, self.context.now.since(arrived));
-        }
-        self.faxes.stats().ledger().audit();
-        *self.faxes.stats().ledger()
-    }
 }
 
 /// Builds the servers with their nodes, and the scheduler of their heartbeats.
@@ -768,7 +729,9 @@ fn build_servers<'s>(scenario: &'s Scenario, policy: &Policy) -> (Servers<'s>, H
         setups.iter().map(|setup| if heartbeat.is_some() { &*setup.peers } else { &queue[..] });
     // Each step of a server, also for a heartbeat, prepares dials for the queue's faxes while the trunks are full.
     let prepares_dials = !scenario.trunks.is_empty()
-        && servers.iter().any(|site| site.behaviour.turnaround.before_dial.duration > Span::ZERO);
+        && servers
+            .iter()
+            .any(|site| site.config.behaviour().turnaround.before_dial.duration > Span::ZERO);
     let queue_heartbeat = if prepares_dials { None } else { queue_heartbeat };
     let heartbeats = match heartbeat.or(queue_heartbeat) {
         Some(timing) if are_heartbeats_predictable => {

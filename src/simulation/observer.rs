@@ -1,6 +1,5 @@
 //! Read-only observation of a run.
 
-use super::Core;
 use crate::base::engine::Digest;
 use crate::base::ids::ServerId;
 use crate::base::units::Time;
@@ -103,47 +102,6 @@ pub trait Observer {
     #[doc(hidden)]
     fn ignores_everything(&self) -> bool {
         false
-    }
-}
-
-impl Core<'_, '_> {
-    /// Reports `event` to the metrics collector and the observer.
-    #[inline(always)]
-    pub(super) fn emit(&mut self, event: &TraceEvent) {
-        if !event.is_about_outcome() && self.hides_traffic {
-            return;
-        }
-        if let Some(collector) = &mut self.collector {
-            collector.see(self.context.now, event);
-        }
-        if self.is_observed {
-            self.observer.see(self.context.now, event);
-        }
-    }
-
-    /// Reports an annotation to the metrics collector and the observer.
-    #[inline(always)]
-    pub(super) fn emit_annotation(&mut self, annotation: Annotation) {
-        if self.hides_traffic && !annotation.is_about_outcome(self.context.scenario.length) {
-            return;
-        }
-        if let Some(collector) = &mut self.collector {
-            collector.annotate(self.context.now, &annotation);
-        }
-        if self.is_observed {
-            self.observer.annotate(self.context.now, &annotation);
-        }
-    }
-
-    /// Reports a job's latency to the metrics collector and the observer.
-    #[inline(always)]
-    pub(super) fn emit_latency(&mut self, job: &Settlement, breakdown: &LatencyBreakdown) {
-        if let Some(collector) = &mut self.collector {
-            collector.reckon(self.context.now, job, breakdown);
-        }
-        if self.is_observed {
-            self.observer.reckon(self.context.now, job, breakdown);
-        }
     }
 }
 

@@ -16,10 +16,7 @@ mod second_copies;
 use std::cell::{OnceCell, RefCell};
 use std::cmp::Reverse;
 
-use super::access::{Access, TrunkAccess};
 use super::call_loads::{self, CallLoad, overflow_fraction};
-use super::detection::Detection;
-use super::reactions::Reactions;
 use super::server_choice::SeenState;
 use super::servers::site;
 use crate::base::ids::{ClientId, LanId, Part, ServerId, TrunkId};
@@ -33,6 +30,9 @@ use crate::record::events::Direction;
 use crate::scenario::{
     self, Arrivals, Endpoint, Fault, FaxNumber, PeerTopology, Route, Routing, Scenario, Traffic,
 };
+use crate::simulation::faults::access::{Access, TrunkAccess};
+use crate::simulation::faults::detection::Detection;
+use crate::simulation::faults::reactions::Reactions;
 
 /// The fraction of the traffic that can get through, indexed by [`Direction`]. `None` for a
 /// direction without traffic.

@@ -11,9 +11,9 @@
 //! Between these stages, the [`station`] (a server's protocol node plus its resources) decides what
 //! happens next; see [`effects`](super::servers::effects). Messages and documents cross the LANs in
 //! [`messages`](super::lans::messages). Incoming faxes use the same call handling. Failures are
-//! handled in `faxes::submissions`, `telephony::calls`, `servers::handover` and `faults`.
+//! handled in `faxes::submissions`, `telephony::calls`, `servers::handover` and
+//! [`fault_path`](super::fault_path).
 
-use super::faxes::causes::failure_reason_for;
 use super::faxes::client_outages;
 use super::faxes::jobs::{Circulation, Direction, Outcome, SubmissionState};
 use super::lans::sessions::Payload;
@@ -34,6 +34,7 @@ use crate::node::station;
 use crate::protocol::{CallEnd, CallResult, Header, Input, Message, Node, Output, Request, Timer};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::{Annotation, CallFact};
+use crate::simulation::accounts::causes::failure_reason_for;
 
 /// Submission: a client uploads its document.
 impl Core<'_, '_> {
@@ -125,7 +126,7 @@ impl Core<'_, '_> {
         } else if job.submission() != SubmissionState::Released {
             self.faxes.set_submission(id, SubmissionState::ReceivedBy(server));
             if self.context.assumptions.copies > 1 {
-                self.set_time_cause_at(server, id, Cause::SecondCopy);
+                self.accounts().set_time_cause_at(server, id, Cause::SecondCopy);
             }
         }
     }
@@ -135,7 +136,7 @@ impl Core<'_, '_> {
     pub(super) fn accept_submission(&mut self, server: ServerId, id: JobId) {
         if self.faxes.get(id).submission() == SubmissionState::ReceivedBy(server) {
             if self.faxes.get(id).time_account.cause() == Cause::SecondCopy {
-                self.charge_time_to(id, Cause::Transfer);
+                self.accounts().charge_time_to(id, Cause::Transfer);
             }
             self.mark_accepted(server, id);
             self.faxes.release_client_copy(id);
@@ -182,12 +183,13 @@ impl Core<'_, '_> {
 impl Core<'_, '_> {
     /// Passes a node's request to encode `job` to the station of `server`.
     pub(super) fn request_encoding(&mut self, server: ServerId, job: JobId) {
-        self.set_time_cause_at(server, job, Cause::Coding);
-        if !self.servers[server].slowed_by.is_empty() {
+        self.accounts().set_time_cause_at(server, job, Cause::Coding);
+        if self.servers[server].renderer.is_slowed() {
             self.faxes.get_mut(job).attribution.affected_by = Some(Part::Imaging(server));
         }
         if self.servers.dispatcher().is_some() && self.faxes.has_shared_image(job) {
-            let is_encoded = self.is_encoded_at(self.disk_for(server, job), job);
+            let is_encoded =
+                self.servers.is_encoded_at(self.disk_for(server, job), self.faxes.get(job));
             self.dispatch_event(server, station::Event::EncodeForPool { job, is_encoded });
         } else {
             self.dispatch_event(server, station::Event::Output(&Output::Code(job)));
@@ -198,23 +200,30 @@ impl Core<'_, '_> {
     pub(super) fn start_encoding(&mut self, server: ServerId, job: JobId) {
         let bytes = self.faxes.get(job).imaging_work(self.context.scenario);
         let priority = self.faxes.get(job).options.priority;
-        let site = &mut self.servers[server];
-        let token = site.imaging_jobs.insert(self.faxes.reference(job)) as u32;
-        if let Some(end) =
-            site.imaging.submit_with_priority(self.context.now, token, bytes, priority)
-        {
-            site.imaging_event =
-                Some(self.context.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
+        let job_ref = self.faxes.reference(job);
+        let end = self.servers[server].renderer.submit(self.context.now, job_ref, bytes, priority);
+        self.schedule_rendering(server, end);
+    }
+
+    /// Schedules the `end` of the job that the renderer of `server` works on, if it has a new one.
+    #[inline(always)]
+    pub(super) fn schedule_rendering(&mut self, server: ServerId, end: Option<Time>) {
+        let Some(end) = end else { return };
+        let event = self.context.queue.push_cancellable(end, SimEvent::ImagingDone { server });
+        if let Some(obsolete) = self.servers[server].renderer.replace_end_event(Some(event)) {
+            self.context.queue.cancel(obsolete);
+        }
+    }
+
+    pub(super) fn cancel_rendering(&mut self, server: ServerId) {
+        if let Some(event) = self.servers[server].renderer.replace_end_event(None) {
+            self.context.queue.cancel(event);
         }
     }
 
     pub(super) fn on_imaging_done(&mut self, server: ServerId) {
-        let now = self.context.now;
-        let site = &mut self.servers[server];
-        let (token, next_done_at) = site.imaging.finish(now);
-        site.imaging_event = next_done_at
-            .map(|end| self.context.queue.push_cancellable(end, SimEvent::ImagingDone { server }));
-        let job_ref = site.imaging_jobs.remove(token as usize);
+        let (job_ref, next_end) = self.servers[server].renderer.finish(self.context.now);
+        self.schedule_rendering(server, next_end);
         let id = job_ref.id();
         if self.faxes.get(id).direction == Direction::Outgoing {
             self.replace_bitmap_with_encoded(server, id);
@@ -292,7 +301,7 @@ impl Core<'_, '_> {
     /// Records that `server` starts an attempt to send `job`.
     pub(super) fn record_dial(&mut self, server: ServerId, job: JobId) {
         self.faxes.end_dial_wait(self.context.now, job);
-        self.update_backlog_on_dial(server, job);
+        self.accounts().update_backlog_on_dial(server, job);
         let fax = self.faxes.get_mut(job);
         if fax.dials == 0
             && let Some(ready_at) = fax.ready_at
@@ -303,14 +312,17 @@ impl Core<'_, '_> {
         let fax = self.faxes.get_mut(job);
         (fax.dials, fax.was_queued, fax.has_found_no_channel) = (fax.dials + 1, false, false);
         if self.servers.have_common_queue(&self.context) {
-            fax.calls.continue_from_queue(server, &self.servers[server].behaviour);
+            fax.calls.continue_from_queue(server, self.servers[server].config.behaviour());
         }
     }
 
     /// Returns the settings that `server` negotiates with the facsimile of `job`.
     pub(super) fn capabilities_for(&self, server: ServerId, job: JobId) -> Capabilities {
         let spec = &self.context.scenario.facsimiles[self.faxes.get(job).facsimile.index()];
-        let best = negotiate(self.servers[server].capabilities, site::facsimile_capabilities(spec));
+        let best = negotiate(
+            self.servers[server].config.capabilities(),
+            site::facsimile_capabilities(spec),
+        );
         self.retry_modem(server, job)
             .map_or(best, |modem| negotiate(best, Capabilities { modem, ..best }))
     }
@@ -395,7 +407,7 @@ impl Core<'_, '_> {
 
     /// Marks the call as answered and starts T.30 phases A and B.
     pub(super) fn start_negotiation(&mut self, call_id: u32) {
-        self.plan_call_errors(call_id);
+        self.telephony.plan_call_errors(&mut self.context, &mut self.faxes, call_id);
         let call = &mut self.telephony[call_id];
         call.answered_at = Some(self.context.now);
         let page_count = call.try_job().map_or(0, |job| self.faxes.get(job).page_count());
@@ -453,7 +465,13 @@ impl Core<'_, '_> {
             && !call.times.has_fixed_duration()
         {
             let page = call.pages_confirmed;
-            span += self.extra_trunk_time(call.channels[0], call.times, call.job(), page..page + 1);
+            span += self.telephony.extra_trunk_time(
+                self.context.scenario,
+                call.channels[0],
+                call.times,
+                self.faxes.get(call.job()),
+                page..page + 1,
+            );
         }
         let (span, will_drop) = call.page_time(span);
         self.telephony[call_id].stage =
@@ -550,13 +568,13 @@ impl Core<'_, '_> {
         self.annotate(id, Annotation::Call(id, CallFact::Delivered(sender)));
         if is_duplicate {
             // `false` means that the fax is duplicated, not just its result.
-            self.record_duplicate(id, false);
+            self.accounts().record_duplicate(id, false);
         } else {
             if direction == Direction::Outgoing {
                 self.report_damage(id);
             }
             self.emit_duration(id, &TraceEvent::Delivered(direction, latency));
-            self.settle(id, Outcome::Delivered);
+            self.accounts().settle(id, Outcome::Delivered);
         }
     }
 
@@ -575,7 +593,7 @@ impl Core<'_, '_> {
                 self.emit_call_record(&call, end);
                 self.faxes.get_mut(job).handled_by = Some(server);
                 self.faxes.detach_call(call_id, job);
-                self.record_call_failure_cause(&call, end);
+                self.accounts().record_call_failure_cause(&call, end);
                 if end == CallEnd::Complete {
                     self.emit_call_complete(server, job);
                 } else {
@@ -583,7 +601,7 @@ impl Core<'_, '_> {
                 }
                 let end = self.apply_retry_rules(&call, end);
                 self.context.enqueue_input(server, Input::CallEnded { job, end });
-                if self.servers[server].reorders_dials && !call.is_continued {
+                if self.servers[server].config.reorders_dials() && !call.is_continued {
                     self.context.follow_ups.push_back(FollowUp::DialAfterCall(server, job));
                 }
             }
@@ -592,7 +610,7 @@ impl Core<'_, '_> {
                 if call.is_duplicate && end == CallEnd::Complete {
                     // T.30 has no document IDs, so the recipient sees this as a second fax. `false`
                     // means that the fax is duplicated, not just its result.
-                    self.record_duplicate(job, false);
+                    self.accounts().record_duplicate(job, false);
                 }
                 self.on_incoming_call_ended(call_id, &call, end);
             }
@@ -642,7 +660,7 @@ impl Core<'_, '_> {
         self.annotate(id, Annotation::Call(id, CallFact::Reported(result)));
         if is_duplicate {
             // `true` means that only the result is duplicated.
-            self.record_duplicate(id, true);
+            self.accounts().record_duplicate(id, true);
         } else {
             self.mark_client_notified(id);
             if result == CallResult::Unknown {
@@ -658,7 +676,7 @@ impl Core<'_, '_> {
             let given_up =
                 self.faxes.logged_failure_reason(id).or(self.faxes.get(id).calls.given_up);
             self.faxes.set_failure_reason(id, given_up.unwrap_or(reason));
-            self.settle(id, Outcome::Failed);
+            self.accounts().settle(id, Outcome::Failed);
         }
         let sender = self.faxes.get(id).sender;
         // If the document circulates from one recipient to the next, forward it.

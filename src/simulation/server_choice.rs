@@ -42,7 +42,7 @@ impl<'r, 's> ServerChoice<'r, 's> {
     }
 
     fn failed_hop(self, server: ServerId) -> Option<Part> {
-        self.run.lans.failed_hop(self.lan(), self.run.servers[server].lan)
+        self.run.lans.failed_hop(self.lan(), self.run.servers[server].config.lan())
     }
 
     fn failed_check(self, server: ServerId) -> Option<Part> {
@@ -58,7 +58,7 @@ impl<'r, 's> ServerChoice<'r, 's> {
     #[inline]
     pub(super) fn state_of(self, server: ServerId) -> SeenState {
         // An administrator who drains a server tells its clients.
-        if self.run.servers[server].active_drains > 0 {
+        if self.run.servers[server].lifecycle.is_draining() {
             SeenState::Unavailable
         } else if self.run.outages.down().is_empty() {
             SeenState::Ready

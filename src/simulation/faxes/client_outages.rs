@@ -76,7 +76,7 @@ pub(crate) fn holds_upload(run: &mut Core<'_, '_>, id: JobId) -> bool {
     if is_held {
         let fax = run.faxes.reference(id);
         run.faxes.suspended.uploads.push(fax);
-        run.charge_time_to(id, Cause::Transfer);
+        run.accounts().charge_time_to(id, Cause::Transfer);
     }
     is_held
 }

@@ -1,8 +1,13 @@
 //! Measures how long a fax that is ready to be sent waits for its first call.
 
 use super::Faxes;
+use super::jobs::Direction;
 use crate::base::ids::JobId;
+use crate::base::ids::ServerId;
 use crate::base::units::{Span, Time};
+use crate::protocol::Part;
+use crate::record::causes::Cause;
+use crate::simulation::Core;
 
 impl Faxes {
     /// Ends the wait for the first call: the call starts, a server fetches the job from the shared
@@ -42,6 +47,54 @@ impl Faxes {
         let job = self.get_mut(id);
         if job.ready_at.is_some() && job.dials == 0 {
             job.fetched_at = Some(now);
+        }
+    }
+}
+
+/// The reasons for which a fax cannot be dialled yet.
+impl Core<'_, '_> {
+    /// Records that a fax is ready to dial but lacks a line or trunk channel. The shared queue has
+    /// neither, so for a fax in it, the lines and trunks of the client's server determine which is
+    /// lacking.
+    pub(crate) fn record_line_wait(&mut self, server: ServerId, id: JobId) {
+        let job = self.faxes.get(id);
+        let calling_server = if self.context.is_shared_queue(server) { job.home } else { server };
+        let channels = self.context.scenario.traffic[job.flow as usize].channels;
+        let lacks_channel = self.servers[calling_server].lines.spare() > 0
+            && self.telephony.trunks_are_full(calling_server, channels);
+        // A central dispatcher knows better than to try the call.
+        if lacks_channel && self.servers.dispatcher().is_some() {
+            self.record_blocked_call(calling_server, id, true);
+        }
+        self.accounts().set_time_cause_at(
+            server,
+            id,
+            if lacks_channel { Cause::Channel } else { Cause::Line },
+        );
+    }
+
+    /// Records that a fax is waiting because `part` of `server` is unavailable.
+    pub(crate) fn record_shortage_wait(&mut self, server: ServerId, id: JobId, part: Part) {
+        match part {
+            // Without the modem, no line can be used.
+            Part::Line | Part::Modem => self.record_line_wait(server, id),
+            // A call goes on while its server asks for space. It waits only if a page is held.
+            Part::Disk if self.faxes.get(id).call.is_some() => {}
+            Part::Disk => self.accounts().set_time_cause_at(server, id, Cause::Disk),
+            Part::Imaging => self.accounts().set_time_cause_at(server, id, Cause::Coding),
+        }
+    }
+
+    /// Records that `server` has checked its parts for a fax. If the fax was waiting for a retry or
+    /// for peers and no line is idle, it now waits for one: its server may queue it without a dial.
+    pub(crate) fn record_own_diagnosis(&mut self, server: ServerId, id: JobId) {
+        if self.servers[server].lines.idle_for_dials() == 0 {
+            let job = self.faxes.get(id);
+            if job.direction == Direction::Outgoing
+                && matches!(job.time_account.cause(), Cause::Pause | Cause::Peers)
+            {
+                self.record_line_wait(server, id);
+            }
         }
     }
 }

@@ -10,8 +10,6 @@ use std::collections::BTreeSet;
 
 use smallvec::SmallVec;
 
-use super::attribution::Attribution;
-use super::causes::initial_cause;
 use super::references::{JobRef, JobRefCounts};
 use crate::base::engine::EventKey;
 use crate::base::ids::{ClientId, FacsimileId, JobId, Part as FailingPart, ServerId};
@@ -23,6 +21,8 @@ use crate::protocol::{CallResult, HandoverPurpose, Header, JobOptions, Medium, M
 use crate::record::causes::{Cause, CauseTracker, FailureReason, TimeByCause};
 pub use crate::record::events::{Direction, Outcome};
 use crate::scenario::{DocumentSpec, Named, Scenario};
+use crate::simulation::accounts::attribution::Attribution;
+use crate::simulation::accounts::causes::initial_cause;
 use crate::simulation::telephony::call_history::CallHistory;
 
 /// The state of one fax, from arrival to outcome.
@@ -109,7 +109,7 @@ pub(crate) struct Job {
     /// Whether the job counts towards the backlog.
     pub(crate) is_in_backlog: bool,
     /// The breakdown of the job's time up to [`Job::stored_at`].
-    pub(super) spent_until_stored: TimeByCause,
+    pub(crate) spent_until_stored: TimeByCause,
     pub(crate) attribution: Attribution,
     /// The reason to report if the job ends undelivered.
     pub(crate) failure_reason: Option<FailureReason>,

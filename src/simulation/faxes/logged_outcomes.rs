@@ -1,12 +1,12 @@
 //! Looks up how the calls of a replayed fax went according to its log.
 
 use super::Faxes;
-use super::causes::failure_reason_for;
 use crate::base::ids::JobId;
 use crate::base::units::Span;
 use crate::protocol::CallResult;
 use crate::record::causes::FailureReason;
 use crate::scenario::FailedCall;
+use crate::simulation::accounts::causes::failure_reason_for;
 use crate::simulation::telephony::calls::{CallKind, CallStage, FarEndResponse};
 
 impl Faxes {

@@ -6,27 +6,19 @@
 //! - `copies`, `dial_waits`, `calls` and `logged_outcomes` follow a job through disks and calls.
 //! - `submissions`, `referrals` and `reading` model the clients: how they submit faxes, are
 //!   redirected to another server, and fetch received faxes. `client_outages` suspends all that.
-//! - `causes`, `root_causes`, `attribution` and `backlog` attribute delays and failures to their
-//!   causes.
-//! - `ledger` records the outcomes.
 
-pub(crate) mod attribution;
-pub(crate) mod backlog;
 mod calls;
-pub(crate) mod causes;
 pub(crate) mod client_outages;
 mod copies;
 mod day_volumes;
 mod dial_waits;
 pub(crate) mod jobs;
-pub(crate) mod ledger;
 mod logged_outcomes;
 pub(crate) mod multi_recipient;
 pub(crate) mod reading;
 pub(crate) mod references;
 pub(crate) mod referrals;
 mod replay;
-pub(crate) mod root_causes;
 pub(crate) mod submissions;
 pub(crate) mod traffic;
 
@@ -37,15 +29,15 @@ use crate::base::engine::{KeyedStreams, RandomStream, RandomStreams};
 use crate::base::ids::{ClientId, JobId, ServerId};
 use crate::base::units::Time;
 use crate::scenario::Scenario;
+use crate::simulation::accounts::ledger::JobStats;
 use jobs::JobTable;
-use ledger::JobStats;
 use traffic::FlowState;
 
 /// The jobs of a run, with their traffic sources, statistics and random streams. Dereferences to
 /// [`JobTable`].
 pub(crate) struct Faxes {
     jobs: JobTable,
-    stats: JobStats,
+    pub(super) stats: JobStats,
     /// One entry per flow (traffic source) of the scenario.
     flows: Vec<FlowState>,
     job_streams: JobStreams,

@@ -57,7 +57,7 @@ impl Core<'_, '_> {
                 job.submitted_for = sender;
             }
         }
-        self.count_new_pages(first, jobs.len());
+        self.limits.count_new_pages(self.context.now, &self.faxes, first, jobs.len());
         let submitted = if service == Service::Circulation { &jobs[..1] } else { &jobs[..] };
         for &id in submitted {
             self.record_arrival(id);
@@ -138,10 +138,11 @@ impl Core<'_, '_> {
     /// job is settled as lost.
     pub(crate) fn on_server_expiry(&mut self, server: ServerId, id: JobId) {
         self.emit_for_job(id, TraceEvent::Expired { server, job: id });
-        let is_permanently_down = |&holder: &ServerId| self.servers[holder].is_permanently_down;
+        let is_permanently_down =
+            |&holder: &ServerId| self.servers[holder].lifecycle.is_permanently_down();
         let is_lost = self.faxes.get(id).holders.iter().all(is_permanently_down);
         self.faxes.set_failure_reason(id, FailureReason::Expired);
-        self.settle(id, if is_lost { Outcome::Lost } else { Outcome::Failed });
+        self.accounts().settle(id, if is_lost { Outcome::Lost } else { Outcome::Failed });
         self.faxes.cancel_image_request(&mut self.context, id);
         self.faxes.release_client_copy(id);
     }

@@ -35,7 +35,7 @@ impl Core<'_, '_> {
                 if self.context.scenario.failover || spec.servers.len() > 1 {
                     self.faxes.diverted.insert((client, id));
                 }
-                self.charge_time_to(id, Cause::Reader);
+                self.accounts().charge_time_to(id, Cause::Reader);
             }
             (false, _) => {}
         }
@@ -100,7 +100,7 @@ impl Core<'_, '_> {
             }
             _ => return,
         }
-        self.charge_time_to(id, Cause::Reader);
+        self.accounts().charge_time_to(id, Cause::Reader);
         let client = self.faxes.get(id).client;
         let read_delay = &self.context.scenario.clients[client.index()].read_after;
         let mut stream = self.faxes.job_streams.reading.at(u64::from(id.0), 0);
@@ -129,7 +129,7 @@ impl Core<'_, '_> {
             *event = retry_event;
             first_request.get_or_insert(self.context.now);
         }
-        self.set_time_cause_at(server, id, Cause::Transfer);
+        self.accounts().set_time_cause_at(server, id, Cause::Transfer);
         let message = Message::ImageRequest(id);
         let (from, to) = (Node::Client(client), Node::Server(server));
         self.send_over_lan(from, to, CONTROL_MESSAGE_SIZE, Payload::Control(message));

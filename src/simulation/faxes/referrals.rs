@@ -32,7 +32,7 @@ impl Core<'_, '_> {
         // for second copies (replicas of other servers' faxes).
         peers.retain(|&peer| {
             self.servers.is_peer_available(server, peer)
-                && self.failed_link(server, peer).is_none()
+                && self.blame().failed_link(server, peer).is_none()
                 && self.servers.has_space(peer, Bytes::ZERO)
                 && self.servers[peer].can_call()
         });
@@ -62,7 +62,12 @@ impl Core<'_, '_> {
     /// peers with ample space, it takes one of the `spare_lines` of the peer that has the most.
     fn refer_to_peer(&mut self, server: ServerId, job: JobId, spare_lines: &mut [(ServerId, i64)]) {
         let client = &self.context.scenario.clients[self.faxes.get(job).sender.index()];
-        if self.lans.model().failed_hop(self.servers[server].lan, client.lan.id()).is_some() {
+        if self
+            .lans
+            .model()
+            .failed_hop(self.servers[server].config.lan(), client.lan.id())
+            .is_some()
+        {
             // The client cannot be told.
             return;
         }
@@ -104,7 +109,7 @@ impl Core<'_, '_> {
     fn is_link_backlogged(&self, job: JobId, peer: ServerId, bytes: Bytes) -> bool {
         let client = self.faxes.get(job).sender;
         let client_lan = self.context.scenario.clients[client.index()].lan.id();
-        let peer_lan = self.servers[peer].lan;
+        let peer_lan = self.servers[peer].config.lan();
         if client_lan == peer_lan || self.lans.model().is_ideal(client_lan) {
             return false;
         }

@@ -3,6 +3,8 @@
 //! it, loses it, or stops before accepting it.
 
 use super::Faxes;
+use super::client_outages;
+use super::jobs::Outcome;
 use super::jobs::SubmissionState;
 use crate::base::ids::{JobId, ServerId};
 use crate::protocol::Node;
@@ -86,5 +88,22 @@ impl Faxes {
         for id in self.unaccepted_at(server) {
             self.fail_submission(context, server, id);
         }
+    }
+}
+
+impl Core<'_, '_> {
+    /// Offers a new job to the fax system, unless its sender is down.
+    pub(crate) fn record_arrival(&mut self, id: JobId) {
+        if self.outages.down().is_empty() || !client_outages::withholds(self, id) {
+            self.accounts().open(id);
+        }
+    }
+
+    /// Settles a job that the servers never accepted. If its document circulates among several
+    /// recipients, the document moves on to the next recipient.
+    pub(crate) fn settle_as_rejected(&mut self, id: JobId) {
+        self.accounts().settle(id, Outcome::Rejected);
+        let sender = self.faxes.get(id).sender;
+        self.advance_circulation(id, sender, false);
     }
 }

@@ -157,7 +157,7 @@ impl Core<'_, '_> {
         let sampled_size = spec.batch.sample(&mut flow.stream).round().max(1.0) as u64;
         let batch_size = sampled_size.min(remaining_quota);
         flow.document_count += batch_size;
-        self.check_room_for_documents(spec, batch_size);
+        self.limits.check_documents(self.context.now, &self.faxes, spec, batch_size);
         // The lookup is by name, so it is left out for single faxes.
         let spacing = if batch_size > 1 { spec.batch_spacing.as_ref() } else { None };
         let mut at = self.context.now;
@@ -217,7 +217,7 @@ impl Core<'_, '_> {
     /// Samples a new job's pages and records its arrival.
     pub(super) fn offer_job(&mut self, id: JobId, document_type: usize, page_count: Option<u32>) {
         self.faxes.sample_pages(&mut self.context, id, document_type, page_count);
-        self.count_new_pages(id, 1);
+        self.limits.count_new_pages(self.context.now, &self.faxes, id, 1);
         self.record_arrival(id);
     }
 
@@ -316,7 +316,7 @@ impl Faxes {
     /// If the flow has a finite population of senders, schedules an idle sender's next document
     /// after a think time.
     #[inline]
-    pub(super) fn schedule_after_think_time(&mut self, context: &mut Context<'_>, flow_index: u32) {
+    pub(crate) fn schedule_after_think_time(&mut self, context: &mut Context<'_>, flow_index: u32) {
         let spec = &context.scenario.traffic[flow_index as usize];
         if let Arrivals::Sources { think_time, .. } = &spec.arrivals {
             let seconds = think_time.sample(&mut self.flows[flow_index as usize].stream);

@@ -63,7 +63,7 @@ impl Core<'_, '_> {
             let quiet_until = next_interfering_event_time(&self.servers, &self.context, from);
             AnnouncementBatch { from, at: now, message, quiet_until, arrivals: Vec::new() }
         });
-        let lans = [from, to].map(|server| self.servers[server].lan);
+        let lans = [from, to].map(|server| self.servers[server].config.lan());
         let arrival = self.lans.model.short_message_arrival(now, lans, CONTROL_MESSAGE_SIZE);
         let arrival = arrival.filter(|&at| {
             at < batch.quiet_until && !self.lans.sessions.is_in_use(sender, receiver, &message)

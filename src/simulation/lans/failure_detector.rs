@@ -293,10 +293,12 @@ impl Core<'_, '_> {
     /// so that each repetition is identical.
     fn fast_forward_heartbeats(&mut self, tick: &HeartbeatTick) -> bool {
         let &HeartbeatTick { at, ref servers, event_count } = tick;
-        let interval =
-            adjust_for_clock(self.lans.heartbeats.interval, self.servers[servers[0]].clock_rate);
+        let interval = adjust_for_clock(
+            self.lans.heartbeats.interval,
+            self.servers[servers[0]].config.clock_rate(),
+        );
         let mut is_steady = |&from: &ServerId| {
-            adjust_for_clock(self.lans.heartbeats.interval, self.servers[from].clock_rate)
+            adjust_for_clock(self.lans.heartbeats.interval, self.servers[from].config.clock_rate())
                 == interval
                 && self.lans.heartbeats.next_send[from.index()] == Some(at)
                 && self.lans.heartbeats.groups_of(from).all(|index| {
@@ -307,7 +309,7 @@ impl Core<'_, '_> {
                         && group.last_received.0 + interval >= at
                 })
         };
-        if self.observer.needs_heartbeats_in_order() && !self.hides_traffic
+        if self.observer.needs_heartbeats_in_order() && !self.reporting.hides_traffic
             || !servers.iter().all(&mut is_steady)
             || servers.iter().any(|&from| self.servers.node(from).heartbeat().is_none())
         {
@@ -330,20 +332,20 @@ impl Core<'_, '_> {
                 let group = &mut self.lans.heartbeats.groups[index];
                 group.last_received =
                     (group.last_received.0 + skipped, self.lans.heartbeats.sent_count);
-                let lans = [self.servers[from].lan, group.key.0];
+                let lans = [self.servers[from].config.lan(), group.key.0];
                 self.lans.model.count_repeated_batch(
                     lans,
                     CONTROL_MESSAGE_SIZE,
                     group.peers.len() as u32,
                     repeats,
                 );
-                if self.hides_traffic {
+                if self.reporting.hides_traffic {
                     continue;
                 }
-                if let Some(collector) = &mut self.collector {
+                if let Some(collector) = &mut self.reporting.collector {
                     (0..repeats).for_each(|_| collector.heartbeats(at, from, &group.peers));
                 }
-                if self.is_observed {
+                if self.reporting.is_observed {
                     (0..repeats).for_each(|_| self.observer.heartbeats(at, from, &group.peers));
                 }
             }
@@ -363,15 +365,15 @@ impl Core<'_, '_> {
                 self.lans.schedule_group_timeout(&mut self.context, index);
                 continue;
             }
-            if !self.hides_traffic {
-                if let Some(collector) = &mut self.collector {
+            if !self.reporting.hides_traffic {
+                if let Some(collector) = &mut self.reporting.collector {
                     collector.heartbeats(now, from, &group.peers);
                 }
-                if self.is_observed {
+                if self.reporting.is_observed {
                     self.observer.heartbeats(now, from, &group.peers);
                 }
             }
-            let lans = [self.servers[from].lan, group.key.0];
+            let lans = [self.servers[from].config.lan(), group.key.0];
             let peer_count = group.peers.len() as u32;
             let mut sink = LanSink {
                 queue: &mut self.context.queue,
@@ -410,8 +412,11 @@ impl Core<'_, '_> {
                 InFlightHeartbeat { message, sequence: self.lans.heartbeats.sent_count, arrival };
             self.lans.heartbeats.groups[index].in_flight = Some(in_flight);
         }
-        let at =
-            now + adjust_for_clock(self.lans.heartbeats.interval, self.servers[from].clock_rate);
+        let at = now
+            + adjust_for_clock(
+                self.lans.heartbeats.interval,
+                self.servers[from].config.clock_rate(),
+            );
         self.lans.schedule_heartbeats(&mut self.context, from, at, self.event_count);
     }
 
@@ -580,5 +585,5 @@ fn schedule_heartbeat_arrival(
 
 fn heartbeat_group_key(servers: &Servers<'_>, server: ServerId) -> GroupKey {
     let site = &servers[server];
-    (site.lan, site.clock_rate.to_bits())
+    (site.config.lan(), site.config.clock_rate().to_bits())
 }

@@ -72,7 +72,12 @@ impl Core<'_, '_> {
                 self.abort_handover_to(peer, server, id);
             }
             Node::Server(peer) => {
-                self.send_over_lan(from, to, self.full_stored_size(peer, id), payload);
+                self.send_over_lan(
+                    from,
+                    to,
+                    self.servers.full_stored_size(peer, self.faxes.get(id)),
+                    payload,
+                );
             }
             _ => {
                 let bytes = self.faxes.get(id).raw_size(&self.context.scenario.documents);
@@ -114,7 +119,11 @@ impl Core<'_, '_> {
         let is_alone = self.lans.sessions.admit(token, !is_retry, self.context.now);
         let &Transfer { from, to, payload, session_id, .. } = self.lans.sessions.get(token);
         if payload.is_document() {
-            self.set_transfer_cause(payload.job(), payload.as_message(), Cause::Transfer);
+            self.accounts().set_transfer_cause(
+                payload.job(),
+                payload.as_message(),
+                Cause::Transfer,
+            );
         }
         if is_alone {
             self.transmit(token);
@@ -155,7 +164,7 @@ impl Core<'_, '_> {
             schedule_referrals(&mut self.servers, &mut self.context, server);
         }
         let payload = self.lans.sessions.get(token).payload;
-        self.set_transfer_cause(payload.job(), &payload.message(), Cause::Disk);
+        self.accounts().set_transfer_cause(payload.job(), &payload.message(), Cause::Disk);
         if is_submission && self.servers.dispatcher().is_some() {
             return self.queue_in_pool(server, token, priority);
         }
@@ -323,7 +332,9 @@ impl Core<'_, '_> {
     /// session. Delivery is postponed while the receiver is paused.
     pub(crate) fn complete_transfer(&mut self, token: u32) {
         let receiver = server_id(self.lans.sessions.get(token).to);
-        if let Some(until) = receiver.and_then(|server| self.servers[server].paused_until()) {
+        if let Some(until) =
+            receiver.and_then(|server| self.servers[server].lifecycle.paused_until())
+        {
             return self.schedule_delivery(token, until);
         }
         let (transfer, has_others) = self.lans.sessions.complete(token);
@@ -339,7 +350,11 @@ impl Core<'_, '_> {
     fn deliver_transfer(&mut self, transfer: &Transfer) {
         let &Transfer { from, to, ref payload, header_only, .. } = transfer;
         if let (Node::Server(server), true) = (to, header_only)
-            && !self.has_usable_image(server, payload.job(), payload.is_encoded())
+            && !self.servers.has_usable_image(
+                server,
+                self.faxes.get(payload.job()),
+                payload.is_encoded(),
+            )
         {
             self.resend_with_image(from, server, *payload);
             if transfer.is_submission()
@@ -382,7 +397,7 @@ impl Core<'_, '_> {
                 if let Message::Answer { job, usable: true, .. } = message
                     && self.faxes.is_alive(job)
                 {
-                    self.record_help_offer(job);
+                    self.accounts().record_help_offer(job);
                 }
                 self.context.enqueue_input(server, Input::Received { from, message });
             }

@@ -20,7 +20,6 @@ mod sink;
 use slab::Slab;
 
 use super::Context;
-use super::detection::Detection;
 use super::faxes::references::JobRef;
 use super::servers::{Servers, site};
 use crate::base::engine::EventKey;
@@ -28,6 +27,7 @@ use crate::base::ids::{LanId, Part, ServerId};
 use crate::base::units::Time;
 use crate::models::network::lan::fluid::FluidNetwork;
 use crate::scenario::Scenario;
+use crate::simulation::faults::detection::Detection;
 use announcements::Announcements;
 use disturbances::DelayedMessage;
 use failure_detector::HeartbeatScheduler;
@@ -61,7 +61,7 @@ impl Lans {
         let bridges: Vec<_> = scenario.bridges.iter().map(|it| site::bridge_config(it)).collect();
         let mut servers = vec![Vec::new(); lans.len()];
         for (server, site) in sites.iter().enumerate() {
-            servers[site.lan.index()].push(ServerId::from(server));
+            servers[site.config.lan().index()].push(ServerId::from(server));
         }
         Self {
             model: FluidNetwork::new(&lans, &bridges),

@@ -138,7 +138,7 @@ impl Core<'_, '_> {
     /// Returns how long the receiver takes to write a transfer, if its disk limits that.
     #[inline(always)]
     fn write_time(&self, transfer: &Transfer) -> Option<Span> {
-        let rate = self.servers[server_id(transfer.to)?].disk_rate?;
+        let rate = self.servers[server_id(transfer.to)?].config.disk_rate()?;
         transfer.is_document().then(|| rate.time_for(transfer.bytes))
     }
 

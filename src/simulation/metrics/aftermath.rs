@@ -11,9 +11,9 @@ use crate::record::window::Window;
 use crate::scenario::calendar::DAY;
 use crate::scenario::run_length::MAX_REPAIR_DAYS;
 use crate::scenario::{FaultSchedule, Scenario};
+use crate::simulation::accounts::ledger::settlement;
 use crate::simulation::context::RunStage;
 use crate::simulation::faxes::jobs::{Job, Outcome};
-use crate::simulation::faxes::ledger::settlement;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::{Core, Progress, RunStopped};
 
@@ -66,7 +66,7 @@ pub(in crate::simulation) fn follow(
         return Ok(());
     }
     for id in not_due {
-        run.stop_measuring(id);
+        run.accounts().stop_measuring(id);
     }
     let aftermath = Aftermath::new(run, outage, followed);
     run.context.stage = RunStage::Following;
@@ -120,7 +120,7 @@ impl Aftermath {
             }
             run.run_until(until, progress)?;
         }
-        run.settle_lost_jobs();
+        run.accounts().settle_lost_jobs();
         Ok(())
     }
 
@@ -189,7 +189,7 @@ fn fail_stuck_fax(run: &mut Core<'_, '_>, id: JobId) {
     let (_, outage) = job.time_account.totals_at(run.context.now);
     (job.attribution.failed, job.failure_reason) = (outage.map(|outage| outage.part), None);
     let waited = (!job.has_result).then(|| run.context.now.since(job.arrived));
-    run.settle(id, Outcome::Failed);
+    run.accounts().settle(id, Outcome::Failed);
     if let Some(waited) = waited {
         run.emit_duration(id, &TraceEvent::NoResult(waited));
     }

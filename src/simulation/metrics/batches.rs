@@ -7,7 +7,7 @@
 
 use crate::record::Results;
 use crate::scenario::Scenario;
-use crate::simulation::faxes::ledger;
+use crate::simulation::accounts::ledger;
 use crate::simulation::{Progress, RunStopped, Simulation, metrics};
 
 /// Runs a scenario and returns the results of each of `count` batches.
@@ -23,15 +23,21 @@ pub(crate) fn results_in_batches(
     for batch in 1..=count as usize {
         let [from, until] = [batch - 1, batch]
             .map(|boundary| simulation.context.end_of_interval(boundary, count as usize));
-        simulation.collector.as_mut().expect("the run collects metrics").set_interval(from, until);
+        simulation
+            .reporting
+            .collector
+            .as_mut()
+            .expect("the run collects metrics")
+            .set_interval(from, until);
         simulation.run_until(until, progress)?;
-        let mut collector = simulation.collector.take().expect("the run collects metrics");
+        let mut collector =
+            simulation.reporting.collector.take().expect("the run collects metrics");
         let in_flight = simulation.faxes.iter().filter(|job| job.outcome.is_none() && job.counted);
         for job in in_flight {
             collector.record_on_time_only(until, &ledger::settlement(job));
         }
         let resources = metrics::ResourceMetrics::read(simulation);
-        simulation.collector = Some(Box::new(collector.fresh(scenario)));
+        simulation.reporting.collector = Some(Box::new(collector.fresh(scenario)));
         let batch_event_count = simulation.event_count - earlier_event_count;
         results.push(collector.results(
             &resources,

@@ -41,7 +41,7 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     pub(crate) fn is_draining(&self, server: ServerId) -> bool {
-        self.state.servers[server].active_drains
+        self.state.servers[server].lifecycle.drain_count()
             > u32::from(self.state.servers.is_idle_standby(server))
     }
 
@@ -59,13 +59,14 @@ impl<O: Observer> Simulation<'_, O> {
     /// behind them.
     pub(crate) fn has_fast_disk(&self, server: ServerId) -> bool {
         self.state.servers[server]
-            .disk_rate
+            .config
+            .disk_rate()
             .is_none_or(|rate| rate.time_for(TYPICAL_PAGE_SIZE) < SLOW_WRITE)
     }
 
     /// Returns whether `server` has stopped at some time in this run.
     pub(crate) fn has_restarted(&self, server: ServerId) -> bool {
-        self.state.servers[server].incarnation > 0
+        self.state.servers[server].lifecycle.incarnation() > 0
     }
 
     /// Returns whether the server can make and answer calls: it is up and not paused, and its fax
@@ -79,8 +80,8 @@ impl<O: Observer> Simulation<'_, O> {
     pub(crate) fn has_spare_line(&self, server: ServerId) -> bool {
         let site = &self.state.servers[server];
         site.can_call()
-            && site.imaging_state(self.state.context.now) == ImagingState::Ready
-            && self.core().spare_lines(server) > site.own_lines
+            && site.renderer.state(self.state.context.now) == ImagingState::Ready
+            && self.core().spare_lines(server) > site.config.own_lines()
             && self.has_working_trunk(server)
     }
 
@@ -97,10 +98,10 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns whether a working route joins two servers, and neither has a congested LAN.
     pub(crate) fn has_clear_path(&self, first: ServerId, second: ServerId) -> bool {
-        self.core().failed_link(first, second).is_none()
+        self.core().blame().failed_link(first, second).is_none()
             && ![first, second]
                 .iter()
-                .any(|&server| self.is_congested(self.state.servers[server].lan))
+                .any(|&server| self.is_congested(self.state.servers[server].config.lan()))
     }
 
     pub(crate) fn does_sender_reach(&self, job: JobId, server: ServerId) -> bool {
@@ -115,8 +116,8 @@ impl<O: Observer> Simulation<'_, O> {
     /// between the two servers at time `at`, and their clock rates are close enough for heartbeats
     /// to arrive in time.
     pub(crate) fn are_connected(&self, at: Time, first: ServerId, second: ServerId) -> bool {
-        let clock_ratio =
-            self.state.servers[first].clock_rate / self.state.servers[second].clock_rate;
+        let clock_ratio = self.state.servers[first].config.clock_rate()
+            / self.state.servers[second].config.clock_rate();
         if self
             .state
             .context
@@ -142,7 +143,7 @@ impl<O: Observer> Simulation<'_, O> {
         };
         self.state.outages.down().iter().all(is_exempt)
             && self.are_lans_healthy()
-            && self.state.servers.iter().all(|site| site.slowed_by.is_empty() && site.pause.is_none())
+            && self.state.servers.iter().all(|site| !site.renderer.is_slowed() && !site.lifecycle.is_paused())
             // A disturbance starts at `it.at` and lasts for `it.r#for`. A message that it delays
             // may arrive up to `it.by` after that.
             && !self.state.context.scenario

@@ -228,7 +228,7 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns whether `server` has stopped permanently.
     pub(crate) fn is_gone_for_good(&self, server: ServerId) -> bool {
-        self.state.servers[server].is_permanently_down
+        self.state.servers[server].lifecycle.is_permanently_down()
     }
 
     /// Returns the number of disks large enough for the job's submitted document. The candidates
@@ -248,8 +248,9 @@ impl<O: Observer> Simulation<'_, O> {
                 || candidate.index() >= self.state.context.scenario.servers.len()
         };
         let bytes = self.state.faxes.get(id).raw_size(&self.state.context.scenario.documents);
-        let can_hold =
-            |site: &Site| !site.is_permanently_down && site.station.disk.capacity() >= bytes;
+        let can_hold = |site: &Site| {
+            !site.lifecycle.is_permanently_down() && site.station.disk.capacity() >= bytes
+        };
         let sites = self.state.servers.iter().enumerate();
         let sites = sites.filter(|(index, _)| !self.state.servers.is_idle_standby((*index).into()));
         sites.filter(|(index, site)| is_candidate((*index).into()) && can_hold(site)).count()

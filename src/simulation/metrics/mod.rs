@@ -515,13 +515,13 @@ impl ResourceMetrics {
             lines_all_busy: mean(site.lines.all_busy_integral(now)),
             waiting_mean: (simulation.servers.node(ServerId(0)).waiting_for_line())
                 .map(|_| mean(site.waiting_for_line.integral(now))),
-            availability: mean(site.uptime.integral(now)),
+            availability: mean(site.lifecycle.uptime(now)),
             low_space_fraction: mean(site.occupancy.low_space.integral(now)),
             first_low_space_secs: (site.occupancy.first_low_at)
                 .map(|at| at.since(start).as_secs_f64()),
             disk_mean: mean(site.occupancy.used.integral(now)),
             disk_max: Bytes::new(site.occupancy.used.peak()),
-            imaging_busy: mean(site.imaging.busy_integral(now)),
+            imaging_busy: mean(site.renderer.busy_integral(now)),
         });
         let lans = simulation.context.scenario.lans.iter().enumerate().map(|(index, lan)| {
             let bytes = simulation.lans.model().bytes_carried(index.into(), now);
@@ -581,7 +581,9 @@ impl ResourceMetrics {
                 .map(|at| at.since(start).as_secs_f64()),
             downtimes: simulation.outages.downtimes(now),
             blind_spots: simulation.servers.blind_spots(),
-            untriggered_faults: simulation.untriggered_faults(),
+            untriggered_faults: simulation
+                .faults
+                .untriggered(simulation.context.scenario, &simulation.servers),
             service: simulation.service.record(simulation.context.scenario, now),
             service_by_window: simulation.service.window_records(simulation.context.scenario, now),
         }

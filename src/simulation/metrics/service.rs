@@ -9,10 +9,9 @@
 //! Only a level that lasts counts. Levels that come and go within one instant are artefacts of the
 //! order in which events are handled.
 
-use crate::base::ids::{JobId, Part};
+use crate::base::ids::Part;
 use crate::base::units::{Span, Time};
 use crate::record::causes::Cause;
-use crate::record::events::Annotation;
 use crate::record::service::{ServiceRecord, UNRECOVERED};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
@@ -195,6 +194,14 @@ impl ServiceTracker<'_> {
         self.disruption = (self.impairments > 0).then_some(disruption);
     }
 
+    /// Adds a fax to the backlog or removes one, and returns the new level.
+    #[inline]
+    pub(crate) fn change_backlog(&mut self, now: Time, is_increment: bool) -> u64 {
+        self.advance(now);
+        self.backlog = if is_increment { self.backlog + 1 } else { self.backlog - 1 };
+        self.backlog
+    }
+
     fn set_states(&mut self, now: Time, states: Vec<(Time, ServiceState)>) {
         let previous = std::mem::replace(&mut self.states, states);
         self.tallies().for_each(|tally| tally.add_states(&previous, now));
@@ -310,22 +317,6 @@ impl Job {
 }
 
 impl Core<'_, '_> {
-    /// Adds job `id` to the backlog or removes it, after a change to its activity or outcome.
-    #[inline]
-    pub(crate) fn update_backlog(&mut self, id: JobId) {
-        if let Some(is_waiting) = self.faxes.get_mut(id).update_backlog_flag() {
-            self.change_backlog(is_waiting);
-        }
-    }
-
-    #[inline]
-    pub(crate) fn change_backlog(&mut self, is_increment: bool) {
-        let service = &mut self.service;
-        service.advance(self.context.now);
-        service.backlog = if is_increment { service.backlog + 1 } else { service.backlog - 1 };
-        self.emit_annotation(Annotation::Backlog(self.service.backlog));
-    }
-
     /// Updates the service metrics after `outages` has recorded a failure.
     pub(crate) fn record_service_failure(&mut self) {
         self.update_service_state();

@@ -243,7 +243,7 @@ fn impairments(run: &Core<'_, '_>) -> Vec<Impairment> {
     }
     let has_outage = !run.outages.down().is_empty();
     for server in (0..run.context.scenario.servers.len()).map(ServerId::from) {
-        if !run.servers[server].slowed_by.is_empty() {
+        if run.servers[server].renderer.is_slowed() {
             add(Part::Imaging(server), ImpairmentKind::Slow);
         }
         if run.servers.is_idle_standby(server) {
@@ -288,7 +288,7 @@ impl<O: Observer> Simulation<'_, O> {
         let run = self.core_mut();
         if run.servers.len() <= MAX_DRAWN_SERVERS {
             run.state_recorder = Some(Box::new(StateRecorder::new(run.context.scenario)));
-            run.is_observed = true;
+            run.reporting.is_observed = true;
             run.sample_state();
         }
     }

@@ -138,8 +138,8 @@ impl<'r, 's> WaitFacts<'r, 's> {
     /// Returns whether `server` has a renderer that has not been slow since its current task began.
     pub(crate) fn can_render(&self, server: ServerId) -> bool {
         let site = &self.0.servers[server];
-        site.imaging_state(self.0.context.now) == ImagingState::Ready
-            && !site.is_slow_with_queue(site.imaging.queued_size())
+        site.renderer.state(self.0.context.now) == ImagingState::Ready
+            && !site.renderer.is_slow_with_whole_queue()
     }
 
     /// Returns the faxes whose upload has not begun, each with the server that it waits for.

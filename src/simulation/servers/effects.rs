@@ -110,7 +110,7 @@ impl Core<'_, '_> {
                 self.on_not_dialled(server, job, is_overdue);
             }
             StationEffect::QueuedForDestination(job) => {
-                self.set_time_cause_at(server, job, Cause::Number);
+                self.accounts().set_time_cause_at(server, job, Cause::Number);
             }
             StationEffect::Postpone(job) => _ = self.postpone_if_outside_window(server, job),
             StationEffect::LineFreed => self.offer_idle_line(server),
@@ -128,7 +128,7 @@ impl Core<'_, '_> {
     fn on_document_lost_with_disk(&mut self, server: ServerId, id: JobId) {
         self.servers[server].lost_documents.push(self.faxes.reference(id));
         self.annotate(id, Annotation::Call(id, CallFact::CopyLost));
-        let was_last_copy = self.is_on_no_disk(id);
+        let was_last_copy = self.blame().is_on_no_disk(id);
         let job = self.faxes.get_mut(id);
         let disk = Some(FailingPart::Disk(server));
         if was_last_copy {
@@ -200,7 +200,8 @@ impl Core<'_, '_> {
     #[inline]
     pub(super) fn start_diagnosis(&mut self, server: ServerId, request: DiagnosisRequest) {
         let site = &self.servers[server];
-        let (incarnation, at) = (site.incarnation, self.context.now + site.diagnosis_time);
+        let (incarnation, at) =
+            (site.lifecycle.incarnation(), self.context.now + site.config.diagnosis_time());
         let job_ref = request.subject.job().map(|job| self.faxes.reference(job));
         let diagnosis = self.servers.diagnoses.insert((request, incarnation, job_ref)) as u32;
         let event = SimEvent::DiagnosisDone { server, diagnosis };
@@ -217,18 +218,18 @@ impl Core<'_, '_> {
         let (request, incarnation, _) = self.servers.diagnoses.remove(diagnosis as usize);
         let site = &self.servers[server];
         // Ignore a diagnosis that was started before a crash.
-        if site.incarnation == incarnation {
-            let has_no_trunk = site.only_receives
+        if site.lifecycle.incarnation() == incarnation {
+            let has_no_trunk = site.config.only_receives()
                 || !self.outages.down().is_empty()
                     && self.telephony.trunks().cut_off_by(server).is_some();
             let readings = ResourceReadings {
-                imaging: site.imaging_state(self.context.now),
+                imaging: site.renderer.state(self.context.now),
                 lines_in_service: if has_no_trunk || !site.lines.has_working_line() {
                     0
                 } else {
                     site.lines.in_service_for_dials()
                 },
-                client_only_lines: site.own_lines,
+                client_only_lines: site.config.own_lines(),
                 withheld_space: Bytes::ZERO,
             };
             if let DiagnosisReason::Job(job) = request.subject {
@@ -310,7 +311,7 @@ impl Core<'_, '_> {
         }
         if message.is_custom() && !message.is_idempotent() {
             // Two equal custom messages need not be a retry, so both are sent.
-            self.check_room_for_message();
+            self.limits.check_messages(self.context.now, self.lans.sessions().transfer_count());
             return self.send_over_lan(
                 from,
                 to,

@@ -2,11 +2,11 @@
 //! a server's protocol node plus its resources.
 
 use super::loop_guard::{ChainGuard, LoopGuard};
+use super::renderer::Renderer;
 use super::site::Site;
 use crate::base::engine::{EventKey, RandomStream, RandomStreams};
 use crate::base::ids::{FacsimileId, JobId, ServerId};
 use crate::base::units::{Bytes, Span, Time};
-use crate::models::network::imaging::ImageProcessor;
 use crate::models::network::pstn::TrunkGroup;
 use crate::node::station::{
     DiagnosisRequest, DocumentInfo, Environment, Event, JobAddresses, StationEffect,
@@ -42,7 +42,7 @@ pub(crate) struct StepState {
     /// The longest delay for which a custom protocol has set a timer of its own.
     pub(in crate::simulation) longest_own_timer: Span,
     /// The actions being executed. Like `effects`, they form a stack.
-    actions: Vec<DispatcherAction>,
+    pub(super) actions: Vec<DispatcherAction>,
     /// The effects being applied. They form a stack, because applying one effect can trigger a
     /// nested event. The effects of that event are applied before the remaining effects of the
     /// outer one.
@@ -103,8 +103,7 @@ impl Core<'_, '_> {
         let shared_store_space =
             self.context.shared_store_of(server).map(|store| self.servers.disk(store).free());
         let Self { context, servers, step_state, faxes, telephony, .. } = self;
-        let Site { station, lines, imaging, behaviour, dial_preparations, .. } =
-            &mut servers[server];
+        let Site { station, lines, renderer, config, dial_preparations, .. } = &mut servers[server];
         let Context { scenario, assumptions, now, .. } = context;
         let (first_effect, now) = (step_state.effects.len(), *now);
         let mut environment = SimEnvironment {
@@ -115,9 +114,9 @@ impl Core<'_, '_> {
             faxes,
             telephony,
             lines,
-            behaviour,
+            behaviour: config.behaviour(),
             dial_preparations,
-            imaging,
+            renderer,
             shared_store_space,
             step_state,
         };
@@ -136,7 +135,10 @@ impl Core<'_, '_> {
     #[inline(always)]
     pub(crate) fn step_node_with(&mut self, server: ServerId, input: &Input) {
         let site = &self.servers[server];
-        if site.is_responsive() && !site.reorders_dials && self.servers.dispatcher().is_none() {
+        if site.is_responsive()
+            && !site.config.reorders_dials()
+            && self.servers.dispatcher().is_none()
+        {
             self.run_step(server, input);
         } else {
             self.prepare_and_run_step(server, *input);
@@ -146,11 +148,11 @@ impl Core<'_, '_> {
     /// Steps a node that may be paused or down, reorder its dials, or be a dispatcher.
     #[inline(never)]
     fn prepare_and_run_step(&mut self, server: ServerId, input: Input) {
-        if self.servers[server].pause.is_some() && self.defer_input_if_paused(server, input) {
+        if self.servers[server].lifecycle.is_paused() && self.defer_input_if_paused(server, input) {
             return;
         }
         if self.servers.is_node_up(server) {
-            let reorders_dials = self.servers[server].reorders_dials;
+            let reorders_dials = self.servers[server].config.reorders_dials();
             let input = if reorders_dials { self.direct_line_offer(server, input) } else { input };
             self.servers.bring_node_to(server);
             self.run_step(server, &input);
@@ -187,8 +189,8 @@ impl Core<'_, '_> {
             site.waiting_for_line.set(self.context.now, waiting as u64);
         }
         let needs_turnarounds = (waiting != Some(0) || self.context.assumptions.has_queue)
-            && site.behaviour.turnaround.before_dial.duration > Span::ZERO;
-        if site.reorders_dials {
+            && site.config.behaviour().turnaround.before_dial.duration > Span::ZERO;
+        if site.config.reorders_dials() {
             self.index_job_of(server, input);
         }
         if needs_turnarounds {
@@ -263,14 +265,6 @@ impl Core<'_, '_> {
         if let Some(job) = input.job() {
             self.index_line_waiter(server, job);
         }
-    }
-
-    /// Executes the actions from index `first` upwards, in a step that an observer follows or that
-    /// a crash may interrupt.
-    #[inline(never)]
-    fn execute_watched_step(&mut self, server: ServerId, input: &Input, first: usize) {
-        let mut actions = self.step_state.actions.split_off(first);
-        self.execute_step(server, input, &mut actions);
     }
 
     /// Lets the dispatcher act just before `part` of `server` fails. If `part` is `None`, the whole
@@ -380,7 +374,7 @@ struct SimEnvironment<'a> {
     lines: &'a TrunkGroup,
     behaviour: &'a ServerBehaviour,
     dial_preparations: &'a DialPreparations,
-    imaging: &'a ImageProcessor,
+    renderer: &'a Renderer,
     /// The free space on the shared queue's disk, if this server must reserve space there.
     shared_store_space: Option<Bytes>,
     step_state: &'a mut StepState,
@@ -459,7 +453,7 @@ impl Environment for SimEnvironment<'_> {
     }
 
     fn imaging_works(&self) -> bool {
-        !self.imaging.is_failed()
+        !self.renderer.is_failed()
     }
 
     fn idle_lines(&self) -> u32 {

@@ -35,7 +35,7 @@ impl Core<'_, '_> {
             Medium::Pstn if can_send => self.start_handover_call(from, to, id, message),
             _ => None,
         };
-        if let Some(part) = call.and_then(|_| self.failed_link(from, to)) {
+        if let Some(part) = call.and_then(|_| self.blame().failed_link(from, to)) {
             // The handover uses a call, and so a line at each end, only because the LAN path is
             // down. Record that failure as having affected the fax.
             self.faxes.get_mut(id).attribution.affected_by = Some(part);
@@ -63,7 +63,7 @@ impl Core<'_, '_> {
         let is_at_sender = |call: u32| self.telephony[call].server == from;
         let has_document = job.holders.contains(&from)
             || job.direction == Direction::Incoming && job.call.is_some_and(is_at_sender);
-        let bytes = self.full_stored_size(from, id);
+        let bytes = self.servers.full_stored_size(from, self.faxes.get(id));
         has_document && bytes <= self.servers.disk(to).capacity()
     }
 
@@ -83,7 +83,7 @@ impl Core<'_, '_> {
     fn initial_payload(&self, from: ServerId, id: JobId, message: Message) -> (Bytes, Payload) {
         let job = self.faxes.get(id);
         let documents = &self.context.scenario.documents;
-        let stored_size = self.full_stored_size(from, id);
+        let stored_size = self.servers.full_stored_size(from, self.faxes.get(id));
         let is_internal = job.direction == Direction::Internal;
         match message {
             _ if self.context.reports_how_transfers_end() && job.holders.contains(&from)
@@ -185,7 +185,7 @@ impl Core<'_, '_> {
         }
         self.discard_partial_document(to, id, Some(from));
         if handover.header().purpose != HandoverPurpose::Mirror {
-            self.record_handover_failure(id, from, to);
+            self.accounts().record_handover_failure(id, from, to);
         }
         if self.context.is_shared_queue(from) {
             self.start_dial_wait(from, id);

@@ -3,33 +3,40 @@
 //! The models add delays and collect metrics.
 //!
 //! `events` passes events to a station, and `effects` applies the resulting effects to the models.
-//! `site` holds the state of one server. The other modules cover `timers`, the `pages` of a call,
+//! `site` holds the state of one server, with its `config`, `lifecycle` and `renderer`. `steps` executes
+//! those that are observed or crash. The other modules cover `timers`, the `pages` of a call,
 //! transfers to peers (`handover`), broadcast images (`shared_images`), the disk of the shared
-//! queue (`shared_store`), `imaging`, the `standby` servers and the baseline with a central
+//! queue (`shared_store`), the `standby` servers and the baseline with a central
 //! `dispatcher`. `readiness` and `line_queues` answer the questions of the other subsystems.
 
+pub(crate) mod config;
 pub(crate) mod custom_requests;
 mod dispatcher;
 pub(crate) mod effects;
 pub(crate) mod events;
 pub(crate) mod handover;
-pub(crate) mod imaging;
+pub(crate) mod lifecycle;
 mod line_queues;
 mod loop_guard;
 pub(crate) mod pages;
 mod readiness;
+mod renderer;
 pub(crate) mod shared_images;
 pub(crate) mod shared_store;
 pub(crate) mod site;
 pub(crate) mod standby;
+mod steps;
 pub(crate) mod takeovers;
 pub(crate) mod timers;
+
+pub(crate) use dispatcher::update_reachability as update_dispatcher_reachability;
 
 use std::ops::{Index, IndexMut};
 
 use slab::Slab;
 use smallvec::SmallVec;
 
+use self::config::ServerConfig;
 use super::faxes::references::JobRef;
 use super::{Context, FollowUp};
 use crate::base::ids::{LanId, Part, ServerId};
@@ -65,22 +72,17 @@ impl<'s> Servers<'s> {
         setups: &[ServerSetup],
         nodes: Vec<DynNode>,
     ) -> Self {
-        let specs = scenario.sites();
         let mut nodes = nodes.into_iter();
-        let mut sites: Vec<_> =
-            specs.iter().map(|spec| Site::new(spec, nodes.next(), policy.mutant())).collect();
-        for (site, setup) in sites.iter_mut().zip(setups) {
-            site.set_behaviour(scenario.behaviour_of(setup.id));
+        let mut sites = Vec::new();
+        for (spec, setup) in scenario.servers.iter().zip(setups) {
+            let mirrors = if policy.assumptions().copies > 1 { &setup.peers[..] } else { &[] };
+            let config = ServerConfig::of_server(scenario, setup.id, mirrors);
+            let mut site = Site::new(spec, config, nodes.next(), policy);
             site.lines.keep_for_callers(scenario.line_use(setup.id).incoming_only);
-            site.only_receives = scenario.only_receives(setup.id);
-            if policy.assumptions().diagnoses_slow_rendering {
-                site.slow_imaging_after = Some(specs[setup.id.index()].slow_imaging_after);
-            }
-            if policy.assumptions().copies > 1 {
-                let peers = setup.peers.iter().filter(|&&peer| scenario.standby(peer).is_none());
-                let capacities = peers.map(|peer| specs[peer.index()].disk);
-                site.max_peer_capacity = capacities.max().unwrap_or_default();
-            }
+            sites.push(site);
+        }
+        if let Some(queue) = scenario.sites().get(setups.len()) {
+            sites.push(Site::new(queue, ServerConfig::of_queue(queue), nodes.next(), policy));
         }
         let dispatcher =
             policy.assumptions().one_dispatcher.then(|| Box::new(Dispatcher::new(sites.len())));
@@ -136,10 +138,10 @@ impl<'s> Servers<'s> {
     pub(crate) fn reset_metrics(&mut self, now: Time) {
         for site in &mut self.sites {
             site.occupancy.reset(now);
-            site.imaging.reset_measures(now);
+            site.renderer.reset_metrics(now);
             site.lines.reset_measures(now);
             site.waiting_for_line.reset(now);
-            site.uptime.reset(now);
+            site.lifecycle.reset_metrics(now);
         }
     }
 
@@ -185,7 +187,7 @@ impl<'s> Servers<'s> {
     #[inline]
     pub(crate) fn lan_of(&self, scenario: &Scenario, node: Node) -> LanId {
         match node {
-            Node::Server(server) => self[server].lan,
+            Node::Server(server) => self[server].config.lan(),
             Node::Client(client) => scenario.clients[client.index()].lan.id(),
             Node::Facsimile(_) => unreachable!("a facsimile is on no LAN"),
         }

@@ -72,7 +72,7 @@ impl Core<'_, '_> {
         let call = &mut self.telephony[call_id];
         call.hold_reported = false;
         let (server, job) = (call.server, call.job());
-        self.charge_time_to(job, Cause::Call);
+        self.accounts().charge_time_to(job, Cause::Call);
         self.emit_for_job(job, TraceEvent::HeldNoMore { server, job });
     }
 
@@ -97,7 +97,7 @@ impl Core<'_, '_> {
         {
             let is_stored = self.faxes.get(job).holders.contains(&server);
             let needs_copy = is_stored && self.context.assumptions.copies > 1;
-            self.set_time_cause_at(
+            self.accounts().set_time_cause_at(
                 server,
                 job,
                 if needs_copy { Cause::SecondCopy } else { Cause::Disk },

@@ -33,7 +33,7 @@ impl Servers<'_> {
         if context.assumptions.has_queue {
             own_capacity.min(capacity(context.scenario.queue_id()))
         } else if context.assumptions.copies > 1 {
-            own_capacity.min(self[server].max_peer_capacity)
+            own_capacity.min(self[server].config.max_peer_capacity())
         } else {
             own_capacity
         }
@@ -49,9 +49,9 @@ impl Servers<'_> {
         lans: &Lans,
         [from, to]: [ServerId; 2],
     ) -> bool {
-        let lan = self[from].lan;
+        let lan = self[from].config.lan();
         let lacks_route =
-            || lans.failed_hop(lan, self[to].lan).is_some_and(|hop| hop != Part::Lan(lan));
+            || lans.failed_hop(lan, self[to].config.lan()).is_some_and(|hop| hop != Part::Lan(lan));
         context.reports_how_transfers_end()
             && (!self[to].is_up()
                 || context.assumptions.heartbeat.is_none()
@@ -81,7 +81,7 @@ impl Servers<'_> {
     }
 
     pub(crate) fn capabilities_between(&self, from: ServerId, to: ServerId) -> Capabilities {
-        negotiate(self[from].capabilities, self[to].capabilities)
+        negotiate(self[from].config.capabilities(), self[to].config.capabilities())
     }
 
     /// Returns the unresponsive server that the fax is stuck on. If all servers that hold a copy

@@ -3,15 +3,13 @@
 //! An idle standby runs, but is drained, so that neither clients, callers nor peers give it work.
 //! After a failback it is drained again, and finishes or hands over what it has.
 
-use super::{Servers, dispatcher};
+use super::Servers;
 use crate::base::ids::{Part, ServerId};
 use crate::base::units::Time;
 use crate::protocol::Input;
 use crate::scenario::Scenario;
-use crate::simulation::detection::Detection;
-use crate::simulation::reactions::detect_failures;
-use crate::simulation::telephony::path_changes;
-use crate::simulation::{Context, Core, FollowUp, SimEvent};
+use crate::simulation::faults::detection::Detection;
+use crate::simulation::{Context, Core, SimEvent};
 
 /// The state of one standby server.
 #[derive(Clone, Copy, Debug)]
@@ -111,13 +109,8 @@ impl StandbyState {
 }
 
 impl Core<'_, '_> {
-    /// Brings routes, standbys, health checks and clients up to date with the state of the parts.
-    #[cold]
-    pub(crate) fn review_redundancy(&mut self) {
-        detect_failures(self);
-        self.lans.update_routes(&mut self.context, &self.detection);
-        dispatcher::update_reachability(self);
-        path_changes::apply(self);
+    /// Lets each standby take over from a failed primary, or return its work to a repaired one.
+    pub(crate) fn review_standbys(&mut self) {
         // Release standbys first, so that another one can replace one that has failed.
         for index in 0..self.servers.standbys.len() {
             self.release_standby_if_due(index);
@@ -125,20 +118,12 @@ impl Core<'_, '_> {
         for index in 0..self.servers.standbys.len() {
             self.advance_switchover(index);
         }
-        self.run_health_checks();
-        if self.detection.take_client_review() {
-            self.redirect_queued_submissions();
-        }
-        self.update_service_state();
     }
 
     fn release_standby_if_due(&mut self, index: usize) {
         let server = self.servers.standbys[index].server;
         if self.servers.standbys[index].release_if_due(self.outages.down(), &self.detection) {
-            self.servers[server].active_drains += 1;
-            self.context.enqueue_input(server, Input::Drain(true));
-            self.return_postponed_dials(server);
-            self.redirect_queued_submissions();
+            self.stop_taking_jobs(server);
         }
     }
 
@@ -159,19 +144,9 @@ impl Core<'_, '_> {
             self.context.queue.push(ready_at, SimEvent::ReactionDue);
         }
         if self.servers.standbys[index].activate_if_due(now) {
-            self.servers[server].active_drains -= 1;
-            self.context.enqueue_input(server, Input::Drain(false));
-            self.offer_lines_to_dispatcher(server);
-            self.servers.notify_space_freed(&mut self.context, server);
-            self.redirect_queued_submissions();
+            self.servers[server].lifecycle.end_drain();
+            self.resume_taking_jobs(server);
         }
-    }
-
-    /// Completes the effects of one part's failure or repair, before the next part of the same
-    /// fault. Standbys react only to the whole fault, so that they follow their own preference.
-    pub(crate) fn finish_part_of_joint_fault(&mut self) {
-        self.context.follow_ups.retain(|it| !matches!(it, FollowUp::ReviewRedundancy));
-        self.run_follow_ups();
     }
 }
 
@@ -180,7 +155,7 @@ impl Servers<'_> {
     pub(crate) fn park_standbys(&mut self, context: &mut Context<'_>) {
         self.standbys = StandbyState::all_idle(context.scenario);
         for StandbyState { server, .. } in self.standbys.clone() {
-            self[server].active_drains += 1;
+            self[server].lifecycle.begin_drain();
             context.enqueue_input(server, Input::Drain(true));
         }
     }

@@ -24,7 +24,7 @@ pub(crate) fn report_handover(
             TakeoverReason::ModemDown
         }
         // A server that passes its work on for a drain asks as if it lacked one of these.
-        Some(Part::Disk | Part::Modem) if run.servers[from].active_drains > 0 => {
+        Some(Part::Disk | Part::Modem) if run.servers[from].lifecycle.is_draining() => {
             TakeoverReason::Drained
         }
         Some(Part::Disk) => TakeoverReason::DiskFull,
@@ -51,7 +51,7 @@ pub(crate) fn report_adoption(run: &mut Core<'_, '_>, job: JobId, to: ServerId) 
     if from == to {
         return;
     }
-    let reason = if run.servers[from].active_drains > 0 {
+    let reason = if run.servers[from].lifecycle.is_draining() {
         TakeoverReason::Drained
     } else if !run.servers[from].is_responsive() {
         TakeoverReason::ServerDown

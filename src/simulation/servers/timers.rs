@@ -6,7 +6,7 @@ use crate::base::units::Span;
 use crate::node::station;
 use crate::protocol::{CallEnd, Output, Timer};
 use crate::record::causes::Cause;
-use crate::simulation::faxes::attribution::Attribution;
+use crate::simulation::accounts::attribution::Attribution;
 use crate::simulation::lans::failure_detector::adjust_for_clock;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::{Core, SimEvent};
@@ -14,7 +14,7 @@ use crate::simulation::{Core, SimEvent};
 impl Core<'_, '_> {
     /// Arms `timer` to expire after `span` on the server's own clock.
     pub(crate) fn arm_timer(&mut self, server: ServerId, timer: Timer, span: Span) {
-        self.arm_timer_at_rate(server, timer, span, self.servers[server].clock_rate);
+        self.arm_timer_at_rate(server, timer, span, self.servers[server].config.clock_rate());
     }
 
     /// Arms `timer` to expire after `span` on a clock that runs at `clock_rate` times the speed of
@@ -38,7 +38,7 @@ impl Core<'_, '_> {
                 _ if fax.dials == 0 && span == Span::ZERO => Cause::Peers,
                 _ => Cause::Pause,
             };
-            self.set_time_cause_at(server, job, cause);
+            self.accounts().set_time_cause_at(server, job, cause);
         }
         let at = self.context.now + adjust_for_clock(span, clock_rate);
         match timer {
@@ -91,12 +91,12 @@ impl Core<'_, '_> {
 
     pub(crate) fn on_timer_elapsed(&mut self, server: ServerId, timer: Timer) {
         // A timer that expires while the server is frozen fires when the server resumes.
-        if let Some(until) = self.servers[server].paused_until() {
+        if let Some(until) = self.servers[server].lifecycle.paused_until() {
             let key = self.context.queue.push_cancellable(until, SimEvent::Timer { server, timer });
             return self.dispatch_event(server, station::Event::TimerArmed(timer, key));
         }
         if let Timer::Silence(peer) = timer {
-            self.record_failure_detection(server, peer);
+            self.record_missed_heartbeats(server, peer);
         }
         let event = TraceEvent::Elapsed { server, timer };
         match timer.job() {
@@ -123,18 +123,6 @@ impl Core<'_, '_> {
         }
         if let Timer::Expiry(job) = timer {
             self.cancel_postponed_dial(server, job, CallEnd::Broken);
-        }
-    }
-
-    /// If `peer` is down, reports the detection time when `server` first misses its heartbeats.
-    fn record_failure_detection(&mut self, server: ServerId, peer: ServerId) {
-        let site = &mut self.servers[peer];
-        if let Some(at) = site.stopped_at
-            && !site.detected_by.contains(&server)
-        {
-            site.detected_by.push(server);
-            let detection_time = self.context.now.since(at);
-            self.emit(&TraceEvent::Missed { peer, after: detection_time });
         }
     }
 }

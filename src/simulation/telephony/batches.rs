@@ -132,7 +132,7 @@ pub(crate) fn open_batch(
     server: ServerId,
     to: FacsimileId,
 ) -> Option<Batch> {
-    let remaining = servers[server].behaviour.faxes_per_call - 1;
+    let remaining = servers[server].config.behaviour().faxes_per_call - 1;
     if remaining == 0 || context.scenario.facsimiles[to.index()].lines > 1 {
         return None;
     }

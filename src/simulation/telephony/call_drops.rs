@@ -4,16 +4,19 @@
 
 use std::ops::Range;
 
+use super::Telephony;
 use super::calls::{Call, CallKind, CallStage};
 use super::trunks::ChannelGrant;
 use crate::base::engine::{KeyedStreams, RandomStream, RandomStreams};
-use crate::base::ids::{JobId, TrunkId};
+use crate::base::ids::TrunkId;
 use crate::base::units::{BitRate, Bytes, Span, Time};
 use crate::models::network::facsimile::t30::CallTimes;
 use crate::models::network::trunk_errors::{LossyCall, TrunkErrors};
 use crate::protocol::CallEnd;
 use crate::scenario::Scenario;
+use crate::simulation::Context;
 use crate::simulation::faxes::Faxes;
+use crate::simulation::faxes::jobs::Job;
 use crate::simulation::{Core, SimEvent};
 
 /// The time from the answer until HylaFAX hangs up, if it has no page to send. Measured in the run
@@ -216,65 +219,75 @@ impl Call {
     }
 }
 
-impl Core<'_, '_> {
+impl Telephony {
     /// Samples whether and where a newly answered call will drop, and starts its time limit.
-    pub(crate) fn plan_call_errors(&mut self, call_id: u32) {
-        let call = &self.telephony.calls[call_id];
+    pub(crate) fn plan_call_errors(
+        &mut self,
+        context: &mut Context<'_>,
+        faxes: &mut Faxes,
+        call_id: u32,
+    ) {
+        let call = &self.calls[call_id];
         if !matches!(call.kind, CallKind::Incoming | CallKind::Outgoing) {
             return;
         }
         let (id, first_page) = (call.job(), call.pages_confirmed);
-        let mut point =
-            DropPoint::earlier(lost_position(&self.faxes, call), self.sample_remote_drop(call_id));
-        let call = &self.telephony.calls[call_id];
+        let mut point = DropPoint::earlier(
+            lost_position(faxes, call),
+            self.sample_remote_drop(context, faxes, call_id),
+        );
+        let call = &self.calls[call_id];
         let mut damaged_page = None;
-        if let Some(errors) = self.telephony.errors.on(call.channels[0], call.times) {
-            let job = self.faxes.get(id);
-            let size = |page| {
-                job.page_sizes(&self.context.scenario.documents, page).encoded(call.encoding)
-            };
-            let mut stream = self.telephony.errors.streams.at(u64::from(id.0), job.dials);
+        if let Some(errors) = self.errors.on(call.channels[0], call.times) {
+            let job = faxes.get(id);
+            let size =
+                |page| job.page_sizes(&context.scenario.documents, page).encoded(call.encoding);
+            let mut stream = self.errors.streams.at(u64::from(id.0), job.dials);
             let (trunk_drop, damaged) =
                 errors.sample(first_page..job.page_count(), size, &mut stream);
-            stream.fold_into(&mut self.context.digest);
+            stream.fold_into(&mut context.digest);
             (point, damaged_page) = (DropPoint::earlier(point, trunk_drop), damaged);
         }
-        self.faxes.get_mut(id).calls.start_call(first_page, damaged_page);
-        let call = &mut self.telephony.calls[call_id];
+        faxes.get_mut(id).calls.start_call(first_page, damaged_page);
+        let call = &mut self.calls[call_id];
         call.drop_point = point;
         if let Some(grant) = &mut call.channels[0]
-            && let Some(limit) = self.telephony.errors.trunks[grant.trunk().index()].1
+            && let Some(limit) = self.errors.trunks[grant.trunk().index()].1
         {
             // The faxes of a batch share the call, and so its limit.
-            let at = (*grant.cut_at.get_or_insert(self.context.now + limit)).max(self.context.now);
+            let at = (*grant.cut_at.get_or_insert(context.now + limit)).max(context.now);
             let event = SimEvent::CallTimeLimit { call: call_id };
-            call.time_limit_event = Some(self.context.queue.push_cancellable(at, event));
+            call.time_limit_event = Some(context.queue.push_cancellable(at, event));
         }
     }
 
     /// Samples the drop that the remote machine causes, or returns the one in a replayed log.
-    fn sample_remote_drop(&mut self, call_id: u32) -> Option<DropPoint> {
+    fn sample_remote_drop(
+        &self,
+        context: &mut Context<'_>,
+        faxes: &Faxes,
+        call_id: u32,
+    ) -> Option<DropPoint> {
         const CAUSE: DropCause = DropCause::RemoteMachine;
-        let call = &self.telephony.calls[call_id];
-        let job = self.faxes.get(call.job());
-        if let Some(drop) = self.faxes.logged_drop(job.id) {
+        let call = &self.calls[call_id];
+        let job = faxes.get(call.job());
+        if let Some(drop) = faxes.logged_drop(job.id) {
             let page = call.pages_confirmed.saturating_add(drop.pages).min(job.page_count() - 1);
             // A call with its logged duration drops at the very end of that time.
             let pages_left = f64::from(job.page_count() - page);
             let fraction = if drop.duration > Span::ZERO { pages_left } else { 0.5 };
             return Some(DropPoint::new(Some(page), fraction, CAUSE));
         }
-        let spec = &self.context.scenario.facsimiles[job.facsimile.index()];
+        let spec = &context.scenario.facsimiles[job.facsimile.index()];
         if spec.fails_before_page == 0.0 && spec.fails_in_page == 0.0
-            || Some(call.times.bit_rate())
-                <= self.telephony.errors.reliable_rates[job.facsimile.index()]
+            || Some(call.times.bit_rate()) <= self.errors.reliable_rates[job.facsimile.index()]
         {
             return None;
         }
-        let mut stream = self.faxes.job_streams().call_failure.at(u64::from(job.id.0), job.dials);
+        let mut stream = faxes.job_streams().call_failure.at(u64::from(job.id.0), job.dials);
         let [before_page_sample, in_page_sample, fraction] =
             std::array::from_fn(|_| stream.unit_open());
-        stream.fold_into(&mut self.context.digest);
+        stream.fold_into(&mut context.digest);
         if before_page_sample < spec.fails_before_page {
             return Some(DropPoint::new(None, fraction, CAUSE));
         }
@@ -289,18 +302,20 @@ impl Core<'_, '_> {
     #[inline]
     pub(crate) fn extra_trunk_time(
         &self,
+        scenario: &Scenario,
         channels: Option<ChannelGrant>,
         times: CallTimes,
-        job: JobId,
+        job: &Job,
         pages: Range<u32>,
     ) -> Span {
-        let Some(errors) = self.telephony.errors.on(channels, times) else { return Span::ZERO };
-        let (job, coding) = (self.faxes.get(job), times.capabilities().coding);
-        let sizes = pages
-            .map(|page| job.page_sizes(&self.context.scenario.documents, page).encoded(coding));
+        let Some(errors) = self.errors.on(channels, times) else { return Span::ZERO };
+        let coding = times.capabilities().coding;
+        let sizes = pages.map(|page| job.page_sizes(&scenario.documents, page).encoded(coding));
         sizes.fold(Span::ZERO, |sum, size| sum + errors.extra_time(size))
     }
+}
 
+impl Core<'_, '_> {
     /// Drops a call that has reached its drop point.
     pub(super) fn on_drop_point(&mut self, call_id: u32) {
         let call = &mut self.telephony.calls[call_id];

@@ -142,7 +142,7 @@ impl CallHistory {
     }
 
     /// Records why a call in either direction has failed, or `None` if it has not dropped by itself.
-    pub(super) fn record_drop(&mut self, cause: Option<DropCause>) {
+    pub(crate) fn record_drop(&mut self, cause: Option<DropCause>) {
         self.last_drop = cause;
         if cause == Some(DropCause::LostPosition) {
             self.given_up = Some(FailureReason::Shortened);

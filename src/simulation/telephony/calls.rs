@@ -61,7 +61,7 @@ pub(crate) struct Call {
     /// The point at which the call will drop by itself, if it will.
     pub(super) drop_point: Option<DropPoint>,
     /// Set when the call drops by itself, rather than through a failed part.
-    pub(super) dropped_by: Option<DropCause>,
+    pub(crate) dropped_by: Option<DropCause>,
     /// The event at which the trunk cuts the call.
     pub(super) time_limit_event: Option<EventKey>,
     pub(crate) pages_confirmed: u32,
@@ -79,7 +79,7 @@ pub(crate) struct Call {
     /// The failed component (such as a trunk or a disk) that blocked or dropped the call.
     pub(crate) failed_part: Option<Part>,
     /// The reason that the server could not store the fax, if it dropped the call for that reason.
-    pub(super) disk_obstacle: Option<Obstacle>,
+    pub(crate) disk_obstacle: Option<Obstacle>,
 }
 
 impl Call {
@@ -295,7 +295,13 @@ impl Core<'_, '_> {
             let page_count = pages.end - pages.start;
             let mut duration = total.saturating_sub(first_stage_time);
             if self.faxes.logged_drop(job).is_none() {
-                duration += self.extra_trunk_time(channels[0], times, job, pages);
+                duration += self.telephony.extra_trunk_time(
+                    self.context.scenario,
+                    channels[0],
+                    times,
+                    self.faxes.get(job),
+                    pages,
+                );
             }
             times = times.with_fixed_duration(duration);
             // A sender that resumes needs to know which pages got through, so divide the time among
@@ -338,7 +344,7 @@ impl Core<'_, '_> {
             if is_dialled {
                 self.emit_dial(job, server, remote.dial_outcome());
             }
-            self.record_dial_obstacle(call_id);
+            self.telephony[call_id].failed_part = self.accounts().record_dial_obstacle(call_id);
             // If the call has a fixed length and is not simulated page by page, annotate the trace
             // now. The departure itself is reported only when that time has passed.
             if times.upfront_duration().is_some() {
@@ -350,7 +356,7 @@ impl Core<'_, '_> {
             self.emit_for_job(participants.job, TraceEvent::CallBegins(participants));
         }
         if let Some(job) = job.filter(|&job| self.faxes.delays_job(kind, job)) {
-            self.charge_time_to(job, Cause::Call);
+            self.accounts().charge_time_to(job, Cause::Call);
         }
         if kind != CallKind::Held {
             self.telephony.schedule_call_step(&mut self.context, call_id, first_stage_time);
@@ -360,7 +366,9 @@ impl Core<'_, '_> {
 
     fn call_timing(&self, kind: CallKind, server: ServerId) -> CallTiming {
         match kind {
-            CallKind::Incoming | CallKind::Outgoing => self.servers[server].behaviour.call_timing,
+            CallKind::Incoming | CallKind::Outgoing => {
+                self.servers[server].config.behaviour().call_timing
+            }
             _ => CallTiming::Minimal,
         }
     }
@@ -373,17 +381,19 @@ impl Core<'_, '_> {
         server: ServerId,
         remote: RemoteEnd,
     ) -> [Option<ChannelGrant>; 2] {
+        let Self { context, telephony, faxes, .. } = self;
+        let job = job.map(|job| faxes.get(job));
         match remote {
             RemoteEnd::Rejected(_) => [None; 2],
             RemoteEnd::Server(callee, Some(_)) => {
-                let calling = self.seize_channels(server, ChannelUse::Outgoing, None);
-                [calling, self.seize_channels(callee, ChannelUse::Incoming, None)]
+                let calling = telephony.seize_channels(context, server, ChannelUse::Outgoing, None);
+                [calling, telephony.seize_channels(context, callee, ChannelUse::Incoming, None)]
             }
             _ if kind == CallKind::Incoming => {
-                [self.seize_channels(server, ChannelUse::Incoming, job), None]
+                [telephony.seize_channels(context, server, ChannelUse::Incoming, job), None]
             }
-            _ if kind == CallKind::Held => [self.hold_channels(server, job), None],
-            _ => [self.seize_channels(server, ChannelUse::Outgoing, job), None],
+            _ if kind == CallKind::Held => [telephony.hold_channels(context, server, job), None],
+            _ => [telephony.seize_channels(context, server, ChannelUse::Outgoing, job), None],
         }
     }
 
@@ -393,7 +403,7 @@ impl Core<'_, '_> {
         let facsimile = self.faxes.get(id).facsimile;
         let is_off = self.telephony.facsimiles[facsimile.index()].is_off;
         if is_off {
-            self.charge_time_to(id, Cause::Caller);
+            self.accounts().charge_time_to(id, Cause::Caller);
         }
         if is_off || !self.telephony.facsimiles[facsimile.index()].seize_line() {
             return self.telephony.facsimiles[facsimile.index()].waiting.push_back(id);
@@ -403,7 +413,7 @@ impl Core<'_, '_> {
         if delay == Span::ZERO || self.faxes.has_fixed_duration(self.context.scenario, id) {
             return self.ring_at_site(id);
         }
-        self.charge_time_to(id, Cause::Call);
+        self.accounts().charge_time_to(id, Cause::Call);
         self.context.queue.push(self.context.now + delay, SimEvent::Ring { job: id });
     }
 
@@ -419,16 +429,17 @@ impl Core<'_, '_> {
         self.faxes.get_mut(id).dials += 1;
         let mut route = self.route_incoming_call(id);
         let Some((server, line)) = self.hunt(id, call_id, &mut route) else {
-            self.record_unanswered_call(id, &route);
+            let peers = self.peers_for_call(id, &route);
+            self.accounts().record_unanswered_call(id, &route, &peers);
             self.release_remote_line(remote, call_id);
             return self.redial_or_refuse(id);
         };
         let capabilities = negotiate(
-            self.servers[server].capabilities,
+            self.servers[server].config.capabilities(),
             site::facsimile_capabilities(&self.context.scenario.facsimiles[facsimile.index()]),
         );
         self.faxes.get_mut(id).coding = capabilities.coding;
-        self.record_overflow_cause(id, server, &route);
+        self.accounts().record_overflow_cause(id, server, &route);
         self.start_call(CallKind::Incoming, Some(id), capabilities, (server, line), remote);
     }
 
@@ -555,10 +566,10 @@ impl Core<'_, '_> {
         if matches!(call.kind, CallKind::Incoming | CallKind::Outgoing)
             && call.answered_at.is_some()
         {
-            let behaviour = &self.servers[call.server].behaviour;
+            let behaviour = self.servers[call.server].config.behaviour();
             let turnaround = behaviour.busy_turnaround(call.kind == CallKind::Outgoing);
             let line_time = self.context.now.since(call.dialled_at) + turnaround;
-            self.update_outage_delay_estimate(call.server, call.job(), line_time);
+            self.accounts().update_outage_delay_estimate(call.server, call.job(), line_time);
         }
         if call.is_continued {
             return;
@@ -566,7 +577,7 @@ impl Core<'_, '_> {
         self.release_channels(call.channels);
         // Such a server decides on the next use of the line and the number in `dial_after_call`.
         let defers_next_dial =
-            call.kind == CallKind::Outgoing && self.servers[call.server].reorders_dials;
+            call.kind == CallKind::Outgoing && self.servers[call.server].config.reorders_dials();
         if !self.start_turnaround_after_call(call, call_id)
             && self.release_line(call.server, call.line, call_id)
             && !defers_next_dial
@@ -639,7 +650,7 @@ impl Core<'_, '_> {
     pub(crate) fn on_incoming_call_ended(&mut self, call_id: u32, call: &Call, end: CallEnd) {
         let (server, job) = (call.server, call.job());
         self.faxes.detach_call(call_id, job);
-        self.record_call_failure_cause(call, end);
+        self.accounts().record_call_failure_cause(call, end);
         if call.stage != CallStage::Unanswered {
             self.context.enqueue_input(server, Input::CallEnded { job, end });
         }
@@ -649,7 +660,7 @@ impl Core<'_, '_> {
             _ if end == CallEnd::Complete => Cause::Transfer,
             _ => Cause::Caller,
         };
-        self.charge_time_to(job, cause);
+        self.accounts().charge_time_to(job, cause);
         if end == CallEnd::Complete {
             self.emit_call_complete(server, job);
             self.on_document_received(job);
@@ -749,7 +760,7 @@ fn first_stage(
         if kind == CallKind::Incoming { scenario.ringing_time() } else { scenario.setup_time };
     match remote {
         RemoteEnd::Absent => {
-            let timing = servers[server].behaviour.call_timing;
+            let timing = servers[server].config.behaviour().call_timing;
             (CallStage::Unanswered, timing.unanswered_call(setup_time))
         }
         RemoteEnd::Silent(_) => (CallStage::Unanswered, INVITE_TIMEOUT),

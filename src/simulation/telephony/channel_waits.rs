@@ -96,7 +96,8 @@ impl Core<'_, '_> {
             return false;
         }
         let fax = self.faxes.get(job);
-        let has_waited = fax.due.max(fax.arrived) + site.behaviour.turnaround.before_dial.duration
+        let has_waited = fax.due.max(fax.arrived)
+            + site.config.behaviour().turnaround.before_dial.duration
             <= self.context.now;
         // Credits are left over if their faxes have expired or gone to a peer.
         let still_needed = self.servers.queued_faxes(&self.context, server);
@@ -108,7 +109,7 @@ impl Core<'_, '_> {
     /// Starts turnarounds in advance for the faxes that are waiting for a trunk channel.
     pub(crate) fn start_advance_turnarounds(&mut self, server: ServerId) {
         let site = &self.servers[server];
-        let duration = site.behaviour.turnaround.before_dial.duration;
+        let duration = site.config.behaviour().turnaround.before_dial.duration;
         if duration == Span::ZERO || !site.can_call() || !self.telephony.trunks_are_full(server, 1)
         {
             return;

@@ -74,7 +74,7 @@ impl Core<'_, '_> {
     pub(crate) fn direct_line_offer(&mut self, server: ServerId, input: Input) -> Input {
         if input != Input::Usable(Part::Line)
             || self.servers[server].has_probe_to_dial()
-            || !self.servers[server].behaviour.retry_changes_priority
+            || !self.servers[server].config.behaviour().retry_changes_priority
         {
             return input;
         }

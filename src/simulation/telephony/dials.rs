@@ -2,8 +2,8 @@
 //! fax machine) is reported here once, when it is dialled. [`hunting`](super::hunting) selects the
 //! server that answers.
 
+use super::calls::CallKind;
 use super::calls::RemoteEnd;
-use super::load_balancing::BalancerRoute;
 use crate::base::ids::{JobId, ServerId};
 use crate::simulation::Core;
 use crate::simulation::observer::{DialOutcome, TraceEvent};
@@ -21,36 +21,21 @@ impl RemoteEnd {
 }
 
 impl Core<'_, '_> {
+    /// Notes on an incoming call that is being dropped why its fax could not be stored. Ignores other calls.
+    pub(crate) fn record_drop_cause(&mut self, call_id: u32) {
+        if let Some(call) = self.telephony.call(call_id)
+            && call.kind == CallKind::Incoming
+        {
+            let (obstacle, failed_part) = self.blame().obstacle_to_store(call);
+            let call = &mut self.telephony[call_id];
+            call.disk_obstacle = Some(obstacle);
+            call.failed_part = failed_part;
+        }
+    }
+
     /// Reports a dial for job `id`, from or to `server`.
     #[inline(always)]
     pub(crate) fn emit_dial(&mut self, id: JobId, server: ServerId, outcome: DialOutcome) {
         self.emit_for_job(id, TraceEvent::Dialled(self.faxes.latest_dial(id, server, outcome)));
-    }
-
-    /// Returns the outcome of an incoming call that no server answered. Among the servers that the
-    /// call tried, this is the outcome that came closest to an answer, which is the greatest in the
-    /// order of `DialOutcome`.
-    pub(super) fn unanswered_dial_outcome(&self, id: JobId, route: &BalancerRoute) -> DialOutcome {
-        if route.lost_at.is_some() {
-            return DialOutcome::Nobody;
-        }
-        let best_outcome = |servers: &[ServerId]| {
-            servers
-                .iter()
-                .filter(|&&server| route.leads_to(server, self.detection.access()))
-                .map(|&server| self.servers.dial_outcome_at(self.context.now, server))
-                .max()
-                .unwrap_or(DialOutcome::Nobody)
-        };
-        let outcome = best_outcome(route.last_resorts());
-        if outcome != DialOutcome::Nobody {
-            outcome
-        } else if let Some(dispatcher) = self.servers.dispatcher() {
-            best_outcome(&dispatcher.servers().collect::<Vec<_>>())
-        } else if self.context.scenario.failover {
-            best_outcome(&self.peers_for_call(id, route))
-        } else {
-            DialOutcome::Nobody
-        }
     }
 }

@@ -26,7 +26,7 @@ impl Core<'_, '_> {
     }
 
     pub(super) fn ask_to_confirm_dial(&mut self, server: ServerId, job: JobId) {
-        self.set_time_cause_at(server, job, Cause::Peers);
+        self.accounts().set_time_cause_at(server, job, Cause::Peers);
         self.annotate(job, Annotation::Call(job, CallFact::LineHeld(server)));
         self.context.enqueue_input(server, Input::Elapsed(Timer::LineUse(job)));
     }

@@ -1,6 +1,6 @@
 //! Selects the server that answers a call from a facsimile (a remote fax machine).
 
-use super::load_balancing::BalancerRoute;
+use super::call_routes::BalancerRoute;
 use super::trunks::{ChannelUse, TrunkRoute};
 use crate::base::ids::{JobId, Part, ServerId};
 use crate::simulation::Core;

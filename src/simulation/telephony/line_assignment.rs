@@ -121,7 +121,8 @@ impl Core<'_, '_> {
     fn is_short_of_channels(&self, server: ServerId) -> bool {
         let site = &self.servers[server];
         let lines = site.lines.spare() + site.dial_preparations.pending;
-        let calls = planned_calls(self.context.assumptions.has_queue, &site.behaviour, lines);
+        let calls =
+            planned_calls(self.context.assumptions.has_queue, site.config.behaviour(), lines);
         site.lines.spare() > 0
             && !self.telephony.trunks.has_channels_for(server, calls)
             && !self.telephony.trunks.is_cut_off(server)

@@ -8,15 +8,15 @@
 //! behaviour adds `turnaround` of its lines, `batches`, `number_holds`, changes to its
 //! `dial_order`, and rules for `retries`, including those to `wrong_numbers`.
 //! `line_assignment` gives idle lines and channels to waiting faxes, within their `trunk_pools`.
-//! `load_balancing` orders the servers of a load balancer for each call to one of the `numbers`.
+//! `call_routes` lead each call to one of the `numbers` past standbys and `load_balancing`.
 //! `path_changes` follows the failures of trunks and load balancers, and of the ways to them.
 //! `logged_calls` repeats the failed and shared calls of a replayed log.
 
 pub(crate) mod batches;
-mod call_causes;
 pub(crate) mod call_drops;
 pub(crate) mod call_history;
 mod call_rates;
+pub(crate) mod call_routes;
 pub(crate) mod calls;
 pub(crate) mod channel_waits;
 pub(crate) mod dial_order;

@@ -42,7 +42,7 @@ impl Core<'_, '_> {
         // A machine with several lines stands for many numbers.
         let to = &self.context.scenario.facsimiles[self.faxes.get(job).facsimile.index()];
         let shares_number = to.lines == 1 && !self.has_wrong_number(job);
-        if !(site.behaviour.hold_number_during_retry && has_retry && shares_number) {
+        if !(site.config.behaviour().hold_number_during_retry && has_retry && shares_number) {
             self.release_hold(server, job);
         }
     }
@@ -53,7 +53,8 @@ impl Core<'_, '_> {
         if let Some(hold @ NumberHold { timeout: None, .. }) =
             self.telephony.holds.get_mut(&(job, server))
         {
-            let at = self.context.now + self.servers[server].diagnosis_time + SCHEDULER_DELAY;
+            let at =
+                self.context.now + self.servers[server].config.diagnosis_time() + SCHEDULER_DELAY;
             hold.timeout =
                 Some(self.context.queue.push_cancellable(at, SimEvent::HoldEnds { server, job }));
         }

@@ -6,8 +6,8 @@ use super::line_assignment::request_line_review;
 use crate::base::ids::{Part, ServerId};
 use crate::protocol::CallEnd;
 use crate::simulation::Core;
-use crate::simulation::access::{Access, TrunkAccess};
 use crate::simulation::connections::Connection as _;
+use crate::simulation::faults::access::{Access, TrunkAccess};
 
 /// Follows the failure or repair of `part`.
 pub(crate) fn follow(run: &mut Core<'_, '_>, part: Part) {

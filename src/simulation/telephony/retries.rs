@@ -12,8 +12,8 @@ use crate::protocol::{CallEnd, Timer, priority_after_failure};
 use crate::record::causes::{Cause, FailureReason};
 use crate::scenario::CrashRecovery;
 use crate::simulation::Core;
+use crate::simulation::accounts::causes::failure_reason_for;
 use crate::simulation::context::Context;
-use crate::simulation::faxes::causes::failure_reason_for;
 use crate::simulation::faxes::jobs::Job;
 
 impl Core<'_, '_> {
@@ -22,7 +22,7 @@ impl Core<'_, '_> {
     pub(crate) fn apply_retry_rules(&mut self, call: &Call, end: CallEnd) -> CallEnd {
         let (server, id) = (call.server, call.job());
         let site = &self.servers[server];
-        let (behaviour, has_crashed) = (&site.behaviour, site.stopped_at.is_some());
+        let (behaviour, has_crashed) = (site.config.behaviour(), site.lifecycle.is_stopped());
         if end == CallEnd::Complete && !has_crashed {
             return end;
         }
@@ -67,7 +67,7 @@ impl Core<'_, '_> {
 
     /// Returns the slower modem that `server` uses for `job`, if one of its calls has dropped.
     pub(crate) fn retry_modem(&self, server: ServerId, job: JobId) -> Option<Modem> {
-        let modem = self.servers[server].behaviour.retry_modem;
+        let modem = self.servers[server].config.behaviour().retry_modem;
         modem.filter(|_| self.faxes.get(job).calls.has_dropped())
     }
 
@@ -81,14 +81,15 @@ impl Core<'_, '_> {
     /// from its disk, or from the record that the servers with a copy share.
     pub(crate) fn stored_retry_time(&self, server: ServerId, job: JobId) -> Option<Time> {
         let (scheduler, at) = self.faxes.get(job).calls.retry_at?;
-        let is_on_disk = scheduler == server && self.servers[server].behaviour.keeps_retry_times;
+        let is_on_disk =
+            scheduler == server && self.servers[server].config.behaviour().keeps_retry_times;
         (is_on_disk || self.context.assumptions.copies > 1).then_some(at)
     }
 
     /// Holds back the dial of `job` until its stored retry time, whose timer a restart has lost.
     /// Returns whether it did.
     pub(crate) fn wait_for_retry_time(&mut self, server: ServerId, job: JobId) -> bool {
-        if !self.servers[server].behaviour.keeps_retry_times {
+        if !self.servers[server].config.behaviour().keeps_retry_times {
             return false;
         }
         let retry_time = self.stored_retry_time(server, job).filter(|&at| at > self.context.now);

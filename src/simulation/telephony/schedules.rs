@@ -59,7 +59,7 @@ impl Core<'_, '_> {
         }
         postponed.queue.insert((at, job.options.priority, id, server), self.faxes.reference(id));
         postponed.opens_at.insert((id, server), at);
-        self.set_time_cause_at(server, id, cause);
+        self.accounts().set_time_cause_at(server, id, cause);
         self.dispatch_event(server, station::Event::Postponed(id));
     }
 

@@ -14,7 +14,8 @@ use crate::models::network::gauge::TimeWeighted;
 use crate::protocol::CallEnd;
 use crate::record::events::Annotation;
 use crate::scenario::{FaxNumber, RateStage, Scenario, WhenFull};
-use crate::simulation::access::{Access, TrunkAccess};
+use crate::simulation::faults::access::{Access, TrunkAccess};
+use crate::simulation::faxes::jobs::Job;
 use crate::simulation::faxes::traffic::next_poisson_arrival;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::{Context, Core, Direction, FollowUp, SimEvent};
@@ -501,33 +502,6 @@ impl Core<'_, '_> {
         self.servers[server].lines.spare().min(self.telephony.trunks.idle_channels(server))
     }
 
-    /// Selects a trunk of `server` for a call, which needs one channel unless the traffic flow of
-    /// `job` specifies more.
-    fn find_trunk_route(
-        &self,
-        server: ServerId,
-        usage: ChannelUse,
-        job: Option<JobId>,
-    ) -> TrunkRoute {
-        let (trunks, scenario) = (&self.telephony.trunks, self.context.scenario);
-        if trunks.by_server.is_empty() {
-            return TrunkRoute::NoTrunk;
-        }
-        let fax = job.map(|job| self.faxes.get(job));
-        let count = fax.map_or(1, |fax| scenario.traffic[fax.flow as usize].channels);
-        if usage == ChannelUse::Incoming {
-            let number =
-                fax.map_or(FaxNumber::Server(server), |fax| self.telephony.numbers.dialled(fax));
-            return trunks.incoming_route(scenario, server, number, count);
-        }
-        let failed = fax.and_then(|fax| fax.calls.failed_trunk);
-        trunks.outgoing_route(
-            server,
-            count,
-            failed.filter(|_| scenario.line_use(server).retry_on_next_trunk),
-        )
-    }
-
     /// Selects a trunk of `server` for a call that carries `job`. If the server's trunks have too
     /// few idle channels for an outgoing call, counts the call as blocked.
     pub(crate) fn route_call(
@@ -536,7 +510,12 @@ impl Core<'_, '_> {
         usage: ChannelUse,
         job: JobId,
     ) -> TrunkRoute {
-        let route = self.find_trunk_route(server, usage, Some(job));
+        let route = self.telephony.find_trunk_route(
+            self.context.scenario,
+            server,
+            usage,
+            Some(self.faxes.get(job)),
+        );
         if usage == ChannelUse::Outgoing
             && matches!(route, TrunkRoute::Full | TrunkRoute::Rejected(_))
         {
@@ -565,36 +544,6 @@ impl Core<'_, '_> {
         self.telephony.trunks.trunks[trunk.index()].blocked += 1;
         let is_down = access != TrunkAccess::Open;
         self.emit_for_job(job, TraceEvent::TurnedAway { trunk, server, job, is_down, waits });
-    }
-
-    /// Seizes the trunk channels for a new call at `server`, if it needs any.
-    pub(crate) fn seize_channels(
-        &mut self,
-        server: ServerId,
-        usage: ChannelUse,
-        job: Option<JobId>,
-    ) -> Option<ChannelGrant> {
-        let TrunkRoute::Via(grant) = self.find_trunk_route(server, usage, job) else { return None };
-        self.telephony.trunks.seize(self.context.now, grant);
-        if usage == ChannelUse::Outgoing {
-            let now = self.context.now;
-            self.telephony
-                .update_call_rate(&mut self.context, grant.trunk, &|limit| limit.record_start(now));
-        }
-        Some(grant)
-    }
-
-    /// Seizes the trunk channels for a call that `server` will dial once its node confirms it.
-    pub(super) fn hold_channels(
-        &mut self,
-        server: ServerId,
-        job: Option<JobId>,
-    ) -> Option<ChannelGrant> {
-        let route = self.find_trunk_route(server, ChannelUse::Outgoing, job);
-        let TrunkRoute::Via(grant) = route else { return None };
-        self.telephony.trunks.seize(self.context.now, grant);
-        self.telephony.update_call_rate(&mut self.context, grant.trunk, &CallRateLimit::begin_hold);
-        Some(ChannelGrant { is_held: true, ..grant })
     }
 }
 
@@ -697,5 +646,68 @@ impl Telephony {
         let length = Span::from_secs_f64(holding_secs);
         context.queue.push(context.now + length, SimEvent::BackgroundCallEnd { trunk: id });
         Some(Annotation::VoiceCall(id, length))
+    }
+}
+
+/// The channels of new calls.
+impl Telephony {
+    /// Selects a trunk of `server` for a call, which needs one channel unless the traffic flow of
+    /// `job` specifies more.
+    fn find_trunk_route(
+        &self,
+        scenario: &Scenario,
+        server: ServerId,
+        usage: ChannelUse,
+        job: Option<&Job>,
+    ) -> TrunkRoute {
+        let trunks = &self.trunks;
+        if trunks.by_server.is_empty() {
+            return TrunkRoute::NoTrunk;
+        }
+        let count = job.map_or(1, |job| scenario.traffic[job.flow as usize].channels);
+        if usage == ChannelUse::Incoming {
+            let number = job.map_or(FaxNumber::Server(server), |job| self.numbers.dialled(job));
+            return trunks.incoming_route(scenario, server, number, count);
+        }
+        let failed = job.and_then(|job| job.calls.failed_trunk);
+        trunks.outgoing_route(
+            server,
+            count,
+            failed.filter(|_| scenario.line_use(server).retry_on_next_trunk),
+        )
+    }
+
+    /// Seizes the trunk channels for a new call at `server`, if it needs any.
+    pub(crate) fn seize_channels(
+        &mut self,
+        context: &mut Context<'_>,
+        server: ServerId,
+        usage: ChannelUse,
+        job: Option<&Job>,
+    ) -> Option<ChannelGrant> {
+        let TrunkRoute::Via(grant) = self.find_trunk_route(context.scenario, server, usage, job)
+        else {
+            return None;
+        };
+        self.trunks.seize(context.now, grant);
+        if usage == ChannelUse::Outgoing {
+            let now = context.now;
+            self.update_call_rate(context, grant.trunk, &|limit| limit.record_start(now));
+        }
+        Some(grant)
+    }
+
+    /// Seizes the trunk channels for a call that `server` will dial once its node confirms it.
+    pub(super) fn hold_channels(
+        &mut self,
+        context: &mut Context<'_>,
+        server: ServerId,
+        job: Option<&Job>,
+    ) -> Option<ChannelGrant> {
+        let route = self.find_trunk_route(context.scenario, server, ChannelUse::Outgoing, job);
+        let TrunkRoute::Via(grant) = route else { return None };
+        self.trunks.seize(context.now, grant);
+        self.update_call_rate(context, grant.trunk, &CallRateLimit::begin_hold);
+        Some(ChannelGrant { is_held: true, ..grant })
     }
 }

@@ -61,7 +61,7 @@ impl Core<'_, '_> {
         job: JobId,
         batch: Option<Batch>,
     ) -> bool {
-        let turnaround = self.servers[server].behaviour.turnaround.before_dial;
+        let turnaround = self.servers[server].config.behaviour().turnaround.before_dial;
         let duration = turnaround.for_fax(self.holding_time_of(job));
         if duration == Span::ZERO {
             return false;
@@ -71,7 +71,7 @@ impl Core<'_, '_> {
             return false;
         }
         self.faxes.suspend_dial_wait(self.context.now, job);
-        self.set_time_cause_at(server, job, Cause::Call);
+        self.accounts().set_time_cause_at(server, job, Cause::Call);
         let purpose = Purpose::BeforeDial(PendingDial { job: self.faxes.reference(job), batch });
         self.servers[server].dial_preparations.pending += 1;
         if let Some(id) = self.advance_turnaround_for(server, job).filter(|_| has_channel) {
@@ -114,11 +114,11 @@ impl Core<'_, '_> {
         }
         let holding_time = self.holding_time_of(call.job());
         let site = &mut self.servers[call.server];
-        let after_sending = site.behaviour.turnaround.after_sending.for_fax(holding_time);
+        let after_sending = site.config.behaviour().turnaround.after_sending.for_fax(holding_time);
         if call.kind == CallKind::Outgoing && after_sending > Span::ZERO {
             site.lines.stop_answering_until(call.line, self.context.now + after_sending);
         }
-        let duration = site.behaviour.turnaround.after_receiving.for_fax(holding_time);
+        let duration = site.config.behaviour().turnaround.after_receiving.for_fax(holding_time);
         let is_needed = duration > Span::ZERO
             && call.kind == CallKind::Incoming
             && call.answered_at.is_some()
@@ -135,7 +135,7 @@ impl Core<'_, '_> {
 
     /// Starts the turnaround of all lines of `server`, which is restarting.
     pub(crate) fn start_turnarounds_after_restart(&mut self, server: ServerId) {
-        let duration = self.servers[server].behaviour.turnaround_after_restart;
+        let duration = self.servers[server].config.behaviour().turnaround_after_restart;
         while duration > Span::ZERO && self.servers[server].lines.idle() > 0 {
             self.start_turnaround_on_idle_line(server, duration, Purpose::AfterRestart);
         }
@@ -217,7 +217,7 @@ impl Core<'_, '_> {
         self.servers[server].dial_preparations.credits += 1;
         self.faxes.get_mut(job).was_queued = true;
         self.record_blocked_call(server, job, true);
-        self.set_time_cause_at(server, job, Cause::Channel);
+        self.accounts().set_time_cause_at(server, job, Cause::Channel);
         self.context.enqueue_input(server, Input::CallEnded { job, end: CallEnd::NotDialled });
         false
     }

@@ -68,9 +68,9 @@ fn unaccepted_document_is_not_lost_with_its_server() {
     script.fail(ids::Part::Server(S14));
     // Server 14 (index 0) never restarts. The job is not lost, because the client still has the
     // document.
-    script.sim.state.servers[S14].is_permanently_down = true;
+    script.sim.state.servers[S14].lifecycle.mark_permanently_down();
     script.sim.core_mut().unpin_journal_jobs(S14);
-    script.sim.core_mut().settle_lost_jobs();
+    script.sim.core_mut().accounts().settle_lost_jobs();
     assert_eq!(script.sim.state.faxes.get(OUTGOING_JOB).outcome, None);
 }
 

@@ -164,7 +164,7 @@ impl<'s> ScriptedRun<'s> {
                 other => self.sim.core_mut().run_follow_up(&other),
             }
         }
-        self.sim.core_mut().remove_unreferenced_jobs();
+        self.sim.core_mut().accounts().remove_unreferenced_jobs();
         self.sim.state.servers.audit();
     }
 

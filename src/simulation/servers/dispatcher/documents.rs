@@ -69,7 +69,12 @@ impl Core<'_, '_> {
     ) -> Option<ServerId> {
         let has_space = |server: ServerId| {
             let site = &self.servers[server];
-            site.accepts_jobs() && site.station.disk.fits(self.space_needed(server, id, bytes))
+            site.accepts_jobs()
+                && site.station.disk.fits(self.servers.space_needed(
+                    server,
+                    self.faxes.get(id),
+                    bytes,
+                ))
         };
         // The cached bound does not apply to an image shared by several jobs. A server that already
         // has such an image needs space only for the job's header (its metadata).
@@ -83,7 +88,7 @@ impl Core<'_, '_> {
 
     /// Moves the data of job `id` from `from` to another server, if one has space.
     pub(crate) fn move_document(&mut self, id: JobId, from: ServerId) {
-        let bytes = self.full_stored_size(from, id);
+        let bytes = self.servers.full_stored_size(from, self.faxes.get(id));
         // The dispatcher can repeat a request before it has handled the result of the first.
         if bytes == Bytes::ZERO
             && self
@@ -103,8 +108,8 @@ impl Core<'_, '_> {
     /// Moves the data of job `id` from `from` to `to`, where any remaining pages will also be
     /// stored.
     fn relocate_document(&mut self, id: JobId, from: ServerId, to: ServerId) {
-        let bytes = self.full_stored_size(from, id);
-        let is_encoded = self.is_encoded_at(from, id);
+        let bytes = self.servers.full_stored_size(from, self.faxes.get(id));
+        let is_encoded = self.servers.is_encoded_at(from, self.faxes.get(id));
         self.dispatch_event(from, Event::Truncated(id, Bytes::ZERO));
         let job = self.faxes.get_mut(id);
         for holder in &mut job.holders {
@@ -118,7 +123,7 @@ impl Core<'_, '_> {
         if bytes == Bytes::ZERO {
             return;
         }
-        let bytes = self.space_needed(to, id, bytes);
+        let bytes = self.servers.space_needed(to, self.faxes.get(id), bytes);
         self.dispatch_event(to, Event::ChunkStored(id, bytes));
         self.dispatch_event(to, Event::TransferComplete { document: (id, Some(from)), is_encoded });
         self.servers.notify_space_freed(&mut self.context, from);

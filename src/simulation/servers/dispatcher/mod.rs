@@ -134,7 +134,7 @@ impl Core<'_, '_> {
 }
 
 /// In an ideal pool, tells the dispatcher which servers each client reaches.
-pub(super) fn update_reachability(run: &mut Core<'_, '_>) {
+pub(crate) fn update_reachability(run: &mut Core<'_, '_>) {
     let Some(dispatcher) = run.servers.dispatcher() else { return };
     let (host, mut by_client) = (dispatcher.host, Vec::new());
     if run.outages.down().iter().any(|part| part.is_network()) {

@@ -52,8 +52,7 @@ impl Servers<'_> {
             id,
             node: self.node(id),
             is_up: self.is_node_up(id),
-            is_paused: self.dispatcher.is_none()
-                && (self[id].pause.is_some() || self[id].resumed_at == Some(now)),
+            is_paused: self.dispatcher.is_none() && self[id].lifecycle.is_paused_or_resuming(now),
         })
     }
 

@@ -55,11 +55,11 @@ impl Dispatcher {
     pub(crate) fn entry_lan(&self, run: &Core<'_, '_>, client: ClientId) -> Option<LanId> {
         let spec = &run.context.scenario.clients[client.index()];
         let client_lan = spec.lan.id();
-        let is_local = |server: &ServerId| run.servers[*server].lan == client_lan;
+        let is_local = |server: &ServerId| run.servers[*server].config.lan() == client_lan;
         let choice = ServerChoice::of(run, client);
         let mut candidates = self.servers().filter(is_local).chain([spec.servers[0]]);
         let entry = candidates.find(|&it| run.servers[it].accepts_jobs() && choice.reaches(it))?;
-        Some(run.servers[entry].lan)
+        Some(run.servers[entry].config.lan())
     }
 
     /// Returns the server to use when none has space for `job`. This is the first whose disk
@@ -230,7 +230,8 @@ impl Core<'_, '_> {
     /// Offers the space freed on `server` to submissions and pages waiting anywhere in the pool.
     pub(crate) fn on_pool_space_freed(&mut self, server: ServerId) {
         self.redirect_pool_submissions();
-        let needs_space = |site: &Site| site.station.has_pending_page() || site.active_drains > 0;
+        let needs_space =
+            |site: &Site| site.station.has_pending_page() || site.lifecycle.is_draining();
         if self.servers.iter().any(needs_space) {
             self.context.enqueue_input(server, Input::Usable(Part::Disk));
         }

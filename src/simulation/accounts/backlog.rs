@@ -12,36 +12,52 @@
 //! attributed to a lack of lines, so a site that is overloaded anyway still reports that as the
 //! cause.
 
-use super::jobs::Direction;
+use super::{Accounts, Blame};
 use crate::base::ids::{JobId, Part, ServerId};
 use crate::base::units::{Span, Time};
 use crate::record::causes::{Cause, MIN_NOTICEABLE_DELAY};
 use crate::scenario::Scenario;
-use crate::simulation::Core;
+use crate::simulation::faxes::jobs::Direction;
+
+/// The backlog that outages have added to each server's queue for lines.
+pub(crate) struct Backlogs(Vec<Option<Backlog>>);
+
+impl Backlogs {
+    pub(crate) fn new(site_count: usize) -> Self {
+        Self(vec![None; site_count])
+    }
+}
 
 /// The extra queueing delay at a server, and the failed part that last added to it.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Backlog {
+struct Backlog {
     part: Part,
     delay: Span,
     /// The part's accumulated downtime before the outage that started this backlog.
     earlier_downtime: Span,
 }
 
-impl Core<'_, '_> {
+impl Accounts<'_, '_> {
     /// Updates the backlog of `server` when a call for job `id` is about to release its line after
     /// `holding_time`.
+    #[inline(always)]
     pub(crate) fn update_outage_delay_estimate(
         &mut self,
         server: ServerId,
         id: JobId,
         holding_time: Span,
     ) {
+        if !self.outages.down().is_empty() || self.faxes.get(id).attribution.affected_by.is_some() {
+            self.reborrow().add_call_to_backlog(server, id, holding_time);
+        }
+    }
+
+    fn add_call_to_backlog(&mut self, server: ServerId, id: JobId, holding_time: Span) {
         let job = self.faxes.get(id);
         // If an outage affected this fax, its whole call counts as extra work (a fraction of 1).
         let displacing_part_and_fraction = job.attribution.affected_by.map(|part| (part, 1.0));
         let Some((part, fraction)) =
-            displacing_part_and_fraction.or_else(|| self.largest_capacity_loss(server))
+            displacing_part_and_fraction.or_else(|| self.blame().largest_capacity_loss(server))
         else {
             return;
         };
@@ -55,34 +71,39 @@ impl Core<'_, '_> {
             return;
         }
         let [downtime, latest_outage_duration] = self.outages.downtime(part, self.context.now);
-        let backlog_of_same_part = site.backlog.filter(|backlog| backlog.part == part);
+        let backlog_of_same_part =
+            self.backlogs.0[server.index()].filter(|backlog| backlog.part == part);
         let earlier_downtime = backlog_of_same_part
             .map_or(downtime.saturating_sub(latest_outage_duration), |it| it.earlier_downtime);
         let lost_work_seconds = downtime.saturating_sub(earlier_downtime).as_secs_f64()
             * relative_capacity(self.context.scenario, part, server);
         let added_seconds =
             holding_time.as_secs_f64() * fraction / f64::from(site.lines.busy().max(1));
-        let old_delay = site.backlog.map_or(Span::ZERO, |backlog| backlog.delay);
+        let old_delay = self.backlogs.0[server.index()].map_or(Span::ZERO, |backlog| backlog.delay);
         let max_delay = Span::from_secs_f64(lost_work_seconds).max(postponed_for).max(old_delay);
         let delay = (old_delay + Span::from_secs_f64(added_seconds)).min(max_delay);
-        self.servers[server].backlog = Some(Backlog { part, delay, earlier_downtime });
+        self.backlogs.0[server.index()] = Some(Backlog { part, delay, earlier_downtime });
     }
 
     /// Attributes the queueing time of the fax that `server` is dialling to the server's backlog,
     /// if it has one. The backlog is cleared first if it has evidently gone: no capacity is lost,
     /// and the fax has neither queued for a second or more nor been affected by an outage.
+    #[inline(always)]
     pub(crate) fn update_backlog_on_dial(&mut self, server: ServerId, id: JobId) {
-        if self.servers[server].backlog.is_none() {
-            return;
+        if self.backlogs.0[server.index()].is_some() {
+            self.reborrow().charge_or_clear_backlog(server, id);
         }
+    }
+
+    fn charge_or_clear_backlog(&mut self, server: ServerId, id: JobId) {
         let job = self.faxes.get(id);
         let (spent, outage) = job.time_account.totals_at(self.context.now);
         let is_undelayed = outage.is_none() && spent.queueing_time() < Span::from_secs(1);
         if is_undelayed
             && job.attribution.affected_by.is_none()
-            && self.largest_capacity_loss(server).is_none()
+            && self.blame().largest_capacity_loss(server).is_none()
         {
-            self.servers[server].backlog = None;
+            self.backlogs.0[server.index()] = None;
         }
         self.faxes.get_mut(id).attribution.server = server;
         self.charge_backlog(id);
@@ -96,7 +117,8 @@ impl Core<'_, '_> {
         // server, the one that received it first.
         let server = Some(job.attribution.server)
             .filter(|it| it.index() < self.context.scenario.servers.len());
-        if let Some(Backlog { part, delay, .. }) = self.servers[server.unwrap_or(job.home)].backlog
+        if let Some(Backlog { part, delay, .. }) =
+            self.backlogs.0[server.unwrap_or(job.home).index()]
         {
             job.time_account.charge_backlog(self.context.now, part, delay);
         }
@@ -110,7 +132,9 @@ impl Core<'_, '_> {
             self.charge_backlog(id);
         }
     }
+}
 
+impl Blame<'_, '_> {
     /// Returns the failed part that removes the largest fraction of the capacity available to
     /// `server`, and that fraction.
     fn largest_capacity_loss(&self, server: ServerId) -> Option<(Part, f64)> {
@@ -152,7 +176,7 @@ impl Core<'_, '_> {
         // Another server's loss matters only if the two share load. It is then measured against all
         // servers that do, as if each had as many lines as `server`.
         let Some(group_size) =
-            self.servers.load_sharing_group_size(&self.context, affected_server, server)
+            self.servers.load_sharing_group_size(self.context, affected_server, server)
         else {
             return 0.0;
         };

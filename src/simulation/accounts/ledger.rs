@@ -4,18 +4,21 @@
 
 use std::collections::BTreeSet;
 
-use super::causes::initial_cause;
-use super::jobs::{Direction, Job, Outcome};
+use super::attribution::Attribution;
+use super::{Accounts, Blame};
 use crate::base::engine::DigestLevel;
+use crate::base::ids::Part;
 use crate::base::ids::{JobId, ServerId};
 use crate::base::units::{Span, Time};
 use crate::models::network::gauge::TimeWeighted;
 use crate::protocol::{CallResult, Message};
+use crate::record::causes::FailureReason;
 use crate::record::causes::{CauseTracker, LatencyBreakdown};
 use crate::record::events::{Annotation, CallFact};
 use crate::scenario::Scenario;
-use crate::simulation::Core;
+use crate::simulation::accounts::causes::initial_cause;
 use crate::simulation::context::RunStage;
+use crate::simulation::faxes::jobs::{Direction, Job, Outcome};
 use crate::simulation::observer::{Settlement, TraceEvent};
 
 /// Job counts by outcome, for the jobs that arrived after the warm-up.
@@ -177,30 +180,7 @@ pub(crate) fn latency_breakdown(job: &Job, now: Time, scenario: &Scenario) -> La
     }
 }
 
-impl Core<'_, '_> {
-    /// Sends `event` to the observer if `counted`, that is, if its job arrived after the warm-up.
-    #[inline]
-    pub(crate) fn emit_if_counted(&mut self, counted: bool, event: TraceEvent) {
-        if counted {
-            self.emit(&event);
-        }
-    }
-
-    /// Sends `event` to the observer if job `id` arrived after the warm-up.
-    pub(crate) fn emit_for_job(&mut self, id: JobId, event: TraceEvent) {
-        let counted = self.faxes.get(id).counted;
-        self.emit_if_counted(counted, event);
-    }
-
-    /// Like [`Self::emit_for_job`], for an event that gives a duration without naming its job.
-    pub(crate) fn emit_duration(&mut self, id: JobId, event: &TraceEvent) {
-        let &Job { counted, flow, due, arrived, .. } = self.faxes.get(id);
-        if counted {
-            self.emit_annotation(Annotation::TimedFax { flow, deferral: due.since(arrived) });
-            self.emit(event);
-        }
-    }
-
+impl Accounts<'_, '_> {
     /// Records the job's outcome, unless it already has one.
     #[inline]
     pub(crate) fn settle(&mut self, id: JobId, outcome: Outcome) {
@@ -224,15 +204,71 @@ impl Core<'_, '_> {
             (settlement(job), latency_breakdown(job, self.context.now, self.context.scenario));
         self.update_backlog(id);
         self.context.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | outcome as u64);
-        self.emit_if_counted(counted, TraceEvent::Settled(settlement));
         if counted {
-            self.emit_latency(&settlement, &breakdown);
+            self.recorder.emit(&TraceEvent::Settled(settlement));
+            self.recorder.emit_latency(&settlement, &breakdown);
             if matches!(outcome, Outcome::Rejected | Outcome::Failed)
                 && self.context.stage == RunStage::Following
             {
-                self.emit_annotation(Annotation::NeverDelivered(settlement, self.context.now));
+                self.recorder
+                    .emit_annotation(&Annotation::NeverDelivered(settlement, self.context.now));
             }
         }
+    }
+
+    /// Determines the failure reason of an undelivered fax, and the failed part responsible, if
+    /// any.
+    #[cold]
+    fn attribute_failure(&mut self, id: JobId, outcome: Outcome) {
+        self.charge_backlog(id);
+        let job = self.faxes.get(id);
+        let Attribution { server, failed: failed_part, saturated, .. } = job.attribution;
+        let delaying_part = part_causing_delay(self.context.now, job);
+        // `FailureReason::Broken` means dropped calls, and `FailureReason::Outage` that an outage
+        // used up the call attempts.
+        let dropping_trunk = job.calls.dropping_trunk();
+        let (reason, responsible_part) = match (outcome, job.failure_reason) {
+            (Outcome::Lost, _) => match (job.holders.first(), failed_part) {
+                (_, Some(Part::Disk(_))) if self.blame().is_on_no_disk(id) => {
+                    (Some(FailureReason::DiskFailed), failed_part)
+                }
+                (Some(&holder), _) => (Some(FailureReason::ServerDown), Some(Part::Server(holder))),
+                (None, _) => (None, self.outages.suspected_part(job)),
+            },
+            (_, Some(FailureReason::Broken | FailureReason::CallerBroken))
+                if let Some((trunk, reason)) = dropping_trunk =>
+            {
+                (Some(reason), Some(Part::Trunk(trunk)))
+            }
+            (_, reason @ Some(FailureReason::Shortened)) => {
+                (reason, job.calls.last_sender().map(Part::Server))
+            }
+            (
+                _,
+                reason
+                @ Some(FailureReason::Busy | FailureReason::NoAnswer | FailureReason::Broken),
+            ) => match failed_part.or(delaying_part) {
+                None if saturated.is_some() => (Some(FailureReason::TrunkFull), None),
+                part @ (None | Some(Part::Facsimile(_))) => (reason, part),
+                part => (Some(FailureReason::Outage), part),
+            },
+            (_, reason @ Some(FailureReason::NoLine)) => (
+                reason,
+                job.time_account
+                    .blocked_by()
+                    .or_else(|| self.blame().part_causing_line_shortage(server)),
+            ),
+            (_, reason @ Some(FailureReason::DiskFailed | FailureReason::Unknown)) => {
+                (reason, failed_part.or_else(|| self.outages.suspected_part(job)))
+            }
+            (_, reason @ Some(FailureReason::Expired)) => (reason, delaying_part),
+            (_, reason @ Some(FailureReason::TooLarge | FailureReason::WrongNumber)) => {
+                (reason, None)
+            }
+            (_, reason) => (reason, failed_part),
+        };
+        let job = self.faxes.get_mut(id);
+        (job.failure_reason, job.attribution.failed) = (reason, responsible_part);
     }
 
     /// Records a duplicate delivery. If `is_result_only` is set, only the report of the result to
@@ -241,28 +277,13 @@ impl Core<'_, '_> {
         // The digest is a hash of the run's events. `settle` puts the outcome in the low byte, and
         // 0xff there marks a duplicate.
         self.context.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | 0xff);
-        self.emit_for_job(id, TraceEvent::Duplicated(id));
+        self.recorder.emit_for_job(self.faxes.get(id), &TraceEvent::Duplicated(id));
         let job = self.faxes.get(id);
         let (direction, failed_part) = (job.direction, self.outages.suspected_part(job));
-        self.annotate(
-            id,
-            Annotation::Duplicate { job: id, direction, is_result_only, failed_part },
+        self.recorder.annotate_job(
+            self.faxes.get(id),
+            &Annotation::Duplicate { job: id, direction, is_result_only, failed_part },
         );
-    }
-
-    /// Sends an annotation of `kind` to the observer if job `id` arrived after the warm-up.
-    pub(crate) fn annotate(&mut self, id: JobId, kind: Annotation) {
-        if self.faxes.get(id).counted {
-            self.emit_annotation(kind);
-        }
-    }
-
-    /// Settles a job that the servers never accepted. If its document circulates among several
-    /// recipients, the document moves on to the next recipient.
-    pub(crate) fn settle_as_rejected(&mut self, id: JobId) {
-        self.settle(id, Outcome::Rejected);
-        let sender = self.faxes.get(id).sender;
-        self.advance_circulation(id, sender, false);
     }
 
     /// Emits [`TraceEvent::NoResult`] if the job was delivered or lost without its client being
@@ -271,9 +292,12 @@ impl Core<'_, '_> {
     pub(crate) fn report_missing_result(&mut self, id: JobId, waited: Span) {
         let job = self.faxes.get(id);
         if !job.has_result && matches!(job.outcome, Some(Outcome::Delivered | Outcome::Lost)) {
-            self.emit_duration(id, &TraceEvent::NoResult(waited));
+            self.recorder.emit_duration(self.faxes.get(id), &TraceEvent::NoResult(waited));
             if waited == Span::MAX {
-                self.annotate(id, Annotation::Call(id, CallFact::NeverReported));
+                self.recorder.annotate_job(
+                    self.faxes.get(id),
+                    &Annotation::Call(id, CallFact::NeverReported),
+                );
             }
         }
     }
@@ -294,18 +318,75 @@ impl Core<'_, '_> {
         self.faxes.remove(id);
     }
 
-    /// At the end of a run, settles the [lost jobs](Self::lost_jobs).
+    /// At the end of a run, settles the [lost jobs](Blame::lost_jobs).
     pub(crate) fn settle_lost_jobs(&mut self) {
-        for id in self.lost_jobs() {
+        for id in self.blame().lost_jobs() {
             self.settle(id, Outcome::Lost);
         }
     }
 
+    /// Reports the jobs that have no outcome or no result, and returns the final counts.
+    pub(crate) fn close(&mut self) -> Ledger {
+        let now = self.context.now;
+        let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
+        for id in unsettled.map(|job| job.id).collect::<Vec<_>>() {
+            self.charge_final_backlog(id);
+        }
+        let mut in_flight = 0;
+        for job in self.faxes.iter().filter(|job| job.outcome.is_none() && job.counted) {
+            // A job in flight is reported as a settlement without an outcome.
+            let state = settlement(job);
+            self.recorder.emit(&TraceEvent::Settled(state));
+            self.recorder.emit_latency(&state, &latency_breakdown(job, now, self.context.scenario));
+            in_flight += 1;
+        }
+        let ledger = self.faxes.stats.ledger;
+        assert_eq!(
+            in_flight, ledger.in_flight,
+            "the ledger's in-flight count matches the unsettled jobs"
+        );
+        let remaining: Vec<_> = self.faxes.iter().map(|job| (job.id, job.arrived)).collect();
+        for (job, arrived) in remaining {
+            self.report_missing_result(job, now.since(arrived));
+        }
+        ledger.audit();
+        ledger
+    }
+
+    /// Reports a measured job as in flight, and from then on treats it like one from the warm-up.
+    pub(crate) fn stop_measuring(&mut self, id: JobId) {
+        self.charge_final_backlog(id);
+        let job = self.faxes.get_mut(id);
+        job.counted = false;
+        let state = settlement(job);
+        let breakdown = latency_breakdown(job, self.context.now, self.context.scenario);
+        self.faxes.stats.ledger.offered -= 1;
+        self.faxes.stats.ledger.in_flight -= 1;
+        self.recorder.emit(&TraceEvent::Settled(state));
+        self.recorder.emit_latency(&state, &breakdown);
+    }
+
+    /// Counts a job that has just arrived, and starts accounting for its time.
+    #[inline(always)]
+    pub(crate) fn open(&mut self, id: JobId) {
+        let job = self.faxes.get_mut(id);
+        // Restart the time account. The jobs of a circulating document are all created at once, but
+        // each enters the system only when the document is forwarded to its recipient.
+        job.time_account = CauseTracker::new(job.arrived, job.due, initial_cause(job.direction));
+        let &mut Job { counted, direction, flow: source, .. } = job;
+        self.faxes.stats.record(self.context.now, counted, None);
+        self.recorder.emit(&TraceEvent::Offered { job: id, direction, source, counted });
+        self.update_backlog(id);
+    }
+}
+
+impl Blame<'_, '_> {
     /// Returns the accepted jobs without an outcome that have no copy left, or only copies on servers
     /// that will never restart, in the order of their IDs. Such jobs can still be referenced, for
     /// example by a client that keeps requesting the image.
     pub(crate) fn lost_jobs(&self) -> Vec<JobId> {
-        let is_permanently_down = |&server: &ServerId| self.servers[server].is_permanently_down;
+        let is_permanently_down =
+            |&server: &ServerId| self.servers[server].lifecycle.is_permanently_down();
         // A fax that has failed is deleted before its result arrives.
         let mut is_being_reported = BTreeSet::new();
         for transfer in self.lans.sessions().iter() {
@@ -322,32 +403,9 @@ impl Core<'_, '_> {
         let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
         unsettled.filter(is_lost).map(|job| job.id).collect()
     }
+}
 
-    /// Reports a measured job as in flight, and from then on treats it like one from the warm-up.
-    pub(crate) fn stop_measuring(&mut self, id: JobId) {
-        self.charge_final_backlog(id);
-        let job = self.faxes.get_mut(id);
-        job.counted = false;
-        let state = settlement(job);
-        let breakdown = latency_breakdown(job, self.context.now, self.context.scenario);
-        self.faxes.stats.ledger.offered -= 1;
-        self.faxes.stats.ledger.in_flight -= 1;
-        self.emit(&TraceEvent::Settled(state));
-        self.emit_latency(&state, &breakdown);
-    }
-
-    /// Counts a job that has just arrived, and starts accounting for its time, unless its sender is down.
-    pub(crate) fn record_arrival(&mut self, id: JobId) {
-        if !self.outages.down().is_empty() && super::client_outages::withholds(self, id) {
-            return;
-        }
-        let job = self.faxes.get_mut(id);
-        // Restart the time account. The jobs of a circulating document are all created at once, but
-        // each enters the system only when the document is forwarded to its recipient.
-        job.time_account = CauseTracker::new(job.arrived, job.due, initial_cause(job.direction));
-        let &mut Job { counted, direction, flow: source, .. } = job;
-        self.faxes.stats.record(self.context.now, counted, None);
-        self.emit(&TraceEvent::Offered { job: id, direction, source, counted });
-        self.update_backlog(id);
-    }
+fn part_causing_delay(now: Time, job: &Job) -> Option<Part> {
+    let (spent, outage) = job.time_account.totals_at(now);
+    job.part_causing_delay(&spent, outage.map(|outage| outage.part))
 }

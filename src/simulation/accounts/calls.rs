@@ -2,21 +2,22 @@
 //! (a component such as a server, a disk or a trunk) that has failed, or one that works but is at
 //! full capacity.
 
-use super::calls::{Call, CallKind, CallStage, RemoteEnd};
-use super::load_balancing::BalancerRoute;
+use super::{Accounts, Blame};
 use crate::base::ids::{JobId, Part, ServerId};
 use crate::base::units::Time;
 use crate::protocol::{CallEnd, HandoverPurpose};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::{Annotation, Obstacle, UnansweredCall};
-use crate::simulation::Core;
-use crate::simulation::access::TrunkAccess;
+use crate::simulation::faults::access::TrunkAccess;
 use crate::simulation::observer::{DialOutcome, TraceEvent};
+use crate::simulation::telephony::call_routes::BalancerRoute;
+use crate::simulation::telephony::calls::{Call, CallKind, CallStage, RemoteEnd};
 
-impl Core<'_, '_> {
+impl Accounts<'_, '_> {
     /// Records the failed or full part, if any, that prevents a newly dialled call from being
-    /// answered.
-    pub(super) fn record_dial_obstacle(&mut self, call_id: u32) {
+    /// answered. Returns the failed one.
+    #[inline(always)]
+    pub(crate) fn record_dial_obstacle(&mut self, call_id: u32) -> Option<Part> {
         let call = &self.telephony[call_id];
         let (server, job) = (call.server, self.faxes.get(call.job()));
         let trunks = self.telephony.trunks();
@@ -33,15 +34,16 @@ impl Core<'_, '_> {
             }
             _ => (None, None),
         };
-        self.telephony[call_id].failed_part = failed;
-        let job = self.faxes.get_mut(self.telephony[call_id].job());
+        let job = self.faxes.get_mut(call.job());
         job.attribution.server = server;
         job.attribution.record_call(failed, saturated_trunk.map(Part::Trunk));
+        failed
     }
 
     /// Records the failed part, if any, that made a call overflow to `answering` from an earlier
     /// server in the load balancer.
-    pub(super) fn record_overflow_cause(
+    #[inline(always)]
+    pub(crate) fn record_overflow_cause(
         &mut self,
         id: JobId,
         answering: ServerId,
@@ -54,21 +56,99 @@ impl Core<'_, '_> {
         let mut skipped = route.bypassed().into_iter().chain(tried);
 
         if let Some(part) = skipped.find_map(|server| {
-            self.failure_to_answer(server, route)
+            self.blame()
+                .failure_to_answer(server, route)
                 .or(self.detection.access().failed_service_check(server))
         }) {
             self.faxes.get_mut(id).attribution.affected_by = Some(part);
         }
     }
 
-    /// Records why the server could not store an incoming fax whose call is being dropped. Ignores
-    /// other calls.
-    pub(crate) fn record_drop_cause(&mut self, call_id: u32) {
-        let Some(call) =
-            self.telephony.call(call_id).filter(|call| call.kind == CallKind::Incoming)
-        else {
+    /// Records why a finished call failed, or clears the cause if it succeeded.
+    #[inline(always)]
+    pub(crate) fn record_call_failure_cause(&mut self, call: &Call, end: CallEnd) {
+        if end == CallEnd::Complete {
+            let job = self.faxes.get_mut(call.job());
+            job.failure_reason = None;
+            job.attribution.record_call(None, None);
+        } else {
+            self.reborrow().record_failed_call(call);
+        }
+    }
+
+    fn record_failed_call(&mut self, call: &Call) {
+        let job = self.faxes.get_mut(call.job());
+        job.calls.record_drop(call.dropped_by);
+        job.attribution.record_call(call.failed_part, job.attribution.saturated);
+        if call.kind != CallKind::Incoming {
             return;
+        }
+        job.failure_reason = Some(match (call.disk_obstacle, call.stage) {
+            (Some(_), _) => FailureReason::CallerNotStored,
+            (None, CallStage::Unanswered) => FailureReason::CallerUnanswered,
+            (None, _) => FailureReason::CallerBroken,
+        });
+        // A call dropped after the answer counts as answered, unless the fax could not be stored.
+        let no_answer_obstacle =
+            || call.failed_part.map_or(Obstacle::Other(Cause::Call), Obstacle::Outage);
+        if let Some(obstacle) =
+            call.disk_obstacle.or_else(|| call.answered_at.is_none().then(no_answer_obstacle))
+        {
+            self.annotate_unanswered_call(
+                call.job(),
+                (call.server, DialOutcome::Line),
+                call.dialled_at,
+                obstacle,
+            );
+        }
+    }
+
+    /// Records an incoming call that no server answered. `peers` are those to which it could fail over.
+    pub(crate) fn record_unanswered_call(
+        &mut self,
+        id: JobId,
+        route: &BalancerRoute,
+        peers: &[ServerId],
+    ) {
+        let first_server = route.reported_server();
+        let outcome = self.blame().unanswered_dial_outcome(route, peers);
+        let dial = self.faxes.latest_dial(id, first_server, outcome);
+        self.recorder.emit_for_job(self.faxes.get(id), &TraceEvent::Dialled(dial));
+        self.recorder.emit_for_job(
+            self.faxes.get(id),
+            &TraceEvent::NotAnswered { server: first_server, job: id },
+        );
+        let (obstacle, failed) = self.blame().obstacle_to_answer(route, peers);
+        let (failure_reason, saturated_part) = match obstacle {
+            Obstacle::Lines(server) => (FailureReason::CallerBusy, server.map(Part::Line)),
+            Obstacle::Channels(trunk) => (FailureReason::CallerBusy, trunk.map(Part::Trunk)),
+            _ => (FailureReason::CallerDown, None),
         };
+        self.faxes.get_mut(id).attribution.record_call(failed, saturated_part);
+        self.charge_time_to(id, Cause::Caller);
+        self.faxes.set_failure_reason(id, failure_reason);
+        self.annotate_unanswered_call(id, (first_server, outcome), self.context.now, obstacle);
+    }
+
+    fn annotate_unanswered_call(
+        &mut self,
+        id: JobId,
+        (server, outcome): (ServerId, DialOutcome),
+        dialled_at: Time,
+        obstacle: Obstacle,
+    ) {
+        let dial = self.faxes.latest_dial(id, server, outcome);
+        self.recorder.annotate_job(
+            self.faxes.get(id),
+            &Annotation::Unanswered(UnansweredCall { dial, dialled_at, obstacle }),
+        );
+    }
+}
+
+impl Blame<'_, '_> {
+    /// Returns why the server could not store the fax of an incoming `call` that is being dropped, and the
+    /// failed part behind that, if any.
+    pub(crate) fn obstacle_to_store(&self, call: &Call) -> (Obstacle, Option<Part>) {
         let (server, job) = (call.server, self.faxes.get(call.job()));
         // A server may store the fax on a peer as well (a mirror) before it confirms the last page.
         let is_copying_to_peer =
@@ -107,14 +187,13 @@ impl Core<'_, '_> {
             Some(part) => Obstacle::Outage(part),
             None => Obstacle::Disk(server),
         };
-        let call = &mut self.telephony[call_id];
-        (call.failed_part, call.disk_obstacle) = (failed, Some(obstacle));
+        (obstacle, failed)
     }
 
     /// Returns a LAN of the two `servers`, or the bridge that joins those, if it has been impaired at
     /// any time `since`.
     fn link_impaired_since(&self, servers: [ServerId; 2], since: Time) -> Option<Part> {
-        let [from, to] = servers.map(|end| self.servers[end].lan);
+        let [from, to] = servers.map(|end| self.servers[end].config.lan());
         let direct_bridge = self.context.scenario.bridges.iter().position(|bridge| {
             let joins = |lan| bridge.joins.iter().any(|it| it.id() == lan);
             from != to && joins(from) && joins(to)
@@ -125,70 +204,13 @@ impl Core<'_, '_> {
             .find(|&part| self.outages.was_impaired_since(part, since))
     }
 
-    /// Records why a finished call failed, or clears the cause if it succeeded.
-    pub(crate) fn record_call_failure_cause(&mut self, call: &Call, end: CallEnd) {
-        let job = self.faxes.get_mut(call.job());
-        if end == CallEnd::Complete {
-            job.failure_reason = None;
-            return job.attribution.record_call(None, None);
-        }
-        job.calls.record_drop(call.dropped_by);
-        job.attribution.record_call(call.failed_part, job.attribution.saturated);
-        if call.kind != CallKind::Incoming {
-            return;
-        }
-        job.failure_reason = Some(match (call.disk_obstacle, call.stage) {
-            (Some(_), _) => FailureReason::CallerNotStored,
-            (None, CallStage::Unanswered) => FailureReason::CallerUnanswered,
-            (None, _) => FailureReason::CallerBroken,
-        });
-        // A call dropped after the answer counts as answered, unless the fax could not be stored.
-        let no_answer_obstacle =
-            || call.failed_part.map_or(Obstacle::Other(Cause::Call), Obstacle::Outage);
-        if let Some(obstacle) =
-            call.disk_obstacle.or_else(|| call.answered_at.is_none().then(no_answer_obstacle))
-        {
-            self.annotate_unanswered_call(
-                call.job(),
-                (call.server, DialOutcome::Line),
-                call.dialled_at,
-                obstacle,
-            );
-        }
-    }
-
-    /// Records an incoming call that no server answered.
-    pub(super) fn record_unanswered_call(&mut self, id: JobId, route: &BalancerRoute) {
-        let first_server = route.reported_server();
-        let outcome = self.unanswered_dial_outcome(id, route);
-        self.emit_dial(id, first_server, outcome);
-        self.emit_for_job(id, TraceEvent::NotAnswered { server: first_server, job: id });
-        let (obstacle, failed) = self.obstacle_to_answer(id, route);
-        let (failure_reason, saturated_part) = match obstacle {
-            Obstacle::Lines(server) => (FailureReason::CallerBusy, server.map(Part::Line)),
-            Obstacle::Channels(trunk) => (FailureReason::CallerBusy, trunk.map(Part::Trunk)),
-            _ => (FailureReason::CallerDown, None),
-        };
-        self.faxes.get_mut(id).attribution.record_call(failed, saturated_part);
-        self.charge_time_to(id, Cause::Caller);
-        self.faxes.set_failure_reason(id, failure_reason);
-        self.annotate_unanswered_call(id, (first_server, outcome), self.context.now, obstacle);
-    }
-
-    fn annotate_unanswered_call(
-        &mut self,
-        id: JobId,
-        (server, outcome): (ServerId, DialOutcome),
-        dialled_at: Time,
-        obstacle: Obstacle,
-    ) {
-        let dial = self.faxes.latest_dial(id, server, outcome);
-        self.annotate(id, Annotation::Unanswered(UnansweredCall { dial, dialled_at, obstacle }));
-    }
-
-    /// Returns the reason that no server answered the call for job `id`, and the failed part behind
+    /// Returns the reason that no server answered a call, and the failed part behind
     /// it, if any.
-    fn obstacle_to_answer(&self, id: JobId, route: &BalancerRoute) -> (Obstacle, Option<Part>) {
+    fn obstacle_to_answer(
+        &self,
+        route: &BalancerRoute,
+        peers: &[ServerId],
+    ) -> (Obstacle, Option<Part>) {
         if let Some(part) = route.lost_at {
             return (Obstacle::Outage(part), Some(part));
         }
@@ -211,7 +233,7 @@ impl Core<'_, '_> {
         {
             (dispatcher.overflow_servers(&self.servers, load_balancer), true)
         } else {
-            (self.peers_for_call(id, route), self.context.scenario.failover)
+            (peers.to_vec(), self.context.scenario.failover)
         };
         let is_working = |server: &&ServerId| {
             self.failure_to_answer(**server, route).is_none() && route.leads_to(**server, access)
@@ -257,5 +279,32 @@ impl Core<'_, '_> {
             .part_if_down(Part::Server(server))
             .or_else(|| self.failure_to_call(server))
             .or_else(|| self.detection.access().cuts_number(server, route.number))
+    }
+
+    /// Returns the outcome of an incoming call that no server answered. Among the servers that the
+    /// call tried, this is the outcome that came closest to an answer, which is the greatest in the
+    /// order of `DialOutcome`.
+    fn unanswered_dial_outcome(&self, route: &BalancerRoute, peers: &[ServerId]) -> DialOutcome {
+        if route.lost_at.is_some() {
+            return DialOutcome::Nobody;
+        }
+        let best_outcome = |servers: &[ServerId]| {
+            servers
+                .iter()
+                .filter(|&&server| route.leads_to(server, self.detection.access()))
+                .map(|&server| self.servers.dial_outcome_at(self.context.now, server))
+                .max()
+                .unwrap_or(DialOutcome::Nobody)
+        };
+        let outcome = best_outcome(route.last_resorts());
+        if outcome != DialOutcome::Nobody {
+            outcome
+        } else if let Some(dispatcher) = self.servers.dispatcher() {
+            best_outcome(&dispatcher.servers().collect::<Vec<_>>())
+        } else if self.context.scenario.failover {
+            best_outcome(peers)
+        } else {
+            DialOutcome::Nobody
+        }
     }
 }

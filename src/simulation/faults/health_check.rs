@@ -5,23 +5,23 @@ use crate::base::units::Time;
 use crate::scenario::LoadBalancer;
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct HealthCheck {
+pub(crate) struct HealthCheck {
     responds: bool,
     /// The time at which the verdict becomes `responds`.
-    pub(super) verdict_due: Time,
+    pub(crate) verdict_due: Time,
     /// The verdict until then.
     earlier_verdict: bool,
 }
 
 impl HealthCheck {
-    pub(super) const PASSING: Self =
+    pub(crate) const PASSING: Self =
         Self { responds: true, verdict_due: Time::ZERO, earlier_verdict: true };
 
-    pub(super) fn passes(&self, now: Time) -> bool {
+    pub(crate) fn passes(&self, now: Time) -> bool {
         if now >= self.verdict_due { self.responds } else { self.earlier_verdict }
     }
 
-    pub(super) fn observe(&mut self, now: Time, responds: bool, spec: &LoadBalancer) {
+    pub(crate) fn observe(&mut self, now: Time, responds: bool, spec: &LoadBalancer) {
         if responds != self.responds {
             self.earlier_verdict = self.passes(now);
             self.responds = responds;

@@ -1,17 +1,21 @@
 //! Attributes every moment of a fax's lifetime to exactly one [`Cause`]. Code that advances a fax
 //! or makes it wait records the new cause here.
 
-use super::Faxes;
-use super::jobs::Direction;
+use super::Accounts;
+use crate::base::ids::Part;
 use crate::base::ids::{JobId, ServerId};
-use crate::protocol::{CallResult, HandoverPurpose, Message, Part};
+use crate::protocol::{CallResult, HandoverPurpose, Message};
 use crate::record::causes::{Cause, FailureReason};
-use crate::simulation::Core;
+use crate::record::events::Annotation;
+use crate::simulation::faxes::Faxes;
+use crate::simulation::faxes::jobs::Direction;
+use crate::simulation::faxes::jobs::Job;
 
-impl Core<'_, '_> {
+impl Accounts<'_, '_> {
     /// Attributes the job's time from now on to `cause`. If a failed part (a component such as a
     /// server, disk or line) blocks the job, the time is attributed to that part instead. Does
     /// nothing if the job already has an outcome.
+    #[inline(always)]
     pub(crate) fn charge_time_to(&mut self, id: JobId, cause: Cause) {
         let job = self.faxes.get_mut(id);
         if job.outcome.is_some() {
@@ -26,7 +30,7 @@ impl Core<'_, '_> {
                 self.change_backlog(is_waiting);
             }
         } else {
-            self.charge_time_around_outage(id, cause);
+            self.reborrow().charge_time_around_outage(id, cause);
         }
     }
 
@@ -35,7 +39,8 @@ impl Core<'_, '_> {
     fn charge_time_around_outage(&mut self, id: JobId, cause: Cause) {
         let job = self.faxes.get(id);
         let nothing_has_failed = self.outages.down().is_empty() && job.attribution.failed.is_none();
-        let blocker = if nothing_has_failed { None } else { self.blocking_part(job, cause) };
+        let blocker =
+            if nothing_has_failed { None } else { self.blame().blocking_part(job, cause) };
         let job = self.faxes.get_mut(id);
         // An outage does not necessarily delay a fax that is not due yet, or one that waits for a
         // peer to store its second copy. Such a fax counts as affected only once it has been
@@ -52,53 +57,52 @@ impl Core<'_, '_> {
     }
 
     /// Like [`Self::charge_time_to`], and makes `server` responsible for the job's next step.
+    #[inline(always)]
     pub(crate) fn set_time_cause_at(&mut self, server: ServerId, id: JobId, cause: Cause) {
         self.faxes.get_mut(id).attribution.server = server;
         self.charge_time_to(id, cause);
     }
 
-    /// Records that a fax is ready to dial but lacks a line or trunk channel. The shared queue has
-    /// neither, so for a fax in it, the lines and trunks of the client's server determine which is
-    /// lacking.
-    pub(crate) fn record_line_wait(&mut self, server: ServerId, id: JobId) {
-        let job = self.faxes.get(id);
-        let calling_server = if self.context.is_shared_queue(server) { job.home } else { server };
-        let channels = self.context.scenario.traffic[job.flow as usize].channels;
-        let lacks_channel = self.servers[calling_server].lines.spare() > 0
-            && self.telephony.trunks_are_full(calling_server, channels);
-        // A central dispatcher knows better than to try the call.
-        if lacks_channel && self.servers.dispatcher().is_some() {
-            self.record_blocked_call(calling_server, id, true);
-        }
-        self.set_time_cause_at(
-            server,
-            id,
-            if lacks_channel { Cause::Channel } else { Cause::Line },
-        );
-    }
-
-    /// Records that a fax is waiting because `part` of `server` is unavailable.
-    pub(crate) fn record_shortage_wait(&mut self, server: ServerId, id: JobId, part: Part) {
-        match part {
-            // Without the modem, no line can be used.
-            Part::Line | Part::Modem => self.record_line_wait(server, id),
-            // A call goes on while its server asks for space. It waits only if a page is held.
-            Part::Disk if self.faxes.get(id).call.is_some() => {}
-            Part::Disk => self.set_time_cause_at(server, id, Cause::Disk),
-            Part::Imaging => self.set_time_cause_at(server, id, Cause::Coding),
+    /// Adds job `id` to the backlog or removes it, after a change to its activity or outcome.
+    #[inline(always)]
+    pub(crate) fn update_backlog(&mut self, id: JobId) {
+        if let Some(is_waiting) = self.faxes.get_mut(id).update_backlog_flag() {
+            self.change_backlog(is_waiting);
         }
     }
 
-    /// Records that `server` has checked its parts for a fax. If the fax was waiting for a retry or
-    /// for peers and no line is idle, it now waits for one: its server may queue it without a dial.
-    pub(crate) fn record_own_diagnosis(&mut self, server: ServerId, id: JobId) {
-        if self.servers[server].lines.idle_for_dials() == 0 {
-            let job = self.faxes.get(id);
-            if job.direction == Direction::Outgoing
-                && matches!(job.time_account.cause(), Cause::Pause | Cause::Peers)
-            {
-                self.record_line_wait(server, id);
-            }
+    #[inline(always)]
+    fn change_backlog(&mut self, is_increment: bool) {
+        let level = self.service.change_backlog(self.context.now, is_increment);
+        self.recorder.emit_annotation(&Annotation::Backlog(level));
+    }
+
+    /// Finds the part to blame for each wait that has none yet, after `part` has failed.
+    pub(crate) fn blame_waits_on_failure(&mut self, part: Part) {
+        // A remote fax machine affects only calls, so its failure cannot block any other wait.
+        if !matches!(part, Part::Facsimile(_)) {
+            self.reattribute_waits(&|job| job.time_account.blocked_by().is_none());
+        }
+    }
+
+    /// Stops blaming the repaired `part` for the waits that do not outlast a repair.
+    pub(crate) fn clear_blame_on_repair(&mut self, part: Part) {
+        if !matches!(part, Part::Facsimile(_)) {
+            self.reattribute_waits(&|job| {
+                job.time_account.blocked_by() == Some(part)
+                    && !outlasts_repair(job.time_account.cause())
+            });
+        }
+    }
+
+    /// Determines again which part, if any, blocks each unsettled job that matches `filter`.
+    fn reattribute_waits(&mut self, filter: &dyn Fn(&Job) -> bool) {
+        let jobs = self
+            .faxes
+            .iter()
+            .filter(|job| job.outcome.is_none() && !job.is_withheld && filter(job));
+        for (id, cause) in jobs.map(|job| (job.id, job.time_account.cause())).collect::<Vec<_>>() {
+            self.charge_time_to(id, cause);
         }
     }
 
@@ -122,6 +126,7 @@ impl Core<'_, '_> {
     /// Sets the cause for a document that is in transit or waiting for admission to a server. Does
     /// nothing if `message` carries a second copy to a peer, or while the fax's call is in
     /// progress.
+    #[inline(always)]
     pub(crate) fn set_transfer_cause(&mut self, id: JobId, message: &Message, cause: Cause) {
         let is_second_copy =
             message.header().is_some_and(|it| it.purpose == HandoverPurpose::Mirror);
@@ -141,11 +146,24 @@ impl Core<'_, '_> {
         {
             return;
         }
-        let blocker = self.outages.failing.or_else(|| self.failure_to_reach(from, to));
+        let blocker = self.outages.failing.or_else(|| self.blame().failure_to_reach(from, to));
         let job = self.faxes.get_mut(id);
         job.time_account.switch_cause(self.context.now, Cause::Peers, blocker);
         job.attribution.affected_by = blocker.or(job.attribution.affected_by);
     }
+}
+
+/// Returns whether a wait that an outage has caused goes on after the repair, as a retry interval does.
+const fn outlasts_repair(cause: Cause) -> bool {
+    matches!(
+        cause,
+        Cause::Call
+            | Cause::Pause
+            | Cause::Caller
+            | Cause::Transfer
+            | Cause::Peers
+            | Cause::SecondCopy
+    )
 }
 
 /// Maps the result of an unsuccessful send to a failure reason. `Sent` is not a failure, and maps

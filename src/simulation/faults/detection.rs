@@ -6,12 +6,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::access::Access;
-use super::routes::Routes;
 use crate::base::ids::{LanId, Part, ServerId, TrunkId};
 use crate::base::units::{Span, Time};
 use crate::models::network::lan::PathTable;
 use crate::scenario::Scenario;
+use crate::simulation::faults::access::Access;
+use crate::simulation::routes::Routes;
 
 /// Longer than all delays together, each of which is at most 30 days.
 const SETTLED_AGE: Span = Span::from_secs(100 * 86_400);
@@ -54,7 +54,7 @@ pub(crate) struct Detection<'s> {
 }
 
 impl<'s> Detection<'s> {
-    pub(super) fn new(scenario: &'s Scenario) -> Self {
+    pub(crate) fn new(scenario: &'s Scenario) -> Self {
         Self {
             scenario,
             routes: Routes::new(scenario),
@@ -72,7 +72,7 @@ impl<'s> Detection<'s> {
     }
 
     /// Returns the times that noticing a failure can take, apart from zero.
-    pub(super) fn delays(&self) -> impl Iterator<Item = Span> {
+    pub(crate) fn delays(&self) -> impl Iterator<Item = Span> {
         let trunks = (0..self.scenario.trunks.len()).map(TrunkId::from);
         self.reroute_time
             .into_iter()
@@ -83,7 +83,7 @@ impl<'s> Detection<'s> {
 
     /// Observes the parts that are `down` from `now` on, of which some are `hung`. Call it again at
     /// [`Self::next_change`].
-    pub(super) fn advance(&mut self, now: Time, down: &[Part], hung: &[Part]) {
+    pub(crate) fn advance(&mut self, now: Time, down: &[Part], hung: &[Part]) {
         self.now = now;
         let hops: Vec<_> = down.iter().copied().filter(|part| part.is_network()).collect();
         let had_failed_hop = std::mem::replace(&mut self.has_failed_hop, !hops.is_empty());
@@ -110,7 +110,7 @@ impl<'s> Detection<'s> {
     }
 
     /// Returns the access in another state than the present one.
-    pub(super) fn access_with(
+    pub(crate) fn access_with(
         &self,
         down: &[Part],
         avoided: &[Part],
@@ -134,7 +134,7 @@ impl<'s> Detection<'s> {
     }
 
     /// Returns the state after `failures` of an intact site, each a part and the time since it failed.
-    pub(super) fn after(&self, failures: &[(Part, Span)], hung: &[Part]) -> Self {
+    pub(crate) fn after(&self, failures: &[(Part, Span)], hung: &[Part]) -> Self {
         let (mut state, end) = (self.clone(), Time::ZERO + SETTLED_AGE);
         let onsets = failures
             .iter()
@@ -153,16 +153,16 @@ impl<'s> Detection<'s> {
 
     /// Returns whether clients may have found a reason to move, other than a crash that they notice at
     /// once.
-    pub(super) const fn needs_client_review(&self) -> bool {
+    pub(crate) const fn needs_client_review(&self) -> bool {
         self.needs_client_review
     }
 
-    pub(super) fn take_client_review(&mut self) -> bool {
+    pub(crate) fn take_client_review(&mut self) -> bool {
         std::mem::take(&mut self.needs_client_review)
     }
 
     /// Returns the next time at which a failure is noticed.
-    pub(super) fn next_change(&self) -> Option<Time> {
+    pub(crate) fn next_change(&self) -> Option<Time> {
         let hops = self.failed_hops.deadlines(self.reroute_time.unwrap_or_default());
         let servers = self.unusable.deadlines(self.failover_time).map(|(_, at)| at);
         let trunks = self.trunk_verdicts().filter_map(|(_, at)| at);
@@ -170,17 +170,17 @@ impl<'s> Detection<'s> {
     }
 
     /// Returns the failed LANs and bridges around which the routes lead.
-    pub(super) fn avoided(&self) -> Vec<Part> {
+    pub(crate) fn avoided(&self) -> Vec<Part> {
         let hops = self.failed_hops.deadlines(self.reroute_time.unwrap_or_default());
         hops.filter(|&(_, at)| at <= self.now).map(|(part, _)| part).collect()
     }
 
-    pub(super) fn paths_avoiding(&self, parts: &[Part]) -> Arc<PathTable> {
+    pub(crate) fn paths_avoiding(&self, parts: &[Part]) -> Arc<PathTable> {
         self.routes.avoiding(parts)
     }
 
     /// Returns whether the clients on `lan` have yet to notice that they should leave `server`.
-    pub(super) fn is_unnoticed(&self, lan: LanId, server: ServerId) -> bool {
+    pub(crate) fn is_unnoticed(&self, lan: LanId, server: ServerId) -> bool {
         self.unusable
             .0
             .get(&(lan, server))
@@ -188,7 +188,7 @@ impl<'s> Detection<'s> {
     }
 
     /// Returns all pairs for which [`Self::is_unnoticed`] holds, in order.
-    pub(super) fn unnoticed(&self) -> Vec<(LanId, ServerId)> {
+    pub(crate) fn unnoticed(&self) -> Vec<(LanId, ServerId)> {
         self.unusable
             .0
             .keys()
@@ -198,7 +198,7 @@ impl<'s> Detection<'s> {
     }
 
     /// Returns for how long the clients of `primary` have reached only its `standby`.
-    pub(super) fn cut_off_for(&self, primary: ServerId, standby: ServerId) -> Option<Span> {
+    pub(crate) fn cut_off_for(&self, primary: ServerId, standby: ServerId) -> Option<Span> {
         self.cut_off_primaries.0.get(&(primary, standby)).map(|&since| self.now.since(since))
     }
 

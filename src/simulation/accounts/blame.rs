@@ -10,83 +10,19 @@
 //! Each `failure_to_*` function returns the failed part that prevents the action in its name, if
 //! there is one.
 
-use super::attribution::Attribution;
-use super::jobs::{Direction, Job, Outcome, ReadState};
+use super::Blame;
 use crate::base::ids::{JobId, Part, ServerId};
-use crate::base::units::{Bytes, Time};
+use crate::base::units::Bytes;
 use crate::protocol::HandoverPurpose;
-use crate::record::causes::{Cause, FailureReason};
-use crate::record::findings::PartState;
-use crate::simulation::Core;
-use crate::simulation::reactions::{detect_failures, request_review};
-use crate::simulation::telephony::path_changes;
+use crate::record::causes::Cause;
+use crate::simulation::accounts::attribution::Attribution;
+use crate::simulation::faxes::jobs::{Direction, Job, ReadState};
 
-impl Core<'_, '_> {
-    /// Records that `part` has failed, is paused or is being drained, and calls `apply_failure` to
-    /// carry out the effects.
-    pub(crate) fn start_outage(
-        &mut self,
-        part: Part,
-        state: PartState,
-        apply_failure: &mut dyn FnMut(&mut Self),
-    ) {
-        self.outages.begin(self.context.now, part, state);
-        detect_failures(self);
-        self.record_service_failure();
-        let previous = self.outages.failing.replace(part);
-        apply_failure(self);
-        path_changes::follow(self, part);
-        self.outages.failing = previous;
-        request_review(self);
-        // A facsimile (a remote fax machine) affects only calls, so its failure cannot block any
-        // other wait.
-        if !matches!(part, Part::Facsimile(_)) {
-            self.reattribute_waits(&|job| job.time_account.blocked_by().is_none());
-        }
-    }
-
-    /// Records that `part` works again, and stops blaming it for the waits that do not outlast a
-    /// repair.
-    pub(crate) fn end_outage(&mut self, part: Part, state: PartState) {
-        self.outages.end(self.context.now, part, state);
-        detect_failures(self);
-        path_changes::follow(self, part);
-        request_review(self);
-        self.record_service_repair();
-        let is_no_longer_blocked = |job: &Job| {
-            // `Cause::Pause` is the interval between call attempts, and `Cause::Caller` is a remote
-            // caller's wait to redial.
-            let outlasts_repair = matches!(
-                job.time_account.cause(),
-                Cause::Call
-                    | Cause::Pause
-                    | Cause::Caller
-                    | Cause::Transfer
-                    | Cause::Peers
-                    | Cause::SecondCopy
-            );
-            job.time_account.blocked_by() == Some(part) && !outlasts_repair
-        };
-        if !matches!(part, Part::Facsimile(_)) {
-            self.reattribute_waits(&is_no_longer_blocked);
-        }
-    }
-
-    /// Determines again which part, if any, blocks each unsettled job that matches `filter`.
-    fn reattribute_waits(&mut self, filter: &dyn Fn(&Job) -> bool) {
-        let jobs = self
-            .faxes
-            .iter()
-            .filter(|job| job.outcome.is_none() && !job.is_withheld && filter(job));
-        for (id, cause) in jobs.map(|job| (job.id, job.time_account.cause())).collect::<Vec<_>>() {
-            self.charge_time_to(id, cause);
-        }
-    }
-
+impl Blame<'_, '_> {
     /// Returns the failed part, if any, that prolongs a wait of `job` whose immediate reason is
     /// `cause`.
     #[cold]
-    pub(super) fn blocking_part(&self, job: &Job, cause: Cause) -> Option<Part> {
+    pub(crate) fn blocking_part(&self, job: &Job, cause: Cause) -> Option<Part> {
         let Attribution { server, failed, .. } = job.attribution;
         if job.has_no_copy() && cause != Cause::Reader {
             return failed;
@@ -105,7 +41,7 @@ impl Core<'_, '_> {
             Cause::Reader => {
                 let lan = self.context.scenario.clients[job.client.index()].lan.id();
                 stuck_on_server()
-                    .or_else(|| self.lans.failed_hop(lan, self.servers[server].lan))
+                    .or_else(|| self.lans.failed_hop(lan, self.servers[server].config.lan()))
                     .filter(|_| matches!(job.read_state, ReadState::Unaware))
             }
             // `Later` is the wait for the send window.
@@ -149,7 +85,7 @@ impl Core<'_, '_> {
     /// at `server`. Normally only `server` is eligible. With a central dispatcher, or if `server`
     /// is the shared queue, all servers are.
     fn failure_to_dial(&self, server: ServerId) -> Option<Part> {
-        if !self.servers.queues_for_all(&self.context, server) {
+        if !self.servers.queues_for_all(self.context, server) {
             return self.failure_to_call(server);
         }
         let mut first_failure = None;
@@ -184,7 +120,7 @@ impl Core<'_, '_> {
             .or_else(|| {
                 let involves_client = job.handovers().is_empty() && job.call.is_none();
                 self.lans
-                    .failed_hop(client_lan, self.servers[server].lan)
+                    .failed_hop(client_lan, self.servers[server].config.lan())
                     .filter(|_| involves_client)
             })
     }
@@ -209,7 +145,7 @@ impl Core<'_, '_> {
 
     /// Returns the failed LAN or bridge between two servers, if any.
     pub(crate) fn failed_link(&self, from: ServerId, to: ServerId) -> Option<Part> {
-        self.lans.failed_hop(self.servers[from].lan, self.servers[to].lan)
+        self.lans.failed_hop(self.servers[from].config.lan(), self.servers[to].config.lan())
     }
 
     /// Returns a failed part if failures prevent all peers of `server` from storing a second copy.
@@ -244,7 +180,7 @@ impl Core<'_, '_> {
 
     /// Returns the failed part that keeps the faxes on a server's full disk from leaving it.
     fn failure_to_clear_disk(&self, server: ServerId) -> Option<Part> {
-        let lan = self.servers[server].lan;
+        let lan = self.servers[server].config.lan();
         self.failure_to_copy(server)
             .or_else(|| self.failure_to_dial(server))
             .or_else(|| self.outages.part_if_down(Part::Imaging(server)))
@@ -255,65 +191,7 @@ impl Core<'_, '_> {
     /// Returns whether no holder of the fax has it on disk. A server that is down stays a holder
     /// until it notices the failure of its disk.
     pub(crate) fn is_on_no_disk(&self, id: JobId) -> bool {
-        let holders = &self.faxes.get(id).holders;
-        holders.iter().all(|&holder| self.full_stored_size(holder, id) == Bytes::ZERO)
-    }
-
-    /// Determines the failure reason of an undelivered fax, and the failed part responsible, if
-    /// any.
-    #[cold]
-    pub(super) fn attribute_failure(&mut self, id: JobId, outcome: Outcome) {
-        self.charge_backlog(id);
         let job = self.faxes.get(id);
-        let Attribution { server, failed: failed_part, saturated, .. } = job.attribution;
-        let delaying_part = part_causing_delay(self.context.now, job);
-        // `FailureReason::Broken` means dropped calls, and `FailureReason::Outage` that an outage
-        // used up the call attempts.
-        let dropping_trunk = job.calls.dropping_trunk();
-        let (reason, responsible_part) = match (outcome, job.failure_reason) {
-            (Outcome::Lost, _) => match (job.holders.first(), failed_part) {
-                (_, Some(Part::Disk(_))) if self.is_on_no_disk(id) => {
-                    (Some(FailureReason::DiskFailed), failed_part)
-                }
-                (Some(&holder), _) => (Some(FailureReason::ServerDown), Some(Part::Server(holder))),
-                (None, _) => (None, self.outages.suspected_part(job)),
-            },
-            (_, Some(FailureReason::Broken | FailureReason::CallerBroken))
-                if let Some((trunk, reason)) = dropping_trunk =>
-            {
-                (Some(reason), Some(Part::Trunk(trunk)))
-            }
-            (_, reason @ Some(FailureReason::Shortened)) => {
-                (reason, job.calls.last_sender().map(Part::Server))
-            }
-            (
-                _,
-                reason
-                @ Some(FailureReason::Busy | FailureReason::NoAnswer | FailureReason::Broken),
-            ) => match failed_part.or(delaying_part) {
-                None if saturated.is_some() => (Some(FailureReason::TrunkFull), None),
-                part @ (None | Some(Part::Facsimile(_))) => (reason, part),
-                part => (Some(FailureReason::Outage), part),
-            },
-            (_, reason @ Some(FailureReason::NoLine)) => (
-                reason,
-                job.time_account.blocked_by().or_else(|| self.part_causing_line_shortage(server)),
-            ),
-            (_, reason @ Some(FailureReason::DiskFailed | FailureReason::Unknown)) => {
-                (reason, failed_part.or_else(|| self.outages.suspected_part(job)))
-            }
-            (_, reason @ Some(FailureReason::Expired)) => (reason, delaying_part),
-            (_, reason @ Some(FailureReason::TooLarge | FailureReason::WrongNumber)) => {
-                (reason, None)
-            }
-            (_, reason) => (reason, failed_part),
-        };
-        let job = self.faxes.get_mut(id);
-        (job.failure_reason, job.attribution.failed) = (reason, responsible_part);
+        job.holders.iter().all(|&holder| self.servers.full_stored_size(holder, job) == Bytes::ZERO)
     }
-}
-
-fn part_causing_delay(now: Time, job: &Job) -> Option<Part> {
-    let (spent, outage) = job.time_account.totals_at(now);
-    job.part_causing_delay(&spent, outage.map(|outage| outage.part))
 }

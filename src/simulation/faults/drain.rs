@@ -2,16 +2,16 @@
 //! callers, and is stopped once it is empty. Moving its jobs elsewhere is up to its node (the
 //! server's protocol logic).
 
-use super::observer::TraceEvent;
-use super::{Context, Core, SimEvent};
 use crate::base::ids::{Part, ServerId};
 use crate::base::units::{Span, Time};
 use crate::protocol::Input;
 use crate::record::findings::PartState;
+use crate::simulation::observer::TraceEvent;
+use crate::simulation::{Context, Core, SimEvent};
 
 /// A scheduled step of a drain.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum DrainStage {
+pub(crate) enum DrainStage {
     /// The server stops accepting new jobs.
     Start,
     /// A periodic check of whether the server is empty. If so, the server is stopped.
@@ -29,23 +29,20 @@ const CHECKS_PER_RETRY: u64 = 60;
 
 impl Core<'_, '_> {
     /// Carries out `stage` of the scenario's drain number `index`.
-    pub(super) fn on_drain_stage(&mut self, index: u32, stage: DrainStage) {
+    pub(crate) fn on_drain_stage(&mut self, index: u32, stage: DrainStage) {
         let drain = &self.context.scenario.drains[index as usize];
         let (server, ends_at) = (drain.server.id(), drain.at + drain.r#for);
         let part = Part::Server(server);
         match stage {
             DrainStage::Start => {
                 self.emit(&TraceEvent::DrainBegins(server));
-                self.start_outage(part, PartState::Drained, &mut |sim| {
-                    sim.servers[server].active_drains += 1;
-                    sim.context.enqueue_input(server, Input::Drain(true));
-                    sim.return_postponed_dials(server);
-                    sim.redirect_queued_submissions();
+                self.start_outage(part, PartState::Drained, &mut |run| {
+                    run.stop_taking_jobs(server)
                 });
                 schedule_drain_check(&mut self.context, index, ends_at);
             }
             DrainStage::Check if self.is_server_empty(server) => {
-                *self.faults.stopped_by_drain_mut(index) = true;
+                self.faults.stopped_by_drain[index as usize] = true;
                 self.emit(&TraceEvent::Drained(server));
                 self.anticipate_fault(part);
                 self.switch_off(part);
@@ -61,23 +58,34 @@ impl Core<'_, '_> {
             DrainStage::End => {
                 // Drains of one server can overlap. It accepts jobs again only when the last one
                 // ends.
-                let site = &mut self.servers[server];
-                site.active_drains -= 1;
-                let is_last_drain = site.active_drains == 0;
-                if is_last_drain && !*self.faults.stopped_by_drain_mut(index) {
+                self.servers[server].lifecycle.end_drain();
+                let is_last_drain = !self.servers[server].lifecycle.is_draining();
+                let was_stopped = self.faults.stopped_by_drain[index as usize];
+                if is_last_drain && !was_stopped {
                     self.emit(&TraceEvent::DrainEnds(server));
                 }
                 if is_last_drain && self.servers[server].is_up() {
-                    self.context.enqueue_input(server, Input::Drain(false));
-                    self.offer_lines_to_dispatcher(server);
-                    self.servers.notify_space_freed(&mut self.context, server);
-                    self.redirect_queued_submissions();
-                } else if *self.faults.stopped_by_drain_mut(index) {
+                    self.resume_taking_jobs(server);
+                } else if was_stopped {
                     self.switch_on(part);
                 }
                 self.end_outage(part, PartState::Drained);
             }
         }
+    }
+
+    /// Starts to drain `server`, for maintenance or because it is a standby that is no longer needed.
+    pub(crate) fn stop_taking_jobs(&mut self, server: ServerId) {
+        self.servers[server].lifecycle.begin_drain();
+        self.context.enqueue_input(server, Input::Drain(true));
+        self.return_postponed_dials(server);
+        self.redirect_queued_submissions();
+    }
+
+    /// Tells the node of `server`, and the work that waits for it, that its drain has ended.
+    pub(crate) fn resume_taking_jobs(&mut self, server: ServerId) {
+        self.context.enqueue_input(server, Input::Drain(false));
+        self.offer_capacity(server);
     }
 
     /// Whether `server` is responsive and has no work left. Second copies of its peers' jobs
@@ -96,7 +104,7 @@ impl Core<'_, '_> {
     }
 }
 
-pub(super) fn schedule_drains(context: &mut Context<'_>) {
+pub(crate) fn schedule_drains(context: &mut Context<'_>) {
     for (index, drain) in context.scenario.drains.iter().enumerate() {
         if drain.active {
             let drain_event = |stage| SimEvent::Drain { drain: index as u32, stage };

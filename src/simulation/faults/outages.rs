@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use super::faxes::jobs::Job;
 use crate::base::ids::{Part, ServerId};
 use crate::base::units::{Span, Time};
 use crate::record::findings::{Downtime, PartState};
+use crate::simulation::faxes::jobs::Job;
 
 #[derive(Debug, Default)]
 pub(crate) struct Outages {
@@ -15,7 +15,7 @@ pub(crate) struct Outages {
     /// line.
     down: Vec<Part>,
     /// The trunks in `down` that have failed silently, once for each such fault.
-    pub(super) hung_trunks: Vec<Part>,
+    pub(crate) hung_trunks: Vec<Part>,
     /// The part whose failure is currently being applied.
     pub(crate) failing: Option<Part>,
     /// The part whose impairment ended most recently, and the time it ended.
@@ -181,18 +181,18 @@ impl Outages {
         self.history.iter().map(downtime).collect()
     }
 
-    pub(super) fn part_if_down(&self, part: Part) -> Option<Part> {
+    pub(crate) fn part_if_down(&self, part: Part) -> Option<Part> {
         self.down().contains(&part).then_some(part)
     }
 
     /// Returns `Part::Line` if some lines of `server` have failed, or else `Part::Hook` if some are
     /// stuck off-hook.
-    pub(super) fn failed_lines(&self, server: ServerId) -> Option<Part> {
+    pub(crate) fn failed_lines(&self, server: ServerId) -> Option<Part> {
         self.part_if_down(Part::Line(server)).or_else(|| self.part_if_down(Part::Hook(server)))
     }
 
     /// Returns a part whose failure may have caused the protocol to lose or duplicate this fax.
-    pub(super) fn suspected_part(&self, job: &Job) -> Option<Part> {
+    pub(crate) fn suspected_part(&self, job: &Job) -> Option<Part> {
         job.attribution.affected_by.or_else(|| self.any_down_since(job.arrived))
     }
 }

@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
-use super::detection::Detection;
 use crate::base::ids::{LanId, Part, ServerId, TrunkId};
 use crate::base::units::Span;
 use crate::models::network::lan::PathTable;
 use crate::scenario::{FaxNumber, Scenario};
+use crate::simulation::faults::detection::Detection;
 
 /// A trunk as one of its servers finds it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,13 +28,13 @@ impl TrunkAccess {
 /// The state of a site at one moment, as far as calls depend on it.
 #[derive(Clone)]
 pub(crate) struct Access<'s> {
-    pub(super) scenario: &'s Scenario,
+    pub(crate) scenario: &'s Scenario,
     /// Lists a server's lines once for each that has failed.
-    pub(super) down: Vec<Part>,
+    pub(crate) down: Vec<Part>,
     /// The routes in use. `None` if no place can be cut off.
-    pub(super) paths: Option<Arc<PathTable>>,
+    pub(crate) paths: Option<Arc<PathTable>>,
     /// The trunks whose failure has not been noticed.
-    pub(super) silent: Vec<TrunkId>,
+    pub(crate) silent: Vec<TrunkId>,
 }
 
 impl<'s> Access<'s> {
@@ -49,7 +49,7 @@ impl<'s> Access<'s> {
     }
 
     /// Returns a LAN or bridge whose failure cuts `server` off from the `place` of a trunk or load balancer.
-    pub(super) fn failed_hop(&self, server: ServerId, place: &[LanId]) -> Option<Part> {
+    pub(crate) fn failed_hop(&self, server: ServerId, place: &[LanId]) -> Option<Part> {
         let (paths, mut first) = (self.paths.as_ref()?, None);
         let from = self.scenario.servers[server.index()].lan.id();
         for &to in place {
@@ -99,7 +99,7 @@ impl<'s> Access<'s> {
     }
 
     /// Returns the failed part that keeps all calls to `number` from `server`.
-    pub(super) fn cuts_number(&self, server: ServerId, number: FaxNumber) -> Option<Part> {
+    pub(crate) fn cuts_number(&self, server: ServerId, number: FaxNumber) -> Option<Part> {
         if self.down.is_empty() {
             return None;
         }
@@ -122,7 +122,7 @@ impl<'s> Access<'s> {
     /// Returns the silent trunk at which a call to `number` ends on its way to `server`, if there is one
     /// before the first open trunk that `has_room`.
     #[inline]
-    pub(super) fn silent_trunk_on_the_way(
+    pub(crate) fn silent_trunk_on_the_way(
         &self,
         server: ServerId,
         number: FaxNumber,
@@ -158,7 +158,7 @@ impl<'s> Access<'s> {
     }
 
     /// Returns the part for which the load balancer `name` should give a running `server` no calls.
-    pub(super) fn failed_health_check(&self, server: ServerId, name: &str) -> Option<Part> {
+    pub(crate) fn failed_health_check(&self, server: ServerId, name: &str) -> Option<Part> {
         self.failed_hop(server, self.scenario.place_of(name))
             .or_else(|| self.failed_service_check(server))
     }

@@ -3,30 +3,30 @@
 
 use std::cmp::Reverse;
 
-use super::access::Access;
-use super::detection::Detection;
-use super::{Core, FollowUp, ServiceModel, SimEvent};
 use crate::base::ids::TrunkId;
+use crate::simulation::faults::access::Access;
+use crate::simulation::faults::detection::Detection;
+use crate::simulation::{Core, ServiceModel};
 
-use super::health_check::HealthCheck;
-use super::servers::standby::StandbyState;
 use crate::base::ids::{LanId, Part, ServerId};
 use crate::base::units::{Span, Time};
 use crate::scenario::Scenario;
+use crate::simulation::faults::health_check::HealthCheck;
+use crate::simulation::servers::standby::StandbyState;
 
 /// The measures that have been taken against failures.
 #[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Reactions {
     /// Pairs of a primary and the standby that has taken over from it.
-    pub(super) takeovers: Vec<(ServerId, ServerId)>,
+    pub(crate) takeovers: Vec<(ServerId, ServerId)>,
     /// Pairs of a load balancer's index and a position in its load balancer that gets no calls.
-    pub(super) out_of_rotation: Vec<(usize, usize)>,
+    pub(crate) out_of_rotation: Vec<(usize, usize)>,
     /// The failed LANs and bridges around which the routes lead.
-    pub(super) avoided: Vec<Part>,
+    pub(crate) avoided: Vec<Part>,
     /// The failed or unreachable servers that the clients on a LAN still use, in order.
-    pub(super) unnoticed: Vec<(LanId, ServerId)>,
+    pub(crate) unnoticed: Vec<(LanId, ServerId)>,
     /// The failed trunks that still get calls.
-    pub(super) silent_trunks: Vec<TrunkId>,
+    pub(crate) silent_trunks: Vec<TrunkId>,
 }
 
 impl Reactions {
@@ -42,7 +42,7 @@ impl Reactions {
 
     /// Returns the reactions to `failures`, each a part and the time since it failed. Assumes that
     /// no earlier failure is still having an effect.
-    pub(super) fn expected(
+    pub(crate) fn expected(
         scenario: &Scenario,
         failures: &[(Part, Span)],
         detection: &Detection<'_>,
@@ -84,7 +84,7 @@ impl Reactions {
     }
 
     /// Returns the standby that has taken over from `server`, or else that server itself.
-    pub(super) fn acting_server(&self, server: ServerId) -> ServerId {
+    pub(crate) fn acting_server(&self, server: ServerId) -> ServerId {
         self.takeovers.iter().find(|it| it.0 == server).map_or(server, |&(_, standby)| standby)
     }
 }
@@ -163,7 +163,7 @@ impl<'s> ReactionReplay<'s> {
 impl Core<'_, '_> {
     /// Returns the reactions now, and at each later time at which a health check will change its
     /// verdict unless something else happens first.
-    pub(super) fn upcoming_reactions(&self) -> Vec<(Time, Reactions)> {
+    pub(crate) fn upcoming_reactions(&self) -> Vec<(Time, Reactions)> {
         let takeovers: Vec<_> =
             self.servers.standbys().iter().filter_map(StandbyState::takeover).collect();
         let mut upcoming = Vec::new();
@@ -171,27 +171,12 @@ impl Core<'_, '_> {
         while let Some(at) = next {
             let mut reactions = Reactions::new(takeovers.clone(), &self.detection);
             reactions.out_of_rotation = self.out_of_rotation_at(at);
-            reactions.unnoticed.retain(|&(_, server)| self.servers[server].active_drains == 0);
+            reactions
+                .unnoticed
+                .retain(|&(_, server)| !self.servers[server].lifecycle.is_draining());
             upcoming.push((at, reactions));
             next = self.telephony.next_health_verdict_after(at);
         }
         upcoming
-    }
-}
-
-/// Updates the run's [`Detection`], and schedules a review for its next change.
-pub(super) fn detect_failures(run: &mut Core<'_, '_>) {
-    let scheduled = run.detection.next_change();
-    run.detection.advance(run.context.now, run.outages.down(), &run.outages.hung_trunks);
-    if let Some(at) = run.detection.next_change().filter(|&at| Some(at) != scheduled) {
-        run.context.queue.push(at, SimEvent::ReactionDue);
-    }
-}
-
-/// Lets the site react to a failure or repair, once all its effects have been applied.
-pub(super) fn request_review(run: &mut Core<'_, '_>) {
-    let has_balancers = run.context.scenario.has_load_balancers();
-    if run.detection.needs_client_review() || has_balancers || !run.servers.standbys().is_empty() {
-        run.context.follow_ups.push_back(FollowUp::ReviewRedundancy);
     }
 }
