@@ -2,6 +2,7 @@
 //! and the story (the event log in sentences) as captions.
 
 use crate::base::ids;
+use crate::record::state_history::{Impairment, ImpairmentKind};
 use std::borrow::Cow;
 use std::cell::RefCell;
 
@@ -33,9 +34,6 @@ const MAX_RECORDED_TRANSFERS: usize = 100_000;
 const MAX_FAXES_WITH_MESSAGES: u32 = 10;
 
 // Status labels shown on the map.
-const DOWN: &str = "▨ down";
-const PAUSED: &str = "▨ paused";
-const DRAINING: &str = "▲ draining";
 const CONGESTED: &str = "▲ congested";
 const FAILED: &str = "▨ failed";
 
@@ -112,12 +110,8 @@ struct AnimationRecorder<'s> {
     recording: Recording<'s>,
     /// Documents in transit and calls in progress.
     in_flight: Vec<InFlight>,
-    /// For each server, the status labels of its current abnormal states, such as `DOWN`.
-    active_labels: Vec<Vec<&'static str>>,
     /// For each server, its load and its shown abnormal state when it was last sampled.
     last_samples: Vec<Option<(ServerLoad, Option<&'static str>)>>,
-    /// For each LAN, whether it is shown as congested.
-    congested_lans: Vec<bool>,
     now_ms: u64,
 }
 
@@ -168,9 +162,7 @@ impl<'s> AnimationRecorder<'s> {
             job,
             recording,
             in_flight: Vec::new(),
-            active_labels: vec![Vec::new(); server_count],
             last_samples: vec![None; server_count],
-            congested_lans: vec![false; scenario.lans.len()],
             now_ms: 0,
         }
     }
@@ -248,55 +240,61 @@ impl<'s> AnimationRecorder<'s> {
         }
     }
 
-    /// Adds the status label `state` to `server`, or removes one occurrence of it.
-    fn set_server_label(&mut self, server: ServerId, state: &'static str, active: bool) {
-        let states = &mut self.active_labels[server.index()];
-        if active {
-            states.push(state);
-        } else if let Some(index) = states.iter().position(|it| *it == state) {
-            states.remove(index);
-        }
-    }
-
-    /// Updates the status labels after `part`, a component of a server or of the network, has
-    /// failed or been repaired.
-    fn set_part_failed(&mut self, part: ids::Part, failed: bool) {
-        let state = match part {
-            ids::Part::Server(_) => DOWN,
-            ids::Part::Modem(_) => "▨ modem failed",
-            ids::Part::Disk(_) => "▨ disk failed",
-            ids::Part::Imaging(_) => "▨ rendering failed",
-            ids::Part::Line(_) => "▨ line down",
-            ids::Part::Hook(_) => "▨ line stuck busy",
-            ids::Part::Lan(id) => {
-                self.congested_lans[id.index()] = false;
-                return self.set_link_state(id.index(), if failed { FAILED } else { "" });
-            }
-            ids::Part::Bridge(id) => {
-                let link_index = self.scenario.lans.len() + id.index();
-                return self.set_link_state(link_index, if failed { FAILED } else { "" });
-            }
-            ids::Part::Trunk(id) => {
-                let servers = (0..self.scenario.servers.len()).map(ServerId::from);
-                for server in
-                    servers.filter(|&it| self.scenario.trunks_of(it).any(|trunk| trunk == id))
-                {
-                    self.set_server_label(server, "▨ trunk down", failed);
-                }
-                return;
-            }
-            // The map shows no state for these.
-            ids::Part::Facsimile(_) | ids::Part::Balancer(_) | ids::Part::Client(_) => return,
+    /// Records a change in the status of a LAN or bridge. `link_index` counts the LANs first, then the bridges.
+    fn sample_link(&mut self, link_index: usize, part: ids::Part, impairments: &[Impairment]) {
+        let status = match impairments.iter().find(|impairment| impairment.part == part) {
+            Some(Impairment { kind: ImpairmentKind::Congested, .. }) => CONGESTED,
+            Some(_) => FAILED,
+            None => "",
         };
-        if let Some(server) = part.server() {
-            self.set_server_label(server, state, failed);
+        let states = &mut self.recording.link_states[link_index];
+        let previous = states.last().map_or("", |&(_, status)| status);
+        if status == previous {
+            return;
         }
+        states.push((self.now_ms, status));
+        let (verb, kind) = match (previous, status) {
+            (_, CONGESTED) => ("is", CaptionKind::Fault),
+            (CONGESTED, "") => ("is no longer", CaptionKind::Plain),
+            _ => return,
+        };
+        let text = format!("{} {verb} congested.", self.recording.network.lans[link_index]);
+        self.recording.captions.push(Caption { at: self.now_ms, text, kind });
     }
 
-    /// Records the status label of a LAN or bridge; an empty label means normal. `link_index`
-    /// counts the LANs first, then the bridges.
-    fn set_link_state(&mut self, link_index: usize, state: &'static str) {
-        self.recording.link_states[link_index].push((self.now_ms, state));
+    /// Returns the label of the most severe of the `impairments` of `server`, or else of the latest.
+    fn impairment_label(
+        &self,
+        server: ServerId,
+        impairments: &[Impairment],
+    ) -> Option<&'static str> {
+        let mut latest = None;
+        for &Impairment { part, kind } in impairments {
+            let is_own = match part {
+                ids::Part::Trunk(trunk) => {
+                    server.index() < self.scenario.servers.len()
+                        && self.scenario.trunks_of(server).any(|own| own == trunk)
+                }
+                _ => part.server() == Some(server),
+            };
+            if !is_own {
+                continue;
+            }
+            latest = Some(match (part, kind) {
+                (ids::Part::Server(_), ImpairmentKind::Down) => return Some("▨ down"),
+                (_, ImpairmentKind::Paused) => return Some("▨ paused"),
+                (_, ImpairmentKind::Draining) => "▲ draining",
+                (_, ImpairmentKind::Slow) => "▲ slow rendering",
+                (ids::Part::Modem(_), _) => "▨ modem failed",
+                (ids::Part::Disk(_), _) => "▨ disk failed",
+                (ids::Part::Imaging(_), _) => "▨ rendering failed",
+                (ids::Part::Line(_), _) => "▨ line down",
+                (ids::Part::Hook(_), _) => "▨ line stuck busy",
+                (ids::Part::Trunk(_), _) => "▨ trunk down",
+                _ => continue,
+            });
+        }
+        latest
     }
 
     /// Records the state of the simulation after an event, and ends the LAN transfers that are no
@@ -313,19 +311,16 @@ impl<'s> AnimationRecorder<'s> {
             }
             is_active
         });
-        for lan in 0..self.congested_lans.len() {
-            let congested = simulation.is_congested_by_load(lan.into());
-            if self.congested_lans[lan] != congested {
-                self.congested_lans[lan] = congested;
-                self.set_link_state(lan, if congested { CONGESTED } else { "" });
-                let verb = if congested { "is" } else { "is no longer" };
-                let text = format!("{} {verb} congested.", self.recording.network.lans[lan]);
-                let kind = if congested { CaptionKind::Fault } else { CaptionKind::Plain };
-                self.recording.captions.push(Caption { at: now, text, kind });
-            }
+        let impairments = simulation.impairments();
+        let lans = (0..self.scenario.lans.len()).map(|lan| ids::Part::Lan(lan.into()));
+        let bridges =
+            (0..self.scenario.bridges.len()).map(|bridge| ids::Part::Bridge(bridge.into()));
+        for (link_index, part) in lans.chain(bridges).enumerate() {
+            self.sample_link(link_index, part, &impairments);
         }
         for server in 0..self.last_samples.len() {
-            self.sample_server(server, simulation.levels(server.into()));
+            let label = self.impairment_label(server.into(), &impairments);
+            self.sample_server(server, simulation.levels(server.into()), label);
         }
         let below_limit = self.recording.transfers.len() < MAX_RECORDED_TRANSFERS;
         if !below_limit {
@@ -335,11 +330,12 @@ impl<'s> AnimationRecorder<'s> {
     }
 
     /// Records a snapshot of `server` if its load or its shown state has changed.
-    fn sample_server(&mut self, server: usize, load: ServerLoad) {
-        let states = &self.active_labels[server];
-        // `DOWN` and `PAUSED` take precedence. Otherwise show the most recent state.
-        let shown_state =
-            states.iter().find(|state| [DOWN, PAUSED].contains(state)).or(states.last()).copied();
+    fn sample_server(
+        &mut self,
+        server: usize,
+        load: ServerLoad,
+        shown_state: Option<&'static str>,
+    ) {
         let sample = Some((load, shown_state));
         if self.last_samples[server] == sample {
             return;
@@ -384,26 +380,6 @@ impl<'s> TraceListener<'s> for &RefCell<AnimationRecorder<'s>> {
         match notification.event {
             TraceEvent::Departure(ref departure) => recorder.on_departure(departure),
             TraceEvent::CallEnds(call) => recorder.on_call_end(call),
-            // For a whole server, `line: Some(_)` does not name a line. It marks a pause (the
-            // server freezes and later resumes) as opposed to a crash.
-            TraceEvent::Paused(server) => {
-                recorder.set_server_label(server, PAUSED, true);
-            }
-            TraceEvent::Resumed(server) => {
-                recorder.set_server_label(server, PAUSED, false);
-            }
-            TraceEvent::FaultBegins { part, .. } => recorder.set_part_failed(part, true),
-            TraceEvent::Repaired { part, .. } => recorder.set_part_failed(part, false),
-            TraceEvent::GoesSlow(server) => {
-                recorder.set_server_label(server, "▲ slow rendering", true);
-            }
-            TraceEvent::SlowNoMore(server) => {
-                recorder.set_server_label(server, "▲ slow rendering", false);
-            }
-            TraceEvent::DrainBegins(server) => recorder.set_server_label(server, DRAINING, true),
-            TraceEvent::DrainEnds(server) | TraceEvent::Drained(server) => {
-                recorder.set_server_label(server, DRAINING, false);
-            }
             _ => {}
         }
     }

@@ -307,8 +307,9 @@ impl<O: Observer> Simulation<'_, O> {
         Some(history)
     }
 
-    pub(crate) fn is_congested_by_load(&self, lan: LanId) -> bool {
-        self.core().is_congested_by_load(lan)
+    /// Returns the present impairments. One may appear twice.
+    pub(crate) fn impairments(&self) -> Vec<Impairment> {
+        impairments(self.core())
     }
 }
 
