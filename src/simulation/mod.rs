@@ -8,7 +8,7 @@
 //!
 //! Work within one subsystem is a method of that subsystem, which gets the clock and the event
 //! queue through a `Context`. Work that spans subsystems or notifies the observer is a method of
-//! `Core`, the run with the type of its observer erased.
+//! `Core`, the run with the type of its observer erased. Measurement works on the views in `accounts`.
 //!
 //! A job is one fax, and a facsimile is a remote fax machine.
 //!
@@ -16,7 +16,8 @@
 //! instant is queued as `FollowUp`s and run in order, so that one node's step does not start in the
 //! middle of another's.
 //!
-//! Start with `send_path`, which follows an outgoing fax from submission to result.
+//! Start with `send_path`, which follows an outgoing fax from submission to result, and `fault_path`, which
+//! follows a fault from failure to repair.
 
 #![expect(clippy::inline_always, reason = "on the path of every fax; see benches/README.md")]
 
