@@ -164,6 +164,31 @@ pub(crate) struct Sweep {
     pub(crate) labels: Vec<String>,
     /// The rest of the variation's name, or nothing if the key alone identifies each variation.
     pub(crate) remainders: Vec<String>,
+    /// The keys and values that make up each of the `remainders`.
+    pub(crate) other_settings: Vec<Vec<Setting>>,
+}
+
+/// The keys whose values need no key beside them to be understood, such as `round-robin`.
+const SELF_EXPLANATORY_KEYS: [&str; 1] = ["routing"];
+
+/// The value that a variation gives to one key.
+#[derive(Clone, Debug)]
+pub(crate) struct Setting {
+    /// The last part of the key's path.
+    key: String,
+    pub(crate) value: String,
+}
+
+impl Setting {
+    fn parse(assignment: &str) -> Self {
+        let (path, value) = assignment.split_once('=').unwrap_or(("", assignment));
+        let key = path.rsplit('.').next().unwrap_or(path);
+        Self { key: key.to_owned(), value: value.to_owned() }
+    }
+
+    pub(crate) fn is_clear_without_key(&self) -> bool {
+        SELF_EXPLANATORY_KEYS.contains(&self.key.as_str())
+    }
 }
 
 impl Sweep {
@@ -190,12 +215,15 @@ impl Sweep {
         if prefix == FILE_PREFIX {
             return None;
         }
-        let (mut settings, mut remainders) = (Vec::new(), Vec::new());
+        let mut settings = Vec::new();
+        let mut remainders = Vec::new();
+        let mut other_settings = Vec::new();
         for variation in &plan.variations {
             let mut parts: Vec<_> = variation.name.split(", ").collect();
             let position = parts.iter().position(|part| part.starts_with(&prefix))?;
             settings.push(parts.remove(position).to_owned());
             remainders.push(parts.join(", "));
+            other_settings.push(parts.into_iter().map(Setting::parse).collect());
         }
         let texts: Vec<_> = settings.iter().map(|setting| &setting[prefix.len()..]).collect();
         let axis = SweepAxis::parse(key, &texts).or_else(|| axis_of_quantities(key, &texts))?;
@@ -203,8 +231,9 @@ impl Sweep {
         let distinct: CompactSet<_> = axis.values.iter().map(|value| value.to_bits()).collect();
         if distinct.len() == settings.len() {
             remainders.fill(String::new());
+            other_settings.fill(Vec::new());
         }
-        (distinct.len() > 1).then_some(Self { axis, labels, remainders })
+        (distinct.len() > 1).then_some(Self { axis, labels, remainders, other_settings })
     }
 
     pub(crate) fn has_other_keys(&self) -> bool {

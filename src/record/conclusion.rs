@@ -12,6 +12,7 @@ use super::study_targets::StudyTarget;
 use crate::base::ordering::{CompactSet, StableSort as _};
 use crate::base::statistics::interval::Interval;
 use crate::base::statistics::significance::PairedVerdict;
+use crate::record::metrics::Subject;
 
 /// The name of the idealised reference policy. No real server could implement it, so it is
 /// recommended only if it is the sole alternative to the baseline.
@@ -41,8 +42,16 @@ pub(crate) const DEFAULT_BALANCE: &str = "load_balance";
 /// The harms among named metrics, from most to least severe. Each is matched against the part of a
 /// metric's name after the last dot. `given_up` counts faxes whose
 /// outcome is unknown.
-const HARM_METRICS: [&str; 8] =
-    ["lost", "duplicates", "rejected", "failed", "given_up", "blocked", "late", "late_results"];
+const HARMS: [Subject; 8] = [
+    Subject::Lost,
+    Subject::Duplicates,
+    Subject::Rejected,
+    Subject::Failed,
+    Subject::GivenUp,
+    Subject::Blocked,
+    Subject::Late,
+    Subject::LateResults,
+];
 
 /// Returns the default metric whose part `name` plays. Stored studies may have `late_results` for `late`.
 fn default_role(name: &str) -> &str {
@@ -408,7 +417,7 @@ impl Conclusion {
 }
 
 fn named_harm_rank(metric: &str) -> Option<usize> {
-    HARM_METRICS.iter().position(|harm| metric.rsplit('.').next() == Some(harm))
+    HARMS.iter().position(|&harm| metrics::subject(metric) == harm)
 }
 
 /// Returns whether `finding` differs significantly from the baseline.

@@ -5,7 +5,10 @@
 //! In this module, a "part" is a server, LAN, bridge, trunk or traffic source that has metrics of
 //! its own. A job is one fax.
 
+mod properties;
 mod table;
+
+pub(crate) use properties::{Statistic, Subject};
 
 use super::events::Direction;
 use super::service::ServiceRecord;
@@ -46,6 +49,11 @@ pub(crate) struct MetricSpec {
     pub(crate) kind: ValueKind,
     /// The preferred direction, if there is one.
     pub(crate) better: Option<Better>,
+    subject: Subject,
+    /// The direction of the calls or faxes, if the metric covers only one.
+    direction: Option<Direction>,
+    is_of_busy_hour: bool,
+    statistic: Option<Statistic>,
     /// What the metric counts, if it is a count.
     counted: &'static str,
     /// Whether the metric is meaningless in a run without jobs.
@@ -150,7 +158,7 @@ pub fn all() -> impl Iterator<Item = Metric> {
 /// Returns the unit of the metric `name` as tables and JSON name it, such as `faxes`, `fraction` or `s`. The
 /// name may have the suffix of a window.
 pub(crate) fn unit_name(name: &str) -> &'static str {
-    name.split('@').next().and_then(MetricSpec::find).map_or("", |spec| spec.unit_name())
+    row_of(name).map_or("", |spec| spec.unit_name())
 }
 
 impl MetricSpec {
@@ -191,20 +199,53 @@ pub(crate) fn name_for_term(term: &str) -> Option<String> {
     Some(format!("{prefix}{name}"))
 }
 
-/// Returns `name` with its placeholders, such as `TRAFFIC.within(SPAN)`. Look for words in this,
-/// because the name of a part may contain them too.
-pub(crate) fn template(name: &str) -> &str {
-    MetricSpec::find(name).map_or(name, |spec| spec.metric.name)
+/// Returns the row of the metric `name`, which may have the prefix of a weight or the suffix of a window.
+fn row_of(name: &str) -> Option<&'static MetricSpec> {
+    without_weight(name).split('@').next().and_then(MetricSpec::find)
+}
+
+pub(crate) fn subject(name: &str) -> Subject {
+    row_of(name).map_or(Subject::Other, |spec| spec.subject)
+}
+
+pub(crate) fn statistic(name: &str) -> Option<Statistic> {
+    row_of(name)?.statistic
+}
+
+pub(crate) fn is_of_busy_hour(name: &str) -> bool {
+    row_of(name).is_some_and(|spec| spec.is_of_busy_hour)
+}
+
+/// Returns the name of the server, LAN, bridge, trunk or traffic source whose metric `name` is.
+pub(crate) fn part(name: &str) -> Option<&str> {
+    row_of(name)?.placeholder()?;
+    without_weight(name).split('.').next()
+}
+
+/// Returns whether the metric covers the faxes of one traffic source.
+pub(crate) fn is_of_source(name: &str) -> bool {
+    row_of(name).is_some_and(|spec| {
+        matches!(
+            spec.accessor,
+            Accessor::Traffic(_) | Accessor::Faxes(_) | Accessor::SourceWithin(_)
+        )
+    })
+}
+
+/// Returns the direction of a metric that covers all calls or faxes in that direction, rather than those of a
+/// part.
+pub(crate) fn whole_direction(name: &str) -> Option<Direction> {
+    direction(name).filter(|_| part(name).is_none())
 }
 
 /// Returns whether the metric is a fairness index of the servers' loads, for which 1 is even.
 pub(crate) fn is_fairness_index(name: &str) -> bool {
-    name == LOAD_BALANCE || name.starts_with("jain.")
+    subject(name) == Subject::Fairness
 }
 
 /// Returns whether the metric counts call attempts rather than faxes.
 pub(crate) fn is_about_calls(name: &str) -> bool {
-    template(name).contains("calls.")
+    subject(name).is_about_calls()
 }
 
 /// Returns whether the metric is a count or the mean of a count, rather than a fraction or an
@@ -229,25 +270,20 @@ pub(crate) fn population_suffix(name: &str) -> &'static str {
 
 /// Returns whether the metric is a time until faxes reach their destination, or a server's disk.
 pub(crate) fn is_delivery_time(name: &str) -> bool {
-    matches!(measured_time(name), Some("delivery_time" | "stored_time"))
+    matches!(subject(name), Subject::DeliveryTime | Subject::StoredTime)
 }
 
 /// Returns the name of a percentile without its last part, such as `delivery_time` for `delivery_time.p95`.
 pub(crate) fn percentile_family(name: &str) -> Option<&str> {
-    let (family, statistic) = name.rsplit_once('.')?;
-    matches!(statistic, "p50" | "p95" | "p99").then_some(family)
+    statistic(name)?.fraction_above()?;
+    name.rsplit_once('.').map(|(family, _)| family)
 }
 
 /// Returns whether the metric is a time that faxes take to reach some stage. It leaves out those that
 /// have not got there.
 pub(crate) fn is_time_of_faxes(name: &str) -> bool {
-    is_delivery_time(name) || matches!(measured_time(name), Some("result_time" | "wait"))
-}
-
-/// Returns the part of a time's name that precedes the statistic, such as `wait` in `wait.p95`.
-fn measured_time(name: &str) -> Option<&'static str> {
-    let spec = MetricSpec::find(name).filter(|spec| matches!(spec.kind, ValueKind::Time(_)))?;
-    spec.metric.name.rsplit('.').nth(1)
+    is_delivery_time(name)
+        || matches!(subject(name), Subject::ResultTime | Subject::Wait) && statistic(name).is_some()
 }
 
 /// Returns whether the metric is the worst of many values in a run, so that a mean of runs would hide the worst.
@@ -264,10 +300,10 @@ pub(crate) fn is_clear_majority(count: f64, total: f64) -> bool {
 /// judged without its losses.
 pub(crate) fn needs_deliveries(metric: &str) -> bool {
     let is_time = MetricSpec::find(metric).is_some_and(|spec| spec.metric.unit == "s");
-    let counts_late_faxes = matches!(template(metric), "late" | "TRAFFIC.late");
+    let counts_late_faxes = subject(metric) == Subject::Late;
     (is_time || counts_late_faxes)
         && is_about_jobs(metric)
-        && !template(metric).starts_with("TRAFFIC.wait.")
+        && !(is_of_source(metric) && subject(metric) == Subject::Wait)
 }
 
 /// A value that leaves out more than this fraction of its faxes gets a note.
@@ -296,7 +332,7 @@ pub(crate) fn is_about_jobs(name: &str) -> bool {
 
 /// Returns whether the metric says when the service is up, which depends on the peers that a protocol tries.
 pub(crate) fn is_about_availability(name: &str) -> bool {
-    service_accessor(name).is_some() && (name.contains("availability") || name.contains("downtime"))
+    subject(name) == Subject::Availability
 }
 
 /// Returns the function that reads the metric `name` from a [`ServiceRecord`], if it is one of the
@@ -315,10 +351,9 @@ pub(crate) fn offered_metric(name: &str) -> String {
     const OFFERED: &str = "offered";
     let Some((scope, rest)) = name.split_once('.') else { return OFFERED.to_owned() };
     let scoped_name = format!("{scope}.{OFFERED}");
-    let is_source_metric =
-        MetricSpec::find(name).is_some_and(|it| it.placeholder() == Some("TRAFFIC"));
+
     let is_direction_metric = METRICS.iter().any(|it| it.metric.name == scoped_name);
-    if rest != OFFERED && (is_source_metric || is_direction_metric) {
+    if rest != OFFERED && (is_of_source(name) || is_direction_metric) {
         scoped_name
     } else {
         OFFERED.to_owned()
@@ -354,13 +389,19 @@ pub(crate) fn denominator(name: &str) -> Option<String> {
     {
         // Only the run as a whole has a call count for the busy hour. For a server, trunk or
         // traffic source, use the count over all hours instead.
-        let hour_suffix =
-            if name.starts_with("calls.") { &name[all_hours_name.len()..] } else { "" };
+        let hour_suffix = if part(name).is_none() { &name[all_hours_name.len()..] } else { "" };
         return Some(format!("{calls_prefix}.made{hour_suffix}"));
     }
-    let fractions_of_offered = ["blocked", "accessibility", "wait.share", "wait.too_long"];
-    (span(name).is_some() || fractions_of_offered.iter().any(|it| name.ends_with(it)))
-        .then(|| offered_metric(name))
+    let is_fraction_of_offered = matches!(
+        subject(name),
+        Subject::Within
+            | Subject::Blocked
+            | Subject::BlockedVoice
+            | Subject::Accessibility
+            | Subject::Wait
+            | Subject::LongWait
+    );
+    is_fraction_of_offered.then(|| offered_metric(name))
 }
 
 /// Returns the all-hours counterpart of a busy-hour metric.
@@ -371,11 +412,7 @@ pub(crate) fn without_busy_hour(name: &str) -> &str {
 /// Returns the direction (outgoing, incoming or internal) of the calls or faxes that a metric
 /// covers, if it covers only one.
 pub(crate) fn direction(name: &str) -> Option<Direction> {
-    let template = template(name);
-    let has_segment = |word: &str| template.split('.').any(|segment| segment == word);
-    let is_outbound_wait = has_segment("wait") && !is_count(name);
-    let named = Direction::ALL.into_iter().find(|direction| has_segment(direction.name()));
-    named.or(is_outbound_wait.then_some(Direction::Outgoing))
+    row_of(name)?.direction
 }
 
 /// Splits a name such as `within(5 min)` into the text before the parentheses and the text inside

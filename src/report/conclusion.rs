@@ -13,6 +13,7 @@ use crate::base::words::{by_count, capitalise, join_truncated, join_with_and, pl
 use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_HARMS, FindingIndex};
 use crate::record::file_changes::FileChanges;
+use crate::record::metrics::Subject;
 use crate::record::metrics::{self, DELIVERED_SHARE};
 use crate::record::ranking::{
     Aspect, Contrast, Gap, Place, RankedStudy, Ranking, Shortfall, Standing, StudyCriterion, Win,
@@ -748,7 +749,12 @@ impl RankedStudy<'_> {
 
     fn advice_for_identical_results(&self) -> &'static str {
         if self.subject == Dimension::Policy
-            && self.table.plan.metrics.iter().all(|metric| metric.name.contains("calls.busy"))
+            && self
+                .table
+                .plan
+                .metrics
+                .iter()
+                .all(|metric| metrics::subject(&metric.name) == Subject::BusySignals)
         {
             "Incoming calls are routed by their load balancer, not by the policy: to compare that, \
              vary its `routing` and `overflow`. For outgoing calls, a higher load or a \

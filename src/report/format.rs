@@ -7,6 +7,8 @@ use std::sync::OnceLock;
 
 use crate::base::units::{Date, Span, Time};
 use crate::base::words::format_count;
+use crate::record::metrics;
+use crate::record::metrics::Statistic;
 use crate::record::service::is_unrecovered;
 
 /// The position of an event in a trace: a simulated time or a step number.
@@ -203,9 +205,11 @@ pub(crate) fn short_span(seconds: f64) -> String {
 
 /// Returns the suffix that marks a mean of percentiles or extremes, or nothing for another `metric`.
 pub(crate) fn per_run_note(metric: &str) -> &'static str {
-    match metric.rsplit('.').next() {
-        Some("p50" | "p95" | "p99") => " (mean of per-run percentiles)",
-        Some("max") => " (mean of per-run maxima)",
+    match metrics::statistic(metric) {
+        Some(Statistic::Median | Statistic::P95 | Statistic::P99) => {
+            " (mean of per-run percentiles)"
+        }
+        Some(Statistic::Max) => " (mean of per-run maxima)",
         _ => "",
     }
 }

@@ -61,11 +61,10 @@ impl SweepWording<'_> {
         if self.ranges.dimension == Dimension::Policy {
             return self.study.policy_name(curve.sample);
         }
-        let name = without_file_key(&self.ranges.sweep.remainders[curve.sample.variation]);
-        // A routing method needs no key to be understood.
-        match name.split_once(".routing=") {
-            Some((_, method)) if !name.contains(", ") => method.to_owned(),
-            _ => name.to_owned(),
+        let sweep = &self.ranges.sweep;
+        match &sweep.other_settings[curve.sample.variation][..] {
+            [setting] if setting.is_clear_without_key() => setting.value.clone(),
+            _ => without_file_key(&sweep.remainders[curve.sample.variation]).to_owned(),
         }
     }
 

@@ -11,6 +11,7 @@ use crate::record::events::Annotation;
 use crate::record::findings::HarmKind;
 use crate::record::lateness::LateLimits;
 use crate::record::metrics;
+use crate::record::metrics::Subject;
 use crate::scenario::Scenario;
 use crate::simulation::{
     CallParties, Direction, Observer, Outcome, Settlement, TraceEvent, classify_harm,
@@ -55,54 +56,56 @@ enum Criterion {
 
 impl Criterion {
     /// Returns the criterion for a `metric` that is too high or too low, or `None` if no single fax
-    /// can illustrate that. `metric` must not have a direction or source prefix.
+    /// can illustrate that.
     fn for_metric(metric: &str, is_too_high: bool) -> Option<Self> {
         use Outcome::{Delivered, Failed, Lost, Rejected};
-        let name = metric.split(['.', '(']).next()?;
-        Some(match (name, is_too_high) {
-            ("lost", true) => Self::FirstSettlement(|it| it.outcome == Some(Lost)),
-            ("rejected", true) | ("accessibility", false) => {
+
+        Some(match (metrics::subject(metric), is_too_high) {
+            (Subject::Lost, true) => Self::FirstSettlement(|it| it.outcome == Some(Lost)),
+            (Subject::Rejected, true) | (Subject::Accessibility, false) => {
                 Self::FirstSettlement(|it| it.outcome == Some(Rejected))
             }
-            ("failed", true) => Self::FirstSettlement(|it| it.outcome == Some(Failed)),
-            ("undelivered", true) => {
+            (Subject::Failed, true) => Self::FirstSettlement(|it| it.outcome == Some(Failed)),
+            (Subject::Undelivered, true) => {
                 Self::FirstSettlement(|job| matches!(job.outcome, Some(Lost | Rejected | Failed)))
             }
-            ("in_flight", true) => Self::FirstInFlight,
-            ("pending", true) => Self::FirstSettlement(|it| it.outcome.is_none()),
-            ("late", true) => Self::FirstLate,
-            ("delivered", false) => Self::FirstSettlement(|it| it.outcome != Some(Delivered)),
-            ("blocked", true) => Self::FirstSettlement(|it| it.blocked),
-            ("stranded", true) => Self::FirstSettlement(|it| it.stranded),
+            (Subject::InFlight, true) => Self::FirstInFlight,
+            (Subject::Pending, true) => Self::FirstSettlement(|it| it.outcome.is_none()),
+            (Subject::Late, true) => Self::FirstLate,
+            (Subject::Delivered | Subject::DeliveredShare, false) => {
+                Self::FirstSettlement(|it| it.outcome != Some(Delivered))
+            }
+            (Subject::Blocked, true) => Self::FirstSettlement(|it| it.blocked),
+            (Subject::Stranded, true) => Self::FirstSettlement(|it| it.stranded),
             // The `within` metric names a time limit for delivery.
-            ("within", false) => Self::FirstOverdue(metrics::span(metric)?),
-            ("calls", true) if metric.contains(".busy") => Self::FirstEvent(|it| match it {
+            (Subject::Within, false) => Self::FirstOverdue(metrics::span(metric)?),
+            (Subject::BusySignals, true) => Self::FirstEvent(|it| match it {
                 TraceEvent::Dialled(dial) if dial.finds.is_busy() => Some(dial.job),
                 _ => None,
             }),
-            ("duplicates", true) => Self::FirstEvent(|it| match it {
+            (Subject::Duplicates, true) => Self::FirstEvent(|it| match it {
                 TraceEvent::Duplicated(job) => Some(*job),
                 _ => None,
             }),
-            ("in_doubt" | "faxes_in_doubt", true) => Self::FirstEvent(|event| match event {
+            (Subject::InDoubt, true) => Self::FirstEvent(|event| match event {
                 TraceEvent::InDoubt { job, .. } => Some(*job),
                 _ => None,
             }),
-            ("given_up", true) => Self::FirstEvent(|it| match it {
+            (Subject::GivenUp, true) => Self::FirstEvent(|it| match it {
                 TraceEvent::GivenUp(job) => Some(*job),
                 _ => None,
             }),
-            ("adopted", true) => Self::FirstEvent(|it| match it {
+            (Subject::Adopted, true) => Self::FirstEvent(|it| match it {
                 TraceEvent::Adopted { job, .. } => Some(*job),
                 _ => None,
             }),
-            ("takeovers", true) => Self::FirstEvent(|it| match it {
+            (Subject::Takeovers, true) => Self::FirstEvent(|it| match it {
                 TraceEvent::Takeover(takeover) => Some(takeover.job),
                 _ => None,
             }),
-            ("delivery_time", true) => Self::SlowestDelivery,
-            ("result_time" | "late_results", true) => Self::SlowestResult,
-            ("wait", true) => Self::LongestWait,
+            (Subject::DeliveryTime, true) => Self::SlowestDelivery,
+            (Subject::ResultTime | Subject::LateResults, true) => Self::SlowestResult,
+            (Subject::Wait | Subject::LongWait, true) => Self::LongestWait,
             _ => return None,
         })
     }
@@ -112,18 +115,16 @@ impl SuspectFinder {
     /// Creates a finder for a `metric` that is too high or too low. Returns `None` if no single fax
     /// can illustrate that.
     pub(crate) fn new(scenario: &Scenario, metric: &str, is_too_high: bool) -> Option<Self> {
-        let (prefix, rest) = metric.split_once('.').unwrap_or(("", metric));
-        let direction = match prefix {
-            "outgoing" => Some(Direction::Outgoing),
-            "incoming" => Some(Direction::Incoming),
-            "internal" => Some(Direction::Internal),
-            _ => None,
-        };
-        let source_index = scenario.traffic.iter().position(|traffic| traffic.name == prefix);
-        let has_prefix = direction.is_some() || source_index.is_some();
-        let criterion = Criterion::for_metric(if has_prefix { rest } else { metric }, is_too_high)?;
-        // `FirstEvent` cannot filter by direction or traffic source.
-        if has_prefix && matches!(criterion, Criterion::FirstEvent(_)) {
+        let direction = metrics::direction(metric);
+        let part = metrics::part(metric);
+        let source_index = scenario.traffic.iter().position(|traffic| Some(&*traffic.name) == part);
+        if part.is_some() && source_index.is_none() {
+            return None;
+        }
+        let criterion = Criterion::for_metric(metric, is_too_high)?;
+        // `FirstEvent` cannot filter by traffic source. Its only metric with a direction is about the busy
+        // signals of callers, who are the ones that get them.
+        if source_index.is_some() && matches!(criterion, Criterion::FirstEvent(_)) {
             return None;
         }
         let source_index = source_index.map(|index| index as u32);

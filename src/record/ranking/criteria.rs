@@ -3,6 +3,7 @@
 use super::rule::{Criterion, HarmLimit, Threshold};
 use crate::record::alternatives::Dimension;
 use crate::record::conclusion::{DEFAULT_BALANCE, FindingsTable};
+use crate::record::metrics::Subject;
 use crate::record::metrics::{self, Better, DELIVERED_SHARE, MetricSpec, ValueKind};
 use crate::record::study_targets::StudyTarget;
 
@@ -111,7 +112,7 @@ impl StudyCriterion {
 
 /// Returns whether any significant rise in the metric `name` is a regression, however small.
 pub(super) fn tolerates_no_rise(name: &str) -> bool {
-    matches!(name.rsplit('.').next(), Some("lost" | "duplicates"))
+    matches!(metrics::subject(name), Subject::Lost | Subject::Duplicates)
 }
 
 /// The criteria of one dimension of a study.

@@ -4,6 +4,8 @@
 //! callers redial: a fax that gets through on a redial had a busy signal but does not count as
 //! blocked.
 
+use crate::record::metrics;
+use crate::record::metrics::Subject;
 use crate::scenario::Scenario;
 use crate::scenario::sections::traffic::{Arrivals, Direction, Route, Traffic};
 
@@ -30,11 +32,13 @@ impl Scenario {
     /// Returns `None` unless `metric` is a `blocked` metric and that traffic includes incoming
     /// calls whose callers redial.
     pub(crate) fn busy_signal_metric(&self, metric: &str) -> Option<String> {
-        // The prefix is empty for the overall metric, and "NAME." for the traffic source NAME.
-        let prefix = metric.strip_suffix("blocked")?;
-        let is_in_metric = |traffic: &&Traffic| {
-            traffic.active && prefix.strip_suffix('.').is_none_or(|name| traffic.name == name)
-        };
+        if metrics::subject(metric) != Subject::Blocked {
+            return None;
+        }
+        let source = metrics::part(metric);
+        let prefix = source.map_or_default(|name| format!("{name}."));
+        let is_in_metric =
+            |traffic: &&Traffic| traffic.active && source.is_none_or(|name| traffic.name == name);
         let metric_sources = || self.traffic.iter().filter(is_in_metric);
         // In `call_directions`, index 0 is incoming and index 1 is outgoing.
         let has_redialling_callers = |traffic: &Traffic| {
@@ -43,7 +47,7 @@ impl Scenario {
         let is_outgoing = |traffic: &Traffic| traffic.call_directions()[1];
         // The overall `calls.busy` would also count outgoing calls, so narrow it to incoming ones
         // if there are both.
-        metric_sources().any(has_redialling_callers).then(|| match prefix {
+        metric_sources().any(has_redialling_callers).then(|| match prefix.as_str() {
             "" if metric_sources().any(is_outgoing) => "calls.incoming.busy".to_owned(),
             _ => format!("{prefix}calls.busy"),
         })

@@ -2,7 +2,7 @@
 
 use crate::base::units::Time;
 use crate::record::events::Direction;
-use crate::record::metrics::{self, MetricSpec};
+use crate::record::metrics::{self};
 use crate::record::window::Window;
 use crate::scenario::{Scenario, Traffic};
 
@@ -19,9 +19,8 @@ pub(crate) struct FaxScope<'s> {
 
 impl<'s> FaxScope<'s> {
     pub(crate) fn of_metric(scenario: &'s Scenario, metric: &str) -> Self {
-        let is_of_part = MetricSpec::find(metric).is_some_and(|spec| spec.placeholder().is_some());
-        let part = metric.split('.').next().filter(|_| is_of_part);
-        let is_wait = metrics::template(metric).contains("wait.");
+        let part = metrics::part(metric);
+        let is_wait = metrics::subject(metric).is_about_waiting();
         let starts_when_due = is_wait || metrics::is_about_calls(metric);
         Self {
             scenario,

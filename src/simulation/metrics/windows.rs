@@ -8,6 +8,7 @@ use crate::base::units::{Span, Time};
 use crate::record::Results;
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::{Annotation, Takeover};
+use crate::record::metrics::Subject;
 use crate::record::metrics::{self, MetricSpec, MetricValue};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
@@ -133,15 +134,17 @@ pub(crate) fn measure_with_checkpoints(
 /// Returns whether `metric` follows from the offers, dials and outcomes of calls and faxes alone. These are
 /// the metrics of the default capacity targets, so most runs of a plan can skip all other events.
 fn is_basic_metric(metric: &str) -> bool {
-    let Some(spec) = MetricSpec::find(metric) else { return false };
-    let name = metrics::without_busy_hour(spec.metric.name);
-    match name.split_once("calls.") {
-        Some((_, rest)) => {
-            matches!(rest.trim_start_matches("incoming."), "made" | "busy" | "answered" | "engaged")
-        }
-        None if metrics::voice_trunk(name).is_some() => true,
-        None => matches!(name.rsplit('.').next(), Some("offered" | "within(SPAN)")),
-    }
+    MetricSpec::find(metric).is_some()
+        && matches!(
+            metrics::subject(metric),
+            Subject::CallsMade
+                | Subject::BusySignals
+                | Subject::AnsweredCalls
+                | Subject::FarEndBusy
+                | Subject::BlockedVoice
+                | Subject::Offered
+                | Subject::Within
+        )
 }
 
 /// Selects events by two conditions. The event must occur at or after the start of `window`, and
@@ -314,10 +317,7 @@ impl ScopedCollectors {
                 *index = Some(collectors.add(scope, metric, || template.fresh(scenario)));
             }
         }
-        let is_of_source = |probe: &WindowedMetric| {
-            metrics::template(metrics::without_weight(&probe.metric)).starts_with("TRAFFIC.")
-        };
-        if !probes.iter().any(is_of_source) {
+        if !probes.iter().any(|probe| metrics::is_of_source(&probe.metric)) {
             collectors.scoped.iter_mut().for_each(|scoped| scoped.metrics.ignore_sources());
         }
         (collectors, indices)

@@ -8,6 +8,7 @@ use crate::analysis::experiment::default_targets::{
 };
 use crate::record::events::Direction;
 use crate::record::metrics;
+use crate::record::metrics::Subject;
 use crate::record::window::Window;
 use crate::scenario::{MetricClaim, Scenario};
 use crate::sizing::capacity::formula::{is_incoming, is_outgoing, traffic_directions};
@@ -203,25 +204,27 @@ fn covers_all_calls(
 /// instead.
 fn counts_busy(metric: &str, direction: Direction) -> bool {
     direction == Direction::Incoming
-        && metrics::template(metric).contains(".busy")
+        && metrics::subject(metric) == Subject::BusySignals
         && metrics::direction(metric).is_none_or(|it| it == direction)
 }
 
 /// Returns whether `metric` measures how long faxes in `direction` take.
 fn counts_delay(metric: &str, direction: Direction) -> bool {
-    ["delivery_time", "wait."].iter().any(|name| metrics::template(metric).contains(name))
+    matches!(metrics::subject(metric), Subject::DeliveryTime | Subject::Wait | Subject::LongWait)
         && metrics::direction(metric).is_none_or(|it| it == direction)
 }
 
 /// Returns whether `metric` gets worse with every failed call or fax in `direction`.
 fn counts_failures(metric: &str, direction: Direction) -> bool {
-    let name = metrics::split_argument(metric).map_or(metric, |(name, _)| name);
-    let suffix = metrics::without_busy_hour(name).rsplit('.').next().unwrap_or(name);
-    let direction_specific: &[&str] = match direction {
-        Direction::Incoming => &["answered", "blocked", "rejected", "accessibility"],
-        Direction::Outgoing | Direction::Internal => &["late_results", "too_long"],
+    let counts_all_failures = match metrics::subject(metric) {
+        Subject::Within | Subject::Delivered => true,
+        Subject::AnsweredCalls
+        | Subject::Blocked
+        | Subject::BlockedVoice
+        | Subject::Rejected
+        | Subject::Accessibility => direction == Direction::Incoming,
+        Subject::LateResults | Subject::LongWait => direction != Direction::Incoming,
+        _ => false,
     };
-    let counts_all_failures =
-        ["within", "delivered"].contains(&suffix) || direction_specific.contains(&suffix);
     counts_all_failures && metrics::direction(metric).is_none_or(|measured| measured == direction)
 }

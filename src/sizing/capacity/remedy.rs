@@ -11,6 +11,7 @@ use crate::base::units::Span;
 use crate::record::causes::Cause;
 use crate::record::events::{Direction, Obstacle};
 use crate::record::metrics;
+use crate::record::metrics::Subject;
 use crate::record::reruns::{Relief, ReliefKind};
 use crate::scenario::{FaultSchedule, Scenario};
 use crate::simulation::{ServiceModel, is_service_down};
@@ -162,7 +163,7 @@ fn likely_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottleneck> {
     if let Some(trunk) = metrics::voice_trunk(metric) {
         return Some(Bottleneck::Channels(Some(trunk.to_owned())));
     }
-    if metric.ends_with("lost") {
+    if metrics::subject(metric) == Subject::Lost {
         let has_one_copy = policy.is_some_and(|policy| policy.assumptions().copies < 2);
         let has_lost_faxes = runs
             .iter()
@@ -208,30 +209,39 @@ fn likely_bottleneck(trial: &Trial<'_>, target: usize) -> Option<Bottleneck> {
     ))
 }
 
-/// Returns whether an obstacle that affects `subject` (an inbound call or a fax) makes `metric`
-/// worse.
-fn affects_metric(subject: Affected, metric: &str) -> bool {
-    const DELAY_OR_FAILURE_KEYWORDS: [&str; 9] = [
-        "within",
-        "delivery_time",
-        "wait.",
-        "late",
-        "blocked",
-        "rejected",
-        "failed",
-        "delivered",
-        "accessibility",
-    ];
-    let (direction, metric) = (metrics::direction(metric), metrics::template(metric));
-    match subject {
-        Affected::RejectedCall => metric.contains("calls.busy"),
-        // `engaged` metrics count outgoing calls to a busy number, which are unrelated to
-        // unanswered inbound calls.
-        _ if metric.contains("calls.") => subject == Affected::Call && !metric.contains("engaged"),
-        _ if !DELAY_OR_FAILURE_KEYWORDS.iter().any(|word| metric.contains(word)) => false,
-        Affected::Call => direction.is_none_or(|measured| measured == Direction::Incoming),
-        Affected::Fax(fax_direction) => direction.is_none_or(|measured| measured == fax_direction),
-    }
+/// Returns whether an obstacle for the `affected` calls or faxes makes `metric` worse.
+fn affects_metric(affected: Affected, metric: &str) -> bool {
+    let subject = metrics::subject(metric);
+    let direction = match affected {
+        Affected::RejectedCall => {
+            return subject == Subject::BusySignals && metrics::direction(metric).is_none();
+        }
+        // Outgoing calls to a busy number are unrelated to unanswered incoming calls.
+        _ if subject.is_about_calls() => {
+            return affected == Affected::Call && subject != Subject::FarEndBusy;
+        }
+        Affected::Call => Direction::Incoming,
+        Affected::Fax(direction) => direction,
+    };
+    let counts_delays_or_failures = matches!(
+        subject,
+        Subject::Within
+            | Subject::DeliveryTime
+            | Subject::Wait
+            | Subject::LongWait
+            | Subject::Late
+            | Subject::LateResults
+            | Subject::Blocked
+            | Subject::BlockedVoice
+            | Subject::Rejected
+            | Subject::Failed
+            | Subject::Delivered
+            | Subject::DeliveredShare
+            | Subject::Undelivered
+            | Subject::Accessibility
+    );
+    counts_delays_or_failures
+        && metrics::direction(metric).is_none_or(|measured| measured == direction)
 }
 
 /// Returns why the outage of `part` makes calls or faxes fail, in one `direction` or in all.

@@ -18,6 +18,7 @@ use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::findings::Component;
 use crate::record::metrics;
+use crate::record::metrics::Subject;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
@@ -526,7 +527,7 @@ impl<'s> Trial<'s> {
                 .criteria
                 .claims
                 .iter()
-                .any(|claim| claim.measure.rsplit('.').next() == Some("late"))
+                .any(|claim| metrics::subject(&claim.measure) == Subject::Late)
                 .then(|| situation.scenario().late_limits()),
             blind_spots: situation.blind_spots.find(self),
             fault_warning: self.fault_warning(observations),

@@ -3,6 +3,7 @@
 use super::error::CaseError;
 use crate::analysis::experiment::batches::{batch_time, outgoing_sources, yielding_priority};
 use crate::analysis::experiment::default_targets::on_time_metric;
+use crate::record::events::Direction;
 use crate::record::events::Direction::Outgoing;
 use crate::record::metrics;
 use crate::scenario::LoadedScenario;
@@ -36,8 +37,8 @@ impl RelaxedBatches {
         let mut targets = Vec::new();
         for text in own {
             let claim = site.claim(text).map_err(CaseError::Syntax)?;
-            let limit =
-                metrics::span(&claim.measure).filter(|_| claim.measure.starts_with("outgoing."));
+            let limit = metrics::span(&claim.measure)
+                .filter(|_| metrics::whole_direction(&claim.measure) == Some(Direction::Outgoing));
             // A target for a site that sends only batches is meant for them.
             let Some(limit) = limit.filter(|_| outgoing_sources(scenario).count() > batches.len())
             else {

@@ -7,6 +7,7 @@ use crate::analysis::experiment::target_windows::{TargetWindows, is_diluted_by_t
 use crate::base::statistics::estimate::{Estimate, Observation, PooledSample};
 use crate::base::units::Span;
 use crate::record::events::Direction;
+use crate::record::metrics::Subject;
 use crate::record::metrics::{self, is_clear_majority, needs_deliveries};
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
@@ -370,7 +371,7 @@ impl Criteria {
         // them have waited for a quarter of its length.
         let counts_delivered = scope != "outgoing."
             && !is_of_source
-            && metrics::template(metric).contains("delivery_time")
+            && metrics::subject(metric) == Subject::DeliveryTime
             && window.is_some_and(|window| 4.0 * claim.limit < window.length().as_secs_f64());
         let outcome = if counts_delivered { "delivered" } else { "undelivered" };
         Some(LossProbes {

@@ -100,7 +100,7 @@ fn windows_for(scenario: &Scenario, criteria: &Criteria, check: usize) -> Option
     let probe = criteria.probe_of(check);
     metrics::denominator(&probe.metric)?;
     let counts_outbound_calls = metrics::is_about_calls(&probe.metric)
-        && !metrics::template(&probe.metric).contains("calls.incoming.")
+        && metrics::direction(&probe.metric) != Some(Direction::Incoming)
         && scenario.has_traffic(scenario.measured_window(), Some(Direction::Outgoing));
     if counts_outbound_calls {
         return None;
@@ -110,9 +110,10 @@ fn windows_for(scenario: &Scenario, criteria: &Criteria, check: usize) -> Option
         Some(window) => vec![window],
         None if is_busy_hour
             && scenario.allows_excerpts()
-            && probe.metric.starts_with("calls.") =>
+            && metrics::part(&probe.metric).is_none() =>
         {
-            scenario.busy_hours_of_calls(probe.metric.starts_with("calls.incoming."))
+            scenario
+                .busy_hours_of_calls(metrics::direction(&probe.metric) == Some(Direction::Incoming))
         }
         None => return None,
     };

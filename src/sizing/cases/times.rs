@@ -16,6 +16,7 @@ use crate::analysis::experiment::busy_hour::busy_hour;
 use crate::base::ordering::StableSort as _;
 use crate::base::units::{Span, Time};
 use crate::record::metrics;
+use crate::record::metrics::Subject;
 use crate::record::window::Window;
 use crate::scenario::calendar::{DAY, Moment};
 use crate::scenario::traffic_load::peaks::Peaks;
@@ -140,7 +141,7 @@ fn starts_before_limits(
         let is_covered = metrics::is_about_jobs(metric)
             && !metrics::is_about_calls(metric)
             && traffic.directions().into_iter().any(|direction| scope.includes(source, direction));
-        let counts_late = metric.rsplit('.').next() == Some("late");
+        let counts_late = metrics::subject(metric) == Subject::Late;
         let own = if counts_late {
             Some(scenario.late_limits().of(source as u32))
         } else {

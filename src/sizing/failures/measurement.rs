@@ -8,6 +8,7 @@ use crate::base::statistics::estimate::{Observation, PooledSample};
 use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 use crate::record::events::Direction;
 use crate::record::metrics;
+use crate::record::metrics::Subject;
 use crate::record::service::is_unrecovered;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::{Window, WindowedMetric};
@@ -236,8 +237,8 @@ impl Measurement {
     /// nothing during the outage. A few runs, or a quiet site, give no significant result even then.
     fn is_missed_by_stop(&self, result: &TargetResult, stopped: &[Direction]) -> bool {
         let ServiceTarget { metric, limit, is_upper_bound, .. } = &result.target;
-        let needs_service = metric.starts_with("calls.incoming.answered")
-            || metric.starts_with("outgoing.within(")
+        let needs_service = metrics::subject(metric) == Subject::AnsweredCalls
+            || metrics::whole_direction(metric) == Some(Direction::Outgoing)
                 && metrics::span(metric).is_some_and(|allowed| allowed * 2 <= self.outage.length());
         let is_stopped = metrics::direction(metric).is_some_and(|it| stopped.contains(&it));
         let misses_limit = result.mean.is_none_or(|mean| mean.value < *limit);

@@ -2,7 +2,10 @@
 
 use crate::base::ordering::CompactMap;
 use crate::base::statistics::erlang;
+use crate::record::events::Direction;
 use crate::record::metrics;
+use crate::record::metrics::Statistic;
+use crate::record::metrics::Subject;
 use crate::scenario::{Comparison, MetricClaim};
 
 /// The upper bound of the search for a line count.
@@ -55,10 +58,10 @@ impl ErlangTarget {
             return None;
         }
         let MetricClaim { measure: metric, limit, .. } = target;
-        let template = metrics::template(metric);
+        let subject = metrics::subject(metric);
         // The formulas treat all faxes alike, so they cannot tell how long those of one source take.
-        if template.starts_with("TRAFFIC.")
-            && (target.unit == "s" && !template.contains(".wait.") || template.contains("SPAN"))
+        if metrics::is_of_source(metric)
+            && (target.unit == "s" && subject != Subject::Wait || subject == Subject::Within)
         {
             return None;
         }
@@ -66,7 +69,8 @@ impl ErlangTarget {
         // The delivery time includes the call itself.
         let allowed_wait =
             |delivery_secs: f64| ((delivery_secs - holding_time) / holding_time).max(0.0);
-        let is_blocking = ["blocked", ".busy"].iter().any(|word| template.contains(word));
+        let is_blocking =
+            matches!(subject, Subject::Blocked | Subject::BlockedVoice | Subject::BusySignals);
         // A duration in the metric's name, as in `within(5 min)`, is a delivery deadline. The unit
         // is "1" for a fraction and "s" for a time.
         let (quantity, limit) = match (metrics::span(metric), target.unit, target.is_upper_bound())
@@ -75,20 +79,18 @@ impl ErlangTarget {
                 (Quantity::WaitBeyond(allowed_wait(deadline.as_secs_f64())), 1.0 - limit)
             }
             (_, "1", true) if is_blocking => (Quantity::Blocking, *limit),
-            (_, "1", false) if metric.contains(".answered") => (Quantity::Blocking, 1.0 - limit),
+            (_, "1", false) if subject == Subject::AnsweredCalls => {
+                (Quantity::Blocking, 1.0 - limit)
+            }
             (_, "s", true) => {
-                let (time_metric, statistic) = metric.rsplit_once('.')?;
-                let wait = if time_metric.ends_with("wait") {
+                let wait = if subject == Subject::Wait {
                     limit / holding_time
                 } else {
                     allowed_wait(*limit)
                 };
-                match statistic {
-                    "mean" => (Quantity::MeanWait, wait),
-                    "p50" => (Quantity::WaitBeyond(wait), 0.50),
-                    "p95" => (Quantity::WaitBeyond(wait), 0.05),
-                    "p99" => (Quantity::WaitBeyond(wait), 0.01),
-                    _ => return None,
+                match metrics::statistic(metric)? {
+                    Statistic::Mean => (Quantity::MeanWait, wait),
+                    other => (Quantity::WaitBeyond(wait), other.fraction_above()?),
                 }
             }
             _ => return None,
@@ -136,7 +138,7 @@ impl ErlangTarget {
 }
 
 pub(super) fn is_about_incoming(metric: &str) -> bool {
-    metric.split('.').any(|part| part == "incoming")
+    metrics::direction(metric) == Some(Direction::Incoming)
 }
 
 impl Quantity {

@@ -6,6 +6,7 @@ use crate::base::statistics::interval::MeanEstimate;
 use crate::base::words::capitalise;
 use crate::record::events::Direction;
 use crate::record::metrics;
+use crate::record::metrics::Subject;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, spell_out_span};
 use crate::report::screen::numbers::{self, Rounding};
@@ -36,14 +37,10 @@ pub(crate) struct TargetLabels {
 /// Returns the server, trunk or traffic source to which a metric of calls, blocked faxes or faxes
 /// within a time is limited.
 fn scope_of(metric: &str) -> Option<&str> {
-    let (placeholder, rest) = metrics::template(metric).split_once('.')?;
-    let is_scoped = ["calls.", "within", "outgoing.", "incoming.", "blocked"]
-        .iter()
-        .any(|name| rest.starts_with(name));
-    metric
-        .split('.')
-        .next()
-        .filter(|_| is_scoped && placeholder.chars().all(|letter| letter.is_ascii_uppercase()))
+    let subject = metrics::subject(metric);
+    let is_scoped =
+        subject.is_about_calls() || matches!(subject, Subject::Within | Subject::Blocked);
+    if is_scoped { metrics::part(metric) } else { None }
 }
 
 impl TargetLabels {
@@ -66,9 +63,10 @@ impl TargetLabels {
     /// time limit, blocked faxes, or any other metric.
     fn without_scope(target: &ServiceTarget) -> Self {
         let limit = target.limit;
+        let subject = metrics::subject(&target.metric);
         let busy_hour_suffix =
-            if target.metric.ends_with("busiest_hour") { " in the busy hour" } else { "" };
-        if !target.is_upper_bound && target.metric.contains("calls.incoming.answered") {
+            if metrics::is_of_busy_hour(&target.metric) { " in the busy hour" } else { "" };
+        if !target.is_upper_bound && subject == Subject::AnsweredCalls {
             let threshold = format_percent(limit);
             return Self {
                 heading: format!("Incoming calls answered{busy_hour_suffix}"),
@@ -80,12 +78,8 @@ impl TargetLabels {
                 is_curve_inverted: true,
             };
         }
-        if target.unit == "1"
-            && target.is_upper_bound
-            && metrics::is_about_calls(&target.metric)
-            && target.metric.contains(".busy")
-        {
-            let calls = if metrics::template(&target.metric).contains("incoming.") {
+        if target.unit == "1" && target.is_upper_bound && subject == Subject::BusySignals {
+            let calls = if metrics::direction(&target.metric) == Some(Direction::Incoming) {
                 "incoming calls"
             } else {
                 "calls"
@@ -126,7 +120,7 @@ impl TargetLabels {
         if let (Some(trunk), true) = (metrics::voice_trunk(&target.metric), target.is_upper_bound) {
             return Self::for_voice(trunk, limit);
         }
-        if target.unit == "1" && target.is_upper_bound && target.metric.ends_with("blocked") {
+        if target.unit == "1" && target.is_upper_bound && subject == Subject::Blocked {
             let threshold = format_percent(1.0 - limit);
             return Self {
                 heading: "Faxes not rejected".to_owned(),
@@ -239,22 +233,16 @@ impl TargetLabels {
 /// Returns a label such as "median delivery time" if `metric` is a statistic of a wait or delivery
 /// time.
 fn time_metric_label(metric: &str) -> Option<String> {
-    let (prefix, statistic) = metric.rsplit_once('.')?;
-    let quantity = match prefix {
-        "wait" => "wait for a line",
-        "delivery_time" => "delivery time",
-        "outgoing.delivery_time" => "outgoing delivery time",
+    if metrics::part(metric).is_some() {
+        return None;
+    }
+    let quantity = match (metrics::subject(metric), metrics::direction(metric)) {
+        (Subject::Wait, _) => "wait for a line",
+        (Subject::DeliveryTime, None) => "delivery time",
+        (Subject::DeliveryTime, Some(Direction::Outgoing)) => "outgoing delivery time",
         _ => return None,
     };
-    let statistic = match statistic {
-        "mean" => "mean",
-        "p50" => "median",
-        "p95" => "95th percentile",
-        "p99" => "99th percentile",
-        "max" => "maximum",
-        _ => return None,
-    };
-    Some(format!("{statistic} {quantity}"))
+    Some(format!("{} {quantity}", metrics::statistic(metric)?.title()))
 }
 
 /// Formats `fraction` as a percentage with up to three decimals and no trailing zeros.
@@ -278,10 +266,10 @@ impl TargetResult {
     /// Returns the words that follow the value of a usual target, such as "sent in 10 min".
     fn participle(&self) -> Option<String> {
         let metric = &self.target.metric;
-        match metrics::span(metric) {
-            Some(span) if metric.starts_with("outgoing.") => Some(format!("sent in {span}")),
-            Some(span) if metric.starts_with("incoming.") => Some(format!("received in {span}")),
-            _ if metric.starts_with("calls.incoming.answered") => Some("answered".to_owned()),
+        match metrics::span(metric).zip(metrics::whole_direction(metric)) {
+            Some((span, Direction::Outgoing)) => Some(format!("sent in {span}")),
+            Some((span, Direction::Incoming)) => Some(format!("received in {span}")),
+            _ if metrics::subject(metric) == Subject::AnsweredCalls => Some("answered".to_owned()),
             _ => None,
         }
     }

@@ -193,7 +193,7 @@ fn delays_accepted_faxes(failure: &FailureFinding, result: &TargetResult) -> boo
     let metric = &result.target.metric;
     failure.kind == "server"
         && result.verdict == TargetVerdict::No
-        && !metric.contains("incoming.")
+        && metrics::direction(metric) != Some(Direction::Incoming)
         && metrics::span(metric).is_some_and(|limit| limit <= failure.impact.outage.length())
 }
 
@@ -251,7 +251,8 @@ fn describe_open_failures(
     {
         let (name, impact) = (failure.name(), &failure.impact);
         let misses_sent_faxes = |result: &TargetResult| {
-            result.verdict == TargetVerdict::No && !result.target.metric.contains("incoming.")
+            result.verdict == TargetVerdict::No
+                && metrics::direction(&result.target.metric) != Some(Direction::Incoming)
         };
         if impact.stops_service() && impact.verdict() == Some(TargetVerdict::No) {
             sentences.push(format!("No other server does the work of {name} while it is down."));
