@@ -69,8 +69,8 @@ mod tests {
     #[test]
     fn inlined_rows_keep_failed_and_shared_calls() {
         for log in [
-            "hylafax/calibration/b-same/xferfaxlog",
-            "hylafax/calibration/c-cut/xferfaxlog",
+            "references/hylafax/calibration/b-same/xferfaxlog",
+            "references/hylafax/calibration/c-cut/xferfaxlog",
             "fixtures/xferfaxlogs/b-same.remote.xferfaxlog",
             "fixtures/xferfaxlogs/c-fates-x5.xferfaxlog",
         ] {

@@ -112,7 +112,7 @@ mod tests {
     #[test]
     fn second_copies_need_the_disk_of_a_peer_that_is_no_standby() {
         let text = "servers.a = { disk = '1 GB' }\nservers.b = { disk = '2 GB' }\n\
-                    servers.spare = { disk = '9 GB', standby-for = ['a'] }";
+                    servers.spare = { disk = '9 GB', standby-for = ['a'], switchover-time = '0 s' }";
         let scenario = parse("site.toml", text, &Overrides::default()).unwrap().scenario;
         let config = ServerConfig::of_server(&scenario, ServerId(0), &[ServerId(1), ServerId(2)]);
         assert_eq!(config.max_peer_capacity(), scenario.servers[1].disk);

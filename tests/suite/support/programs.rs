@@ -2,7 +2,7 @@
 //! they are built on first use, with the profile and features of the tests.
 
 use std::env;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
 
@@ -53,8 +53,9 @@ pub(crate) fn example(name: &str) -> PathBuf {
 /// Builds the targets that an option of Cargo selects, and returns the profile's folder.
 fn build(targets: &str) -> PathBuf {
     let test_binary = env::current_exe().unwrap();
-    // The test binary is `<target dir>/<profile>/deps/<name>`.
-    let profile_dir = test_binary.ancestors().nth(2).unwrap();
+    // The test binary is somewhere below `<target dir>/<profile>`.
+    let target_dir = Path::new(env!("CARGO_TARGET_TMPDIR")).parent();
+    let profile_dir = test_binary.ancestors().find(|folder| folder.parent() == target_dir).unwrap();
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["build", "--quiet", "--offline", targets, "--target-dir"]);
     cargo.arg(profile_dir.parent().unwrap()).current_dir(repository());
