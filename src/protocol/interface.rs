@@ -728,3 +728,10 @@ impl Outbox for Vec<Output> {
         0
     }
 }
+
+impl CallEnd {
+    /// Returns whether the call was cut off, rather than completed or never answered.
+    pub(crate) const fn is_drop(self) -> bool {
+        matches!(self, Self::Broken | Self::Unconfirmed | Self::ModemFailed)
+    }
+}

@@ -11,6 +11,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::causes::Cause;
+use super::outage_account::AccountEntry;
 use super::takeovers::TakeoverKind;
 use crate::base::ids::{
     ClientId, FacsimileId, JobId, LanId, Part as FailingPart, ServerId, TrunkId,
@@ -369,6 +370,24 @@ pub enum TraceEvent {
     DrainEnds(ServerId),
     /// The draining server has finished its jobs, and stops.
     Drained(ServerId),
+    /// A client submits a job to another server than its first, because that one has failed or is drained.
+    ClientMoved {
+        /// The submitted job.
+        job: JobId,
+        /// The client's first server.
+        from: ServerId,
+        /// The server that gets the job.
+        to: ServerId,
+    },
+    /// A standby takes the calls and clients of its primary, or gives them back.
+    Switchover {
+        /// The standby.
+        standby: ServerId,
+        /// The server that it replaces.
+        primary: ServerId,
+        /// Whether the standby has the work from now on.
+        is_active: bool,
+    },
     /// The warm-up has ended, and everything counted so far is discarded.
     WarmUpOver,
 }
@@ -432,6 +451,14 @@ pub enum Annotation {
     VoiceBlocked(TrunkId),
     /// A fax has got through with errors in a page.
     Damaged(JobId),
+    /// A failure has dropped the call of an outgoing fax, or its last confirmation was lost.
+    InDoubt(JobId),
+    /// This server now has a complete copy of the fax.
+    Stored(JobId, ServerId),
+    /// This server no longer has its complete copy of the fax.
+    Deleted(JobId, ServerId),
+    /// The failure of this part is noticed for the first time.
+    Noticed(FailingPart, Noticer),
     /// A fax is accepted without its second copy.
     OneCopy(JobId),
     /// A client is referred to a peer that has space for its fax.
@@ -482,12 +509,24 @@ impl Annotation {
             | Self::NeverDelivered(..)
             | Self::Damaged(_)
             | Self::OneCopy(_)
+            | Self::InDoubt(_)
             | Self::Duplicate { .. }
             | Self::TookOver(..)
             | Self::Returned(..) => true,
             _ => false,
         }
     }
+}
+
+/// One who declares a part dead.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Noticer {
+    /// A peer, or the shared queue.
+    Server(ServerId),
+    /// The health check of the load balancer with this index.
+    Balancer(usize),
+    /// The servers of a trunk, which all notice its failure together.
+    TrunkServers,
 }
 
 /// A fact about the calls, copies or result of a fax.
@@ -638,6 +677,8 @@ pub struct CallParties {
     pub peer: Option<ServerId>,
     /// The job whose document or message the call carries.
     pub job: JobId,
+    /// Whether the server calls a peer, even if that has no idle line.
+    pub(crate) is_between_servers: bool,
 }
 
 /// The details of a finished call between a server and a facsimile.
@@ -729,4 +770,6 @@ pub struct Settlement {
     pub stored: Option<Time>,
     /// Whether the client or caller found its server down while another server was up.
     pub stranded: bool,
+    /// The outage in whose account the job is.
+    pub(crate) account: Option<AccountEntry>,
 }

@@ -128,6 +128,10 @@ impl MetricSpec {
         }
     }
 
+    pub(crate) const fn is_about_server(&self) -> bool {
+        matches!(self.accessor, Accessor::Server(_))
+    }
+
     /// Looks up a metric by `name`, in which an actual part name or duration may replace the
     /// placeholder.
     pub(crate) fn find(name: &str) -> Option<&'static Self> {

@@ -15,6 +15,8 @@ pub(crate) mod findings;
 pub(crate) mod lateness;
 pub(crate) mod load_balance;
 pub(crate) mod metrics;
+pub(crate) mod outage_account;
+pub(crate) mod outage_means;
 pub(crate) mod ranking;
 pub(crate) mod reruns;
 pub(crate) mod revision;
@@ -37,9 +39,12 @@ pub(crate) mod window;
 use self::causes::CauseTotals;
 use self::findings::RunFindings;
 pub use self::metrics::MetricValue;
+use self::outage_account::OutageAccount;
 use self::service::ServiceRecord;
 use self::takeovers::TakenFaxes;
+use crate::base::ids::ServerId;
 use crate::base::units::{Bytes, Span};
+use std::sync::Arc;
 
 /// The results of one run.
 #[derive(Clone, Debug, PartialEq)]
@@ -182,17 +187,24 @@ pub struct Record {
     pub(crate) taken_over: Vec<TakenFaxes>,
     /// Faults whose trigger was not reached.
     pub(crate) untriggered_faults: u64,
-    /// Faxes that were in doubt at least once.
+    /// Outgoing faxes whose call a failure dropped, or whose last confirmation was lost.
     pub(crate) faxes_in_doubt: u64,
     /// The faxes that were lost, duplicated, failed or late, the outages, and their
     /// causes.
     pub(crate) findings: RunFindings,
     /// The availability of the service, its backlog and its recovery.
     pub(crate) service: ServiceRecord,
+    /// The outages after the warm-up, in the order in which they began.
+    pub(crate) outage_accounts: Arc<[OutageAccount]>,
     pub(crate) unobserved: Unobserved,
 }
 
 impl Record {
+    /// Returns the name of a server. The shared queue has no record of its own.
+    pub(crate) fn server_name(&self, server: ServerId) -> &str {
+        self.servers.get(server.index()).map_or("queue", |record| &record.name)
+    }
+
     /// Returns the job counts of all directions combined.
     pub fn jobs(&self) -> JobCounts {
         self.outgoing + self.incoming + self.internal

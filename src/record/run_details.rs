@@ -2,6 +2,7 @@
 
 use super::alternatives::Alternative;
 use super::load_balance::AlternativeLoad;
+use super::outage_account::OutageCourse;
 use super::state_history::StateHistory;
 use super::time_series::OutagePeriod;
 use super::window::Window;
@@ -40,6 +41,7 @@ pub(crate) struct FirstRun {
     /// The mean number of waiting faxes in equal intervals of `measured`.
     pub(crate) backlog: Vec<f64>,
     pub(crate) outages: Vec<OutagePeriod>,
+    pub(crate) outage_course: OutageCourse,
     /// The state at every moment, if the page animates this run.
     pub(crate) history: Option<StateHistory>,
 }

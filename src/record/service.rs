@@ -1,6 +1,7 @@
 //! The availability of the fax service in a run, its backlog, and its recovery from outages.
 
 use super::events::Direction;
+use super::outage_account::OutageTotals;
 
 /// The recovery time, in seconds, of a run that ends before it has recovered. It misses every target, and so
 /// does any mean that includes it. Unlike infinity, it can be averaged and subtracted.
@@ -31,8 +32,9 @@ pub(crate) struct ServiceRecord {
     /// The longest unbroken part of `any_downtime`.
     pub(crate) longest_outage: f64,
     pub(crate) peak_backlog: u64,
-    /// The longest time from a repair until the backlog was back to normal, or [`UNRECOVERED`].
+    /// The longest time from a repair until the backlog of its outage was gone, or [`UNRECOVERED`].
     pub(crate) recovery_time: f64,
+    pub(crate) outages: OutageTotals,
 }
 
 impl ServiceRecord {

@@ -21,6 +21,23 @@ pub(crate) enum TakeoverReason {
 }
 
 impl TakeoverReason {
+    /// Returns the name used in the JSON trace.
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::DiskFull => "disk_full",
+            Self::DiskDown => "disk_down",
+            Self::LinesBusy => "lines_busy",
+            Self::LinesDown => "lines_down",
+            Self::TrunkDown => "trunk_down",
+            Self::ModemDown => "modem_down",
+            Self::Rendering => "rendering",
+            Self::HigherCost => "higher_cost",
+            Self::Drained => "drained",
+            Self::ServerDown => "server_down",
+            Self::Unreachable => "unreachable",
+        }
+    }
+
     /// Returns whether nothing was wrong with the server.
     pub(crate) fn is_routine(self) -> bool {
         matches!(self, Self::LinesBusy | Self::HigherCost)

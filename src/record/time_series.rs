@@ -2,6 +2,8 @@
 //! job is one fax.
 
 use super::Record;
+use super::outage_account::OutageAccount;
+use crate::base::units::Time;
 
 /// The time series of a run after its warm-up, divided into intervals of equal length.
 #[derive(Clone, Debug, PartialEq)]
@@ -20,8 +22,6 @@ pub(crate) struct TimeSeries {
     pub in_system: Vec<f64>,
     /// The earliest outages, up to a fixed number, in chronological order.
     pub outages: Vec<OutagePeriod>,
-    /// The outages that follow those in `outages`, which charts leave out.
-    pub(crate) further_outages: Vec<OutagePeriod>,
     /// Notable jobs: failed ones, and the slowest.
     pub(crate) remarkable: Vec<NotableJob>,
 }
@@ -82,6 +82,17 @@ pub(crate) struct OutagePeriod {
     /// The end, in seconds since the start of the run, or `None` if the outage lasted until the end
     /// of the run.
     pub until: Option<f64>,
+}
+
+impl OutagePeriod {
+    pub(crate) fn of(account: &OutageAccount) -> Self {
+        Self {
+            of: account.component.owner.clone(),
+            what: account.kind(),
+            from: account.down_at.as_secs_f64(),
+            until: account.up_at.map(Time::as_secs_f64),
+        }
+    }
 }
 
 /// A job that failed or was among the slowest.

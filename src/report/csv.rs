@@ -7,9 +7,11 @@ use csv::{Result, Writer};
 use serde::Serialize;
 
 use crate::base::ordering::CompactMap;
+use crate::base::units::{Span, Time};
 use crate::record::metrics::unit_name;
+use crate::record::outage_account::{FaxGroup, OutageAccount};
 use crate::record::service::if_known;
-use crate::record::time_series::{OutagePeriod, TimeSeries};
+use crate::record::time_series::TimeSeries;
 use crate::record::window::Window;
 use crate::record::{MetricValue, Record};
 
@@ -148,18 +150,53 @@ fn to_floats(counts: &[u32]) -> Vec<f64> {
     counts.iter().map(|&count| count.into()).collect()
 }
 
+/// Returns the headings of `outages.csv`.
+pub(crate) fn outage_columns() -> Vec<&'static str> {
+    let course = [
+        "outage",
+        "part",
+        "kind",
+        "down_s",
+        "up_s",
+        "noticed_after_s",
+        "noticed_by",
+        "service_back_after_s",
+        "backlog_gone_after_s",
+    ];
+    let harms = ["waited_for_repair", "undelivered", "lost", "duplicated"];
+    [&course[..], &FaxGroup::ALL.map(FaxGroup::name), &harms].concat()
+}
+
+/// Returns the cells for the [`outage_columns`].
+pub(crate) fn outage_cells(account: &OutageAccount) -> Vec<String> {
+    let mut cells = vec![
+        account.number.to_string(),
+        account.component.path(),
+        account.kind().to_owned(),
+        cell(Some(account.down_at.as_secs_f64())),
+        cell(account.up_at.map(Time::as_secs_f64)),
+        cell(account.noticed_after().map(Span::as_secs_f64)),
+        account.notice.as_ref().map_or_default(|notice| notice.by.clone()),
+        cell(account.service_back_after().map(Span::as_secs_f64)),
+        cell(account.backlog_gone_after().map(Span::as_secs_f64)),
+    ];
+    let harms = [
+        account.waited_for_repair,
+        account.total(|tally| tally.undelivered),
+        account.total(|tally| tally.lost),
+        account.total(|tally| tally.duplicates),
+    ];
+    let groups = FaxGroup::ALL.map(|group| account.faxes_in(group));
+    cells.extend(groups.iter().chain(&harms).map(u64::to_string));
+    cells
+}
+
 /// Writes the outages in chronological order.
-pub(crate) fn outages(course: &TimeSeries, out: impl Write) -> Result<()> {
+pub(crate) fn outages(accounts: &[OutageAccount], out: impl Write) -> Result<()> {
     let mut out = Writer::from_writer(out);
-    out.write_record(["outage", "part", "kind", "down_s", "up_s"])?;
-    for (number, outage) in (1_u64..).zip(course.outages.iter().chain(&course.further_outages)) {
-        let OutagePeriod { of: owner, what: kind, from, until } = outage;
-        let part = match *kind {
-            "modem" | "disk" | "line" | "imaging" => format!("{owner}.{kind}"),
-            "slow imaging" => format!("{owner}.imaging"),
-            _ => owner.clone(),
-        };
-        out.write_record([&number.to_string(), &part, *kind, &cell(Some(*from)), &cell(*until)])?;
+    out.write_record(outage_columns())?;
+    for account in accounts {
+        out.write_record(outage_cells(account))?;
     }
     Ok(out.flush()?)
 }

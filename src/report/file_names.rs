@@ -21,6 +21,7 @@ pub(crate) const TIMELINE_FILE: &str = "data/timeline.csv";
 
 pub(crate) const DELIVERY_TIME_CHART: &str = "delivery-time";
 pub(crate) const LOAD_BALANCE_CHART: &str = "load-balance";
+pub(crate) const OUTAGE_CHART: &str = "outage";
 pub(crate) const PROPOSED_SITE_CHART: &str = "proposed-site";
 pub(crate) const RANKING_CHART: &str = "ranking";
 pub(crate) const SERVER_LOAD_CHART: &str = "server-load";
@@ -38,8 +39,14 @@ pub(crate) fn metric_chart(metric: &str) -> &str {
 
 /// Returns the names of all charts that a study of `metrics` may have.
 pub(crate) fn study_charts(metrics: &[String]) -> Vec<&str> {
-    let mut names =
-        vec![RANKING_CHART, SERVER_LOAD_CHART, DELIVERY_TIME_CHART, TIME_SPENT_CHART, SITE_CHART];
+    let mut names = vec![
+        RANKING_CHART,
+        SERVER_LOAD_CHART,
+        DELIVERY_TIME_CHART,
+        TIME_SPENT_CHART,
+        OUTAGE_CHART,
+        SITE_CHART,
+    ];
     names.extend(metrics.iter().map(|metric| metric_chart(metric)));
     names
 }

@@ -39,8 +39,7 @@ pub(crate) fn for_counts(results: &Results) -> Headline {
 
 /// Returns the main causes of harm, and the takeovers.
 pub(crate) fn main_findings(results: &Results) -> Vec<String> {
-    let (mut sentences, _) =
-        describe_findings(results, SentenceLimits { harms: 2, outages: 1, reruns: 3 });
+    let (mut sentences, _) = describe_findings(results, SentenceLimits { harms: 2, reruns: 3 });
     sentences.extend(takeovers::describe(results, takeovers::MAX_SENTENCES));
     sentences
 }
@@ -144,18 +143,15 @@ fn join_nonzero_counts(counts: &[(u64, &str, &str)]) -> Option<String> {
 #[derive(Clone, Copy)]
 pub(crate) struct SentenceLimits {
     pub(crate) harms: usize,
-    pub(crate) outages: usize,
     pub(crate) reruns: usize,
 }
 
 /// Says what was observed, and then what was tested. Also returns the number of sentences left out.
 pub(crate) fn describe_findings(results: &Results, limits: SentenceLimits) -> (Vec<String>, usize) {
     let (mut shown, mut omitted, findings) = (Vec::new(), 0, &results.record.findings);
-    for (sentences, limit) in [
-        (observations::harms(results), limits.harms),
-        (observations::outages(results), limits.outages),
-        (reruns::sentences(findings), limits.reruns),
-    ] {
+    for (sentences, limit) in
+        [(observations::harms(results), limits.harms), (reruns::sentences(findings), limits.reruns)]
+    {
         omitted += sentences.len().saturating_sub(limit);
         shown.extend(sentences.into_iter().take(limit));
     }

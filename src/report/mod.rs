@@ -23,6 +23,7 @@ pub(crate) mod lists;
 pub(crate) mod metric_labels;
 mod observations;
 pub(crate) mod origin;
+pub(crate) mod outage;
 pub(crate) mod page;
 pub(crate) mod regressions;
 mod reruns;

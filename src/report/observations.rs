@@ -1,20 +1,16 @@
-//! Describes what a run saw: its harmed faxes and its outages. Only `reruns` speaks of causes.
+//! Describes the harmed faxes that a run saw. Only `reruns` speaks of causes.
 
 use std::cmp::Reverse;
 
-use super::format::{self, short_span, span};
+use super::format::{self, short_span};
 use super::headline::{component_name, delay_phrase};
 use crate::base::ids::Part;
 use crate::base::ordering::StableSort as _;
-use crate::base::units::{Span, Time};
-use crate::base::words::{
-    by_count, capitalise, format_thousands, join_truncated, join_with_and, pluralise,
-};
+use crate::base::units::Time;
+use crate::base::words::{by_count, format_thousands, join_truncated, pluralise};
 use crate::record::causes::{Cause, FailureReason};
 use crate::record::events::Direction;
-use crate::record::findings::{
-    Component, Harm, HarmKind, HarmReason, OutageFinding, PartState, RunFindings,
-};
+use crate::record::findings::{Component, Harm, HarmKind, HarmReason, PartState, RunFindings};
 use crate::record::window::Window;
 use crate::record::{Record, Results};
 
@@ -40,16 +36,6 @@ pub(super) fn harms(Results { record }: &Results) -> Vec<String> {
     let mut groups = Harm::merged(harms);
     groups.stable_sort_by_key(|harm| Reverse(harm.count));
     groups.iter().map(|harm| describe_harm(harm, record, &record.findings)).collect()
-}
-
-/// Returns one sentence for each outage, unless no fax was harmed and none waited in it.
-pub(super) fn outages(Results { record }: &Results) -> Vec<String> {
-    let findings = &record.findings;
-    let notable = findings
-        .outages
-        .iter()
-        .filter(|outage| !findings.harms.is_empty() || outage.delayed != [0; 3]);
-    notable.map(|outage| describe_outage(outage, record, findings)).collect()
 }
 
 fn describe_harm(harm: &Harm, record: &Record, findings: &RunFindings) -> String {
@@ -187,68 +173,6 @@ pub(super) fn failed_domain<'f>(
 ) -> Option<&'f str> {
     let mut domains = findings.failed_domains.iter();
     domains.find(|(part, _)| *part == component.part).map(|(_, name)| name.as_str())
-}
-
-/// Describes when and for how long a component was out of service, and which faxes waited meanwhile.
-fn describe_outage(outage: &OutageFinding, record: &Record, findings: &RunFindings) -> String {
-    let OutageFinding {
-        component,
-        downtime,
-        delayed,
-        delay,
-        lacked_second_copy: faxes_without_copy,
-    } = outage;
-    let state = match downtime.state {
-        PartState::Down => "down",
-        PartState::Paused => "paused",
-        PartState::Drained => "drained",
-        PartState::Slow => "slow",
-    };
-    let duration = short_span(downtime.seconds);
-    let from = match record.start {
-        // Downtime during the warm-up is not measured, so the outage may have begun earlier.
-        _ if record.warm_up > Span::ZERO
-            && downtime.first_start <= record.warm_up.as_secs_f64() =>
-        {
-            "the end of the warm-up".to_owned()
-        }
-        Some(start) => format::time_in_run(start, downtime.first_start),
-        None if downtime.first_start > 0.0 => {
-            format!("{} into the run", short_span(downtime.first_start))
-        }
-        None => "the start".to_owned(),
-    };
-    let period = match (downtime.count, downtime.is_ongoing) {
-        (1, true) => format!("from {from} to the end"),
-        (1, false) => format!("for {duration} from {from}"),
-        (2, _) => format!("twice, for {duration} in total"),
-        (count, _) => format!("{} times, for {duration} in total", format_thousands(count)),
-    };
-    let mut text = capitalise(&format!("{} {period}", describe_state(component, state)));
-    text.extend(
-        failed_domain(component, findings).map(|domain| format!(", with the rest of {domain}")),
-    );
-    // `delayed` counts the delayed faxes in each direction, and `delay` is their total in seconds.
-    let delayed_total: u64 = delayed.iter().sum();
-    // Beside a harm, these waits may well have another cause, which only the reruns can tell.
-    if delayed_total > 0 && findings.harms.is_empty() {
-        let items = Direction::ALL.into_iter().zip(delayed).filter(|(_, count)| **count > 0);
-        let items: Vec<_> = items
-            .map(|(direction, count)| format!("{} {}", format_thousands(*count), direction.name()))
-            .collect();
-        let faxes = by_count(delayed_total, "fax", "faxes");
-        let mean = span(delay / delayed_total as f64);
-        let on_average = if delayed_total == 1 { "" } else { " on average" };
-        text = format!(
-            "{text}; {} {faxes} waited during or after that, for {mean}{on_average}",
-            join_with_and(&items)
-        );
-    }
-    if *faxes_without_copy > 0 {
-        let faxes = pluralise(*faxes_without_copy, "fax", "faxes");
-        text = format!("{text}. No server could store a second copy of {faxes} in time (`copies`)");
-    }
-    text + "."
 }
 
 /// Returns a phrase such as "server s1 was down". A component was "paused" or "drained" only if

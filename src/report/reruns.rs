@@ -8,19 +8,26 @@ use crate::record::findings::{PartState, RunFindings};
 use crate::record::reruns::{
     Effect, EffectVerdict, HarmOutcome, Relief, ReliefKind, Rerun, TestStatus,
 };
-use crate::scenario::ACCEPT_ONE_COPY;
+use crate::scenario::{ACCEPT_ONE_COPY, TWO_COPIES};
 
 /// The most parts or changes that a sentence names.
 const MAX_NAMES: usize = 4;
 
 /// Returns one sentence for each rerun, those that help most first.
 pub(super) fn sentences(findings: &RunFindings) -> Vec<String> {
-    findings
-        .causes
-        .reruns
-        .iter()
-        .map(|rerun| format!("{}, {}.", label(rerun, findings), describe_effects(rerun)))
-        .collect()
+    findings.causes.reruns.iter().map(|rerun| sentence(rerun, findings)).collect()
+}
+
+/// Returns the sentence on a second copy of each fax, if that helps.
+pub(super) fn sentence_on_two_copies(findings: &RunFindings) -> Option<String> {
+    let mut helpful = findings.causes.reruns.iter().filter(|rerun| rerun.gain() > 0);
+    let rerun = helpful
+        .find(|rerun| matches!(&rerun.reliefs[..], [relief] if relief.names == [TWO_COPIES]))?;
+    Some(sentence(rerun, findings))
+}
+
+fn sentence(rerun: &Rerun, findings: &RunFindings) -> String {
+    format!("{}, {}.", label(rerun, findings), describe_effects(rerun))
 }
 
 /// Says what is missing from the tests, if anything.

@@ -1,6 +1,8 @@
 //! Summarises a run for one screen.
 
 use super::headline::{self, SentenceLimits};
+use super::outage::account::AccountText;
+use super::reruns;
 use super::screen::{Summary, Table, Tone, numbers};
 use super::{format, takeovers};
 use crate::base::ordering::{CompactMap, StableSort as _};
@@ -11,7 +13,7 @@ use crate::record::{Record, Results};
 
 /// The most servers and trunks that the table lists.
 const MAX_PARTS: usize = 4;
-const MAX_FINDINGS: SentenceLimits = SentenceLimits { harms: 2, outages: 1, reruns: 3 };
+const MAX_FINDINGS: SentenceLimits = SentenceLimits { harms: 2, reruns: 3 };
 
 pub(crate) fn summary(results: &Results) -> Summary {
     let record = &results.record;
@@ -19,6 +21,11 @@ pub(crate) fn summary(results: &Results) -> Summary {
     let metrics = Metrics(results.values().into_iter().map(|own| (own.name, own.value)).collect());
     let tone = if findings.harms.is_empty() { Tone::Neutral } else { Tone::Bad };
     let (mut details, _) = headline::describe_findings(results, MAX_FINDINGS);
+    // This is the remedy for the faxes that, by the account above, waited for a repair.
+    if let Some(remedy) = reruns::sentence_on_two_copies(findings) {
+        details.retain(|sentence| *sentence != remedy);
+        details.insert(0, remedy);
+    }
     details.extend(takeovers::describe(results, takeovers::MAX_SENTENCES));
     let mut parts = metrics.part_table(results);
     if let Some(index) = metrics.get("load_balance")
@@ -27,14 +34,23 @@ pub(crate) fn summary(results: &Results) -> Summary {
         let separator = if parts.note.is_empty() { "" } else { "; " };
         parts.note = format!("{}{separator}load balance {index:.2} (1 is even)", parts.note);
     }
-    let run = format!(
-        "This is one run of {} under {}, with seed {}. `faxsim plan` makes many, and sizes the site.",
-        record.length, record.policy, record.seed
-    );
+    let Record { length, policy, seed, .. } = record;
+    let run = if record.outage_accounts.is_empty() {
+        format!(
+            "This is one run of {length} under {policy}, with seed {seed}. `faxsim plan` makes many, and sizes the site."
+        )
+    } else {
+        format!("One run under {policy}, seed {seed}.")
+    };
     let mut directions = metrics.direction_table();
     directions.note = describe_followed(record).unwrap_or_default();
+    let mut tables: Vec<_> =
+        AccountText::of_worst(record, 1).iter().map(AccountText::to_table).collect();
+    let optional_tables = if tables.is_empty() { 0 } else { 2 };
+    tables.extend([directions, parts]);
     Summary {
-        tables: vec![directions, parts],
+        tables,
+        optional_tables,
         details,
         warnings: findings.caveats.clone(),
         next_steps: vec![run],

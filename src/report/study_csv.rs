@@ -6,6 +6,7 @@ use std::io::Write;
 use csv::{Result, Writer};
 
 use super::csv::{SERVER_COLUMNS, Series, TIMELINE_COLUMNS, cell, rounded_cell, text_cell};
+use super::csv::{outage_cells, outage_columns};
 use super::json::verdict_name;
 use super::metric_labels::metric_title;
 use crate::record::alternatives::{Alternative, Dimension};
@@ -228,6 +229,19 @@ pub(crate) fn timeline(plan: &StudyPlan, runs: &[FirstRun], out: impl Write) -> 
     out.write_record(keys.run_headings(&TIMELINE_COLUMNS))?;
     for FirstRun { alternative, measured, backlog, .. } in runs {
         Series::backlog(backlog).write(&mut out, &keys.run_cells(*alternative, 1), *measured)?;
+    }
+    Ok(out.flush()?)
+}
+
+/// Writes the outages of the first run of each alternative.
+pub(crate) fn outages(plan: &StudyPlan, runs: &[FirstRun], out: impl Write) -> Result<()> {
+    let keys = KeyColumns::of(plan);
+    let mut out = Writer::from_writer(out);
+    out.write_record(keys.run_headings(&outage_columns()))?;
+    for run in runs {
+        for account in run.outage_course.accounts.iter() {
+            out.write_record([keys.run_cells(run.alternative, 1), outage_cells(account)].concat())?;
+        }
     }
     Ok(out.flush()?)
 }

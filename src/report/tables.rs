@@ -9,6 +9,7 @@ use anstyle::Style;
 
 use super::headline::{self, SentenceLimits};
 pub(crate) use super::lists::{metrics, mutants};
+use super::outage::account::{AccountText, MAX_ACCOUNTS};
 pub(crate) use super::text_table::render_table;
 use super::{format, takeovers};
 use crate::base::ids::Part;
@@ -16,7 +17,6 @@ use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::base::units::Span;
 use crate::base::words::pluralise;
 use crate::record::metrics::MetricValue;
-use crate::record::service::is_unrecovered;
 use crate::record::{Record, Results, ServerRecord, TrafficRecord};
 
 /// Renders a scenario's caveats as paragraphs that follow the results of a run.
@@ -39,13 +39,17 @@ pub(crate) fn render_results(results: &Results) -> String {
         )
         .unwrap_or(("", &tables));
     let (bold, findings) = (Style::new().bold(), &results.record.findings);
-    let limits = SentenceLimits { harms: usize::MAX, outages: usize::MAX, reruns: usize::MAX };
+    let limits = SentenceLimits { harms: usize::MAX, reruns: usize::MAX };
     let (mut causes, _) = headline::describe_findings(results, limits);
     causes.extend(takeovers::describe(results, usize::MAX));
     let [causes, time_breakdown] = [causes, headline::describe_time_breakdown(findings)]
         .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
+    let mut accounts = String::new();
+    for account in AccountText::of_worst(&results.record, MAX_ACCOUNTS) {
+        accounts += &(account.to_table().render(usize::MAX).join("\n") + "\n\n");
+    }
     format!(
-        "{bold}{}{bold:#}\n{causes}\n{header}\n\n{time_breakdown}\n{tables}",
+        "{bold}{}{bold:#}\n{causes}\n{accounts}{header}\n\n{time_breakdown}\n{tables}",
         headline::summarise_faxes(results)
     )
 }
@@ -348,7 +352,7 @@ impl MetricTables {
         format!("\n{table}{summary}{}", self.stranded_note(record))
     }
 
-    /// Summarises the availability of the service and its recovery, if an outage affected either.
+    /// Summarises the availability of the service and its backlog, if there was an outage.
     fn service_lines(&self) -> String {
         let is_positive = |name: &str| self.values[name].is_some_and(|value| value > 0.0);
         let percentage = |name: &str| self.format_metric(name, format::availability);
@@ -365,13 +369,9 @@ impl MetricTables {
             }
             lines.push(line);
         }
-        if is_positive("recovery_time") {
-            let recovery = match self.values["recovery_time"] {
-                Some(seconds) if is_unrecovered(seconds) => "not recovered by the end".to_owned(),
-                _ => format!("longest recovery {} after the repair", span("recovery_time")),
-            };
-            let peak = self.format_metric("backlog.max", format::count);
-            lines.push(format!("peak backlog {peak}; {recovery}"));
+        if self.values["outage.held"].is_some() && is_positive("backlog.max") {
+            lines
+                .push(format!("peak backlog {}", self.format_metric("backlog.max", format::count)));
         }
         if lines.is_empty() { String::new() } else { format!("\n{}\n", lines.join("\n")) }
     }

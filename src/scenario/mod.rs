@@ -50,7 +50,6 @@ pub(crate) use sections::day_variation::day_factor;
 pub(crate) use sections::design::{DesignOptions, MAX_PRICE};
 pub(crate) use sections::disturbances::{Disturbance, MessageFault};
 pub(crate) use sections::documents::DocumentSpec;
-pub(crate) use sections::drains::Drain;
 pub(crate) use sections::expect::canonical_metric_name;
 pub(crate) use sections::expect::{Comparison, Expectation, MetricClaim};
 pub(crate) use sections::fault_classes::FaultClass;
@@ -65,6 +64,7 @@ pub(crate) use sections::policy_names::{canonical_policy_name, is_protocol_name,
 pub(crate) use sections::protocol_checks::{FuzzCampaign, SearchBounds};
 pub use sections::root::Scenario;
 pub(crate) use sections::server_behaviour::{CrashRecovery, ServerBehaviour};
+pub(crate) use sections::standby::Standby;
 pub(crate) use sections::study::{Axis, Combine, Constraint, Study, position_of_path, unquote};
 pub use sections::topology::ServerSpec;
 pub(crate) use sections::topology::{
@@ -95,7 +95,7 @@ use calendar::Clock;
 use logs::cache::{LogCache, SharedLogs};
 use logs::inline_logs;
 use sections::page_files::PageSizeTables;
-pub(crate) use sections::settings::ACCEPT_ONE_COPY;
+pub(crate) use sections::settings::{ACCEPT_ONE_COPY, TWO_COPIES};
 use sections::{
     custom_strategies, defaults, era, expect, lan_load, page_files, queues, server_behaviour,
     shorthands, turnaround, v34, working_day,

@@ -3,7 +3,7 @@
 //!
 //! When a server crashes:
 //!
-//! 1. **Failure.** `on_fault` calls `fail_part`. `start_outage` records the outage, and `stop_server`
+//! 1. **Failure.** `on_fault` calls `fail_part`. `start_outage` opens the account, and `stop_server`
 //!    drops the server's calls, sessions and timers. Its disk and its node's journal survive. Clients
 //!    keep the faxes that it had not accepted, and those that it had are now blamed on the outage.
 //! 2. **Detection.** Clients, bridges and trunk checks notice the failure after their delays, which
@@ -111,6 +111,7 @@ impl Core<'_, '_> {
         apply_failure: &mut dyn FnMut(&mut Self),
     ) {
         self.outages.begin(self.context.now, part, state);
+        self.accounts().record_outage_start(part, state);
         self.detect_failures();
         self.record_service_failure();
         let previous = self.outages.failing.replace(part);
@@ -218,6 +219,7 @@ impl Core<'_, '_> {
     fn detect_failures(&mut self) {
         let scheduled = self.detection.next_change();
         self.detection.advance(self.context.now, self.outages.down(), &self.outages.hung_trunks);
+        self.accounts().record_noticed_trunks();
         if let Some(at) = self.detection.next_change()
             && Some(at) != scheduled
         {
@@ -373,6 +375,7 @@ impl Core<'_, '_> {
     /// Records that `part` works again.
     pub(super) fn end_outage(&mut self, part: Part, state: PartState) {
         self.outages.end(self.context.now, part, state);
+        self.accounts().record_outage_end(part);
         self.detect_failures();
         path_changes::follow(self, part);
         self.request_review();

@@ -85,6 +85,7 @@ use crate::record::events::Annotation;
 use crate::record::window::Window;
 use crate::scenario::{PeerTopology, Scenario};
 use accounts::backlog::Backlogs;
+use accounts::outage_book::OutageBook;
 use context::{Context, RunStage};
 use faults::detection::Detection;
 use faults::drain::{DrainStage, schedule_drains};
@@ -175,6 +176,8 @@ enum SimEvent {
     Drain { drain: u32, stage: DrainStage },
     /// A standby is ready, or a failure is noticed.
     ReactionDue,
+    /// The health check of a load balancer may reach its verdict on a failed server.
+    HealthVerdictDue,
     /// Repaired clients take up their work.
     ClientsResume,
     /// The warm-up period ends.
@@ -242,6 +245,7 @@ pub(crate) struct RunState<'s, O: ?Sized> {
     detection: Detection<'s>,
     service: ServiceTracker<'s>,
     backlogs: Backlogs,
+    outage_book: OutageBook,
     /// The number of events handled, excluding [`SimEvent::HeartbeatsDue`].
     event_count: u64,
     /// The start of the current measurement period.
@@ -357,6 +361,7 @@ impl<'s, O: Observer> Simulation<'s, O> {
             detection: Detection::new(scenario),
             service: ServiceTracker::new(),
             backlogs: Backlogs::new(servers.len()),
+            outage_book: OutageBook::default(),
             event_count: 0,
             measured_since: Time::ZERO,
             traffic_until: Time::MAX,
@@ -484,6 +489,7 @@ impl Core<'_, '_> {
         }
         self.limits.check()?;
         self.context.now = end;
+        self.record_service_so_far();
         self.audit();
         Ok(())
     }
@@ -578,6 +584,7 @@ impl Core<'_, '_> {
             SimEvent::ReferClients { server } => self.refer_clients(server),
             SimEvent::Drain { drain, stage } => self.on_drain_stage(drain, stage),
             SimEvent::ReactionDue => self.review_redundancy(),
+            SimEvent::HealthVerdictDue => self.run_health_checks(),
             SimEvent::ClientsResume => client_outages::resume(self),
             SimEvent::WarmUpOver => self.on_warm_up_over(),
         }
@@ -660,7 +667,7 @@ impl Core<'_, '_> {
     /// Ends the run where it is.
     fn finish(&mut self) -> FinishedRun<()> {
         let finished = self.end_measurement();
-        FinishedRun { ledger: self.accounts().close(), ..finished }
+        self.close(finished)
     }
 
     /// Ends a run that has reached its length, once its unfinished faxes have been followed. See
@@ -673,7 +680,14 @@ impl Core<'_, '_> {
         let finished = self.end_measurement();
         self.reporting.hides_traffic = true;
         metrics::aftermath::follow(self, outage, progress)?;
-        Ok(FinishedRun { ledger: self.accounts().close(), ..finished })
+        Ok(self.close(finished))
+    }
+
+    /// Reports the faxes that are left, and completes `finished` with their outcomes.
+    fn close(&mut self, mut finished: FinishedRun<()>) -> FinishedRun<()> {
+        finished.ledger = self.accounts().close();
+        finished.parts.add_outage_accounts(&self.outage_book);
+        finished
     }
 
     /// Ends a run that [`Simulation::measured`] created.

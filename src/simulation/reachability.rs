@@ -724,6 +724,7 @@ impl NetworkState<'_, '_> {
         let fail_over = || {
             // A caller fails over from dead servers, but not from a dead trunk.
             if !scenario.failover
+                || balancer.is_none() && self.reactions.unmoved_numbers.contains(&members[0])
                 || rotation.iter().any(|&position| {
                     self.has_line(members[position]) && self.reaches_balancer(members[position])
                 })
@@ -795,6 +796,7 @@ impl NetworkState<'_, '_> {
     /// Whether the service check diverts the calls to the own number of `server`.
     fn is_bypassed(&self, server: ServerId) -> bool {
         self.model.scenario.failover
+            && !self.reactions.unmoved_numbers.contains(&self.reactions.acting_server(server))
             && !self.passes_service_check(self.reactions.acting_server(server))
             && self
                 .model

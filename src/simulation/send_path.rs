@@ -76,6 +76,12 @@ impl Core<'_, '_> {
         };
         let is_stranded = !self.outages.down().is_empty()
             && ServerChoice::of_sender(self, id).is_stranded(server, id);
+        if diverted_by.is_some() && self.servers.dispatcher().is_none() {
+            self.emit_for_job(
+                id,
+                TraceEvent::ClientMoved { job: id, from: preferred_server, to: server },
+            );
+        }
         let job = self.faxes.get_mut(id);
         job.stranded |= is_stranded;
         (job.home, job.attribution.server) = (server, server);
@@ -109,7 +115,7 @@ impl Core<'_, '_> {
     /// Handles a completed upload from a client. If clients do not track jobs by ID, the upload
     /// also counts as the acceptance of the job.
     pub(super) fn on_submission_received(&mut self, server: ServerId, id: JobId) {
-        self.faxes.record_complete_copy(self.context.now, server, id);
+        self.record_complete_copy(server, id);
         self.dispatch_event(
             server,
             // `None` means that the document came from a client rather than a peer.
@@ -588,6 +594,9 @@ impl Core<'_, '_> {
     pub(super) fn end_call(&mut self, call_id: u32, end: CallEnd) {
         let call = self.close_call(call_id);
         let Call { kind, server, remote, .. } = call;
+        if end.is_drop() && matches!(kind, CallKind::Outgoing | CallKind::Incoming) {
+            self.accounts().record_dropped_call(&call, end);
+        }
         match (kind, call.try_job(), remote) {
             (CallKind::Outgoing, Some(job), _) => {
                 self.emit_call_record(&call, end);

@@ -4,6 +4,7 @@
 use super::Core;
 use crate::base::engine::FingerprintHasher;
 use crate::base::units::Time;
+use crate::record::events::Direction;
 
 /// The state of a run in which everything works.
 #[derive(Clone, Copy, Debug)]
@@ -19,12 +20,20 @@ pub(crate) struct StateSummary {
 }
 
 impl StateSummary {
-    /// Returns `None` during an outage and the recovery from it.
+    /// Returns `None` during an outage, until its backlog and its account are complete, and while a standby is active.
     pub(super) fn of(run: &mut Core<'_, '_>) -> Option<Self> {
+        if run.servers.standbys().iter().any(|standby| standby.takeover().is_some()) {
+            return None;
+        }
         let normal_backlog = run.service.normal_backlog(run.context.now)?;
         let mut state =
             Self { faxes: 0, fingerprint: 0, oldest_arrival: run.context.now, normal_backlog };
         for job in run.faxes.iter().filter(|job| job.outcome.is_some() || !job.has_no_copy()) {
+            let is_in_progress =
+                job.outcome.is_none() && (job.direction == Direction::Outgoing || !job.accepted);
+            if is_in_progress && job.account.is_some() {
+                return None;
+            }
             state.faxes += 1;
             state.fingerprint ^= FingerprintHasher::fingerprint(&(job.id, job.outcome));
             state.oldest_arrival = state.oldest_arrival.min(job.arrived);

@@ -1,6 +1,7 @@
 //! A trace source that repeats a run of the fuzzer. If that run violated an invariant, the trace
 //! ends with the violation.
 
+use super::json;
 use super::listener::TraceObserver;
 use super::rows::{ChartRow, RowBuilder};
 use super::story::Narrator;
@@ -18,6 +19,7 @@ use crate::scenario::Scenario;
 use crate::simulation::{Observer, Settlement, Simulation, Step, TraceEvent};
 use crate::verify::fuzz::trial::TrialResult;
 use crate::verify::invariants::NO_CRASH;
+use std::io::Write;
 
 /// The most events that are shown of the instant of a crash, which may be an endless loop.
 const MAX_EVENTS_AT_CRASH: u32 = 300;
@@ -118,6 +120,13 @@ impl TraceSource for CheckedRun<'_> {
             on_row(last_row_time, &ChartRow::violation(description));
         }
         Ok(())
+    }
+
+    fn write_json(&self, job: Option<JobId>, out: &mut dyn Write) -> Result<u64, TraceError> {
+        json::write(self.scenario, job, out, &mut |observer, should_continue| {
+            self.run(observer, should_continue);
+            Ok(())
+        })
     }
 
     fn find_triggers(&self, finder: &mut TriggerFinder, _: Time) -> Result<(), TraceError> {

@@ -309,7 +309,8 @@ mod tests {
 
     /// Returns the start or the end of a call. Like any state change, it occupies no row.
     fn call(second: u64, begins: bool) -> (Timestamp, ChartRow) {
-        let parties = CallParties { server: SERVER, peer: None, job: JobId(1) };
+        let parties =
+            CallParties { server: SERVER, peer: None, job: JobId(1), is_between_servers: false };
         let make_event = if begins { TraceEvent::CallBegins } else { TraceEvent::CallEnds };
         change(second, &make_event(parties))
     }

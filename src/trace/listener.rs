@@ -27,6 +27,9 @@ pub(crate) trait TraceListener<'s> {
     /// Handles the next event.
     fn on_event(&mut self, notification: &TraceNotification<'s>);
 
+    /// Handles a detail that has no sentence.
+    fn on_annotation(&mut self, _at: Time, _annotation: &Annotation) {}
+
     /// Handles the latency breakdown of a job that has settled, that is, reached its final outcome.
     fn on_job_settled(&mut self, _at: Time, _job: JobId, _breakdown: &LatencyBreakdown) {}
 }
@@ -34,6 +37,10 @@ pub(crate) trait TraceListener<'s> {
 impl<'s, L: TraceListener<'s> + ?Sized> TraceListener<'s> for &mut L {
     fn on_event(&mut self, notification: &TraceNotification<'s>) {
         (**self).on_event(notification);
+    }
+
+    fn on_annotation(&mut self, at: Time, annotation: &Annotation) {
+        (**self).on_annotation(at, annotation);
     }
 
     fn on_job_settled(&mut self, at: Time, job: JobId, breakdown: &LatencyBreakdown) {
@@ -45,6 +52,11 @@ impl<'s, A: TraceListener<'s>, B: TraceListener<'s>> TraceListener<'s> for (A, B
     fn on_event(&mut self, notification: &TraceNotification<'s>) {
         self.0.on_event(notification);
         self.1.on_event(notification);
+    }
+
+    fn on_annotation(&mut self, at: Time, annotation: &Annotation) {
+        self.0.on_annotation(at, annotation);
+        self.1.on_annotation(at, annotation);
     }
 
     fn on_job_settled(&mut self, at: Time, job: JobId, breakdown: &LatencyBreakdown) {
@@ -112,6 +124,7 @@ impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
     }
 
     fn annotate(&mut self, at: Time, annotation: &Annotation) {
+        self.listener.on_annotation(at, annotation);
         if let Annotation::Duplicate { is_result_only, .. } = *annotation
             && let Some(job) = self.duplicated_job.take()
         {

@@ -10,6 +10,7 @@ pub(crate) mod chart_image;
 pub(crate) mod checked_run;
 pub(crate) mod chrome;
 pub(crate) mod counterexample;
+mod json;
 mod layout;
 pub(crate) mod listener;
 mod participants;
@@ -96,6 +97,15 @@ pub(crate) trait TraceSource {
     /// Shows `finder` the run up to and including `until`. A source that is no timed run has no triggers.
     fn find_triggers(&self, _finder: &mut TriggerFinder, _until: Time) -> Result<(), TraceError> {
         Ok(())
+    }
+
+    /// Writes one JSON object per line, for all events or those of `job`. Returns their number. A source that is no
+    /// timed run has only messages.
+    fn write_json(&self, job: Option<JobId>, out: &mut dyn io::Write) -> Result<u64, TraceError>
+    where
+        Self: Sized,
+    {
+        text::write_json(self, job, out)
     }
 
     /// Feeds all events to `narrator`. Stops early if `write_error` is set.

@@ -1,6 +1,7 @@
 //! A run of a scenario as the source of a trace, with progress and cancellation supplied by the
 //! caller.
 
+use super::json;
 use super::listener::TraceObserver;
 use super::rows::{ChartRow, RowBuilder};
 use super::story::Narrator;
@@ -13,6 +14,7 @@ use crate::report::format::Timestamp;
 use crate::report::story::Sentence;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::simulation::{Observer, Progress, RunStopped, Settlement, Simulation, TraceEvent};
+use std::io::Write;
 
 /// The number of events between progress callbacks.
 const PROGRESS_INTERVAL: u64 = 4_096;
@@ -190,6 +192,12 @@ impl TraceSource for ScenarioRun<'_> {
         )?;
         row_builder.finish();
         Ok(())
+    }
+
+    fn write_json(&self, job: Option<JobId>, out: &mut dyn Write) -> Result<u64, TraceError> {
+        json::write(self.scenario, job, out, &mut |observer, should_continue| {
+            self.follow_while(observer, should_continue)
+        })
     }
 
     fn find_triggers(&self, finder: &mut TriggerFinder, until: Time) -> Result<(), TraceError> {

@@ -11,6 +11,7 @@ use crate::base::units::{Span, Time};
 use crate::node::systems::step_log::{StepLog, StepNote};
 use crate::protocol::Node;
 use crate::record::causes::{FailureReason, LatencyBreakdown};
+use crate::report::story::NetworkEvent;
 use crate::report::story::{self, JobEvent, Sentence};
 use crate::simulation::TraceEvent;
 
@@ -114,6 +115,8 @@ pub(crate) struct Narrator<'r, F> {
     /// follows. An event from before the job's submission is dropped once the condition that it
     /// reports has ended.
     deferred: Vec<(Time, Sentence<'r>)>,
+    /// The servers that peers have called since the selected job was submitted, to see whether they are up.
+    probed: Vec<&'r str>,
     /// The number of sentences emitted, excluding network events that are only context for the
     /// selected job.
     sentence_count: u64,
@@ -171,6 +174,7 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
             recent: VecDeque::new(),
             submitted_at: None,
             deferred: Vec::new(),
+            probed: Vec::new(),
             sentence_count: 0,
             on_sentence,
         }
@@ -202,7 +206,7 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
     /// `None`.
     fn flush(&mut self, now: Option<Time>) {
         let is_final = |at: Time| now.is_none_or(|now| now.since(at) >= DEBOUNCE);
-        while let Some((at, sentence)) = self.recent.pop_front_if(|(at, _)| is_final(*at)) {
+        while let Some((at, mut sentence)) = self.recent.pop_front_if(|(at, _)| is_final(*at)) {
             // With a selected job, sentences about no job are only context.
             let is_main_sentence = self.job.is_none() || sentence.job().is_some();
             if !is_main_sentence && self.submitted_at.is_none_or(|submitted_at| at < submitted_at) {
@@ -214,6 +218,13 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
                 continue;
             }
             self.submitted_at.get_or_insert(at);
+            if !is_main_sentence && let Sentence::Network(NetworkEvent::Calls(_, peer)) = sentence {
+                if self.probed.contains(&peer) {
+                    continue;
+                }
+                self.probed.push(peer);
+                sentence = Sentence::Network(NetworkEvent::KeepsBeingCalled(peer));
+            }
             // A closing sentence, such as an invariant violation, is emitted unless the story is
             // empty.
             let ends_story = self.sentence_count > 0 && sentence.is_end();

@@ -20,14 +20,10 @@ use crate::verify::letters;
 /// The number of chart rows after which the header is repeated.
 const ROWS_PER_HEADER: u64 = 40;
 
-/// One message in the JSON lines format.
+/// One message of the replay of a model checker's log, in the JSON lines format.
 #[derive(Serialize)]
 struct JsonMessage<'a> {
-    /// The time of sending in seconds, in a simulated run.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    at_s: Option<f64>,
-    /// The step in which the message is sent, in the replay of a model checker's log.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    /// The step in which the message is sent.
     step: Option<u32>,
     job: Option<u32>,
     from: &'a str,
@@ -60,7 +56,7 @@ pub(crate) fn write_letters<P: TraceSource>(
 }
 
 /// Writes one JSON object per message. Returns the number of messages.
-pub(crate) fn write_json<P: TraceSource>(
+pub(super) fn write_json<P: TraceSource>(
     source: &P,
     job: Option<JobId>,
     out: &mut dyn Write,
@@ -69,9 +65,9 @@ pub(crate) fn write_json<P: TraceSource>(
     write_messages(source, job, out, |out, now, departure, fate| {
         let (from, to, medium) = route_names(scenario, departure);
         let Departure { message, .. } = departure;
-        let (at_s, step) = match P::position(now) {
-            Timestamp::Instant(now) => (Some(now.as_secs_f64()), None),
-            Timestamp::Step(number) => (None, Some(number)),
+        let step = match P::position(now) {
+            Timestamp::Instant(_) => None,
+            Timestamp::Step(number) => Some(number),
         };
         let (arrives, lost) = match fate {
             MessageFate::Arrived(step) => (Some(step), None),
@@ -79,7 +75,6 @@ pub(crate) fn write_json<P: TraceSource>(
             MessageFate::Untracked | MessageFate::InTransit => (None, None),
         };
         let line = JsonMessage {
-            at_s,
             step,
             job: message.job().map(|job| job.0),
             from,

@@ -15,6 +15,7 @@ use crate::record::metrics;
 use crate::record::ranking::RankedStudy;
 use crate::record::study::{Finding, StudyPlan};
 use crate::record::study_context::StudyContext;
+use crate::report::figure::study::shown_members;
 use crate::report::screen::Summary;
 use crate::report::{comparison, json};
 
@@ -96,10 +97,12 @@ impl<'m> StudyResults<'m> {
             context.lengths =
                 scenarios.map(|scenario| scenario.measured_window().length()).collect();
         }
+        let mut reader = BreakdownReader { plan, journal, replications: &self.replications };
+        reader
+            .read_outages(&shown_members(&study, study.detailed(study.series())), &mut context)?;
         if study.x_axis.is_none()
             && let Some(ranking) = study.sole_ranking()
         {
-            let mut reader = BreakdownReader { plan, journal, replications: &self.replications };
             reader.read(&ranking.group.members, &mut context)?;
         }
         study.context = context;
@@ -111,7 +114,8 @@ impl<'m> StudyResults<'m> {
     }
 
     pub(crate) fn to_text(&self, ranked: &RankedStudy<'_>) -> String {
-        self.opening(ranked) + &comparison::render_tables(ranked, true)
+        let outages = ranked.outage_comparison().map_or_default(|outages| outages.to_text());
+        self.opening(ranked) + &outages + &comparison::render_tables(ranked, true)
     }
 
     pub(crate) fn summary(&self, ranked: &RankedStudy<'_>) -> Summary {
@@ -122,7 +126,9 @@ impl<'m> StudyResults<'m> {
         facts.extend(plan.warm_up().map(|warm_up| format!("after a warm-up of {warm_up}")));
         facts.extend((!is_exact).then_some(runs));
         let mut summary = ranked.summary(&self.manifest.file_changes);
-        summary.caption = capitalise(&facts.join(", "));
+        if let Some(table) = summary.tables.first_mut() {
+            table.caption = capitalise(&facts.join(", "));
+        }
         summary.next_steps.extend(is_exact.then(|| EXACT_RESULTS.to_owned()));
         summary
     }

@@ -1,7 +1,9 @@
 //! Records the number of waiting faxes over the course of a run.
 
 use crate::base::units::{Span, Time};
+use crate::record::Record;
 use crate::record::events::Annotation;
+use crate::record::outage_account::OutageCourse;
 use crate::record::window::Window;
 use crate::simulation::{Observer, TraceEvent};
 
@@ -22,7 +24,27 @@ pub(crate) struct BacklogSeries {
 
 impl BacklogSeries {
     pub(crate) fn new(window: Window) -> Self {
-        Self { window, level: 0, position: 0.0, means: vec![0.0; BACKLOG_INTERVALS], peak: 0 }
+        Self::with_intervals(window, BACKLOG_INTERVALS)
+    }
+
+    /// Returns a series for an [`OutageCourse`].
+    pub(crate) fn fine(window: Window) -> Self {
+        Self::with_intervals(window, OutageCourse::INTERVALS)
+    }
+
+    fn with_intervals(window: Window, count: usize) -> Self {
+        Self { window, level: 0, position: 0.0, means: vec![0.0; count], peak: 0 }
+    }
+
+    /// Joins a [fine](Self::fine) series with the outages in the `record` of its run.
+    pub(crate) fn into_outage_course(self, record: &Record) -> OutageCourse {
+        let accounts = record.outage_accounts.clone();
+        OutageCourse {
+            accounts,
+            start: record.start,
+            measured: self.window,
+            backlog: self.finish(),
+        }
     }
 
     /// Returns the start of each interval of `window`.
@@ -36,7 +58,7 @@ impl BacklogSeries {
     pub(crate) fn set(&mut self, now: Time, level: u64) {
         let elapsed = now.clamp(self.window.from, self.window.until).since(self.window.from);
         let position =
-            elapsed.as_secs_f64() / self.window.length().as_secs_f64() * BACKLOG_INTERVALS as f64;
+            elapsed.as_secs_f64() / self.window.length().as_secs_f64() * self.means.len() as f64;
         while self.position < position {
             let step_end = position.min(f64::from(self.position as u32 + 1));
             self.means[self.position as usize] += self.level as f64 * (step_end - self.position);

@@ -327,20 +327,25 @@ impl Design {
             ..self.scenario(alternative.variation, alternative.policy).clone()
         };
         let measured = scenario.measured_window();
-        let mut backlog = BacklogSeries::new(measured);
+        let mut backlogs = (BacklogSeries::new(measured), BacklogSeries::fine(measured));
         let progress = &mut |_| should_continue();
         let run = if animated.contains(&alternative) {
-            simulation::results_with_state_history(&scenario, &mut backlog, progress)
+            simulation::results_with_state_history(&scenario, &mut backlogs, progress)
         } else {
-            simulation::results_with_time_series(&scenario, &mut backlog, progress)
+            simulation::results_with_time_series(&scenario, &mut backlogs, progress)
                 .map(|(results, series)| (results, series, None))
         };
         let (results, series, history) = run?;
         let values = metric_values(&results, &self.metric_names[..self.plan.metrics.len()]);
         let start = scenario.start.since_monday();
+        let (backlog, fine_backlog) = backlogs;
         let backlog = backlog.finish();
+        let outage_course = fine_backlog.into_outage_course(&results.record);
         let outages = series.outages;
-        Ok((FirstRun { alternative, start, measured, backlog, outages, history }, values))
+        Ok((
+            FirstRun { alternative, start, measured, backlog, outages, outage_course, history },
+            values,
+        ))
     }
 
     /// Runs `scenario` and returns one set of results for each batch. The batches are the

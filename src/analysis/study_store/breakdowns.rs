@@ -1,4 +1,5 @@
-//! Reads from a study's journal why faxes were undelivered, where their time went, and whether a run collapsed.
+//! Reads from a study's journal why faxes were undelivered, where their time went, what the outages did, and
+//! whether a run collapsed.
 
 use super::StoreError;
 use super::journal::Journal;
@@ -8,6 +9,7 @@ use crate::record::alternatives::Alternative;
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
 use crate::record::metrics::{self, DELIVERED_SHARE};
+use crate::record::outage_means::{OutageFigure, OutageMeans, OutageValues};
 use crate::record::study::{ReplicationValues, SAVED_SUFFIX, StudyPlan};
 use crate::record::study_context::{
     Breakdown, Collapse, LOSS_SEGMENTS, StudyContext, TIME_SEGMENTS,
@@ -40,6 +42,7 @@ pub(crate) fn metric_names() -> Vec<String> {
         names.extend(causes.map(|&cause| spent_metric(direction, cause)));
         names.extend(timed_faxes(direction));
     }
+    names.extend(OutageFigure::ALL.map(|figure| figure.metric().to_owned()));
     names
 }
 
@@ -81,6 +84,16 @@ impl Runs {
             means.push(seconds / faxes);
         }
         Some(means)
+    }
+
+    fn outage_means(&self) -> Option<OutageMeans> {
+        let mut runs = vec![OutageValues::default(); self.rows.len()];
+        for figure in OutageFigure::ALL {
+            for (values, value) in runs.iter_mut().zip(self.column(figure.metric())) {
+                values[figure as usize] = value;
+            }
+        }
+        OutageMeans::of(runs)
     }
 
     fn collapse(&self, member: Alternative) -> Option<Collapse> {
@@ -132,6 +145,20 @@ impl BreakdownReader<'_> {
             }
         }
         context.times = times.into_iter().find(|(_, breakdown)| !breakdown.is_empty());
+        Ok(())
+    }
+
+    /// Adds to `context` the outages of those `members` that have any.
+    pub(crate) fn read_outages(
+        &mut self,
+        members: &[Alternative],
+        context: &mut StudyContext,
+    ) -> Result<(), StoreError> {
+        for &member in members {
+            context
+                .outages
+                .extend(self.runs_of(member)?.outage_means().map(|means| (member, means)));
+        }
         Ok(())
     }
 

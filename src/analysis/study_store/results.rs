@@ -13,9 +13,11 @@ use crate::record::alternatives::Dimension;
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::RankedStudy;
 use crate::record::run_details::{FirstRun, RunDetails};
+use crate::report::chart::palette;
 use crate::report::diagram::Diagram;
 use crate::report::figure::Size;
 use crate::report::figure::study::{Placement, StudyCharts, shown_members};
+use crate::report::file_names::{OUTAGE_CHART, OUTAGES_FILE};
 use crate::report::file_names::{
     RUNS_FILE, SERVERS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, TIMELINE_FILE,
 };
@@ -138,6 +140,7 @@ pub(crate) fn stage_report<E: From<StoreError>>(
         let plan = study.table.plan;
         files
             .stage(TIMELINE_FILE, &mut |out| study_csv::timeline(plan, &details.first_runs, out))?;
+        files.stage(OUTAGES_FILE, &mut |out| study_csv::outages(plan, &details.first_runs, out))?;
     }
     let mut sites = Vec::new();
     if let Some(design) = context.design {
@@ -148,8 +151,13 @@ pub(crate) fn stage_report<E: From<StoreError>>(
             ));
         }
     }
-    let figures =
-        StudyCharts { study, details: &details, size, placement: Placement::File }.figures();
+    let charts = StudyCharts { study, details: &details, size, placement: Placement::File };
+    let figures = charts.figures();
+    if let Some(picture) = charts.outage_picture() {
+        let svg = picture.draw(None).to_svg();
+        stage_conversion(files, OUTAGE_CHART, &palette::with_light_colours(&svg))?;
+        files.stage_bytes(&chart_file(OUTAGE_CHART), svg.as_bytes())?;
+    }
     let page = page::StudyPage {
         study,
         details: &details,

@@ -16,7 +16,7 @@ use crate::scenario::Scenario;
 use crate::simulation::{Observer, classify_harm};
 
 /// The fields of [`FaxRow`].
-pub(in crate::cli) const COLUMNS: [&str; 23] = [
+pub(in crate::cli) const COLUMNS: [&str; 25] = [
     "fax",
     "source",
     "direction",
@@ -38,6 +38,8 @@ pub(in crate::cli) const COLUMNS: [&str; 23] = [
     "late",
     "duplicated",
     "failed_part",
+    "outage",
+    "outage_group",
     "outage_delay_s",
     "delayed_by",
 ];
@@ -66,6 +68,8 @@ struct FaxRow<'s> {
     late: bool,
     duplicated: bool,
     failed_part: Option<String>,
+    outage: Option<u32>,
+    outage_group: Option<&'static str>,
     outage_delay_s: f64,
     delayed_by: Option<String>,
 }
@@ -165,6 +169,8 @@ impl<'s> FaxTable<'s> {
             late: matches!(harm, Some((HarmKind::Late, _))),
             duplicated: false,
             failed_part: harm.and(breakdown.failed_part).map(part_path),
+            outage: fax.account.map(|entry| entry.outage),
+            outage_group: fax.account.map(|entry| entry.group.name()),
             outage_delay_s: breakdown.spent.on(Cause::Down).as_secs_f64(),
             delayed_by: breakdown.outage.map(|outage| part_path(outage.part)),
         }

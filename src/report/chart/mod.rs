@@ -8,7 +8,7 @@
 
 pub(crate) mod axis;
 pub(crate) mod lines;
-pub(super) mod palette;
+pub(crate) mod palette;
 #[cfg(feature = "figures")]
 pub(crate) mod plotting;
 #[cfg(feature = "figures")]

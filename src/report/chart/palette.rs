@@ -4,6 +4,8 @@
 //!
 //! The hues are those of Okabe and Ito (2008, Color Universal Design).
 
+use std::fmt::Write as _;
+
 /// A colour with its value in each theme, as `0xRR_GG_BB`.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::report) struct Colour {
@@ -78,6 +80,18 @@ pub(super) fn css_variables() -> String {
          @media (prefers-color-scheme:dark){{:root{{{dark}}}}}\n\
          @media print{{:root{{color-scheme:light;{print}}}}}\n"
     )
+}
+
+/// Returns `svg` with the light colours in place of the variables, for converters that do not resolve those.
+pub(crate) fn with_light_colours(svg: &str) -> String {
+    let mut svg = svg.to_owned();
+    let mut rules = String::new();
+    for Colour { name, light, .. } in ALL {
+        let value = css_hex(light);
+        svg = svg.replace(&format!("var(--{name})"), &value);
+        let _ = write!(rules, ".f.{name}{{fill:{value}}}.l.{name}{{stroke:{value}}}");
+    }
+    svg.replacen("</style>", &(rules + "</style>"), 1)
 }
 
 /// Formats `value` in the shortest CSS hexadecimal notation: `#fff` or `#1a1d21`.

@@ -215,12 +215,12 @@ function countLines(state, kind) {
  * Returns the moment at which the backlogs of two runs differ most, or at which that of one run is largest.
  * Among equal moments, it prefers one with many lines at work for peers.
  * @param {Run[]} runs
- * @param {number} from
+ * @param {[number, number]} period The times between which it looks.
  */
-function mostTellingMoment(runs, from) {
+function mostTellingMoment(runs, [from, latest]) {
   const MIN_DURATION = 1000;
   const MAX_CANDIDATES = 200;
-  const until = Math.min(...runs.map(run => run.end));
+  const until = Math.min(latest, ...runs.map(run => run.end));
   const gaps = Track.sum(runs.map(run => run.backlog), [1, -1]).periods(from, until);
   const lasting = gaps.filter(period => period.until - period.from >= MIN_DURATION);
   const largest = lasting.reduce((gap, period) => Math.max(gap, Math.abs(period.value)), 0);

@@ -16,6 +16,7 @@ use maud::{Markup, PreEscaped, html};
 
 use super::animation::Recording;
 use crate::record::state_history::StateHistory;
+use crate::record::window::Window;
 
 const STYLE: &str = include_str!("film.css");
 
@@ -41,9 +42,9 @@ pub(crate) struct FilmRun<'a> {
     pub(crate) followed_job: Option<u32>,
 }
 
-/// Renders the player of `runs`, whose slider starts at `from_ms`. It stays hidden without scripts.
-/// Otherwise it hides the page's elements of the class `film-fallback`.
-pub(super) fn render(runs: &[FilmRun<'_>], from_ms: u64) -> Markup {
+/// Renders the player of `runs`, whose slider starts at `from_ms`, and which opens within any `opening`.
+/// It stays hidden without scripts. Otherwise it hides the page's elements of the class `film-fallback`.
+pub(super) fn render(runs: &[FilmRun<'_>], from_ms: u64, opening: Option<Window>) -> Markup {
     html! {
         style { (PreEscaped(STYLE)) }
         div #film hidden {
@@ -66,7 +67,7 @@ pub(super) fn render(runs: &[FilmRun<'_>], from_ms: u64) -> Markup {
                 }
             }
         }
-        script #film-data type="application/json" { (PreEscaped(script_data::to_json(runs, from_ms))) }
+        script #film-data type="application/json" { (PreEscaped(script_data::to_json(runs, from_ms, opening))) }
         script { (PreEscaped(format!("'use strict';\n{{\n{SCRIPT}}}\n"))) }
     }
 }

@@ -59,7 +59,7 @@ function renderLegend(runs, faxesPerSheet) {
 }
 
 class Player {
-  /** @param {{from: number, runs: RunData[]}} data */
+  /** @param {{from: number, opening: [number, number] | null, runs: RunData[]}} data */
   constructor(data) {
     this.runs = data.runs.map(decodeRun);
     this.from = data.from;
@@ -68,7 +68,7 @@ class Player {
     const stepTimes = messages.length > 0 ? [...messages.map(message => message.start), ...captions.map(([time]) => time)] : [];
     /** The moments at which a message is sent or a caption appears. */
     this.steps = [...new Set(stepTimes)].sort((first, second) => first - second);
-    this.opening = messages[0]?.start ?? mostTellingMoment(this.runs, this.from);
+    this.opening = messages[0]?.start ?? mostTellingMoment(this.runs, data.opening ?? [this.from, Infinity]);
     this.time = this.opening;
     /** @type {SiteLayout[]} */
     this.layouts = [];
@@ -207,6 +207,13 @@ class Player {
     control('next')?.addEventListener('click', () => this.step(1));
     findAll('#film')[0].addEventListener('keydown', event => this.onKey(event));
     addEventListener('hashchange', () => this.followAddress());
+    for (const mark of document.querySelectorAll('#outage svg a')) {
+      mark.addEventListener('click', () => {
+        // The address does not change if the same mark is selected again.
+        setTimeout(() => this.followAddress());
+        findAll('#film')[0].scrollIntoView();
+      });
+    }
     new ResizeObserver(() => {
       if (control('frames').clientWidth === this.timeline.width) return;
       // Drawing changes the observed height, which the observer itself must not do.

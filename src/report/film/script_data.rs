@@ -11,6 +11,7 @@ use crate::base::ids::Part;
 use crate::record::state_history::{
     ImpairedPeriod, Impairment, ImpairmentKind, LineUse, ServerHistory, Track, TrunkHistory,
 };
+use crate::record::window::Window;
 use crate::report::animation::{CaptionKind, Recording};
 use crate::report::format;
 
@@ -19,6 +20,8 @@ const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz
 #[derive(Serialize)]
 struct FilmData<'a> {
     from: u64,
+    /// The period in which the player looks for its first frame, unless that is the whole run.
+    opening: Option<[u64; 2]>,
     runs: Vec<RunData<'a>>,
 }
 
@@ -101,8 +104,9 @@ struct Endpoint<'a> {
 }
 
 /// Returns JSON that is safe to embed in a `<script>` element.
-pub(super) fn to_json(runs: &[FilmRun<'_>], from_ms: u64) -> String {
-    let data = FilmData { from: from_ms, runs: runs.iter().map(run_data).collect() };
+pub(super) fn to_json(runs: &[FilmRun<'_>], from_ms: u64, opening: Option<Window>) -> String {
+    let opening = opening.map(|window| [window.from.ceil_millis(), window.until.ceil_millis()]);
+    let data = FilmData { from: from_ms, opening, runs: runs.iter().map(run_data).collect() };
     let json = serde_json::to_string(&data).expect("numbers and strings always serialise");
     json.replace('<', "\\u003c")
 }

@@ -3,12 +3,17 @@
 use serde::Serialize;
 
 use super::{Keyed, metric_value, pretty_print, round_portably};
+use crate::base::units::{Span, Time};
+use crate::record::Record;
 use crate::record::Results;
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
 use crate::record::findings::{Component, Harm, OutageFinding, PartState, TimeBreakdown};
+use crate::record::outage_account::{GroupTally, OutageAccount, worst_first};
 use crate::record::reruns::{Effect, Relief, Rerun};
 use crate::record::revision::REVISION;
+
+const MAX_ACCOUNTS: usize = 100;
 
 /// The output of `faxsim run --json`.
 #[derive(Serialize)]
@@ -26,6 +31,8 @@ pub(crate) struct RunJson {
     harms: Vec<HarmJson>,
     causes: CausesJson,
     outages: Vec<OutageJson>,
+    /// The accounts of the 100 worst outages, worst first. `outages.csv` has all.
+    outage_accounts: Vec<AccountJson>,
     /// Where the time went, for each direction.
     times: Vec<TimeBreakdownJson>,
     /// The main cause of waiting, named as in the `spent` metrics.
@@ -133,6 +140,40 @@ struct OutageJson {
     lacked_second_copy: u64,
 }
 
+/// One outage. A time is null if its moment did not come by the end of the run.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct AccountJson {
+    /// The outages of a run are numbered from 1, in the order in which they begin.
+    outage: u32,
+    part: String,
+    kind: &'static str,
+    down_s: f64,
+    up_s: Option<f64>,
+    noticed_after_s: Option<f64>,
+    noticed_by: Option<String>,
+    service_back_after_s: Option<f64>,
+    /// The time from the repair.
+    backlog_gone_after_s: Option<f64>,
+    waited_for_repair: u64,
+    /// The groups that have faxes, by the names of their columns in `outages.csv`.
+    groups: Keyed<GroupJson>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct GroupJson {
+    faxes: u64,
+    delivered: u64,
+    undelivered: u64,
+    lost: u64,
+    duplicated: u64,
+    /// The time of the last delivery.
+    last_s: Option<f64>,
+    /// The delivered faxes, by the server of their last call.
+    by_server: Keyed<u64>,
+}
+
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct TimeBreakdownJson {
@@ -148,6 +189,7 @@ pub(crate) fn render(results: &Results) -> String {
     let (faxes, causes) = (findings.faxes, &findings.causes);
     let harms = if causes.harms.is_empty() { &findings.harms } else { &causes.harms };
     let metrics = results.values().into_iter().map(|it| (it.name, it.value.and_then(metric_value)));
+    let accounts = worst_first(&record.outage_accounts);
     pretty_print(&RunJson {
         revision: REVISION,
         policy: record.policy.clone(),
@@ -172,6 +214,11 @@ pub(crate) fn render(results: &Results) -> String {
             reruns: causes.reruns.iter().map(rerun_json).collect(),
         },
         outages: findings.outages.iter().map(outage_json).collect(),
+        outage_accounts: accounts
+            .iter()
+            .take(MAX_ACCOUNTS)
+            .map(|account| account_json(account, record))
+            .collect(),
         times: findings.times.iter().map(time_breakdown_json).collect(),
         main_delay: findings.main_delay().map(Cause::name),
         disks_filled_by: findings.disks_filled_by.map(Cause::name),
@@ -234,6 +281,42 @@ fn outage_json(outage: &OutageFinding) -> OutageJson {
         delayed: Direction::ALL.map(Direction::name).into_iter().zip(outage.delayed).collect(),
         total_delay_s: round_portably(outage.delay),
         lacked_second_copy: outage.lacked_second_copy,
+    }
+}
+
+fn account_json(account: &OutageAccount, record: &Record) -> AccountJson {
+    AccountJson {
+        outage: account.number,
+        part: account.component.path(),
+        kind: account.kind(),
+        down_s: account.down_at.as_secs_f64(),
+        up_s: account.up_at.map(Time::as_secs_f64),
+        noticed_after_s: account.noticed_after().map(Span::as_secs_f64),
+        noticed_by: account.notice.as_ref().map(|notice| notice.by.clone()),
+        service_back_after_s: account.service_back_after().map(Span::as_secs_f64),
+        backlog_gone_after_s: account.backlog_gone_after().map(Span::as_secs_f64),
+        waited_for_repair: account.waited_for_repair,
+        groups: account
+            .groups
+            .iter()
+            .map(|(group, tally)| (group.name(), group_json(tally, record)))
+            .collect(),
+    }
+}
+
+fn group_json(tally: &GroupTally, record: &Record) -> GroupJson {
+    GroupJson {
+        faxes: tally.faxes,
+        delivered: tally.delivered,
+        undelivered: tally.undelivered,
+        lost: tally.lost,
+        duplicated: tally.duplicates,
+        last_s: tally.last_at.map(Time::as_secs_f64),
+        by_server: tally
+            .by_server
+            .iter()
+            .map(|&(server, count)| (record.server_name(server), count))
+            .collect(),
     }
 }
 

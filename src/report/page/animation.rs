@@ -52,7 +52,7 @@ impl FilmPage<'_> {
                 p.pale { "The animation needs JavaScript." }
                 (svg::inline_svg(&self.draw_backlog()))
             }
-            (film::render(std::slice::from_ref(&self.run), 0))
+            (film::render(std::slice::from_ref(&self.run), 0, None))
             @if self.run.messages.is_none() { p.pale.notes {
                 "Point at a busy line to see its fax. To follow that fax message by message, run "
                 samp { (format::command("trace")) " FILE --job NUMBER --report DIR" }

@@ -24,6 +24,8 @@ use crate::report::file_names::{SERVERS_FILE, SITE_CHART, TAKEOVERS_FILE, TIMELI
 use crate::report::format;
 use crate::report::headline::{self, Headline, SentenceLimits};
 use crate::report::origin::Command;
+use crate::report::outage::account::{AccountText, MAX_ACCOUNTS};
+use crate::report::outage::picture::OutagePicture;
 use crate::scenario::Scenario;
 use crate::scenario::calendar::WEEK;
 
@@ -177,6 +179,7 @@ pub(crate) struct RunReport<'a> {
     pub(crate) run: RunData<'a>,
     pub(crate) results: &'a Results,
     pub(crate) run_timeline: &'a RunTimeline,
+    pub(crate) outage: Option<&'a OutagePicture<'a>>,
     pub(crate) diagram: Option<&'a Diagram>,
     pub(crate) figures: &'a [Figure],
     pub(crate) expectations: &'a [ExpectationResult],
@@ -253,8 +256,7 @@ impl RunReport<'_> {
         let title = if record.title.is_empty() { "Simulation run" } else { &record.title };
         let Headline { result, cause } = headline::for_counts(results);
         let main_findings = headline::main_findings(results);
-        let limits =
-            SentenceLimits { harms: MAX_LIST_ROWS, outages: MAX_LIST_ROWS, reruns: MAX_LIST_ROWS };
+        let limits = SentenceLimits { harms: MAX_LIST_ROWS, reruns: MAX_LIST_ROWS };
         let (causes, _) = headline::describe_findings(results, limits);
         let (full_width, in_grid): (Vec<_>, Vec<_>) =
             charts.iter().partition(|(_, heading, _)| heading.is_empty());
@@ -268,6 +270,7 @@ impl RunReport<'_> {
             @for expectation in expectations.iter().filter(|it| it.verdict != CheckVerdict::Passed) {
                 p.harm { b { (expectation.verdict.word()) } " The scenario expects " (expectation.claim) ". Observed: " (expectation.seen) "." }
             }
+            (self.render_worst_outage(files))
             @for (chart, heading, caption) in full_width { (captioned_chart(chart, heading, caption, &chart.legend)) }
             // Four charts make two rows of two.
             div.grid.pairs[in_grid.len() == 3] {
@@ -286,7 +289,12 @@ impl RunReport<'_> {
             } } }
             section {
                 @if !causes.is_empty() {
-                    (collapsible("Problems and outages", "as observed and tested", &html! { ul { @for sentence in &causes { li { (prose(sentence)) } } } }))
+                    (collapsible("Problems", "as observed and tested", &html! { ul { @for sentence in &causes { li { (prose(sentence)) } } } }))
+                }
+                @if record.outage_accounts.len() > usize::from(self.outage.is_some()) {
+                    (collapsible("Outages", "from the worst down", &html! {
+                        @for account in AccountText::of_worst(record, MAX_ACCOUNTS) { h3 { (account.title()) } (account.to_html()) }
+                    }))
                 }
                 @if !expectations.is_empty() {
                     (collapsible("Expectations", "checked against this run", &expectations_table(expectations)))
@@ -303,9 +311,9 @@ impl RunReport<'_> {
                         p.pale { "The charts over time show the " (MAX_PANELS) " busiest of " (series.servers.len())
                             " servers; the data files cover all of them." }
                     }
-                    @if !series.further_outages.is_empty() {
+                    @if record.outage_accounts.len() > series.outages.len() {
                         p.pale { "Only the first " (series.outages.len()) " outages are shown; "
-                            (series.further_outages.len()) " more followed." }
+                            (record.outage_accounts.len() - series.outages.len()) " more followed." }
                     }
                 }))
                 (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {
@@ -315,6 +323,16 @@ impl RunReport<'_> {
             }
         };
         render_page(title, &body)
+    }
+
+    /// Renders the picture and the account of the worst outage, if it had any effect.
+    fn render_worst_outage(&self, files: &[&str]) -> Markup {
+        let Some(picture) = self.outage else { return html! {} };
+        let chart = picture.draw(files.contains(&animation::FILE).then_some(animation::FILE));
+        html! { @for account in AccountText::of_worst(self.run.record, 1) { section #outage {
+            (captioned_chart(&chart, account.title().trim_end_matches('.'), "", &chart.legend))
+            (account.to_html())
+        } } }
     }
 
     /// Returns up to four key figures for the page's header, each a value and a label.

@@ -56,8 +56,8 @@ pub(crate) struct Budget {
 impl Budget {
     /// A terminal of 24 rows, less three for standard error and the prompt.
     const SCREEN: Self = Self { rows: 21, words: 200 };
-    /// The same for 40 rows and 300 words.
-    pub(crate) const PROPOSAL: Self = Self { rows: 37, words: 285 };
+    /// The same for 40 rows and 300 words, for an answer with a proposal or with the accounts of many runs.
+    pub(crate) const TALL: Self = Self { rows: 37, words: 285 };
 
     fn allows(self, text: &str) -> bool {
         text.lines().count() <= self.rows && text.split_whitespace().count() <= self.words
@@ -71,9 +71,9 @@ pub(crate) struct Summary {
     pub(crate) tone: Tone,
     /// The sentences that complete the verdict.
     pub(crate) lead: Vec<String>,
-    /// A line above the tables, which says what their values are.
-    pub(crate) caption: String,
     pub(crate) tables: Vec<Table>,
+    /// The number of tables at the end that give way to the first details, the last one first.
+    pub(crate) optional_tables: usize,
     /// The findings on this site that could change a decision. They always show.
     pub(crate) findings: Vec<String>,
     /// Further findings, the most important first. They show as far as the budget allows.
@@ -92,8 +92,8 @@ impl Summary {
             verdict: sentences.next().unwrap_or_default(),
             tone,
             lead: sentences.collect(),
-            caption: String::new(),
             tables: Vec::new(),
+            optional_tables: 0,
             findings: Vec::new(),
             details: Vec::new(),
             warnings: Vec::new(),
@@ -104,32 +104,41 @@ impl Summary {
 
     /// Renders the summary with ANSI styles, for a terminal of `width` columns.
     pub(crate) fn render(&self, width: usize) -> String {
+        const DETAILS_BEFORE_TABLES: usize = 2;
+        let mut table_count = self.tables.len();
         let mut shown = self.details.len();
         loop {
-            let text = self.render_with_details(shown, width);
-            if shown == 0 || self.budget.allows(&text) {
+            let text = self.render_parts(&self.tables[..table_count], shown, width);
+            if self.budget.allows(&text) {
                 return text;
             }
-            shown -= 1;
+            if shown <= DETAILS_BEFORE_TABLES
+                && table_count + self.optional_tables > self.tables.len()
+            {
+                table_count -= 1;
+                shown = self.details.len();
+            } else if shown > 0 {
+                shown -= 1;
+            } else {
+                return text;
+            }
         }
     }
 
-    fn render_with_details(&self, shown: usize, width: usize) -> String {
+    fn render_parts(&self, tables: &[Table], shown: usize, width: usize) -> String {
         let style = self.tone.style().bold();
         let verdict = wrap(&self.verdict, width).into_iter();
         let mut opening: Vec<_> = verdict.map(|line| format!("{style}{line}{style:#}")).collect();
         opening.extend(wrap(&self.lead.join(" "), width));
         let mut blocks = vec![opening];
-        let mut caption = wrap(&self.caption, width);
-        for table in &self.tables {
-            blocks.push([std::mem::take(&mut caption), table.render(width)].concat());
-        }
+        blocks.extend(tables.iter().map(|table| table.render(width)));
 
         let mut sentences = [&self.findings, &self.details[..shown]].concat();
         sentences.extend(self.warnings.iter().map(|sentence| warning(sentence)));
         blocks.push(sentences.iter().flat_map(|sentence| wrap(sentence, width)).collect());
 
         let rest = match self.details.len() - shown {
+            _ if tables.len() < self.tables.len() => "the load and the rest".to_owned(),
             0 => "the details".to_owned(),
             hidden => pluralise(hidden as u64, "more finding", "more findings"),
         };

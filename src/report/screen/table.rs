@@ -50,6 +50,8 @@ pub(crate) struct Table {
     pub(crate) remark_column: Option<usize>,
     /// Whether rows and columns may change places.
     pub(crate) may_turn: bool,
+    /// Lines above the table.
+    pub(crate) caption: String,
     /// Lines below the table.
     pub(crate) note: String,
 }
@@ -101,8 +103,12 @@ impl Table {
         }
     }
 
-    /// Returns the lines of the table, none wider than `width`. A table without rows has none.
-    pub(super) fn render(&self, width: usize) -> Vec<String> {
+    /// Returns the lines of the table, none wider than `width`. A table without rows has only its caption.
+    pub(crate) fn render(&self, width: usize) -> Vec<String> {
+        [fit_lines(&self.caption, width), self.render_rows(width)].concat()
+    }
+
+    fn render_rows(&self, width: usize) -> Vec<String> {
         if self.rows.len() == 1 {
             return Vec::new();
         }
@@ -133,14 +139,7 @@ impl Table {
             hidden += 1;
         }
         let mut lines = table.lay_out(&table.column_widths(width));
-        for note in table.note.lines() {
-            // A note that fits keeps its spaces, which separate the entries of a legend.
-            lines.extend(if note.width() <= width {
-                vec![note.to_owned()]
-            } else {
-                wrap(note, width)
-            });
-        }
+        lines.extend(fit_lines(&table.note, width));
         if hidden > 0 {
             lines.push(format!("and {}", pluralise(hidden, "more column", "more columns")));
         }
@@ -253,6 +252,15 @@ impl Cell {
         }
         lines
     }
+}
+
+/// Wraps the lines of `text`. One that fits keeps its spaces, which align it or separate the entries of a legend.
+fn fit_lines(text: &str, width: usize) -> Vec<String> {
+    let mut lines = Vec::new();
+    for line in text.lines() {
+        lines.extend(if line.width() <= width { vec![line.to_owned()] } else { wrap(line, width) });
+    }
+    lines
 }
 
 fn total(widths: &[usize]) -> usize {

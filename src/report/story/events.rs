@@ -55,6 +55,7 @@ pub(crate) fn sentence_for_event<'s>(
             (job, JobEvent::FreeAgain(name(id), name(requester)))
         }
         TraceEvent::Moved { job, from, to } => (job, JobEvent::Moved(name(from), name(to))),
+        TraceEvent::ClientMoved { job, from, to } => (job, JobEvent::ClientMoved(name(from), name(to))),
         TraceEvent::TransferBroken { from, to, job } => {
             (job, JobEvent::TransferBroken(name(from), name(to)))
         }
@@ -116,6 +117,7 @@ pub(crate) fn sentence_for_event<'s>(
         | TraceEvent::DrainBegins(_)
         | TraceEvent::DrainEnds(_)
         | TraceEvent::Drained(_)
+        | TraceEvent::Switchover { .. }
         | TraceEvent::Reach { .. }
         | TraceEvent::WarmUpOver => return None,
     };
@@ -151,6 +153,12 @@ fn to_network_event<'s>(scenario: &'s Scenario, event: &TraceEvent) -> Option<Ne
         TraceEvent::DrainBegins(id) => NetworkEvent::DrainBegins(name(id)),
         TraceEvent::DrainEnds(id) => NetworkEvent::DrainEnds(name(id)),
         TraceEvent::Drained(id) => NetworkEvent::Drained(name(id)),
+        TraceEvent::Switchover { standby, primary, is_active: true } => {
+            NetworkEvent::StandbyTakesOver(name(standby), name(primary))
+        }
+        TraceEvent::Switchover { standby, primary, is_active: false } => {
+            NetworkEvent::StandbyRetires(name(standby), name(primary))
+        }
         TraceEvent::Reach { server, peer, way, .. } => {
             NetworkEvent::Reach(name(server), name(peer), to_reachability(way))
         }

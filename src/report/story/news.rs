@@ -112,6 +112,8 @@ pub(crate) enum JobEvent<'a> {
     CustomArrival(&'a str, &'a str, &'static str),
     /// The job moves instantly between servers: `(from, to)`.
     Moved(&'a str, &'a str),
+    /// The client submits the job to another server than its first: `(first, chosen)`.
+    ClientMoved(&'a str, &'a str),
     /// A page is confirmed in a call: `(server, page number)`.
     PageConfirmed(&'a str, u32),
     /// The server makes the sending facsimile wait: `(server, signals_rnr)`. It either signals RNR
@@ -188,6 +190,9 @@ impl JobEvent<'_> {
             }
             Self::CustomArrival(from, to, label) => format!("{to} receives {label} from {from}."),
             Self::Moved(from, to) => format!("Job {job} moves from {from} to {to} instantly."),
+            Self::ClientMoved(first, chosen) => {
+                format!("The client of job {job} moves from {first} to {chosen}.")
+            }
             Self::PageConfirmed(server, page) => {
                 format!("Page {page} of job {job} is confirmed at {server}.")
             }
@@ -334,6 +339,12 @@ pub(crate) enum NetworkEvent<'a> {
     Drained(&'a str),
     /// A server calls a peer over the PSTN to check whether it is up: `(server, peer)`.
     Calls(&'a str, &'a str),
+    /// Stands for all [`Self::Calls`] to this server, in the story of one job.
+    KeepsBeingCalled(&'a str),
+    /// A standby takes the calls and clients of its primary: `(standby, primary)`.
+    StandbyTakesOver(&'a str, &'a str),
+    /// A standby no longer works for its primary: `(standby, primary)`.
+    StandbyRetires(&'a str, &'a str),
     /// A server reports how many documents it can take from the shared queue:
     /// `(server, queue, count)`.
     CanTake(&'a str, &'a str, u32),
@@ -375,6 +386,7 @@ impl NetworkEvent<'_> {
             (Self::Fails(old), Self::Works(new)) => old == new,
             (Self::GoesSlow(old), Self::SlowNoMore(new))
             | (Self::Pauses(old), Self::Resumes(new))
+            | (Self::StandbyTakesOver(old, _), Self::StandbyRetires(new, _))
             | (Self::DrainBegins(old), Self::Drained(new) | Self::DrainEnds(new))
             // A restarted server has forgotten its drain state and its view of its peers.
             | (Self::Drained(old) | Self::Reach(old, ..), Self::Works(NetworkComponent::Server(new)))
@@ -392,6 +404,7 @@ impl NetworkEvent<'_> {
             self,
             Self::Fails(_)
                 | Self::Pauses(_)
+                | Self::StandbyTakesOver(..)
                 | Self::GoesSlow(_)
                 | Self::DrainBegins(_)
                 | Self::Drained(_)
@@ -437,6 +450,16 @@ impl fmt::Display for NetworkEvent<'_> {
             Self::Drained(server) => write!(f, "{server} has finished draining."),
             Self::Calls(server, peer) => {
                 write!(f, "{server} calls {peer} to see whether it is up (t via the PSTN).")
+            }
+            Self::KeepsBeingCalled(server) => write!(
+                f,
+                "Peers call {server} to see whether it is up; further such calls are left out."
+            ),
+            Self::StandbyTakesOver(standby, primary) => {
+                write!(f, "{standby} takes over the calls and clients of {primary}.")
+            }
+            Self::StandbyRetires(standby, primary) => {
+                write!(f, "{standby} no longer stands in for {primary}.")
             }
             Self::CanTake(server, queue, documents) => match documents {
                 0 => write!(f, "{server} can take no fax from {queue} now (l)."),

@@ -5,6 +5,7 @@ use super::faults::ComponentParser;
 use super::root::Scenario;
 use crate::base::ids::Part;
 use crate::base::units::Span;
+use crate::record::events::Noticer;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{choice, list, quantity};
@@ -18,7 +19,8 @@ section! {
     /// The reactions of the network and the clients to a failure.
     pub(crate) struct FailoverKeys {
         /// Time until clients notice that their server is down, is unreachable or fails its
-        /// `health-check`. Ignored by `ideal-pool`.
+        /// `health-check`, and until the calls to that server's own number move, as with keepalived's
+        /// floating address. Load balancers and standbys have their own delays. Ignored by `ideal-pool`.
         failover_time: Span = quantity("0 s", "30 d"), default r#""0 s""#;
         /// With "process", clients and load balancers use any server that runs. With "service",
         /// they also leave one whose modem, disk or trunks are down. Ignored by `ideal-pool`.
@@ -60,6 +62,14 @@ impl Scenario {
     pub(crate) fn failover_time(&self) -> Span {
         let time = self.reactions.failover_time;
         if time > Span::ZERO && self.is_ideal_pool() { Span::ZERO } else { time }
+    }
+
+    pub(crate) fn noticer_name(&self, noticer: Noticer) -> &str {
+        match noticer {
+            Noticer::Server(server) => self.server_name(server),
+            Noticer::Balancer(index) => self.load_balancer_at(index).0,
+            Noticer::TrunkServers => "its servers",
+        }
     }
 
     /// Returns the time that routes take to converge, or `None` if there is no second path.

@@ -165,3 +165,6 @@ impl Scenario {
 
 /// The option with which a server that has no peer for the second copy still accepts faxes.
 pub(crate) const ACCEPT_ONE_COPY: &str = "settings.hardened.accept-one-copy=true";
+
+/// The option that keeps a second copy of each fax.
+pub(crate) const TWO_COPIES: &str = "settings.hardened.copies=2";

@@ -9,6 +9,7 @@ use crate::scenario::syntax::entity_tables::named_tables;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::kind::EntityKind;
 use crate::scenario::syntax::names::Name;
+use crate::scenario::syntax::parsers::boolean;
 use crate::scenario::syntax::parsers::{name, one_or_many, quantity, reject_duplicates};
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::section::section;
@@ -21,12 +22,18 @@ section! {
     pub(in crate::scenario) struct StandbyKeys => Option<Standby>, resolve_standby {
         /// Makes it a standby (a spare, active-passive) for these primary servers. It is idle
         /// until a primary crashes, hangs, is drained or loses its fax modem or disk. It then
-        /// takes that server's calls and clients until the repair, for one primary at a time.
+        /// takes that server's calls and clients until the `failback`, for one primary at a time.
         standby_for: Option<Vec<Name<ServerId>>> = one_or_many(name::<ServerId>()).at_least(0),
             optional;
         /// For a standby: the time from a primary's failure until the standby takes work,
         /// including detection and start-up (recovery time, RTO).
         switchover_time: Option<Span> = quantity("0 s", "30 d"), optional;
+        /// For a standby: whether the work returns to the repaired primary. If false, the standby stays
+        /// active until it fails itself, like keepalived's `nopreempt`. Default: true.
+        failback: Option<bool> = boolean(), optional;
+        /// For a standby: how long the primary must have been up before the work returns, like
+        /// keepalived's `preempt_delay`. This rides out a flapping server. Default: 0 s.
+        failback_delay: Option<Span> = quantity("0 s", "30 d"), optional;
     }
 }
 
@@ -36,9 +43,19 @@ pub(crate) struct Standby {
     /// The servers that it can replace, in order of preference. Never empty.
     pub(crate) primaries: Vec<ServerId>,
     pub(crate) switchover_time: Span,
+    /// The time from the repair of the primary until the work returns, or `None` if it never does.
+    pub(crate) failback_delay: Option<Span>,
 }
 
-has_content!(struct Standby { primaries, switchover_time });
+// The default failback adds nothing, so that stored studies keep the hashes of their scenarios.
+has_content!(@impl Standby, |value, out| {
+    let Self { primaries, switchover_time, failback_delay } = value;
+    primaries.write_to(out);
+    switchover_time.write_to(out);
+    if *failback_delay != Some(Span::ZERO) {
+        failback_delay.write_to(out);
+    }
+});
 
 impl Scenario {
     /// Returns the role of `server` if it is a standby.
@@ -69,13 +86,22 @@ fn resolve_standby(
     table: &Table,
     reader: &ScenarioReader,
 ) -> Result<Option<Standby>, ScenarioError> {
+    let failback_delay = match (keys.failback, keys.failback_delay) {
+        (Some(false), _) => None,
+        (_, delay) => Some(delay.unwrap_or(Span::ZERO)),
+    };
     match (keys.standby_for, keys.switchover_time) {
+        (None, None) if keys.failback.is_some() || keys.failback_delay.is_some() => {
+            let message =
+                "only a standby has a failback; name its primary server with `standby-for`";
+            Err(reader.error_at_keys(table, &["failback", "failback-delay"], message))
+        }
         (None, None) => Ok(None),
         (Some(primaries), _) if primaries.is_empty() => Ok(None),
         (Some(primaries), Some(switchover_time)) => {
             reject_duplicates(&primaries, STANDBY_KEY, table, reader)?;
             let primaries = primaries.iter().map(Name::id).collect();
-            Ok(Some(Standby { primaries, switchover_time }))
+            Ok(Some(Standby { primaries, switchover_time, failback_delay }))
         }
         (Some(_), None) => {
             let message = "a standby needs the time that it takes to start; add a line such as \

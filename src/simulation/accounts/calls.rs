@@ -114,10 +114,9 @@ impl Accounts<'_, '_> {
         let outcome = self.blame().unanswered_dial_outcome(route, peers);
         let dial = self.faxes.latest_dial(id, first_server, outcome);
         self.recorder.emit_for_job(self.faxes.get(id), &TraceEvent::Dialled(dial));
-        self.recorder.emit_for_job(
-            self.faxes.get(id),
-            &TraceEvent::NotAnswered { server: first_server, job: id },
-        );
+        let server = self.blame().unanswering_server(route, peers);
+        self.recorder
+            .emit_for_job(self.faxes.get(id), &TraceEvent::NotAnswered { server, job: id });
         let (obstacle, failed) = self.blame().obstacle_to_answer(route, peers);
         let (failure_reason, saturated_part) = match obstacle {
             Obstacle::Lines(server) => (FailureReason::CallerBusy, server.map(Part::Line)),
@@ -271,6 +270,19 @@ impl Blame<'_, '_> {
             obstacle,
             failed.or_else(|| working.clone().find_map(|&it| self.part_causing_line_shortage(it))),
         )
+    }
+
+    /// Returns the server that an unanswered call is charged to: the first that was in service but busy, or else
+    /// the one that was dialled. `peers` are those to which the call could fail over.
+    fn unanswering_server(&self, route: &BalancerRoute, peers: &[ServerId]) -> ServerId {
+        let peers = if self.context.scenario.failover { peers } else { &[] };
+        let mut tried = route.last_resorts().iter().chain(peers).copied();
+        match route.lost_at {
+            None if let Some(busy) = tried.find(|&server| self.servers.can_be_called(server)) => {
+                busy
+            }
+            _ => route.reported_server(),
+        }
     }
 
     /// Returns the failed part, if any, that prevents `server` from answering any call on `route`.

@@ -128,6 +128,7 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
         coded: job.ready_at,
         stored: stored_at(job),
         stranded: job.stranded,
+        account: job.account,
     }
 }
 
@@ -205,6 +206,7 @@ impl Accounts<'_, '_> {
         self.update_backlog(id);
         self.context.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | outcome as u64);
         if counted {
+            self.outage_book.settle(self.context.now, self.faxes.get(id));
             self.recorder.emit(&TraceEvent::Settled(settlement));
             self.recorder.emit_latency(&settlement, &breakdown);
             if matches!(outcome, Outcome::Rejected | Outcome::Failed)
@@ -279,6 +281,9 @@ impl Accounts<'_, '_> {
         self.context.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | 0xff);
         self.recorder.emit_for_job(self.faxes.get(id), &TraceEvent::Duplicated(id));
         let job = self.faxes.get(id);
+        if !is_result_only && let Some(entry) = job.account {
+            self.outage_book.record_duplicate(entry);
+        }
         let (direction, failed_part) = (job.direction, self.outages.suspected_part(job));
         self.recorder.annotate_job(
             self.faxes.get(id),
@@ -335,6 +340,7 @@ impl Accounts<'_, '_> {
         let mut in_flight = 0;
         for job in self.faxes.iter().filter(|job| job.outcome.is_none() && job.counted) {
             // A job in flight is reported as a settlement without an outcome.
+            self.outage_book.settle(now, job);
             let state = settlement(job);
             self.recorder.emit(&TraceEvent::Settled(state));
             self.recorder.emit_latency(&state, &latency_breakdown(job, now, self.context.scenario));
@@ -358,6 +364,7 @@ impl Accounts<'_, '_> {
         self.charge_final_backlog(id);
         let job = self.faxes.get_mut(id);
         job.counted = false;
+        self.outage_book.settle(self.context.now, job);
         let state = settlement(job);
         let breakdown = latency_breakdown(job, self.context.now, self.context.scenario);
         self.faxes.stats.ledger.offered -= 1;
@@ -373,6 +380,10 @@ impl Accounts<'_, '_> {
         // Restart the time account. The jobs of a circulating document are all created at once, but
         // each enters the system only when the document is forwarded to its recipient.
         job.time_account = CauseTracker::new(job.arrived, job.due, initial_cause(job.direction));
+        job.is_offered = true;
+        if self.outage_book.has_ongoing() && job.counted {
+            self.outage_book.enter_offer(self.context.scenario, job);
+        }
         let &mut Job { counted, direction, flow: source, .. } = job;
         self.faxes.stats.record(self.context.now, counted, None);
         self.recorder.emit(&TraceEvent::Offered { job: id, direction, source, counted });

@@ -7,6 +7,7 @@
 //! - `blame` finds the failed part behind a wait, and `calls` the one behind a failed call. A fax keeps the
 //!   result in its `attribution`.
 //! - `backlog` estimates the queueing delay that an outage leaves behind.
+//! - `outage_book` keeps the account of each outage, from its `outage_events` and its `outage_scope`.
 
 pub(crate) mod attribution;
 pub(crate) mod backlog;
@@ -14,8 +15,12 @@ mod blame;
 mod calls;
 pub(crate) mod causes;
 pub(crate) mod ledger;
+pub(crate) mod outage_book;
+mod outage_events;
+mod outage_scope;
 
 use self::backlog::Backlogs;
+use self::outage_book::OutageBook;
 use super::faults::detection::Detection;
 use super::faults::outages::Outages;
 use super::lans::Lans;
@@ -44,6 +49,7 @@ pub(crate) struct Accounts<'r, 's> {
     faxes: &'r mut Faxes,
     service: &'r mut ServiceTracker<'s>,
     backlogs: &'r mut Backlogs,
+    outage_book: &'r mut OutageBook,
     recorder: Recorder<'r>,
     servers: &'r Servers<'s>,
     telephony: &'r Telephony,
@@ -71,6 +77,7 @@ impl<'s> Core<'s, '_> {
             faxes: &mut self.faxes,
             service: &mut self.service,
             backlogs: &mut self.backlogs,
+            outage_book: &mut self.outage_book,
             servers: &self.servers,
             telephony: &self.telephony,
             lans: &self.lans,
@@ -98,6 +105,7 @@ impl<'s> Accounts<'_, 's> {
             faxes: self.faxes,
             service: self.service,
             backlogs: self.backlogs,
+            outage_book: self.outage_book,
             ..*self
         }
     }

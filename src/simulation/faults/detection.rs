@@ -49,6 +49,8 @@ pub(crate) struct Detection<'s> {
     failed_hops: Onsets<Part>,
     /// The servers that the clients on each LAN should leave. Empty if they do so at once.
     unusable: Onsets<(LanId, ServerId)>,
+    /// The servers whose own numbers should move to their peers. Empty if they do so at once.
+    unanswering: Onsets<ServerId>,
     /// Pairs of a primary that none of its clients reach, and a standby that some of them do.
     cut_off_primaries: Onsets<(ServerId, ServerId)>,
 }
@@ -67,6 +69,7 @@ impl<'s> Detection<'s> {
             hung_trunks: Onsets(BTreeMap::new()),
             failed_hops: Onsets(BTreeMap::new()),
             unusable: Onsets(BTreeMap::new()),
+            unanswering: Onsets(BTreeMap::new()),
             cut_off_primaries: Onsets(BTreeMap::new()),
         }
     }
@@ -101,6 +104,7 @@ impl<'s> Detection<'s> {
             self.access_with(down, &self.avoided(), silent.map(|(trunk, _)| trunk).collect());
         if self.failover_time > Span::ZERO {
             self.unusable.observe(now, self.find_unusable(down, &hops));
+            self.unanswering.observe(now, self.find_unanswering(down));
         }
         self.cut_off_primaries.observe(now, self.find_cut_off_primaries(&hops));
     }
@@ -165,8 +169,14 @@ impl<'s> Detection<'s> {
     pub(crate) fn next_change(&self) -> Option<Time> {
         let hops = self.failed_hops.deadlines(self.reroute_time.unwrap_or_default());
         let servers = self.unusable.deadlines(self.failover_time).map(|(_, at)| at);
+        let numbers = self.unanswering.deadlines(self.failover_time).map(|(_, at)| at);
         let trunks = self.trunk_verdicts().filter_map(|(_, at)| at);
-        hops.map(|(_, at)| at).chain(servers).chain(trunks).filter(|&at| at > self.now).min()
+        hops.map(|(_, at)| at)
+            .chain(servers)
+            .chain(numbers)
+            .chain(trunks)
+            .filter(|&at| at > self.now)
+            .min()
     }
 
     /// Returns the failed LANs and bridges around which the routes lead.
@@ -195,6 +205,31 @@ impl<'s> Detection<'s> {
             .copied()
             .filter(|&(lan, server)| self.is_unnoticed(lan, server))
             .collect()
+    }
+
+    /// Returns the failed servers whose own numbers have not moved to their peers yet.
+    pub(crate) fn unmoved_numbers(&self) -> impl Iterator<Item = ServerId> {
+        let deadlines = self.unanswering.deadlines(self.failover_time);
+        deadlines.filter(|&(_, at)| self.now < at).map(|(server, _)| server)
+    }
+
+    fn find_unanswering(&self, down: &[Part]) -> Vec<ServerId> {
+        let mut unanswering = Vec::new();
+        if down.is_empty() || !self.scenario.failover {
+            return unanswering;
+        }
+        for (index, spec) in self.scenario.servers.iter().enumerate() {
+            let server = ServerId::from(index);
+            let failed_lines = down.iter().filter(|&&part| part == Part::Line(server)).count();
+            if down.contains(&Part::Server(server))
+                || down.contains(&Part::Modem(server))
+                || failed_lines >= spec.lines.max(1) as usize
+                || self.access.failed_service_check(server).is_some()
+            {
+                unanswering.push(server);
+            }
+        }
+        unanswering
     }
 
     /// Returns for how long the clients of `primary` have reached only its `standby`.

@@ -25,6 +25,8 @@ pub(crate) struct Reactions {
     pub(crate) avoided: Vec<Part>,
     /// The failed or unreachable servers that the clients on a LAN still use, in order.
     pub(crate) unnoticed: Vec<(LanId, ServerId)>,
+    /// The failed servers that still get the calls to their own numbers.
+    pub(crate) unmoved_numbers: Vec<ServerId>,
     /// The failed trunks that still get calls.
     pub(crate) silent_trunks: Vec<TrunkId>,
 }
@@ -36,6 +38,7 @@ impl Reactions {
             out_of_rotation: Vec::new(),
             avoided: detection.avoided(),
             unnoticed: detection.unnoticed(),
+            unmoved_numbers: detection.unmoved_numbers().collect(),
             silent_trunks: detection.access().silent.clone(),
         }
     }
@@ -126,7 +129,7 @@ impl<'s> ReactionReplay<'s> {
     ) -> (Reactions, Option<Time>) {
         self.detection.advance(now, down, hung);
         for standby in &mut self.standbys {
-            standby.release_if_due(down, &self.detection);
+            standby.release_if_due(now, down, &self.detection);
         }
         for index in 0..self.standbys.len() {
             StandbyState::start_if_needed(
@@ -155,7 +158,7 @@ impl<'s> ReactionReplay<'s> {
             }
         }
         let verdicts = self.checks.iter().flatten().map(|check| check.verdict_due);
-        let changes = self.standbys.iter().filter_map(StandbyState::ready_at).chain(verdicts);
+        let changes = self.standbys.iter().filter_map(StandbyState::next_change).chain(verdicts);
         (reactions, changes.chain(self.detection.next_change()).filter(|&at| at > now).min())
     }
 }
@@ -174,6 +177,9 @@ impl Core<'_, '_> {
             reactions
                 .unnoticed
                 .retain(|&(_, server)| !self.servers[server].lifecycle.is_draining());
+            reactions
+                .unmoved_numbers
+                .retain(|&server| !self.servers[server].lifecycle.is_draining());
             upcoming.push((at, reactions));
             next = self.telephony.next_health_verdict_after(at);
         }

@@ -2,22 +2,11 @@
 
 use super::Faxes;
 use crate::base::ids::{JobId, ServerId};
-use crate::base::units::Time;
+use crate::record::events::Annotation;
 use crate::simulation::Context;
+use crate::simulation::Core;
 
 impl Faxes {
-    /// Records that `server` holds every page of the document.
-    pub(crate) fn record_complete_copy(&mut self, now: Time, server: ServerId, id: JobId) {
-        let job = self.get_mut(id);
-        if job.stored_at.is_none() {
-            (job.stored_at, job.attribution.server) = (Some(now), server);
-            (job.spent_until_stored, _) = job.time_account.totals_at(now);
-        }
-        if !job.holders.contains(&server) {
-            job.holders.push(server);
-        }
-    }
-
     /// Notifies the receiver that a document from a peer has started to arrive.
     pub(crate) fn on_handover_arriving(
         &mut self,
@@ -47,5 +36,25 @@ impl Faxes {
     #[inline]
     pub(crate) fn image_id(&self, id: JobId) -> JobId {
         self.get(id).image_group.first
+    }
+}
+
+impl Core<'_, '_> {
+    /// Records that `server` holds every page of the document.
+    pub(crate) fn record_complete_copy(&mut self, server: ServerId, id: JobId) {
+        let now = self.context.now;
+        let job = self.faxes.get_mut(id);
+        if job.stored_at.is_none() {
+            job.stored_at = Some(now);
+            job.attribution.server = server;
+            (job.spent_until_stored, _) = job.time_account.totals_at(now);
+        }
+        if !job.holders.contains(&server) {
+            job.holders.push(server);
+            // No metric needs this.
+            if self.reporting.is_observed {
+                self.annotate(id, Annotation::Stored(id, server));
+            }
+        }
     }
 }

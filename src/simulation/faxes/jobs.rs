@@ -20,6 +20,7 @@ use crate::node::station::TransferKey;
 use crate::protocol::{CallResult, HandoverPurpose, Header, JobOptions, Medium, Message, Part};
 use crate::record::causes::{Cause, CauseTracker, FailureReason, TimeByCause};
 pub use crate::record::events::{Direction, Outcome};
+use crate::record::outage_account::AccountEntry;
 use crate::scenario::{DocumentSpec, Named, Scenario};
 use crate::simulation::accounts::attribution::Attribution;
 use crate::simulation::accounts::causes::initial_cause;
@@ -94,6 +95,12 @@ pub(crate) struct Job {
     pub(crate) arrived: Time,
     /// Whether the job arrived after the warm-up, and so counts in the metrics.
     pub(crate) counted: bool,
+    /// Whether it has entered the system. The later jobs of a circulating document exist before they do.
+    pub(crate) is_offered: bool,
+    /// Its place in the accounts of the outages, if one has met it.
+    pub(crate) account: Option<AccountEntry>,
+    /// The server that has last taken it over, unless that one has given it back.
+    pub(crate) taken_by: Option<ServerId>,
     /// Whether it has not been offered, because its sender is down.
     pub(crate) is_withheld: bool,
     /// Whether the servers have taken responsibility for the job.
@@ -423,6 +430,9 @@ impl JobTable {
             fetched_at: None,
             arrived: new.arrived,
             counted: new.counted,
+            is_offered: false,
+            account: None,
+            taken_by: None,
             is_withheld: false,
             accepted: false,
             acceptance: None,

@@ -36,7 +36,8 @@ pub(crate) fn results_in_batches(
         for job in in_flight {
             collector.record_on_time_only(until, &ledger::settlement(job));
         }
-        let resources = metrics::ResourceMetrics::read(simulation);
+        let mut resources = metrics::ResourceMetrics::read(simulation);
+        resources.add_outage_accounts(&simulation.outage_book);
         simulation.reporting.collector = Some(Box::new(collector.fresh(scenario)));
         let batch_event_count = simulation.event_count - earlier_event_count;
         results.push(collector.results(

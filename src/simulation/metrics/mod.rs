@@ -36,14 +36,18 @@ use crate::protocol::{Medium, Message, Part};
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::Annotation;
 use crate::record::findings::{Downtime, HarmKind, RunFindings};
+use crate::record::outage_account::OutageAccount;
 use crate::record::service::ServiceRecord;
 use crate::record::spans::{SpanSample, by_direction};
+use crate::record::window::Window;
 use crate::record::{self, CallStats, Record, Results};
 use crate::scenario::{LanSpec, Scenario};
+use crate::simulation::accounts::outage_book::OutageBook;
 use blocking::BlockingCounter;
 use harm::HarmCounts;
 use on_time::OnTimeCounter;
 use outcomes::OutcomeCounter;
+use std::sync::Arc;
 
 /// `(requester, helper, part, medium)`: the server that asked for help, and the peer that took over
 /// the fax. `part` is what the requester lacked, or `None` if the takeover only lowered the cost.
@@ -342,7 +346,11 @@ impl Observer for MetricsCollector {
             | Annotation::Congestion(..)
             | Annotation::PeerCallOver(_)
             | Annotation::Call(..)
+            | Annotation::Stored(..)
+            | Annotation::Deleted(..)
+            | Annotation::Noticed(..)
             | Annotation::V34Call(_) => {}
+            Annotation::InDoubt(job) => _ = self.faxes_in_doubt.insert(job),
             Annotation::TimedFax { flow, deferral } => {
                 self.outcomes.announce_duration(flow, deferral);
             }
@@ -408,10 +416,7 @@ impl Observer for MetricsCollector {
             }
             TraceEvent::Heartbeat { .. } => self.heartbeats += 1,
             TraceEvent::Mirrored { .. } => self.mirrored += 1,
-            TraceEvent::InDoubt { job, .. } => {
-                self.in_doubt += 1;
-                self.faxes_in_doubt.insert(job);
-            }
+            TraceEvent::InDoubt { .. } => self.in_doubt += 1,
             TraceEvent::GivenUp(_) => self.outcome_unknown += 1,
             TraceEvent::Adopted { .. } => self.adopted += 1,
             TraceEvent::RunsAgain { after, .. } => self.down_time.record(after),
@@ -444,6 +449,8 @@ impl Observer for MetricsCollector {
             | TraceEvent::Resumed(_)
             | TraceEvent::GoesSlow(_)
             | TraceEvent::SlowNoMore(_)
+            | TraceEvent::ClientMoved { .. }
+            | TraceEvent::Switchover { .. }
             | TraceEvent::Repaired { .. } => {}
         }
     }
@@ -474,6 +481,11 @@ pub(crate) struct ResourceMetrics {
     service: ServiceRecord,
     /// The service metrics of the windows that the run was asked to watch.
     service_by_window: Vec<ServiceRecord>,
+    /// The windows of `service_by_window`.
+    service_windows: Vec<Window>,
+    /// The period that all other fields cover.
+    period: Window,
+    outage_accounts: Arc<[OutageAccount]>,
 }
 
 #[derive(Debug)]
@@ -586,6 +598,19 @@ impl ResourceMetrics {
                 .untriggered(simulation.context.scenario, &simulation.servers),
             service: simulation.service.record(simulation.context.scenario, now),
             service_by_window: simulation.service.window_records(simulation.context.scenario, now),
+            service_windows: simulation.service.windows().collect(),
+            period: Window { from: start, until: now },
+            outage_accounts: Arc::default(),
+        }
+    }
+
+    /// Completes the metrics with the outages in `book`. Their faxes may have been followed beyond the period.
+    pub(super) fn add_outage_accounts(&mut self, book: &OutageBook) {
+        let Window { from, until: end } = self.period;
+        self.outage_accounts = book.accounts(from, end).collect();
+        book.sum_up(&mut self.service, Window { from, until: Time::MAX }, end);
+        for (record, &window) in self.service_by_window.iter_mut().zip(&self.service_windows) {
+            book.sum_up(record, window, end);
         }
     }
 }
@@ -808,6 +833,7 @@ impl MetricsCollector {
             faxes_in_doubt: self.faxes_in_doubt.len() as u64,
             findings: RunFindings::default(),
             service: resources.service,
+            outage_accounts: Arc::clone(&resources.outage_accounts),
             unobserved: record::Unobserved::default(),
         }
     }

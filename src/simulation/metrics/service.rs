@@ -1,10 +1,9 @@
-//! Measures the availability of the fax service, its backlog, and its recovery from outages.
+//! Measures the availability of the fax service, and its backlog.
 //!
-//! The backlog is the number of unfinished faxes that wait for the fax system. A recovery starts
-//! with a repair after which all traffic can get through, and ends when the backlog is back to its
-//! normal level. That is the level just before the failure, or the mean level of undisturbed
-//! operation since the first fax, if that is higher. An empty queue would be the wrong test, because the queue of a busy
-//! site is seldom empty.
+//! The backlog is the number of unfinished faxes that wait for the fax system. A disruption lasts from a
+//! failure until the backlog is back to its normal level. That is the level just before the failure, or the mean
+//! level of undisturbed operation since the first fax, if that is higher. An empty queue would be the wrong test,
+//! because the queue of a busy site is seldom empty.
 //!
 //! Only a level that lasts counts. Levels that come and go within one instant are artefacts of the
 //! order in which events are handled.
@@ -12,6 +11,7 @@
 use crate::base::ids::Part;
 use crate::base::units::{Span, Time};
 use crate::record::causes::Cause;
+use crate::record::outage_account::OutageTotals;
 use crate::record::service::{ServiceRecord, UNRECOVERED};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
@@ -30,7 +30,6 @@ struct Tally {
     current_outage: Span,
     longest_outage: Span,
     peak_backlog: u64,
-    longest_recovery: Span,
 }
 
 impl Tally {
@@ -43,23 +42,21 @@ impl Tally {
             current_outage: Span::ZERO,
             longest_outage: Span::ZERO,
             peak_backlog: 0,
-            longest_recovery: Span::ZERO,
         }
     }
 
     /// Adds consecutive `states`, each with its start, up to `now`.
     fn add_states(&mut self, states: &[(Time, ServiceState)], now: Time) {
-        for (index, &(from, state)) in states.iter().enumerate() {
-            let until = states.get(index + 1).map_or(now, |&(next, _)| next.min(now));
-            self.add_state(Window { from, until }, state);
+        for (period, state) in periods(states, now) {
+            self.add_state(period, state);
         }
     }
 
     /// Adds a `period` in which the service was in one state.
     fn add_state(&mut self, period: Window, state: ServiceState) {
         let Some(length) = period.intersection(self.window).map(Window::length) else { return };
-        for (downtime, is_down) in self.downtime.iter_mut().zip(state.is_direction_down) {
-            *downtime += if is_down { length } else { Span::ZERO };
+        for (downtime, served) in self.downtime.iter_mut().zip(state.served) {
+            *downtime += if served == 0.0 { length } else { Span::ZERO };
         }
         self.weighted_seconds += state.cut_off * length.as_secs_f64();
         if state.is_down {
@@ -79,10 +76,22 @@ impl Tally {
 
 #[derive(Clone, Copy, Debug)]
 struct ServiceState {
-    is_direction_down: [bool; 3],
+    /// The fraction of each direction's traffic that can get through.
+    served: [f64; 3],
     is_down: bool,
     /// The fraction of all traffic that cannot get through.
     cut_off: f64,
+}
+
+/// Returns those of the consecutive `states` that have lasted before `now`, each with its period.
+fn periods(
+    states: &[(Time, ServiceState)],
+    now: Time,
+) -> impl Iterator<Item = (Window, ServiceState)> {
+    states.iter().enumerate().filter_map(move |(index, &(from, state))| {
+        let until = states.get(index + 1).map_or(now, |&(next, _)| next.min(now));
+        (from < until).then_some((Window { from, until }, state))
+    })
 }
 
 /// The time from a failure until all parts are repaired and the backlog is back to normal.
@@ -137,7 +146,7 @@ impl ServiceTracker<'_> {
         }
     }
 
-    /// Starts a new measurement period. A recovery counts for the period in which it ends.
+    /// Starts a new measurement period.
     pub(crate) fn reset(&mut self, now: Time) {
         self.advance(now);
         self.period = Tally::new(Window { from: now, until: Time::MAX });
@@ -149,6 +158,18 @@ impl ServiceTracker<'_> {
             self.windows.push(Tally::new(window));
             self.windows.len() - 1
         })
+    }
+
+    pub(super) fn windows(&self) -> impl Iterator<Item = Window> {
+        self.windows.iter().map(|tally| tally.window)
+    }
+
+    /// Returns the fraction of each direction's traffic that can get through `now`.
+    pub(crate) fn served_at(&self, now: Time) -> [f64; 3] {
+        self.states
+            .iter()
+            .rfind(|&&(from, _)| from <= now)
+            .map_or([1.0; 3], |(_, state)| state.served)
     }
 
     fn tallies(&mut self) -> impl Iterator<Item = &mut Tally> {
@@ -171,7 +192,7 @@ impl ServiceTracker<'_> {
         }
         match self.disruption {
             Some(disruption) if level > disruption.normal_backlog => {}
-            Some(disruption) => self.on_normal_backlog(disruption, since, now),
+            Some(disruption) => self.on_normal_backlog(disruption, now),
             // The time before the first fax says nothing about normal operation.
             None if level == 0 && self.undisturbed_integral == 0 => {}
             None => {
@@ -182,16 +203,11 @@ impl ServiceTracker<'_> {
         }
     }
 
-    /// Notes that the backlog was normal from `since` to `now`, which ends any recovery.
+    /// Notes that the backlog was normal until `now`, which ends any recovery.
     #[cold]
-    fn on_normal_backlog(&mut self, mut disruption: Disruption, since: Time, now: Time) {
-        if let Some(repaired_at) = disruption.repaired_at.take() {
-            for tally in self.tallies().filter(|it| it.overlaps(disruption.began, since)) {
-                tally.longest_recovery = tally.longest_recovery.max(since.since(repaired_at));
-            }
-        }
-        disruption.last_normal = now;
-        self.disruption = (self.impairments > 0).then_some(disruption);
+    fn on_normal_backlog(&mut self, disruption: Disruption, now: Time) {
+        let continued = Disruption { repaired_at: None, last_normal: now, ..disruption };
+        self.disruption = (self.impairments > 0).then_some(continued);
     }
 
     /// Adds a fax to the backlog or removes one, and returns the new level.
@@ -267,19 +283,11 @@ impl ServiceTracker<'_> {
         let Some(measured) = elapsed(Time::ZERO) else { return ServiceRecord::default() };
         let last_level = elapsed(self.backlog_since).map_or(0, |_| self.backlog);
         tally.add_states(&self.states, now);
-        let mut recovery_time = tally.longest_recovery.as_secs_f64();
-        if let Some(Disruption { began, normal_backlog, repaired_at: Some(at), .. }) =
-            self.disruption
-            && self.backlog <= normal_backlog
-            && tally.overlaps(began, self.backlog_since)
-        {
-            recovery_time = recovery_time.max(self.backlog_since.since(at).as_secs_f64());
-        }
-        let is_run_over = now >= Time::ZERO + scenario.length;
-        let unrecovered_since = self.unrecovered_since(now).filter(|_| is_run_over);
-        if unrecovered_since.is_some_and(|began| tally.overlaps(began, now)) {
-            recovery_time = UNRECOVERED;
-        }
+        // The accounts of the outages give the recovery time, unless the site cannot cope without a part that
+        // is still down.
+        let is_over_while_down = now >= Time::ZERO + scenario.length && self.impairments > 0;
+        let is_unrecovered = is_over_while_down
+            && self.unrecovered_since(now).is_some_and(|began| tally.overlaps(began, now));
         let is_used = directions_in_use(scenario);
         ServiceRecord {
             measured: measured.length().as_secs_f64(),
@@ -288,7 +296,8 @@ impl ServiceTracker<'_> {
             weighted_downtime: tally.weighted_seconds,
             longest_outage: tally.longest_outage.as_secs_f64(),
             peak_backlog: tally.peak_backlog.max(last_level),
-            recovery_time,
+            recovery_time: if is_unrecovered { UNRECOVERED } else { 0.0 },
+            outages: OutageTotals::default(),
         }
     }
 }
@@ -332,8 +341,16 @@ impl Core<'_, '_> {
             .on_repair(self.context.now, self.service.model.as_deref().is_none_or(serves_all));
     }
 
+    /// Shows the accounts of the outages which traffic has got through since the latest change.
+    pub(crate) fn record_service_so_far(&mut self) {
+        for (period, state) in periods(&self.service.states, self.context.now) {
+            self.outage_book.record_service(period, state.served);
+        }
+    }
+
     /// Determines which traffic gets through from now on.
     pub(crate) fn update_service_state(&mut self) {
+        self.record_service_so_far();
         let (scenario, upcoming) = (self.context.scenario, self.upcoming_reactions());
         let mut hung_parts = Vec::new();
         for part in self.outages.down() {
@@ -348,7 +365,7 @@ impl Core<'_, '_> {
         let states = upcoming.iter().map(|(at, reactions)| {
             let served = model.served_with(self.outages.down(), &hung_parts, reactions);
             let state = ServiceState {
-                is_direction_down: served.map(|fraction| fraction == Some(0.0)),
+                served: served.map(|fraction| fraction.unwrap_or(1.0)),
                 is_down: is_service_down(served),
                 cut_off: model.cut_off(served),
             };

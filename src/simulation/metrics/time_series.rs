@@ -1,7 +1,7 @@
 //! Records the time series of a run.
 //!
 //! Time-weighted metrics are sampled at a fixed number of instants, so memory use is constant and
-//! event handling is unaffected. An observer records the other data, such as outages and takeovers.
+//! event handling is unaffected. An observer records the other data, such as takeovers.
 //! In a takeover, a fax moves from a server that needs help to a peer, its helper.
 
 use crate::base::ids::ServerId;
@@ -12,7 +12,7 @@ use crate::record::state_history::StateHistory;
 use crate::record::time_series::{
     LanSeries, NotableJob, OutagePeriod, ServerSeries, TimeSeries, TrunkSeries,
 };
-use crate::scenario::{Drain, Scenario};
+use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::Outcome;
 use crate::simulation::observer::{Observer, Settlement, TraceEvent};
 use crate::simulation::{Core, Progress, RunStopped, Simulation};
@@ -35,11 +35,6 @@ struct TimeSeriesRecorder<'s> {
     takeovers: Vec<[Vec<u32>; 2]>,
     /// For each trunk, the number of calls rejected in each interval.
     rejected_calls: Vec<Vec<u32>>,
-    outages: Vec<OutagePeriod>,
-    /// The ongoing outages, oldest first, as indices into `outages`.
-    /// The key is `(device, kind)`: the name of the server or other device, and the kind of
-    /// part that failed or "slow imaging".
-    ongoing: CompactMap<(String, &'static str), Vec<usize>>,
     /// The delivered jobs that took longest, slowest first.
     slowest: Vec<NotableJob>,
     /// For each outcome other than delivery, the first few jobs with that outcome. Jobs still in
@@ -55,8 +50,6 @@ impl<'s> TimeSeriesRecorder<'s> {
             scenario,
             takeovers: (0..site_count).map(|_| zeros()).collect(),
             rejected_calls: vec![vec![0; INTERVAL_COUNT]; scenario.trunks.len()],
-            outages: Vec::new(),
-            ongoing: CompactMap::new(),
             slowest: Vec::new(),
             undelivered: CompactMap::new(),
         }
@@ -69,44 +62,6 @@ impl<'s> TimeSeriesRecorder<'s> {
         let total = length.as_nanos() - warm_up.as_nanos();
         let index = u128::from(elapsed) * INTERVAL_COUNT as u128 / u128::from(total.max(1));
         (elapsed <= total).then_some((index as usize).min(INTERVAL_COUNT - 1))
-    }
-
-    fn on_outage_start(&mut self, now: Time, device: &str, kind: &'static str) {
-        let device = device.to_owned();
-        let key = (device.clone(), kind);
-        let index = self.outages.len();
-        self.outages.push(OutagePeriod {
-            of: device,
-            what: kind,
-            from: now.as_secs_f64(),
-            until: None,
-        });
-        self.ongoing.entry(key).or_default().push(index);
-    }
-
-    fn on_outage_end(&mut self, now: Time, device: &str, kind: &'static str) {
-        let ongoing =
-            self.ongoing.get_mut(&(device.to_owned(), kind)).filter(|ongoing| !ongoing.is_empty());
-        if let Some(index) = ongoing.map(|ongoing| ongoing.remove(0)) {
-            self.outages[index].until = Some(now.as_secs_f64());
-        }
-    }
-
-    /// Records a drain as an outage that lasts until the drain's scheduled end, whether or not the
-    /// server stops in the meantime.
-    fn on_drain_start(&mut self, now: Time, server: ServerId) {
-        let scenario = self.scenario;
-        let is_this_drain = |drain: &&Drain| drain.server.id() == server && drain.at == now;
-        let end = scenario.drains.iter().find(is_this_drain).map(|drain| now + drain.r#for);
-        let until = end.filter(|end| *end <= Time::ZERO + scenario.length);
-        let device = scenario.server_name(server).to_owned();
-        let until = until.map(Time::as_secs_f64);
-        self.outages.push(OutagePeriod {
-            of: device,
-            what: "drain",
-            from: now.as_secs_f64(),
-            until,
-        });
     }
 
     fn on_takeover(&mut self, now: Time, requester: ServerId, helper: ServerId) {
@@ -145,28 +100,12 @@ impl<'s> TimeSeriesRecorder<'s> {
 }
 
 impl Observer for TimeSeriesRecorder<'_> {
+    fn needs_heartbeats_in_order(&self) -> bool {
+        false
+    }
+
     fn see(&mut self, now: Time, event: &TraceEvent) {
-        let scenario = self.scenario;
         match *event {
-            TraceEvent::FaultBegins { part, .. } => {
-                self.on_outage_start(now, part.owner(scenario), part.noun());
-            }
-            TraceEvent::Repaired { part, .. } => {
-                self.on_outage_end(now, part.owner(scenario), part.noun());
-            }
-            TraceEvent::Paused(server) => {
-                self.on_outage_start(now, scenario.server_name(server), "server");
-            }
-            TraceEvent::Resumed(server) => {
-                self.on_outage_end(now, scenario.server_name(server), "server");
-            }
-            TraceEvent::GoesSlow(server) => {
-                self.on_outage_start(now, scenario.server_name(server), "slow imaging");
-            }
-            TraceEvent::SlowNoMore(server) => {
-                self.on_outage_end(now, scenario.server_name(server), "slow imaging");
-            }
-            TraceEvent::DrainBegins(server) => self.on_drain_start(now, server),
             TraceEvent::Takeover(takeover) => {
                 self.on_takeover(now, takeover.asker, takeover.helper);
             }
@@ -316,8 +255,8 @@ fn run_sampled(
     });
     let trunks = trunks.collect();
     let undelivered = recorder.undelivered.into_values().flatten();
-    let mut outages = recorder.outages;
-    let further_outages = outages.split_off(outages.len().min(MAX_OUTAGES));
+    let outages =
+        results.record.outage_accounts.iter().take(MAX_OUTAGES).map(OutagePeriod::of).collect();
     let time_series = TimeSeries {
         from: scenario.warm_up.as_secs_f64(),
         stretch: interval_nanos / 1e9,
@@ -326,7 +265,6 @@ fn run_sampled(
         trunks,
         in_system: interval_means(&snapshots, interval_nanos, |snapshot| snapshot.in_system),
         outages,
-        further_outages,
         remarkable: undelivered.chain(recorder.slowest).collect(),
     };
     Ok((results, time_series))

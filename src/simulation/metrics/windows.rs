@@ -234,9 +234,10 @@ impl ScopedCollector {
                 self.scope.includes_arrival(job.arrived) || is_held_up
             }
             Annotation::TookOver(..) | Annotation::Returned(..) => false,
-            Annotation::Damaged(job) | Annotation::OneCopy(job) | Annotation::Referred(job) => {
-                now >= window.from && self.has_job(job)
-            }
+            Annotation::Damaged(job)
+            | Annotation::InDoubt(job)
+            | Annotation::OneCopy(job)
+            | Annotation::Referred(job) => now >= window.from && self.has_job(job),
             _ => window.contains(now),
         }
     }

@@ -178,6 +178,9 @@ impl Core<'_, '_> {
                 unreachable_peers.extend((medium != Some(Medium::Lan)).then_some(peer));
                 let would_answer = self.can_probe_by_call(server, peer);
                 self.emit(&TraceEvent::Reach { server, peer, way: medium, answers: would_answer });
+                if medium != Some(Medium::Lan) {
+                    self.accounts().record_lost_contact(server, peer, medium);
+                }
             }
             _ => {}
         }
@@ -280,6 +283,7 @@ impl Core<'_, '_> {
             (Node::Server(_), Message::Result { job, result: CallResult::NoLine, .. })
                 if self.faxes.is_alive(job) =>
             {
+                self.faxes.get_mut(job).taken_by.take_if(|server| *server == from);
                 self.annotate(job, Annotation::Returned(job, from));
                 self.send_control_message(from, to, message, medium);
             }
@@ -358,6 +362,9 @@ impl Core<'_, '_> {
     /// Updates the job's record after its copy has been removed from the disk of `server`.
     pub(crate) fn on_copy_removed(&mut self, server: ServerId, id: JobId) {
         self.release_store_space(server, id);
+        if self.reporting.is_observed && self.faxes.get(id).holders.contains(&server) {
+            self.annotate(id, Annotation::Deleted(id, server));
+        }
         let job = self.faxes.get_mut(id);
         job.holders.retain(|&holder| holder != server);
         if job.holders.is_empty() && !job.accepted {

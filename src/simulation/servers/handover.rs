@@ -123,7 +123,7 @@ impl Core<'_, '_> {
         id: JobId,
         is_encoded: bool,
     ) {
-        self.faxes.record_complete_copy(self.context.now, to, id);
+        self.record_complete_copy(to, id);
         self.dispatch_event(to, Event::TransferComplete { document: (id, Some(from)), is_encoded });
         let job = self.faxes.get(id);
         let (counted, help_request) = (job.counted, job.help_request);

@@ -117,7 +117,7 @@ impl Core<'_, '_> {
         // Count the page only if it directly follows the pages already stored.
         fax.pages_stored += u32::from(Some(fax.pages_stored) == page_index);
         if fax.pages_stored == fax.page_count() {
-            self.faxes.record_complete_copy(self.context.now, server, job);
+            self.record_complete_copy(server, job);
         }
         if let Some(handover) =
             self.faxes.get(job).handover_from(server).filter(|it| it.call.is_none())

@@ -5,9 +5,12 @@
 
 use super::Servers;
 use crate::base::ids::{Part, ServerId};
+use crate::base::units::Span;
 use crate::base::units::Time;
 use crate::protocol::Input;
+use crate::record::events::TraceEvent;
 use crate::scenario::Scenario;
+use crate::scenario::Standby;
 use crate::simulation::faults::detection::Detection;
 use crate::simulation::{Context, Core, SimEvent};
 
@@ -18,6 +21,9 @@ pub(crate) struct StandbyState {
     phase: Phase,
     /// When it last took over.
     activated_at: Option<Time>,
+    /// Since when its primary has been in service again, while it is still active.
+    primary_back_at: Option<Time>,
+    failback_delay: Option<Span>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,9 +53,19 @@ fn is_out_of_service(server: ServerId, down: &[Part]) -> bool {
 impl StandbyState {
     /// Returns the standbys of `scenario`, all idle.
     pub(crate) fn all_idle(scenario: &Scenario) -> Vec<Self> {
-        let servers = (0..scenario.servers.len()).map(ServerId::from);
-        let standbys = servers.filter(|&server| scenario.standby(server).is_some());
-        standbys.map(|server| Self { server, phase: Phase::Idle, activated_at: None }).collect()
+        let mut standbys = Vec::new();
+        for server in (0..scenario.servers.len()).map(ServerId::from) {
+            if let Some(&Standby { failback_delay, .. }) = scenario.standby(server) {
+                standbys.push(Self {
+                    server,
+                    phase: Phase::Idle,
+                    activated_at: None,
+                    primary_back_at: None,
+                    failback_delay,
+                });
+            }
+        }
+        standbys
     }
 
     /// Returns the primary and this standby, if it has taken over.
@@ -57,22 +73,40 @@ impl StandbyState {
         if let Phase::Active { primary } = self.phase { Some((primary, self.server)) } else { None }
     }
 
-    /// Returns the end of the switchover in progress.
-    pub(crate) const fn ready_at(&self) -> Option<Time> {
-        if let Phase::Starting { ready_at, .. } = self.phase { Some(ready_at) } else { None }
+    /// Returns the end of the switchover in progress, or the time of the failback if one is pending.
+    pub(crate) fn next_change(&self) -> Option<Time> {
+        match self.phase {
+            Phase::Starting { ready_at, .. } => Some(ready_at),
+            Phase::Active { .. } => Some(self.primary_back_at? + self.failback_delay?),
+            Phase::Idle => None,
+        }
     }
 
-    /// Makes the standby idle if its primary is back or it has failed itself. Returns whether that
-    /// ends a takeover.
-    pub(crate) fn release_if_due(&mut self, down: &[Part], detection: &Detection<'_>) -> bool {
-        let is_needed = self.phase.primary().is_some_and(|primary| {
-            is_out_of_service(primary, down)
-                || detection.cut_off_for(primary, self.server).is_some()
-        });
+    /// Makes the standby idle if it has failed itself, or its primary has been back for long enough. If that ends
+    /// a takeover, returns the primary.
+    pub(crate) fn release_if_due(
+        &mut self,
+        now: Time,
+        down: &[Part],
+        detection: &Detection<'_>,
+    ) -> Option<ServerId> {
+        let primary = self.phase.primary()?;
+        let is_active = self.takeover().is_some();
+        let is_needed = if is_out_of_service(primary, down)
+            || detection.cut_off_for(primary, self.server).is_some()
+        {
+            self.primary_back_at = None;
+            true
+        } else {
+            self.primary_back_at.get_or_insert(now);
+            is_active && self.next_change().is_none_or(|failback_at| now < failback_at)
+        };
         if is_needed && !is_out_of_service(self.server, down) {
-            return false;
+            return None;
         }
-        matches!(std::mem::replace(&mut self.phase, Phase::Idle), Phase::Active { .. })
+        self.phase = Phase::Idle;
+        self.primary_back_at = None;
+        is_active.then_some(primary)
     }
 
     /// Starts the switchover of the standby at `index` if it is idle and a primary needs it.
@@ -121,9 +155,18 @@ impl Core<'_, '_> {
     }
 
     fn release_standby_if_due(&mut self, index: usize) {
-        let server = self.servers.standbys[index].server;
-        if self.servers.standbys[index].release_if_due(self.outages.down(), &self.detection) {
-            self.stop_taking_jobs(server);
+        let state = &mut self.servers.standbys[index];
+        let standby = state.server;
+        let scheduled = state.next_change();
+        if let Some(primary) =
+            state.release_if_due(self.context.now, self.outages.down(), &self.detection)
+        {
+            self.emit(&TraceEvent::Switchover { standby, primary, is_active: false });
+            self.stop_taking_jobs(standby);
+        } else if let Some(failback_at) = state.next_change()
+            && Some(failback_at) != scheduled
+        {
+            self.context.queue.push(failback_at, SimEvent::ReactionDue);
         }
     }
 
@@ -143,7 +186,11 @@ impl Core<'_, '_> {
         if let Some(ready_at) = ready_at.filter(|&it| it > now) {
             self.context.queue.push(ready_at, SimEvent::ReactionDue);
         }
-        if self.servers.standbys[index].activate_if_due(now) {
+        if self.servers.standbys[index].activate_if_due(now)
+            && let Some((primary, standby)) = self.servers.standbys[index].takeover()
+        {
+            self.outage_book.record_switchover(self.context.scenario, primary, standby);
+            self.emit(&TraceEvent::Switchover { standby, primary, is_active: true });
             self.servers[server].lifecycle.end_drain();
             self.resume_taking_jobs(server);
         }

@@ -41,6 +41,7 @@ pub(crate) fn report_handover(
         None => TakeoverReason::HigherCost,
     };
     let kind = TakeoverKind { from, to, reason, is_over_pstn: medium == Medium::Pstn };
+    run.faxes.get_mut(job).taken_by = Some(to);
     run.annotate(job, Annotation::TookOver(job, kind));
 }
 
@@ -60,6 +61,7 @@ pub(crate) fn report_adoption(run: &mut Core<'_, '_>, job: JobId, to: ServerId) 
     } else {
         TakeoverReason::Unreachable
     };
+    run.faxes.get_mut(job).taken_by = Some(to);
     run.annotate(
         job,
         Annotation::TookOver(job, TakeoverKind { from, to, reason, is_over_pstn: false }),

@@ -5,8 +5,10 @@ use super::calls::CallKind;
 use super::load_balancing::{Dial, MemberState};
 use crate::base::ids::{JobId, Part, ServerId};
 use crate::base::units::Time;
+use crate::record::events::Noticer;
 use crate::scenario::{FaxNumber, Routing};
 use crate::simulation::Access;
+use crate::simulation::SimEvent;
 use crate::simulation::{Context, Core};
 use smallvec::SmallVec;
 
@@ -101,6 +103,7 @@ impl<'s> Core<'s, '_> {
         let passes = |server| access.failed_service_check(server).is_none();
         // With a service check, every hunt group has a balancer, so this is the number of one server.
         if scenario.failover
+            && !self.awaits_move_of_number(group[0])
             && !passes(self.servers.acting_server(group[0]))
             && self
                 .servers
@@ -114,6 +117,14 @@ impl<'s> Core<'s, '_> {
         let servers: Vec<_> = group.iter().map(|&it| self.servers.acting_server(it)).collect();
         let bypassed = Some(bypassed).filter(|&it| it == group[0]);
         Some(Box::new(Detour { in_rotation: servers.clone(), servers, dead_end: None, bypassed }))
+    }
+
+    /// Returns whether the calls to the own number of `server` still go to a server that has failed. An
+    /// administrator who drains a server moves its number at once.
+    pub(super) fn awaits_move_of_number(&self, server: ServerId) -> bool {
+        let acting = self.servers.acting_server(server);
+        self.detection.unmoved_numbers().any(|failed| failed == acting)
+            && !self.servers[acting].lifecycle.is_draining()
     }
 
     /// Routes the latest dial of job `id` through the load balancer of its number, if that has one. An ideal pool
@@ -157,12 +168,23 @@ impl<'s> Core<'s, '_> {
         members
     }
 
-    /// Shows all health checks the current state of their servers.
+    /// Shows all health checks the current state of their servers, and records the failures that they notice.
     pub(crate) fn run_health_checks(&mut self) {
-        for (index, (_, spec)) in self.context.scenario.load_balancers().enumerate() {
+        let now = self.context.now;
+        for (index, (name, spec)) in self.context.scenario.load_balancers().enumerate() {
             let members = self.member_states(index);
-            if let Some(balancers) = &mut self.telephony.balancers {
-                balancers[index].check_health(self.context.now, spec, &members);
+            let Some(balancers) = &mut self.telephony.balancers else { return };
+            balancers[index].check_health(now, spec, &members);
+            for (server, verdict_at) in balancers[index].failures(now, &members) {
+                if verdict_at > now {
+                    self.context.queue.push(verdict_at, SimEvent::HealthVerdictDue);
+                    continue;
+                }
+                let failed = self.detection.access().failed_health_check(server, name);
+                let crashed = !self.servers[server].is_responsive();
+                for part in crashed.then_some(Part::Server(server)).into_iter().chain(failed) {
+                    self.accounts().record_notice(part, Noticer::Balancer(index));
+                }
             }
         }
     }

@@ -3,6 +3,7 @@
 use super::call_routes::BalancerRoute;
 use super::trunks::{ChannelUse, TrunkRoute};
 use crate::base::ids::{JobId, Part, ServerId};
+use crate::scenario::FaxNumber;
 use crate::simulation::Core;
 
 /// The progress of one call from server to server.
@@ -74,6 +75,7 @@ impl Core<'_, '_> {
     pub(super) fn peers_for_call(&self, id: JobId, route: &BalancerRoute) -> Vec<ServerId> {
         let (in_rotation, access) = (route.in_rotation(), self.detection.access());
         if route.dead_end().is_some()
+            || matches!(route.number, FaxNumber::Server(server) if self.awaits_move_of_number(server))
             || in_rotation.iter().any(|&server| {
                 self.servers.can_be_called(server)
                     && access.cuts_balancer(server, route.number).is_none()

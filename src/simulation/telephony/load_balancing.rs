@@ -130,6 +130,19 @@ impl Balancer {
         }
     }
 
+    /// Returns each server that is not healthy, with the time from which the health check says so.
+    pub(super) fn failures(&self, now: Time, states: &[MemberState]) -> Vec<(ServerId, Time)> {
+        let mut failures = Vec::new();
+        for (member, state) in
+            self.members.iter().zip(states).filter(|(_, state)| !state.is_healthy)
+        {
+            let verdict_at =
+                if member.health.passes(now) { member.health.verdict_due } else { now };
+            failures.push((state.server, verdict_at));
+        }
+        failures
+    }
+
     pub(super) fn passes_health_check(&self, position: usize, at: Time) -> bool {
         self.members[position].health.passes(at)
     }

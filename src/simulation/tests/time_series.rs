@@ -36,14 +36,14 @@ fn slow_imaging_is_recorded_as_an_outage() {
 }
 
 #[test]
-fn first_200_outages_are_listed_and_the_rest_only_counted() {
+fn only_the_first_200_outages_are_charted() {
     let fault_times: Vec<_> = (0..250).map(|number| format!("\"{} s\"", 10 * number + 1)).collect();
     let faults = format!(
         "[[faults]]\npart = \"s1.line\"\nat = [{}]\nrepair-after = \"5 s\"\n",
         fault_times.join(", ")
     );
     let series = run_time_series(&faults);
-    assert_eq!((series.outages.len(), series.further_outages.len()), (200, 50));
+    assert_eq!(series.outages.len(), 200);
     let last = series.outages.last().unwrap();
     assert_eq!((last.from, last.until), (1_991.0, Some(1_996.0)));
 }

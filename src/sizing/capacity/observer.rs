@@ -493,6 +493,10 @@ impl Observer for CapacityObserver {
             | Annotation::PeerCallOver(_)
             | Annotation::TookOver(..)
             | Annotation::Returned(..)
+            | Annotation::InDoubt(_)
+            | Annotation::Stored(..)
+            | Annotation::Deleted(..)
+            | Annotation::Noticed(..)
             | Annotation::Referred(_) => {}
         }
     }

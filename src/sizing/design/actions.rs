@@ -6,9 +6,9 @@ use crate::analysis::experiment::batches::lower_priorities;
 use crate::base::ids::{Part, ServerId};
 use crate::base::units::{Bytes, Span};
 use crate::protocol::Assumptions;
+use crate::scenario::TWO_COPIES;
 use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Name, Scenario};
 use crate::sizing::capacity::formula::traffic_directions;
-use crate::sizing::results::failover::TWO_COPIES;
 use crate::sizing::results::proposal::{ChangeKind, Delay, Item, NewPart, PriceList};
 
 /// The values to which a delay can be cut, in seconds.

@@ -9,6 +9,7 @@ use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::metrics::Subject;
+use crate::record::outage_means::{OutageFigure, OutageMeans};
 use crate::record::service::is_unrecovered;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::{Window, WindowedMetric};
@@ -40,7 +41,8 @@ pub(crate) struct Measurement {
     downtime_probes: [usize; 3],
     availability_probe: usize,
     pub(super) backlog_probe: usize,
-    recovery_probe: usize,
+    /// The indices of the probes for [`OutageFigure::ALL`].
+    account_probes: [usize; OutageFigure::ALL.len()],
 }
 
 impl HasContent for Measurement {
@@ -73,7 +75,8 @@ impl Measurement {
         let mut probe = |metric| criteria.ensure_probe(metric, Some(aftermath));
         let downtime_probes =
             ["outgoing.downtime", "incoming.downtime", "downtime.max"].map(&mut probe);
-        let [backlog_probe, recovery_probe] = ["backlog.max", "recovery_time"].map(probe);
+        let backlog_probe = probe("backlog.max");
+        let account_probes = OutageFigure::ALL.map(|figure| probe(figure.metric()));
         Self {
             criteria,
             normal: None,
@@ -81,7 +84,7 @@ impl Measurement {
             downtime_probes,
             availability_probe,
             backlog_probe,
-            recovery_probe,
+            account_probes,
         }
     }
 
@@ -198,7 +201,8 @@ impl Measurement {
             [false, false, false] => Vec::new(),
         };
 
-        let uncleared_runs = column(self.recovery_probe).filter(|it| is_unrecovered(*it)).count();
+        let recovery_probe = self.account_probes[OutageFigure::BacklogGoneAfter as usize];
+        let uncleared_runs = column(recovery_probe).filter(|it| is_unrecovered(*it)).count();
         let first_interval = first_count + Self::count_names().count();
         let mut totals = Vec::new();
         for run in runs {
@@ -217,8 +221,11 @@ impl Measurement {
             cut_off: runs[0][self.availability_probe].map_or(0.0, |available| 1.0 - available),
             cut_off_at_end: 0.0,
             peak_backlog: estimate(&mut column(self.backlog_probe)),
-            recovery: (uncleared_runs == 0).then(|| estimate(&mut column(self.recovery_probe))),
+            recovery: (uncleared_runs == 0).then(|| estimate(&mut column(recovery_probe))),
             uncleared_runs: uncleared_runs as u32,
+            account: OutageMeans::of(
+                runs.iter().map(|run| self.account_probes.map(|probe| run[probe])).collect(),
+            ),
             backlog: (first_interval..first_interval + BACKLOG_INTERVALS).map(average).collect(),
             targets: Vec::new(),
             missed_only_at: None,

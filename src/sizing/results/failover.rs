@@ -7,6 +7,7 @@ use crate::base::statistics::interval::MeanEstimate;
 use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::lateness::LateLimits;
+use crate::record::outage_means::OutageMeans;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 
@@ -181,9 +182,6 @@ pub(crate) fn failure_name(parts: &[String]) -> String {
     parts.join(" + ")
 }
 
-/// The option of the remedy that keeps a second copy of each fax.
-pub(crate) const TWO_COPIES: &str = "settings.hardened.copies=2";
-
 /// The impact of a failure on a changed design.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct RemedyFinding {
@@ -267,11 +265,13 @@ pub(crate) struct Impact {
     /// If service stops and resumes during the outage, the fraction that stays cut off.
     pub(crate) cut_off_at_end: f64,
     pub(crate) peak_backlog: MeanEstimate,
-    /// The seconds from the repair until the backlog is back to normal. `None` if any run ends
+    /// The seconds from the repair until the backlog is gone. `None` if any run ends
     /// before that, because a mean of the other runs would be too low.
     pub(crate) recovery: Option<MeanEstimate>,
     /// The number of runs that end before the backlog has cleared.
     pub(crate) uncleared_runs: u32,
+    /// `None` if nothing fails.
+    pub(crate) account: Option<OutageMeans>,
     /// The mean backlog in equal intervals of [`FailoverFindings::measured`].
     pub(crate) backlog: Vec<f64>,
     pub(crate) targets: Vec<TargetResult>,

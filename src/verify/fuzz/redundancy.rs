@@ -113,6 +113,8 @@ impl Generator<'_> {
                 ("lan", self.scenario.servers[0].lan.to_string().into()),
                 ("standby-for", servers.clone().into()),
                 ("switchover-time", self.duration(120.0)),
+                ("failback", self.rng.bernoulli(0.8).into()),
+                ("failback-delay", self.duration(120.0)),
             ]
             .map(|(key, value): (&str, Value)| (key.to_owned(), value)),
         ));

@@ -8,6 +8,7 @@ use assert_cmd::Command;
 use tempfile::TempDir;
 
 use crate::browser;
+use crate::support::folders::read_table;
 use crate::support::{doc_figures, programs, repository, showcase};
 
 fn faxsim() -> Command {
@@ -95,22 +96,16 @@ fn published_capacity_plan_for_an_office() {
     browser::assert_printed_sheets(&report, 1);
 }
 
-/// `reports/regenerate` takes the README's first picture from this page, at the same moment.
 #[test]
 #[ignore = "compares a published report"]
 fn published_first_picture_matches_its_caption() {
     let command = ["compare", "scenarios/failed-modem.toml"];
     let report = generate_and_publish(&command, 0, "reports/failed-modem");
-    let Some(observed) = browser::animation::observe(&report.path().join("index.html"), &[8_340.0])
-    else {
-        return;
-    };
-    let [alone, together] = &observed.moments[0][..] else { panic!("{observed:?}") };
+    let outages = read_table(&report.path().join("data/outages.csv"));
+    let [alone, together] =
+        [0, 1].map(|row| outages[row]["backlog_gone_after_s"].parse::<f64>().unwrap() / 60.0);
     let caption = format!(
-        "{} faxes wait while {} lines are idle. With the patent's takeover, {} wait.",
-        alone.backlog(),
-        alone.count_slots("idle"),
-        together.backlog()
+        "its faxes are done {alone:.0} minutes after the repair. With the patent's takeover, they take {together:.0}."
     );
     let readme =
         fs::read_to_string(repository().join("README.md")).expect("the README is readable");

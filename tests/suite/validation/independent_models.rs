@@ -1,5 +1,5 @@
-//! Compares the policies with two programs that were written from the manual: a queueing model, and the
-//! patent's protocol as a Python node.
+//! Compares faxsim with programs that were written from the manual: a queueing model, the patent's
+//! protocol as a Python node, and a recount of outages.
 
 #[cfg(unix)]
 use std::fs;
@@ -106,5 +106,27 @@ fn comparison_of_messages_notices_planted_bugs() {
         fs::write(&node, source.replace(correct, wrong)).unwrap();
         let output = compare_messages(&node, &[]);
         assert_eq!(output.status.code(), DIFFERS, "{wrong}: {}", text(&output));
+    }
+}
+
+#[test]
+fn accounts_of_overlapping_outages_equal_a_recount_of_the_trace() {
+    if !is_installed("python3") {
+        return;
+    }
+    let arguments = [first_seed(1), quick_or_full(4, 100)].map(|number| number.to_string());
+    let output = compare("tests/references/outage_recount.py", &[&arguments[0], &arguments[1]]);
+    assert!(output.status.success(), "{}", text(&output));
+    let seen: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    for group in [
+        "waiting",
+        "in_call",
+        "at_peer",
+        "unread",
+        "redialling",
+        "during_outgoing",
+        "during_incoming",
+    ] {
+        assert!(seen[group].as_u64() > Some(0), "no fax was {group}: {seen}");
     }
 }

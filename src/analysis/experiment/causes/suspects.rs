@@ -7,6 +7,7 @@ use crate::record::Results;
 use crate::record::causes::{Cause, FailureReason, MIN_NOTICEABLE_DELAY};
 use crate::record::findings::{Harm, HarmReason, RunFindings};
 use crate::record::reruns::{Relief, ReliefKind};
+use crate::scenario::TWO_COPIES;
 use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Scenario};
 
 /// Rendering or a network that is busy for this fraction of a run may be full at its peak.
@@ -186,6 +187,14 @@ fn advice(site: &LoadedScenario, Results { record }: &Results) -> Vec<Vec<String
         settings.push(vec![ACCEPT_ONE_COPY.to_owned()]);
     }
     let assumptions = site.scenario.configured_policy().assumptions();
+    let has_trapped_faxes = record.outage_accounts.iter().any(|account| {
+        matches!(account.component.part, Part::Server(_) | Part::Disk(_))
+            && account.waited_for_repair + account.total(|tally| tally.lost) > 0
+    });
+    let has_mirror = servers.len() - site.scenario.standbys.len() > 1;
+    if site.scenario.is_hardened() && assumptions.copies == 1 && has_trapped_faxes && has_mirror {
+        settings.push(vec![TWO_COPIES.to_owned()]);
+    }
     let is_cut = record
         .findings
         .outages

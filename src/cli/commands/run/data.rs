@@ -53,7 +53,7 @@ impl RunTables<'_> {
         folder.write_text(SUMMARY_JSON_FILE, &summary)?;
         folder.write(METRICS_FILE, &|out| csv::metrics(&values, out))?;
         folder.write(SERVERS_FILE, &|out| csv::servers(&results.record, &values, out))?;
-        folder.write(OUTAGES_FILE, &|out| csv::outages(series, out))?;
+        folder.write(OUTAGES_FILE, &|out| csv::outages(&results.record.outage_accounts, out))?;
         folder.write(TAKEOVERS_FILE, &|out| takeovers.write(scenario, out))?;
         let measured = scenario.measured_window();
         folder.write(TIMELINE_FILE, &|out| csv::timeline(series, &backlog, measured, out))?;

@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 
 use self::data::{RESULT_FILES, RunTables};
+use self::report::RunCourse;
 use crate::analysis::AnalysisError;
 use crate::analysis::experiment::backlog::BacklogSeries;
 use crate::analysis::experiment::causes;
@@ -167,13 +168,17 @@ impl Run {
         let folder = StagedFolder::new(path, &certain_files)?;
         let error_slot = ErrorSlot::default();
         let tables = (FaxTable::new(scenario), TakeoverTable::default());
-        let timeline_recorder = self.report.as_ref().map(|_| TimelineRecorder::new(scenario));
-        let recorders = (BacklogSeries::new(scenario.measured_window()), timeline_recorder);
+        let measured = scenario.measured_window();
+        let page_recorders = self
+            .report
+            .as_ref()
+            .map(|_| (TimelineRecorder::new(scenario), BacklogSeries::fine(measured)));
+        let recorders = (BacklogSeries::new(measured), page_recorders);
         let mut observers =
             (CallLogWriter::new(&folder, scenario, &error_slot)?, (tables, recorders));
         let (results, series) =
             runner::run_with_time_series(scenario, &mut observers, &error_slot)?;
-        let (call_writer, ((faxes, takeovers), (backlog, timeline_recorder))) = observers;
+        let (call_writer, ((faxes, takeovers), (backlog, page_recorders))) = observers;
         call_writer.finish()?;
         let results = self.with_causes(loaded, results)?;
         check_not_vacuous(&results.record)?;
@@ -182,22 +187,19 @@ impl Run {
         with_warnings.record.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
         let tables = RunTables { faxes, takeovers, backlog: backlog.finish(), series: &series };
         let mut files = tables.write(&folder, loaded, &with_warnings, &command)?;
-        if let Some(timeline_recorder) = timeline_recorder {
-            let timeline = timeline_recorder.finish();
+        if let Some((timeline_recorder, fine_backlog)) = page_recorders {
+            let course = RunCourse {
+                series,
+                timeline: timeline_recorder.finish(),
+                outages: fine_backlog.into_outage_course(&results.record),
+            };
             let page_options =
                 PageInput { vary: self.sliders.vary.clone(), ..PageInput::default() };
             if let Some(html) = what_if::page(&self.scenario.file, loaded, page_options) {
                 folder.write_text(page::WHAT_IF_FILE, &html)?;
                 files.push(page::WHAT_IF_FILE.to_owned());
             }
-            report::write(
-                &folder,
-                scenario,
-                &with_warnings,
-                (series, &timeline),
-                &command,
-                &mut files,
-            )?;
+            report::write(&folder, scenario, &with_warnings, course, &command, &mut files)?;
         }
         folder.publish(Origin::new(command, Some(&results.record), files))?;
         Ok(results)

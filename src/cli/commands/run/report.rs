@@ -7,43 +7,56 @@ use crate::cli::exit::Failure;
 use crate::cli::output::folder::StagedFolder;
 use crate::cli::runner::ConsoleDriver;
 use crate::record::Results;
+use crate::record::outage_account::OutageCourse;
 use crate::record::time_series::{RunData, TimeSeries};
 use crate::record::timeline::RunTimeline;
 use crate::report::busy_calls::CallMetricNames;
 use crate::report::format;
 use crate::report::origin::Command;
+use crate::report::outage::picture::OutagePicture;
 use crate::report::page::run::{self, ExpectationResult, RunReport};
 use crate::report::page::{self, FILE};
 use crate::scenario::Scenario;
 use crate::trace::{self, animation};
 use crate::verify::expect;
 
+/// What was recorded over the time of a run.
+pub(super) struct RunCourse {
+    pub(super) series: TimeSeries,
+    pub(super) timeline: RunTimeline,
+    pub(super) outages: OutageCourse,
+}
+
 /// Writes the page, the animation and the charts, and adds their names to the other `files`.
 pub(super) fn write(
     folder: &StagedFolder,
     scenario: &Scenario,
     results: &Results,
-    (mut series, timeline): (TimeSeries, &RunTimeline),
+    course: RunCourse,
     command: &Command,
     files: &mut Vec<String>,
 ) -> Result<(), Failure> {
+    let RunCourse { mut series, timeline, outages } = course;
     let record = &results.record;
     // `remarkable` holds the failed and the slowest jobs. The report describes their events in
     // sentences.
     stories::fill_in(scenario, record.start, &mut series.remarkable)?;
     let run_data = RunData { record, course: &series };
-    let diagram = run::diagram(scenario, record, timeline);
+    let diagram = run::diagram(scenario, record, &timeline);
+    let outage = OutagePicture::of(vec![(record.policy.clone(), &outages)]);
     let report = RunReport {
         run: run_data,
         results,
-        run_timeline: timeline,
+        run_timeline: &timeline,
+        outage: outage.as_ref(),
         diagram: Some(&diagram),
         figures: &run::figures(run_data),
         expectations: &evaluate_expectations(scenario, results),
     };
     let charts = report.charts();
     let mut texts = vec![diagram.file()];
-    for (chart, ..) in &charts {
+    let outage_chart = outage.as_ref().map(|picture| picture.draw(None));
+    for chart in charts.iter().map(|(chart, ..)| chart).chain(&outage_chart) {
         texts.extend(chart.name.map(|name| (chart_file(name), chart.to_svg())));
     }
     let film = animation::html_page(&trace::ScenarioRun::new(scenario, &ConsoleDriver), None)?;

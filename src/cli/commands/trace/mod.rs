@@ -113,7 +113,7 @@ pub(in crate::cli) enum TraceFormat {
     Story,
     /// One line per message: sender, receiver, message letter, and lan or pstn
     Letters,
-    /// One JSON object per line
+    /// One JSON object per event: messages, failures, repairs, calls and outcomes
     Json,
     /// A sequence chart of the first 1,000 rows, as SVG
     Svg,
@@ -227,7 +227,7 @@ pub(super) fn print_trace<P: TraceSource>(
         TraceFormat::Svg => print_chart::<P>(&chart_image::draw_svg(source, job)?)?,
         TraceFormat::Mermaid => print_chart::<P>(&chart_image::draw_mermaid(source, job)?)?,
         TraceFormat::Letters => text::write_letters(source, job, &mut screen::stream())?,
-        TraceFormat::Json => text::write_json(source, job, &mut screen::stream())?,
+        TraceFormat::Json => source.write_json(job, &mut screen::stream())?,
     })
 }
 

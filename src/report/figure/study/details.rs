@@ -18,9 +18,10 @@ use crate::report::file_names::{
 };
 use crate::report::format::{number, short_percentage, short_span};
 use crate::report::metric_labels::metric_title;
+use crate::report::outage::picture::OutagePicture;
 use crate::report::page::load_balance;
 
-impl StudyCharts<'_> {
+impl<'a> StudyCharts<'a> {
     pub(in crate::report) fn load_balance(&self) -> Option<Chart> {
         let study = self.study;
         let loads = &self.details.loads;
@@ -107,6 +108,19 @@ impl StudyCharts<'_> {
             finding: None,
             data_file: SUMMARY_FILE,
         })
+    }
+
+    /// Returns the picture of the worst outage in the first runs, which it shows from the best alternative down.
+    pub(crate) fn outage_picture(&self) -> Option<OutagePicture<'a>> {
+        let ranking = self.study.detailed(self.study.subject);
+        let mut runs = Vec::new();
+        for member in ranking.order(self.study.table) {
+            if let Some(run) = self.details.first_runs.iter().find(|run| run.alternative == member)
+            {
+                runs.push((self.study.name(&ranking.group, member), &run.outage_course));
+            }
+        }
+        OutagePicture::of(runs)
     }
 
     pub(in crate::report) fn first_run(&self) -> Option<Chart> {

@@ -14,6 +14,7 @@ use crate::base::words::capitalise;
 use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{FindingIndex, IDEAL_POLICY};
 use crate::record::metrics::{self, Better, MAX_LEFT_OUT, MetricSpec};
+use crate::record::metrics::{Statistic, Subject};
 use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::run_details::RunDetails;
 use crate::record::service::is_unrecovered;
@@ -241,8 +242,8 @@ impl StudyCharts<'_> {
 
     /// Returns the name of `metric` with a placeholder for its server, if it is about one.
     fn server_template(&self, metric: usize) -> Option<&'static str> {
-        let template = MetricSpec::find(self.metric_name(metric))?.metric.name;
-        template.starts_with("SERVER.").then_some(template)
+        let spec = MetricSpec::find(self.metric_name(metric))?;
+        spec.is_about_server().then_some(spec.metric.name)
     }
 
     /// Returns an axis for all means of `metric`, which the same metric of other servers shares.
@@ -427,12 +428,10 @@ impl StudyCharts<'_> {
     /// Returns the single runs of the deciding metrics and of the delivery time.
     pub(in crate::report) fn of_runs(&self) -> Vec<Chart> {
         let study = self.study;
-        let delivery_time = study
-            .table
-            .plan
-            .metrics
-            .iter()
-            .position(|metric| metric.name.ends_with("delivery_time.p95"));
+        let delivery_time = study.table.plan.metrics.iter().position(|metric| {
+            metrics::subject(&metric.name) == Subject::DeliveryTime
+                && metrics::statistic(&metric.name) == Some(Statistic::P95)
+        });
         let mut metrics = study.detailed(study.series()).deciding_metrics();
         metrics.extend(delivery_time);
         metrics.stable_sort();

@@ -4,15 +4,17 @@ use maud::{Markup, html};
 
 use crate::record::ranking::RankedStudy;
 use crate::record::run_details::FirstRun;
+use crate::record::window::Window;
 use crate::report::file_names::TIMELINE_FILE;
 use crate::report::film::{self, FilmRun};
 
 /// Renders the animation of the baseline beside its best rival, together with the `chart` of all
-/// backlogs. Returns `None` unless both runs have their whole history.
+/// backlogs. It opens during any `outage`. Returns `None` unless both runs have their whole history.
 pub(super) fn render_animated(
     study: &RankedStudy<'_>,
     first_runs: &[FirstRun],
     chart: &Markup,
+    outage: Option<Window>,
 ) -> Option<Markup> {
     let ranking = study.detailed(study.subject);
     let mut runs = Vec::new();
@@ -29,7 +31,9 @@ pub(super) fn render_animated(
         [baseline, rival] => format!("The first run: {} and {}", baseline.name, rival.name),
         _ => "The first run".to_owned(),
     };
-    let caption = if runs.len() > 1 {
+    let caption = if outage.is_some() {
+        "One example. It opens during the outage."
+    } else if runs.len() > 1 {
         "One example, with the same random numbers for both. It opens where the backlogs differ most."
     } else {
         "One example. It opens at the largest backlog."
@@ -40,7 +44,7 @@ pub(super) fn render_animated(
         figure.film-figure.full-width hidden {
             h2 { (heading) (study.condition(&ranking.group)) }
             p { (caption) " Drag the chart of waiting faxes, or press Play." }
-            (film::render(&runs, from_ms))
+            (film::render(&runs, from_ms, outage))
             @if !has_further_runs { div.get { a href=(TIMELINE_FILE) { "data" } } }
         }
         @if has_further_runs { (chart) }

@@ -9,6 +9,7 @@ use maud::{Markup, html};
 
 use self::opening::{Duel, Summary};
 use self::overview::Topic;
+use super::captioned_chart;
 use super::charts::{Width, render_responsive, render_small};
 use super::{
     collapsible, page_header, prose, render_page, render_warning, site_figure, site_figures,
@@ -28,6 +29,7 @@ use crate::report::figure::{Figure, Size};
 use crate::report::file_names::{RUNS_FILE, SERVERS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE};
 use crate::report::format::per_run_note;
 use crate::report::metric_labels::{direction_hint, metric_heading};
+use crate::report::outage::picture::OutagePicture;
 use crate::report::scoreboard::{BoardBuilder, BoardSize, MAX_COLUMNS, Scoreboard};
 
 /// The origin of a study, as stated on its page.
@@ -62,21 +64,47 @@ const MAX_ANIMATED_PAGE_BYTES: usize = 1_000_000;
 
 impl StudyPage<'_> {
     pub(crate) fn render(&self) -> String {
-        let chart = self.chart(Topic::FirstRun, Width::Full);
+        let picture = self.charts(Size::FULL_PAGE).outage_picture();
+        let outage = picture.as_ref().map(OutagePicture::outage);
+        // The picture of an outage takes the place of the chart of all backlogs.
+        let chart = if picture.is_some() {
+            html! {}
+        } else {
+            self.chart(Topic::FirstRun, Width::Full)
+        };
         if let Some(animation) =
-            first_run::render_animated(self.study, &self.details.first_runs, &chart)
+            first_run::render_animated(self.study, &self.details.first_runs, &chart, outage)
         {
-            let page = self.render_with(&animation);
+            let page =
+                self.render_with(&self.render_outages(picture.as_ref(), Some("")), &animation);
             if page.len() <= MAX_ANIMATED_PAGE_BYTES {
                 return page;
             }
         }
-        self.render_with(&chart)
+        self.render_with(&self.render_outages(picture.as_ref(), None), &chart)
     }
 
-    /// `first_run` is the content for [`Topic::FirstRun`].
-    fn render_with(&self, first_run: &Markup) -> String {
+    /// Renders the `picture` and the means of the outages. `animation` is the address to which the marks link.
+    fn render_outages(
+        &self,
+        picture: Option<&OutagePicture<'_>>,
+        animation: Option<&str>,
+    ) -> Markup {
+        let caption = match animation {
+            Some(_) => "The first run of each. Select a mark to see its moment in the animation.",
+            None => "The first run of each.",
+        };
+        let chart = picture.map(|picture| picture.draw(animation));
+        html! { @if let Some(comparison) = self.study.outage_comparison() { div.full-width #outage {
+            @if let Some(chart) = &chart { (captioned_chart(chart, &chart.title, caption, &chart.legend)) }
+            div.account { (comparison.to_html()) }
+        } } }
+    }
+
+    /// `outages` and `first_run` are the contents of those topics.
+    fn render_with(&self, outages: &Markup, first_run: &Markup) -> String {
         let render_topic = |&(topic, width): &(Topic, Width)| match topic {
+            Topic::Outages => outages.clone(),
             Topic::FirstRun => first_run.clone(),
             _ => self.chart(topic, width),
         };

@@ -17,6 +17,7 @@ pub(super) enum Topic {
     Means(usize),
     Percentiles,
     Load,
+    Outages,
     FirstRun,
     Ranges,
     Losses,
@@ -29,6 +30,8 @@ impl Topic {
             Self::Means(metric) => Some(charts.means(metric)),
             Self::Percentiles => charts.percentiles(),
             Self::Load => charts.load_balance(),
+            // The page draws this itself, with links to its animation.
+            Self::Outages => None,
             Self::FirstRun => charts.first_run(),
             Self::Ranges => charts.ranges(),
             Self::Losses => charts.losses(),
@@ -78,11 +81,19 @@ pub(super) fn sweep_metrics(study: &RankedStudy<'_>) -> Vec<usize> {
 
 /// `boards` are the page's scoreboards.
 pub(super) fn choose(charts: &StudyCharts<'_>, boards: &[Scoreboard]) -> Vec<(Topic, Width)> {
-    match SweepRanges::of(charts.study) {
+    let mut chosen = match SweepRanges::of(charts.study) {
         Some(ranges) => choose_for_sweep(charts, &ranges),
         None if boards.is_empty() => choose_for_pair(charts),
         None => choose_below_boards(charts, boards),
+    };
+    if charts.outage_picture().is_some() {
+        // The animation follows the picture, whose marks link to it.
+        chosen.retain(|(topic, _)| *topic != Topic::FirstRun);
+        chosen.splice(0..0, [(Topic::Outages, Width::Full), (Topic::FirstRun, Width::Full)]);
+    } else if !charts.study.context.outages.is_empty() {
+        chosen.push((Topic::Outages, Width::Full));
     }
+    chosen
 }
 
 fn choose_for_sweep(charts: &StudyCharts<'_>, ranges: &SweepRanges<'_>) -> Vec<(Topic, Width)> {

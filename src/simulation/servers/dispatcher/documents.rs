@@ -86,6 +86,18 @@ impl Core<'_, '_> {
         }
     }
 
+    /// Returns a standby of `from` with space for `bytes` of job `id`, if `from` is about to fail. The standby is
+    /// still idle, and sends the fax once it has taken over.
+    fn find_space_on_standby(&self, id: JobId, bytes: Bytes, from: ServerId) -> Option<ServerId> {
+        if self.servers.dispatcher()?.evacuated != Some(from) {
+            return None;
+        }
+        self.context.scenario.standbys_for(from).find(|&standby| {
+            let needed = self.servers.space_needed(standby, self.faxes.get(id), bytes);
+            self.servers[standby].is_responsive() && self.servers.disk(standby).fits(needed)
+        })
+    }
+
     /// Moves the data of job `id` from `from` to another server, if one has space.
     pub(crate) fn move_document(&mut self, id: JobId, from: ServerId) {
         let bytes = self.servers.full_stored_size(from, self.faxes.get(id));
@@ -98,7 +110,9 @@ impl Core<'_, '_> {
         {
             return;
         }
-        let to = self.find_space_elsewhere(id, bytes, from);
+        let to = self
+            .find_space_elsewhere(id, bytes, from)
+            .or_else(|| self.find_space_on_standby(id, bytes, from));
         if let Some(to) = to {
             self.relocate_document(id, from, to);
         }
@@ -127,6 +141,7 @@ impl Core<'_, '_> {
         self.dispatch_event(to, Event::ChunkStored(id, bytes));
         self.dispatch_event(to, Event::TransferComplete { document: (id, Some(from)), is_encoded });
         self.servers.notify_space_freed(&mut self.context, from);
+        self.faxes.get_mut(id).taken_by = Some(to);
         self.emit_for_job(id, TraceEvent::Moved { job: id, from, to });
     }
 
@@ -152,7 +167,7 @@ impl Core<'_, '_> {
         job.receiver = Some(holder);
         job.pages_stored += 1;
         if job.pages_stored == job.page_count() {
-            self.faxes.record_complete_copy(self.context.now, holder, id);
+            self.record_complete_copy(holder, id);
         }
         self.execute_output(server, Output::Confirm(id));
     }

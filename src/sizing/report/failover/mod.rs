@@ -7,6 +7,7 @@
 //! - `comparison` sets several policies or files side by side, and `pair` judges two of them.
 //! - `csv` writes the data behind the page.
 
+pub(crate) mod accounts;
 mod added_harm;
 pub(super) mod changes;
 mod comparison;

@@ -1,5 +1,6 @@
 //! Summarises the findings of `faxsim failover` for one screen.
 
+use super::accounts;
 use super::{
     Conclusions, changes, clock, describe_assumptions, describe_uncounted, list, proposal,
     remedy_notes, set_options, tables,
@@ -23,15 +24,21 @@ const MAX_FAILURES_BESIDE_PROPOSAL: usize = 2;
 const MAX_REMEDIES: usize = 3;
 
 /// Summarises the `findings` of one file, or else the `comparison` of several policies or files.
-pub(crate) fn summary(
-    findings: &FailoverFindings,
-    comparison: Option<&FailoverComparison<'_>>,
+pub(crate) fn summary<'a>(
+    findings: &'a FailoverFindings,
+    comparison: Option<&FailoverComparison<'a>>,
     decision: Option<&Decision>,
 ) -> Summary {
     let mut summary = match comparison {
         Some(comparison) => of_comparison(comparison),
         None => of_failures(findings, decision.map(|decision| &decision.proposal)),
     };
+    if decision.is_none()
+        && let Some(worst) = accounts::of_chosen_parts(findings, comparison).first()
+    {
+        summary.tables.push(worst.to_table());
+        summary.budget = Budget::TALL;
+    }
     summary.findings.extend(describe_assumptions(findings));
     summary.findings.extend(findings.year.iter().map(|own| year::summary(own).join(" ")));
     summary.warnings.clone_from(&findings.caveats);
@@ -200,7 +207,7 @@ fn add_remedies(summary: &mut Summary, policy: &PolicyFindings) {
 
 fn add_proposal(summary: &mut Summary, findings: &FailoverFindings, decision: &Decision) {
     let Decision { proposal, file, .. } = decision;
-    summary.budget = Budget::PROPOSAL;
+    summary.budget = Budget::TALL;
     summary.lead.push(proposal::short_heading(findings, proposal) + ".");
     summary.findings.extend(proposal::added_harms(findings, proposal));
     for risk in proposal::open_risks(findings, proposal) {

@@ -5,6 +5,7 @@ use std::slice;
 
 use anstyle::Style;
 
+use super::accounts;
 use super::tables::{self, TextTable};
 use super::{
     changes, conclusions, method, notes, proposal, remedy_notes, replay_command, set_options,
@@ -43,13 +44,17 @@ pub(crate) fn render_text(
     file: &str,
 ) -> String {
     let (mut text, main) = (render_conclusions(findings), findings.main());
-    if let Some(comparison) = FailoverComparison::of(slice::from_ref(findings), &[]) {
+    let comparison = FailoverComparison::of(slice::from_ref(findings), &[]);
+    if let Some(comparison) = &comparison {
         text.insert_str(0, &comparison.to_text());
         let _ = writeln!(text, "{BOLD}Under {}{BOLD:#}", main.policy);
     }
     let _ = writeln!(text, "{}", render(tables::ranking(findings)));
     for note in notes(findings) {
         let _ = writeln!(text, "{note}");
+    }
+    for account in accounts::of_chosen_parts(findings, comparison.as_ref()) {
+        let _ = write!(text, "\n{}", account.to_text());
     }
     text += &render_remedies(findings, decision);
     if let Some(year) = &findings.year {

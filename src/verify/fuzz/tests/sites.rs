@@ -476,6 +476,8 @@ impl SiteGenerator {
             let mut keys = self.server_keys(lans);
             keys.insert("standby-for".into(), self.rng.choose_subset(&servers).into());
             keys.insert("switchover-time".into(), self.one_of("'0 s' | '2 min'"));
+            keys.insert("failback".into(), self.one_of("true | false"));
+            keys.insert("failback-delay".into(), self.one_of("'0 s' | '3 min'"));
             self.add("servers", "spare-a", keys);
             servers.push("spare-a".to_owned());
         } else if self.has_key() {

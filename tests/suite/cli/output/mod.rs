@@ -8,6 +8,7 @@ mod headings;
 mod info_commands;
 mod labels;
 mod metrics;
+mod outage_accounts;
 mod output_folders;
 mod planted_causes;
 mod presentation;

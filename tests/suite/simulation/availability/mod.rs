@@ -4,6 +4,7 @@ mod broken_sites;
 mod custom_protocols;
 mod downtime;
 mod key_coverage;
+mod outage_accounts;
 mod overflow;
 mod recovery;
 

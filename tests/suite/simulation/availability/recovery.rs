@@ -22,6 +22,18 @@ fn site(header: &str, lines: u32, arrivals: &str) -> String {
 #[derive(Default)]
 struct Undialled(Vec<(f64, u32)>);
 
+/// Collects the times at which each fax is offered and ends.
+#[derive(Default)]
+struct Lifetimes(Vec<[f64; 2]>);
+
+impl Observer for Lifetimes {
+    fn see(&mut self, now: Time, event: &TraceEvent) {
+        if let TraceEvent::Settled(fax) = event {
+            self.0.push([fax.arrived, now].map(Time::as_secs_f64));
+        }
+    }
+}
+
 impl Observer for Undialled {
     fn see(&mut self, now: Time, event: &TraceEvent) {
         let level = self.0.last().map_or(0, |&(_, level)| level);
@@ -45,13 +57,14 @@ fn backlog_and_recovery_follow_the_fluid_model() {
         let text = site("length = \"14 h\"", lines, &arrivals) + &fault(part, 60, minutes);
         let metrics = run(&text);
         let backlog = rate * f64::from(minutes) / 60.0;
-        let recovery = backlog / (capacity - rate) * 3_600.0;
+        // The queue is served in order, so later faxes do not delay the backlog.
+        let recovery = backlog / capacity * 3_600.0;
         // The fluid model ignores the calls in progress: those dropped by the failure, and those
         // that have left the backlog when it is cleared.
         let slack = f64::from(lines) + 2.0;
         let [peak, measured] = ["backlog.max", "recovery_time"].map(|name| metrics.get(name));
         assert!((peak - backlog).abs() <= slack, "{peak} for {backlog}\n{text}");
-        let time_slack = slack / (capacity - rate) * 3_600.0 + 60.0;
+        let time_slack = slack / capacity * 3_600.0 + 60.0;
         assert!((measured - recovery).abs() <= time_slack, "{measured} for {recovery}\n{text}");
     }
 }
@@ -63,38 +76,39 @@ fn backlog_and_recovery_match_the_trace() {
         let stages =
             "stages = [{ at = \"0 s\", rate = \"0 /h\" }, { at = \"1 h\", rate = \"70 /h\" }]";
         let header = format!("seed = {seed}\nlength = \"9 h\"");
-        let mut undialled = Undialled::default();
+        let mut observers = (Undialled::default(), Lifetimes::default());
         let metrics =
-            observe(&(site(&header, 4, stages) + &fault("fax.imaging", 60, 60)), &mut undialled);
+            observe(&(site(&header, 4, stages) + &fault("fax.imaging", 60, 60)), &mut observers);
+        let (undialled, lifetimes) = observers;
         let peak = undialled.0.iter().map(|&(_, level)| level).max().expect("faxes were offered");
-        let cleared = undialled.0.iter().find(|&&(at, level)| at > 7_200.0 && level == 0);
+        let of_outage = lifetimes.0.iter().filter(|[offered, _]| *offered < 7_200.0);
         assert_eq!(metrics.get("backlog.max"), f64::from(peak));
-        let recovery = cleared.expect("the backlog clears").0 - 7_200.0;
+        let recovery = of_outage.map(|[_, ended]| *ended).fold(0.0, f64::max) - 7_200.0;
         assert!((metrics.get("recovery_time") - recovery).abs() < 1e-6);
     }
 }
 
 #[test]
 fn busy_site_recovers_without_an_empty_queue() {
-    // A burst leaves a standing queue of 300 faxes, which shrinks by 30 an hour. The outage adds
-    // 45, which take 90 minutes; the queue is empty only after 12 hours.
+    // A burst leaves a standing queue of 300 faxes, of which 290 are left at the failure. The outage adds
+    // 45, and four lines send these 335 in 10,050 s. The queue is empty only after 12 hours.
     let burst = "[[traffic]]\nat = \"0 s\"\nbatch = 300\nexpires-after = \"9 d\"\n";
     let text =
         site("length = \"6 h\"", 4, "interval = \"40 s\"") + burst + &fault("fax.modem", 20, 30);
     let recovery = run(&text).get("recovery_time");
-    assert!((recovery - 5_400.0).abs() < 700.0, "{recovery}");
+    assert!((recovery - 10_050.0).abs() < 700.0, "{recovery}");
 }
 
 #[test]
 fn mean_recovery_under_random_arrivals_is_near_the_fluid_value() {
-    // At 90 % utilisation, the 54 faxes of the outage meet a spare capacity of 12 an hour.
+    // At 90 % utilisation, about 7 faxes are held. With the 54 of the outage, they take half an hour.
     let recoveries = (1..=30).map(|seed| {
         let header = format!("seed = {seed}\nlength = \"30 h\"");
         run(&(site(&header, 4, "rate = \"108 /h\"") + &fault("fax.modem", 240, 30)))
             .get("recovery_time")
     });
     let hours = recoveries.sum::<f64>() / 30.0 / 3_600.0;
-    assert!((3.3..5.7).contains(&hours), "{hours} h instead of 4.5 h");
+    assert!((0.4..0.65).contains(&hours), "{hours} h");
 }
 
 #[test]
@@ -102,16 +116,15 @@ fn only_a_run_that_ends_impaired_never_recovers() {
     let recovery = |lines, faults: &str| {
         run(&(site("length = \"5 h\"", lines, "interval = \"40 s\"") + faults)).get("recovery_time")
     };
-    assert!(recovery(3, &fault("sip", 60, 60)) > CENTURY, "no spare capacity");
-    assert!(recovery(4, &fault("sip", 180, 60)) > CENTURY, "the run ends too early");
+    assert!(recovery(4, &fault("sip", 220, 60)) > CENTURY, "the run ends too early");
     assert!(recovery(9, &fault("sip", 290, 60)) > CENTURY, "the service is still down");
     let dead_lines = fault("fax.line", 60, 999) + "lines = 2\n";
     assert!(recovery(4, &dead_lines) > CENTURY, "the remaining lines cannot cope");
     assert_eq!(recovery(9, &dead_lines), 0.0, "the remaining lines cope");
     assert_eq!(recovery(2, ""), 0.0, "nothing fails");
-    // Seven lines have 120 faxes an hour to spare for a backlog of 90.
+    // Seven lines send the 93 faxes of the second outage in 1,600 s.
     let despite_dead_lines = recovery(9, &(dead_lines + &fault("fax.modem", 120, 60)));
-    assert!((despite_dead_lines - 2_700.0).abs() < 300.0, "{despite_dead_lines}");
+    assert!((despite_dead_lines - 1_600.0).abs() < 300.0, "{despite_dead_lines}");
 }
 
 #[test]
@@ -140,7 +153,7 @@ fn earlier_failure_during_a_backlog_does_not_hide_a_recovery() {
         + burst
         + "[trunks.spare]\nchannels = 1\n"
         + &fault("fax.modem", 720, 60);
-    // The hour adds 90 faxes, which meet a spare capacity of 30 an hour.
+    // The hour adds 90 faxes, and four lines send 120 an hour.
     let hours = run(&(text + &fault("spare", 65, 9_999))).get("recovery_time") / 3_600.0;
-    assert!((2.5..3.5).contains(&hours), "{hours}");
+    assert!((0.65..0.9).contains(&hours), "{hours}");
 }

@@ -117,3 +117,45 @@ fn client_returns_to_its_primary_if_its_upload_to_the_standby_fails() {
         assert!(metric(&results, "outgoing.delivery_time.max") < 600.0, "{policy}");
     }
 }
+
+#[test]
+fn failback_can_be_delayed_or_turned_off() {
+    let text = site(&[fault("a", 2, 6)]);
+    assert_eq!(Dials::of(&text, &["spare.failback-delay=3 min"]).pattern(), "00??22222000");
+    assert_eq!(Dials::of(&text, &["spare.failback=false"]).pattern(), "00??22222222");
+}
+
+#[test]
+fn delayed_failback_rides_out_a_flapping_primary() {
+    let text = site(&[fault("a", 2, 5), fault("a", 6, 9), fault("a", 10, 13)]);
+    for (set, switchovers) in [
+        ("spare.failback=true", 3.0),
+        ("spare.failback-delay=2 min", 1.0),
+        ("spare.failback=false", 1.0),
+    ] {
+        assert_eq!(
+            metric(&run_with(&text, &[set], &mut ()), "downtime"),
+            switchovers * 120.0,
+            "{set}"
+        );
+    }
+}
+
+#[test]
+fn standby_that_stays_active_gives_the_work_back_when_it_fails() {
+    let text = site(&[fault("a", 2, 6), fault("spare", 9, 20)]);
+    assert_eq!(Dials::of(&text, &["spare.failback=false"]).pattern(), "00??22222000");
+}
+
+#[test]
+fn ideal_pool_moves_waiting_faxes_to_a_standby() {
+    let text = format!(
+        "policy = 'ideal-pool'\nlength = '3 h'\n[servers.a]\n[servers.spare]\nstandby-for = 'a'\nswitchover-time = '30 s'\n\
+         [[traffic]]\nfrom = 'a'\nat = '1 s'\nbatch = 30\n{}",
+        fault("a", 5, 170)
+    );
+    let results = run_with(&text, &[], &mut ());
+    assert_eq!(metric(&results, "delivered"), 30.0);
+    assert!(metric(&results, "outage.held") > 10.0);
+    assert_eq!(metric(&results, "outage.waited_for_repair"), 0.0);
+}

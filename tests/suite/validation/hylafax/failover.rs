@@ -8,7 +8,7 @@ use super::defaults::Row;
 use super::deliveries::{self, Delivery, MAX_RIG_DELAY_SECONDS, take_delivery};
 use super::experiment::{Experiment, Preset, read};
 use super::published::{count, link};
-use crate::support::{doc_figures, repository};
+use crate::support::{doc_figures, programs, repository};
 
 const CRASH: &str = "v-pair-crash";
 const CUT_LINK: &str = "v-pair-link";
@@ -207,6 +207,40 @@ fn dead_modems_miss_the_mean_of_the_validation_runs_because_of_one_requeued_fax(
         let others = failover.sent_by_backup();
         assert_eq!(others.during_outage().count(), count - 1, "{others}");
         assert!(others.agrees(), "{others}");
+    }
+}
+
+#[test]
+fn the_account_of_each_outage_agrees_with_the_recording() {
+    for name in VALIDATION {
+        let run = PairRun::load(name);
+        let output = programs::faxsim()
+            .arg("run")
+            .arg(&run.experiment.scenario)
+            .arg("--json")
+            .output()
+            .unwrap();
+        let results: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        let account = &results["outage_accounts"][0];
+        let failover = run.compare(&[]);
+
+        let moved_after =
+            deliveries::time_of_last(&run.events, "takes-address", "backup") - failover.fault_at;
+        let error = account["service_back_after_s"].as_f64().unwrap() - moved_after;
+        assert!(error.abs() <= MAX_RESUMPTION_ERROR_SECONDS, "{name}: {error} s");
+
+        let during = &account["groups"]["during_outgoing"];
+        let count = failover.during_outage().count();
+        assert_eq!(during["delivered"], count, "{name}");
+        for server in SERVERS {
+            let deliveries = failover.during_outage().filter_map(|fax| fax.measured.as_ref());
+            let measured = deliveries.filter(|delivery| delivery.server == server).count();
+            let reported = during["by_server"][server].as_u64().unwrap_or(0) as usize;
+            assert!(
+                100 * measured.abs_diff(reported) <= (100 - MIN_SAME_SERVER_PERCENT) * count,
+                "{name}, {server}: {reported} for {measured}"
+            );
+        }
     }
 }
 

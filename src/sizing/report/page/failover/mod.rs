@@ -96,10 +96,16 @@ pub(crate) fn files(
         }
         (summary::assumptions(findings, outcome, scenario))
     };
+    let accounts = html! {
+        @for account in text::accounts::of_chosen_parts(findings, policies.map(|view| view.comparison)) {
+            section.account { (account.to_html()) }
+        }
+    };
     let under = format!("under {}", main.policy);
     let body = html! {
         @if let Some(policies) = policies {
             (policies.render(title, &html! {
+                (accounts)
                 (collapsible("The site and its proposed changes", &under, &html! { p.statement { (verdict) " " (lead) } (proposal) }))
                 (collapsible("Further findings", &under, &details))
                 (origin)
@@ -109,6 +115,7 @@ pub(crate) fn files(
             (page_header(&context, &verdict, &lead, &[]))
             (model_warning)
             (proposal)
+            (accounts)
             div.further { (details) (origin) }
         }
         script { (PreEscaped(PNG_EXPORT_SCRIPT)) }

@@ -1,0 +1,122 @@
+//! The account of an outage in the answers, tables, pages and traces of the commands.
+
+use std::fs;
+use std::path::Path;
+
+use serde_json::Value as Json;
+use tempfile::TempDir;
+
+use crate::support::folders::read_table;
+use crate::support::programs::faxsim;
+
+/// The main server fails five minutes after a batch.
+const SITE: &str = "policy = 'hardened'\nstart = 'Mon 09:00'\nlength = '4 h'\nfailover = true\nfailover-time = '30 s'\n\
+    [servers.main]\nlines = 4\n[servers.lab]\nlines = 4\n\
+    [[traffic]]\nfrom = 'main'\nrate = '60 /h'\n[[traffic]]\nfrom = 'main'\nat = '09:55'\nbatch = 80\n\
+    [[traffic]]\nfrom = 'remote'\nto = 'main'\nrate = '20 /h'\n\
+    [[faults]]\npart = 'main'\nat = '10:00'\nrepair-after = '1 h'\n";
+
+fn folder_with_site() -> TempDir {
+    let folder = TempDir::new().unwrap();
+    fs::write(folder.path().join("site.toml"), SITE).unwrap();
+    folder
+}
+
+fn output(folder: &Path, command: &str) -> String {
+    let output = faxsim().current_dir(folder).args(command.split(' ')).output().unwrap();
+    assert!(
+        matches!(output.status.code(), Some(0 | 1 | 5)),
+        "{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
+    String::from_utf8(output.stdout).unwrap()
+}
+
+/// Returns the words after `label` in the line of `text` that starts with it.
+fn row<'t>(text: &'t str, label: &str) -> Vec<&'t str> {
+    let rest = text.lines().find_map(|line| line.trim_start().strip_prefix(label));
+    rest.unwrap_or_else(|| panic!("no {label} in\n{text}")).split_whitespace().collect()
+}
+
+#[test]
+fn screen_tables_and_page_of_a_run_tell_the_same_account() {
+    let folder = folder_with_site();
+    let text = output(folder.path(), "run site.toml --report out");
+    assert!(text.contains("Server main was down for 1 h from Mon 10:00."), "{text}");
+    assert_eq!(row(&text, "service back")[..3], ["10:00:30", "after", "30"]);
+    assert!(text.contains("`--set settings.hardened.copies=2`"), "{text}");
+
+    let [outage] = &read_table(&folder.path().join("out/data/outages.csv"))[..] else {
+        panic!("one outage")
+    };
+    let faxes = read_table(&folder.path().join("out/data/faxes.csv"));
+    for (group, label) in [
+        ("waiting", "waiting at the failure"),
+        ("in_call", "in a call"),
+        ("during_outgoing", "outgoing during it"),
+    ] {
+        let count = faxes.iter().filter(|fax| fax["outage_group"] == group).count().to_string();
+        assert_eq!(outage[group], count);
+        assert_eq!(row(&text, label)[0], count);
+    }
+    let page = fs::read_to_string(folder.path().join("out/index.html")).unwrap();
+    assert!(page.contains("href=\"film.html#3630\""), "the return of service links to its moment");
+    let picture = fs::read_to_string(folder.path().join("out/charts/outage.svg")).unwrap();
+    assert!(picture.contains("service back after 30 s") && !picture.contains("href"));
+}
+
+#[test]
+fn comparison_shows_the_means_of_the_accounts() {
+    let folder = folder_with_site();
+    let command = "compare site.toml --policy conventional,hardened --replications 3";
+    let text = output(folder.path(), &format!("{command} --report out"));
+    assert_eq!(row(&text, "noticed after")[0], "never");
+    assert_eq!(row(&text, "service back after"), ["30", "s", "30", "s"]);
+
+    let mut held = 0.0;
+    for seed in 1..=3 {
+        let json = output(
+            folder.path(),
+            &format!("run site.toml --policy conventional --seed {seed} --json --causes none"),
+        );
+        held += serde_json::from_str::<Json>(&json).unwrap()["metrics"]["outage.held"]
+            .as_f64()
+            .unwrap();
+    }
+    assert_eq!(row(&text, "held at the failure")[..2], [&format!("{:.0}", held / 3.0), "±"]);
+    assert_eq!(read_table(&folder.path().join("out/data/outages.csv")).len(), 2);
+    let picture = fs::read_to_string(folder.path().join("out/charts/outage.svg")).unwrap();
+    assert!(
+        picture.contains("conventional: noticed never")
+            && picture.contains("hardened: noticed after")
+    );
+
+    let text = output(
+        folder.path(),
+        "failover site.toml --part main --at 10:00 --policy conventional,hardened --replications 3",
+    );
+    assert_eq!(row(&text, "service back after"), ["30", "s", "30", "s"]);
+}
+
+#[test]
+fn json_trace_has_every_line_of_the_event_log() {
+    let folder = folder_with_site();
+    for job in ["", " --job 100"] {
+        let trace = output(folder.path(), &format!("trace site.toml --format json{job}"));
+        let events: Vec<Json> =
+            trace.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        let texts: Vec<_> = events.iter().filter_map(|event| event["text"].as_str()).collect();
+        let story = output(folder.path(), &format!("trace site.toml --format story{job}"));
+        assert!(story.lines().count() > 5);
+        for line in story.lines() {
+            let (_, sentence) = line.split_once(" s  ").unwrap();
+            let is_summary =
+                sentence.starts_with("Time spent") || sentence.starts_with("Peers call");
+            // The log of all faxes ends with the run, while the trace follows them.
+            assert!(
+                is_summary || sentence.contains("still in flight") || texts.contains(&sentence),
+                "{sentence}"
+            );
+        }
+    }
+}
