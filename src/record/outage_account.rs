@@ -192,8 +192,9 @@ impl OutageAccount {
     }
 
     /// Returns a key that is larger for a worse outage.
-    pub(crate) fn severity(&self) -> (u64, u64, Span, u64) {
+    pub(crate) fn severity(&self) -> (u64, u64, u64, Span, u64) {
         (
+            self.total(|tally| tally.lost),
             self.total(|tally| tally.undelivered + tally.duplicates),
             self.waited_for_repair,
             self.service_back_after().unwrap_or(Span::MAX),
@@ -202,7 +203,7 @@ impl OutageAccount {
     }
 }
 
-/// Returns `accounts` with the worst first: by their undelivered faxes and duplicates, then by the faxes that
+/// Returns `accounts` with the worst first: by their lost faxes, then by all undelivered ones and duplicates, then by the faxes that
 /// waited for the repair, and then by the time without service.
 pub(crate) fn worst_first(accounts: &[OutageAccount]) -> Vec<&OutageAccount> {
     let mut sorted: Vec<_> = accounts.iter().map(|account| (account.severity(), account)).collect();

@@ -7,6 +7,7 @@ use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 /// One figure of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OutageFigure {
+    Outages,
     NoticedAfter,
     ServiceBackAfter,
     Held,
@@ -20,7 +21,8 @@ pub(crate) enum OutageFigure {
 
 impl OutageFigure {
     /// All figures, in the order of their discriminants.
-    pub(crate) const ALL: [Self; 9] = [
+    pub(crate) const ALL: [Self; 10] = [
+        Self::Outages,
         Self::NoticedAfter,
         Self::ServiceBackAfter,
         Self::Held,
@@ -34,6 +36,7 @@ impl OutageFigure {
 
     pub(crate) const fn metric(self) -> &'static str {
         match self {
+            Self::Outages => "outage.count",
             Self::NoticedAfter => "outage.noticed_after",
             Self::ServiceBackAfter => "outage.service_back_after",
             Self::Held => "outage.held",

@@ -21,10 +21,13 @@ pub(crate) fn summary(results: &Results) -> Summary {
     let metrics = Metrics(results.values().into_iter().map(|own| (own.name, own.value)).collect());
     let tone = if findings.harms.is_empty() { Tone::Neutral } else { Tone::Bad };
     let (mut details, _) = headline::describe_findings(results, MAX_FINDINGS);
-    // This is the remedy for the faxes that, by the account above, waited for a repair.
-    if let Some(remedy) = reruns::sentence_on_two_copies(findings) {
-        details.retain(|sentence| *sentence != remedy);
-        details.insert(0, remedy);
+    // An account says what was observed, so what was tested comes first.
+    if !record.outage_accounts.is_empty() {
+        let best_rerun = reruns::sentences(findings).into_iter().next();
+        for sentence in best_rerun.into_iter().chain(reruns::sentence_on_two_copies(findings)) {
+            details.retain(|other| *other != sentence);
+            details.insert(0, sentence);
+        }
     }
     details.extend(takeovers::describe(results, takeovers::MAX_SENTENCES));
     let mut parts = metrics.part_table(results);

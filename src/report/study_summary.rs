@@ -4,7 +4,6 @@ use super::comparison::{correlated_batches_warning, partial_values_warning};
 use super::conclusion::Figures;
 use super::metric_labels::metric_title;
 use super::scoreboard::{BoardBuilder, BoardSize, MISS_MARK, Scoreboard};
-use super::screen::Budget;
 use super::screen::{Cell, Summary, Table, Tone};
 use super::sweep_verdict::SweepWording;
 use crate::base::ordering::StableSort as _;
@@ -51,10 +50,7 @@ impl RankedStudy<'_> {
             (None, _) => summary.tables = self.scoreboards(changes, &mut summary.findings),
         }
         has_marks |= summary.tables.iter().any(|table| table.contains("*"));
-        if let Some(outages) = self.outage_comparison() {
-            summary.tables.push(outages.to_table());
-            summary.budget = Budget::TALL;
-        }
+        summary.outages = self.outage_comparison().map(|outages| outages.to_table());
         let causes: Vec<_> =
             self.describe_losses().into_iter().chain(self.describe_times()).collect();
         // A doubt about the winner matters more than why the alternatives differ.

@@ -12,7 +12,7 @@
 //! 3. **Failover.** `review_redundancy` reroutes the LANs, switches to a standby, takes the server out of
 //!    its load balancers and moves its clients. Whether a peer adopts its faxes is up to the
 //!    [protocol](crate::protocol), whose messages and calls follow [`send_path`](super::send_path).
-//! 4. **Repair.** `on_repair_done` calls `repair_part`. `start_server` gives the node `Input::Restarted`,
+//! 4. **Repair.** `on_repair_done` calls `repair_part`. `start_server` gives the node `Event::Restarted`,
 //!    on which it resumes the faxes on its disk. `end_outage` starts another review, in which clients,
 //!    callers and the standby's work return.
 //!
@@ -219,7 +219,6 @@ impl Core<'_, '_> {
     fn detect_failures(&mut self) {
         let scheduled = self.detection.next_change();
         self.detection.advance(self.context.now, self.outages.down(), &self.outages.hung_trunks);
-        self.accounts().record_noticed_trunks();
         if let Some(at) = self.detection.next_change()
             && Some(at) != scheduled
         {
@@ -252,6 +251,7 @@ impl Core<'_, '_> {
     #[cold]
     pub(super) fn review_redundancy(&mut self) {
         self.detect_failures();
+        self.accounts().record_noticed_trunks();
         self.lans.update_routes(&mut self.context, &self.detection);
         servers::update_dispatcher_reachability(self);
         path_changes::apply(self);

@@ -278,20 +278,21 @@ fn sum_up(accounts: &[&OutageAccount]) -> Option<String> {
     let mut totals = OutageTotals::default();
     let mut faxes = 0;
     let mut undelivered = 0;
+    let mut lost = 0;
     for account in accounts {
         totals.add(account);
         faxes += account.total(|tally| tally.faxes);
         undelivered += account.total(|tally| tally.undelivered);
+        lost += account.total(|tally| tally.lost);
     }
     let outages = pluralise(totals.outages, "other outage", "other outages");
-    let harm = match faxes {
-        0 => "no fax".to_owned(),
-        _ => format!(
-            "{}, {} undelivered",
-            pluralise(faxes, "fax", "faxes"),
-            format_thousands(undelivered)
-        ),
-    };
+    let mut harm = if faxes == 0 { "no fax".to_owned() } else { pluralise(faxes, "fax", "faxes") };
+    if undelivered > 0 {
+        harm = format!("{harm}, {} undelivered", format_thousands(undelivered));
+    }
+    if lost > 0 {
+        harm = format!("{harm} ({} lost)", format_thousands(lost));
+    }
     let service = match totals.service_back_after {
         0.0 => String::new(),
         seconds if is_unrecovered(seconds) => "; service was not back by the end".to_owned(),

@@ -13,14 +13,12 @@ use crate::report::text_table::render_table;
 const MAX_COLUMNS: usize = 3;
 
 const MAIN_FIGURES: [(OutageFigure, &str); 5] = [
-    (OutageFigure::NoticedAfter, "noticed after"),
+    (OutageFigure::NoticedAfter, "noticed by a peer after"),
     (OutageFigure::ServiceBackAfter, "service back after"),
     (OutageFigure::WaitedForRepair, "waited for the repair"),
     (OutageFigure::DuringUndelivered, "undelivered during it"),
     (OutageFigure::BacklogGoneAfter, "backlog gone, after the repair"),
 ];
-
-const INTERVAL_NOTE: &str = "± is the 95 % confidence interval";
 
 pub(crate) struct OutageComparison<'a> {
     /// Says which outages these are.
@@ -47,8 +45,8 @@ impl OutageComparison<'_> {
                 table.push([name.clone()].into_iter().chain(cells));
             }
         }
-        if table.contains("±") {
-            INTERVAL_NOTE.clone_into(&mut table.note);
+        if table.contains("±") || self.shows(OutageFigure::Outages) {
+            self.note().clone_into(&mut table.note);
         }
         table
     }
@@ -65,14 +63,27 @@ impl OutageComparison<'_> {
     pub(crate) fn to_html(&self) -> Markup {
         html! {
             (numeric_table(&self.headings(), self.rows()))
-            p.pale.notes { "Means of all runs; " (INTERVAL_NOTE) ". Of several outages, a run counts the longest times and all faxes." }
+            p.pale.notes { "Means of all runs: " (self.note()) "." }
         }
     }
 
     /// Most kinds of outage are never declared, so the time until the notice is shown only if there is one.
     fn shows(&self, figure: OutageFigure) -> bool {
-        figure != OutageFigure::NoticedAfter
-            || self.alternatives.iter().any(|(_, means)| means.get(figure).is_some())
+        let mut means = self.alternatives.iter().filter_map(|(_, means)| means.get(figure));
+        match figure {
+            OutageFigure::Outages => means.any(|mean| mean.value > 1.0),
+            OutageFigure::NoticedAfter => means.next().is_some(),
+            _ => true,
+        }
+    }
+
+    /// Says how the figures combine the runs, and the outages of a run.
+    fn note(&self) -> &'static str {
+        if self.shows(OutageFigure::Outages) {
+            "longest times and all faxes of a run's outages; ± 95 % confidence interval"
+        } else {
+            "± 95 % confidence interval"
+        }
     }
 
     fn headings(&self) -> Vec<&str> {
@@ -105,7 +116,8 @@ impl RankedStudy<'_> {
 /// An indented label is a part of the figure above it.
 const fn label(figure: OutageFigure) -> &'static str {
     match figure {
-        OutageFigure::NoticedAfter => "noticed after",
+        OutageFigure::Outages => "outages in a run",
+        OutageFigure::NoticedAfter => "noticed by a peer after",
         OutageFigure::ServiceBackAfter => "service back after",
         OutageFigure::Held => "held at the failure",
         OutageFigure::InCall => "\u{a0}\u{a0}in a call",

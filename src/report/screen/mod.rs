@@ -56,8 +56,8 @@ pub(crate) struct Budget {
 impl Budget {
     /// A terminal of 24 rows, less three for standard error and the prompt.
     const SCREEN: Self = Self { rows: 21, words: 200 };
-    /// The same for 40 rows and 300 words, for an answer with a proposal or with the accounts of many runs.
-    pub(crate) const TALL: Self = Self { rows: 37, words: 285 };
+    /// The same for 40 rows and 300 words.
+    pub(crate) const PROPOSAL: Self = Self { rows: 37, words: 285 };
 
     fn allows(self, text: &str) -> bool {
         text.lines().count() <= self.rows && text.split_whitespace().count() <= self.words
@@ -80,6 +80,8 @@ pub(crate) struct Summary {
     pub(crate) details: Vec<String>,
     /// The reasons to doubt the answer, without a label. They always show.
     pub(crate) warnings: Vec<String>,
+    /// The means of the outage accounts. They need a screen of their own, so they do not count for the budget.
+    pub(crate) outages: Option<Table>,
     pub(crate) next_steps: Vec<String>,
     pub(crate) budget: Budget,
 }
@@ -97,6 +99,7 @@ impl Summary {
             findings: Vec::new(),
             details: Vec::new(),
             warnings: Vec::new(),
+            outages: None,
             next_steps: Vec::new(),
             budget: Budget::SCREEN,
         }
@@ -104,13 +107,22 @@ impl Summary {
 
     /// Renders the summary with ANSI styles, for a terminal of `width` columns.
     pub(crate) fn render(&self, width: usize) -> String {
-        const DETAILS_BEFORE_TABLES: usize = 2;
+        let mut blocks = self.fitting_blocks(width);
+        if let Some(outages) = &self.outages {
+            blocks.insert(blocks.len() - 1, outages.render(width));
+        }
+        join_blocks(&blocks)
+    }
+
+    /// Returns the blocks with as many details and tables as the budget allows.
+    fn fitting_blocks(&self, width: usize) -> Vec<Vec<String>> {
+        const DETAILS_BEFORE_TABLES: usize = 3;
         let mut table_count = self.tables.len();
         let mut shown = self.details.len();
         loop {
-            let text = self.render_parts(&self.tables[..table_count], shown, width);
-            if self.budget.allows(&text) {
-                return text;
+            let blocks = self.blocks(&self.tables[..table_count], shown, width);
+            if self.budget.allows(&join_blocks(&blocks)) {
+                return blocks;
             }
             if shown <= DETAILS_BEFORE_TABLES
                 && table_count + self.optional_tables > self.tables.len()
@@ -120,12 +132,13 @@ impl Summary {
             } else if shown > 0 {
                 shown -= 1;
             } else {
-                return text;
+                return blocks;
             }
         }
     }
 
-    fn render_parts(&self, tables: &[Table], shown: usize, width: usize) -> String {
+    /// Returns the lines of each paragraph or table. The last block has the next steps.
+    fn blocks(&self, tables: &[Table], shown: usize, width: usize) -> Vec<Vec<String>> {
         let style = self.tone.style().bold();
         let verdict = wrap(&self.verdict, width).into_iter();
         let mut opening: Vec<_> = verdict.map(|line| format!("{style}{line}{style:#}")).collect();
@@ -145,9 +158,13 @@ impl Summary {
         blocks.push(wrap(&format!("{} `--all` shows {rest}.", self.next_steps.join(" ")), width));
 
         blocks.retain(|lines| !lines.is_empty());
-        let paragraphs: Vec<_> = blocks.iter().map(|lines| lines.join("\n") + "\n").collect();
-        paragraphs.join("\n")
+        blocks
     }
+}
+
+fn join_blocks(blocks: &[Vec<String>]) -> String {
+    let paragraphs: Vec<_> = blocks.iter().map(|lines| lines.join("\n") + "\n").collect();
+    paragraphs.join("\n")
 }
 
 #[cfg(test)]

@@ -22,6 +22,7 @@
    132.964 s  server16 sends pc53 the image of job 1 (a).
    133.413 s  Job 1 is delivered after 2 min 03 s.
    133.413 s  pc53 tells pc52 that circulated job 1 has been read or sent (R).
+   133.413 s  The client of job 2 moves from server15 to server14.
    133.413 s  pc53 submits job 2 to server14, a fax for fax57 (a).
    133.413 s  server16 asks server14 to record job 1 as closed (N).
    133.416 s  server14 confirms to server16 that it has job 1 as closed, without a copy (V).

@@ -102,7 +102,7 @@ def parse_message(line: str) -> Message:
     letter = record["letter"]
     if letter.isupper():
         letter = record["message"].split()[0]
-    return Message(record["from"], record["to"], letter, record["way"], record["job"])
+    return Message(record["from"], record["to"], letter, record["way"], record["fax"])
 
 
 def trace(faxsim: str, scenario: Path, options: list[str]) -> list[Message]:
@@ -116,7 +116,7 @@ def trace(faxsim: str, scenario: Path, options: list[str]) -> list[Message]:
         raise ComparisonError(
             f"{shlex.join(command)} exited with {result.returncode}:\n{result.stderr.rstrip()}"
         )
-    return [parse_message(line) for line in result.stdout.splitlines()]
+    return [parse_message(line) for line in result.stdout.splitlines() if json.loads(line)["event"] == "message"]
 
 
 def read_scenario(scenario: Path) -> dict[str, Any]:

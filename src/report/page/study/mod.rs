@@ -91,8 +91,10 @@ impl StudyPage<'_> {
         animation: Option<&str>,
     ) -> Markup {
         let caption = match animation {
-            Some(_) => "The first run of each. Select a mark to see its moment in the animation.",
-            None => "The first run of each.",
+            Some(_) => {
+                "The worst outage in the first run. Select a mark to see its moment in the animation."
+            }
+            None => "The worst outage in the first run.",
         };
         let chart = picture.map(|picture| picture.draw(animation));
         html! { @if let Some(comparison) = self.study.outage_comparison() { div.full-width #outage {

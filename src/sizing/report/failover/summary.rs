@@ -9,6 +9,7 @@ use crate::base::ordering::StableSort as _;
 use crate::base::words::pluralise;
 use crate::record::file_changes::FileChanges;
 use crate::record::sizing::TargetVerdict;
+use crate::report::outage::comparison::OutageComparison;
 use crate::report::screen::{Budget, Cell, Summary, Table, Tone, numbers};
 use crate::sizing::report::capacity::designs::format_cost;
 use crate::sizing::report::year;
@@ -33,12 +34,8 @@ pub(crate) fn summary<'a>(
         Some(comparison) => of_comparison(comparison),
         None => of_failures(findings, decision.map(|decision| &decision.proposal)),
     };
-    if decision.is_none()
-        && let Some(worst) = accounts::of_chosen_parts(findings, comparison).first()
-    {
-        summary.tables.push(worst.to_table());
-        summary.budget = Budget::TALL;
-    }
+    summary.outages =
+        accounts::of_chosen_parts(findings, comparison).first().map(OutageComparison::to_table);
     summary.findings.extend(describe_assumptions(findings));
     summary.findings.extend(findings.year.iter().map(|own| year::summary(own).join(" ")));
     summary.warnings.clone_from(&findings.caveats);
@@ -207,7 +204,7 @@ fn add_remedies(summary: &mut Summary, policy: &PolicyFindings) {
 
 fn add_proposal(summary: &mut Summary, findings: &FailoverFindings, decision: &Decision) {
     let Decision { proposal, file, .. } = decision;
-    summary.budget = Budget::TALL;
+    summary.budget = Budget::PROPOSAL;
     summary.lead.push(proposal::short_heading(findings, proposal) + ".");
     summary.findings.extend(proposal::added_harms(findings, proposal));
     for risk in proposal::open_risks(findings, proposal) {

@@ -51,6 +51,7 @@
    201.656 s  server15 calls server14 to see whether it is up (t via the PSTN).
    201.656 s  server15 tells pc52 that job 2 has been sent (m).
    205.656 s  server15 declares server14 dead.
+   300.000 s  The client of job 4 moves from server14 to server15.
    300.000 s  pc52 submits job 4 to server15, a fax for fax58 (a).
    300.447 s  server15 accepts job 4.
    316.269 s  server15 starts sending job 4 to fax58 (k).

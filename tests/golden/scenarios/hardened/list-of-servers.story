@@ -1,6 +1,7 @@
     10.000 s  server14 goes down.
     20.001 s  server15 calls server14 to see whether it is up (t via the PSTN).
     24.001 s  server15 declares server14 dead.
+    60.000 s  The client of job 1 moves from server14 to server15.
     60.000 s  pc52 submits job 1 to server15, a fax for fax57 (a).
     61.116 s  server15 accepts job 1.
     80.016 s  server15 starts sending job 1 to fax57 (k).

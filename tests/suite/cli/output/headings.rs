@@ -64,8 +64,12 @@ fn headings_reflect_the_results() {
         let file = folder.join(words.next().unwrap());
         dir.run(["run", file.to_str().unwrap()].into_iter().chain(words)).expect_success();
         let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+        // The account of an outage has a heading of its own.
+        let after_account =
+            page.split_once("id=\"outage\"").and_then(|(_, rest)| rest.split_once("</section>"));
+        let charts = after_account.map_or(page.as_str(), |(_, rest)| rest);
         let actual =
-            page.split("<h2>").skip(1).take(2).filter_map(|rest| rest.split("</h2>").next());
+            charts.split("<h2>").skip(1).take(2).filter_map(|rest| rest.split("</h2>").next());
         assert_eq!(actual.collect::<Vec<_>>(), expected, "{path_and_options}");
     }
 }

@@ -70,7 +70,7 @@ fn comparison_shows_the_means_of_the_accounts() {
     let folder = folder_with_site();
     let command = "compare site.toml --policy conventional,hardened --replications 3";
     let text = output(folder.path(), &format!("{command} --report out"));
-    assert_eq!(row(&text, "noticed after")[0], "never");
+    assert_eq!(row(&text, "noticed by a peer after")[0], "never");
     assert_eq!(row(&text, "service back after"), ["30", "s", "30", "s"]);
 
     let mut held = 0.0;

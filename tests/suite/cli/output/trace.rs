@@ -39,17 +39,21 @@ fn letters_format_lists_sender_receiver_letter_and_medium() {
 fn json_format_has_one_object_per_line() {
     let dir = TestDir::new(OFFICE);
     let text = dir.faxsim("trace office.toml --format json --job 1").expect_success();
-    let first = text.lines().next().unwrap();
-    assert_eq!(
-        first,
-        r#"{"at_s":0.0,"job":1,"from":"pc52","to":"server14","letter":"a","message":"image data","way":"lan"}"#
-    );
-    for line in text.lines() {
-        let message: serde_json::Value = serde_json::from_str(line).unwrap();
-        assert_eq!(message["job"], 1);
+    let events: Vec<serde_json::Value> =
+        text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    for event in &events {
+        assert_eq!(event["fax"], 1);
+        for field in ["time_s", "event", "server", "peer", "reason"] {
+            assert!(event.get(field).is_some(), "{event}");
+        }
     }
-    let pstn_messages = text.lines().filter(|line| line.ends_with(r#""way":"pstn"}"#));
-    assert_eq!(pstn_messages.count(), 1);
+    assert_eq!(events[0]["event"], "offered");
+    assert_eq!(
+        [&events[1]["from"], &events[1]["to"], &events[1]["letter"]],
+        ["pc52", "server14", "a"]
+    );
+    assert_eq!(events.iter().filter(|event| event["way"] == "pstn").count(), 1);
+    assert_eq!(events.iter().filter(|event| event["event"] == "delivered").count(), 1);
 }
 
 #[test]
@@ -394,7 +398,8 @@ fn chart_shows_events_besides_messages() {
     let letters = dir.run(["trace", EMBODIMENT_2, "--format", "letters"]).expect_success();
     assert_eq!(letters.lines().count(), 9, "messages only: {letters}");
     let json = dir.run(["trace", EMBODIMENT_2, "--format", "json"]).expect_success();
-    assert_eq!(json.lines().count(), 9, "messages only: {json}");
+    assert_eq!(json.matches(r#""event":"message""#).count(), 9, "{json}");
+    assert_eq!(json.matches(r#""event":"down""#).count(), 2, "{json}");
 }
 
 #[test]

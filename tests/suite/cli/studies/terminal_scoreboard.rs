@@ -7,6 +7,7 @@ use serde_json::Value as Json;
 
 use super::oracle::generate_site;
 use crate::cli::TestDir;
+use crate::support::rows_without_outages;
 use crate::support::seeds::first_seed;
 use crate::support::size::quick_or_full;
 
@@ -28,7 +29,7 @@ fn eight_policies_fit_one_screen_in_the_order_of_their_places() {
         let screen = dir.on_terminal(command);
         let study = dir.faxsim(&format!("{command} --json")).json();
         let places = study["rankings"][0]["places"].as_array().unwrap();
-        assert!(screen.lines().count() <= 24, "{screen}");
+        assert!(rows_without_outages(&screen) <= 24, "{screen}");
         assert!(screen.lines().all(|line| line.chars().count() <= 80), "{screen}");
 
         let board: Vec<_> = row_pattern.captures_iter(&screen).collect();

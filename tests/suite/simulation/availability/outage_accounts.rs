@@ -42,12 +42,12 @@ fn without_failover_service_is_back_with_the_repair() {
 
 #[test]
 fn load_balancer_keeps_its_own_delay() {
-    let balancer = "[load-balancers.sbc]\nservers = ['a', 'b']\nhealth-check-delay = '40 s'\n";
+    let balancer = "[load-balancers.sbc]\nservers = ['a', 'b']\nhealth-check-delay = '40 s'\n[clients.desk]\nserver = 'a'\nnumber = 'sbc'\n";
     let text = pair(
         "failover = true\nfailover-time = '5 min'",
         &(balancer.to_owned() + &fault("a", 60, 30)),
     );
-    let metrics = run(&text);
+    let metrics = run(&text.replace("to = 'a'", "to = 'desk'"));
     assert_eq!(metrics.get("outage.noticed_after"), 40.0);
     assert!(service_back(&metrics) <= 40.0);
     assert!(metrics.get("outage.during_undelivered") <= 4.0);

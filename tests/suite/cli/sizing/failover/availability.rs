@@ -28,13 +28,13 @@ fn run_reports_when_the_backlog_is_cleared() {
     let dir = TestDir::new(BACKLOG).with_details();
     let metrics = &dir.faxsim("run office.toml --json").json()["metrics"];
     let value = |name: &str| metrics[name].as_f64().expect("the metric has a value");
-    // Some 83 faxes meet a spare capacity of 30 an hour.
+    // Four lines send the 85 or so faxes of the outage at 120 an hour.
     assert!((78.0..=90.0).contains(&value("backlog.max")), "{metrics}");
-    assert!((2.5..3.0).contains(&(value("recovery_time") / 3_600.0)), "{metrics}");
+    assert!((0.65..0.8).contains(&(value("recovery_time") / 3_600.0)), "{metrics}");
     let text = dir.faxsim("run office.toml").expect_success();
     assert!(text.contains("service availability 90.0 %, downtime 1 h 00 min\n"), "{text}");
-    let text = dir.faxsim("run office.toml --set fax.lines=3").expect_success();
-    assert!(text.contains("not recovered by the end"), "{text}");
+    let text = dir.run(["run", "office.toml", "--set", "length=200 min"]).expect_success();
+    assert!(text.contains("backlog gone  not by the end"), "{text}");
 }
 
 #[test]
@@ -43,15 +43,17 @@ fn plan_finds_the_lines_that_clear_the_backlog_in_time() {
     let target = "recovery_time <= 1 h";
     let plan = dir.run(["plan", "office.toml", "--choose", "fax.lines=1..12", "--target", target]);
     let text = plan.expect_success();
-    assert!(text.contains("fax.lines = 6"), "{text}");
+    // A line sends 30 of the 87 faxes in an hour.
+    assert!(text.contains("fax.lines = 3 is the minimum"), "{text}");
 }
 
 #[test]
 fn expectations_on_a_backlog_that_never_clears_fail() {
     let expect = "\n[[expect]]\nthat = [\"availability >= 89 %\", \"recovery_time < 30 d\"]\n";
     TestDir::new(&format!("{BACKLOG}{expect}")).faxsim("test office.toml").expect_success();
-    let overloaded = BACKLOG.replace("lines = 4", "lines = 3");
-    assert_eq!(TestDir::new(&(overloaded + expect)).faxsim("test office.toml").code, 1);
+    let too_short = BACKLOG.replace("10 h", "200 min");
+    let expect = "\n[[expect]]\nthat = [\"recovery_time < 30 d\"]\n";
+    assert_eq!(TestDir::new(&(too_short + expect)).faxsim("test office.toml").code, 1);
 }
 
 #[test]
