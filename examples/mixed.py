@@ -15,7 +15,7 @@ from typing import Any
 Json = dict[str, Any]
 
 # faxsim applies these keys of a declaration to all servers alike.
-SHARED_KEYS = ("spooler", "max_faxes", "copies")
+SHARED_KEYS = ("spooler", "max_faxes", "copies", "protects_callers")
 
 
 class Version:
@@ -48,7 +48,7 @@ def declare(old: Version, new: Version) -> Json:
     for key in SHARED_KEYS:
         if old.declaration.get(key) != new.declaration.get(key):
             sys.exit(f"both versions must declare the same `{key}`")
-    declaration = new.declaration | {"invariants": [], "eventually": [], "sometimes": []}
+    declaration: Json = new.declaration | {"invariants": [], "eventually": [], "sometimes": []}
     holdings = {} if declaration.get("spooler") else {"jobs": 0, "waiting": 0}
     declaration["state"] = {"upgraded": False, "node": old.declaration.get("state"), "holdings": holdings}
     declaration["settings"] = old.defaults | new.defaults

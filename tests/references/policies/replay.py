@@ -22,7 +22,15 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from reference import DEFAULT_PRIORITY, SECOND_NS, Fax, Policy, RankedSettings, Server, Simulation
+from reference import (
+    DEFAULT_PRIORITY,
+    SECOND_NS,
+    Fax,
+    Policy,
+    RankedSettings,
+    Server,
+    Simulation,
+)
 
 POLICIES_WITHOUT_STRATEGY = (
     "conventional",

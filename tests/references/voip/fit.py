@@ -63,18 +63,18 @@ def model(shared: Constants, ecm: dict[str, float], plain: dict[str, float]) -> 
 FIXED = {
     "silence": model(
         Constants(setup=2.75, setup_power=1.38, tail=5.8),
-        dict(turn=0.167, share=1.15, spoilt=4.78, per_round=0.5, setup_drop=24, page_drop=10),
-        dict(turn=2.4, share=0.725, damage=1.04, setup_drop=24, page_drop=8),
+        {"turn": 0.167, "share": 1.15, "spoilt": 4.78, "per_round": 0.5, "setup_drop": 24, "page_drop": 10},
+        {"turn": 2.4, "share": 0.725, "damage": 1.04, "setup_drop": 24, "page_drop": 8},
     ),
     "repeat": model(
         Constants(setup=0.364, setup_power=1.99, burst_power=0.47),
-        dict(turn=0.277, page_power=1.39, spoilt=0.56, per_round=5, setup_drop=31, page_drop=18),
-        dict(turn=0.126, damage=1.14, slowdown=0.77, setup_drop=33, page_drop=0),
+        {"turn": 0.277, "page_power": 1.39, "spoilt": 0.56, "per_round": 5, "setup_drop": 31, "page_drop": 18},
+        {"turn": 0.126, "damage": 1.14, "slowdown": 0.77, "setup_drop": 33, "page_drop": 0},
     ),
     "t38": model(
         Constants(setup=0.13, setup_power=1.63, burst_power=0.25, relief=0.76),
-        dict(turn=0.362, page_power=1.96, spoilt=0.29, per_round=6.4, setup_drop=11, page_drop=20),
-        dict(turn=0.024, damage=0.95, setup_drop=19, page_drop=0),
+        {"turn": 0.362, "page_power": 1.96, "spoilt": 0.29, "per_round": 6.4, "setup_drop": 11, "page_drop": 20},
+        {"turn": 0.024, "damage": 0.95, "setup_drop": 19, "page_drop": 0},
     ),
 }
 

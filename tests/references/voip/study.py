@@ -138,7 +138,8 @@ def listed_cells(name: str) -> Iterator[tuple[Cell, int]]:
     keys = "ecm", "rate", "chart", "pages", "loss", "burst_ms"
     rows, calls = LISTS[name]
     for row in rows:
-        cell = DEFAULTS | row[0] | dict(zip(keys, row[1:]))
+        values: Cell = dict(zip(keys, row[1:]))
+        cell = DEFAULTS | row[0] | values
         yield cell, calls[str(cell["path"])]
 
 
@@ -151,9 +152,9 @@ def grid(calls: int | dict[Value, int], **axes: Value | list[Value]) -> Iterator
             cell["repeats"] = 1
         count = calls[cell["pages"]] if isinstance(calls, dict) else calls
         # Where redundancy hides nearly every loss, all calls are the same.
-        if cell["redundancy"] and cell["repeats"] and not cell["burst_ms"]:
-            if float(cell["loss"]) ** (int(cell["redundancy"]) + 1) < 5e-6:
-                count = max(2, count // 8)
+        is_redundant = cell["redundancy"] and cell["repeats"] and not cell["burst_ms"]
+        if is_redundant and float(cell["loss"]) ** (int(cell["redundancy"]) + 1) < 5e-6:
+            count = max(2, count // 8)
         yield cell, count
 
 

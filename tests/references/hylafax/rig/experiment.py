@@ -353,7 +353,7 @@ def read_group(root: Table, policy: str | None) -> Experiment:
     check_settings(root, EXCHANGE_SETTINGS | GROUP_SETTINGS | {"servers": servers})
     group = Group(policy == "patent", read_modem_fault(root.get("faults", [])))
     length = quantity(root["length"], "s")
-    return Experiment(length, server["lines"], read_group_traffic(root), [], [], [], group=group)
+    return Experiment(length, first["lines"], read_group_traffic(root), [], [], [], group=group)
 
 
 def load_experiment(path: Path, policy: str | None) -> Experiment:

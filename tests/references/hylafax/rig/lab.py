@@ -38,7 +38,7 @@ def in_background(task: Callable[[], None]) -> None:
     def run() -> None:
         try:
             task()
-        except Exception:
+        except Exception:  # noqa: BLE001 - any failure must end the experiment
             traceback.print_exc()
             os._exit(1)
 

@@ -54,7 +54,7 @@ def unpack_packages(packages: list[str], unpacked: Path) -> None:
     with tempfile.TemporaryDirectory(dir=unpacked.parent) as name:
         downloads = Path(name)
         download = subprocess.run(
-            ["apt-get", "download", *packages], cwd=downloads, capture_output=True, text=True
+            ["apt-get", "download", *packages], cwd=downloads, capture_output=True, text=True, check=False
         )
         if download.returncode != 0:
             sys.exit(f"{download.stderr}cannot download the packages; try `apt-get update`")

@@ -30,7 +30,7 @@ DialStringRules: etc/dialrules
 """
 
 # The programs that HylaFAX's scripts look up in setup.cache, where `faxsetup` would put them.
-SCRIPT_TOOLS = "awk cat chgrp chmod chown cp echo grep ln mkfifo mv rm sed".split()
+SCRIPT_TOOLS = ["awk", "cat", "chgrp", "chmod", "chown", "cp", "echo", "grep", "ln", "mkfifo", "mv", "rm", "sed"]
 
 
 @dataclass(frozen=True)
