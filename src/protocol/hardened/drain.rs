@@ -5,6 +5,7 @@
 use super::job::{HandoverLink, Job, SendPhase, Task};
 use super::{Mutant, StepContext};
 use crate::base::ids::JobId;
+use crate::base::units::Bytes;
 use crate::protocol::interface::{Outbox, Output, Timer};
 use crate::protocol::message::{HandoverPurpose, Message};
 use crate::protocol::parts::Part;
@@ -62,11 +63,11 @@ impl<O: Outbox> StepContext<'_, O> {
             Task::Send(outbound) => match outbound.phase {
                 SendPhase::AwaitingDial => {
                     self.out.put(Output::Disarm(Timer::Redial(id)));
-                    self.request_help(id, Part::Modem);
+                    self.offer_to_peers(id);
                 }
                 SendPhase::Diagnosing | SendPhase::WaitingFor(_) => {
                     self.leave_queue(id);
-                    self.request_help(id, Part::Modem);
+                    self.offer_to_peers(id);
                 }
                 _ => {}
             },
@@ -74,6 +75,19 @@ impl<O: Outbox> StepContext<'_, O> {
             Task::Receive(_) if is_idle => self.request_help(id, Part::Disk),
             Task::Receive(_) => {}
         }
+    }
+
+    /// Asks the peers to adopt an outbound fax. If no diagnosis has found its size yet, one comes first, or a peer
+    /// without the space for it would offer to help.
+    fn offer_to_peers(&mut self, id: JobId) {
+        let Some(job) = self.job(id) else { return };
+        if job.size == Bytes::ZERO
+            && let Some(outbound) = job.as_outbound()
+        {
+            outbound.phase = SendPhase::Diagnosing;
+            return self.diagnose(id);
+        }
+        self.request_help(id, Part::Modem);
     }
 
     /// Asks the delegator (the peer that handed the fax over) to take the fax back, by reporting a

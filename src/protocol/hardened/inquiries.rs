@@ -188,7 +188,7 @@ impl<O: Outbox> StepContext<'_, O> {
         }
     }
 
-    fn is_encoding(&mut self, id: JobId) -> bool {
+    pub(super) fn is_encoding(&mut self, id: JobId) -> bool {
         self.outbound(id).is_some_and(|outbound| outbound.phase == SendPhase::Encoding)
     }
 
@@ -380,7 +380,7 @@ impl<O: Outbox> StepContext<'_, O> {
         match &mut job.task {
             // Encoding can proceed while the lines are busy, and a line may have become idle. An
             // unusable image processor may only be slow.
-            Task::Send(_) => self.send_locally(id),
+            Task::Send(_) => self.send_without_help(id, shortage),
             Task::Receive(inbound) if shortage == Part::Imaging => {
                 inbound.retrieval = RetrievalState::WaitingForImaging;
             }

@@ -62,6 +62,7 @@ mod reservations;
 mod retry_delays;
 mod settings;
 mod shortest_queue;
+mod slow_renderer;
 mod state_reduction;
 mod symmetry;
 
@@ -92,6 +93,8 @@ pub(crate) struct Server {
     setup: Arc<ServerSetup>,
     jobs: JobTable<Job>,
     waiting_for_line: LineQueue,
+    #[serde(default)]
+    slow_renderer: slow_renderer::SlowRenderer,
     /// Whether the LAN interface currently reports congestion.
     congested: bool,
     /// The last round number issued. Each request for help, second copy and claim gets a new one.
@@ -143,6 +146,7 @@ impl Server {
             setup: Arc::new(setup),
             jobs: JobTable::default(),
             waiting_for_line: LineQueue::default(),
+            slow_renderer: slow_renderer::SlowRenderer::default(),
             congested: false,
             last_round: 0,
             open_rounds: VecDeque::new(),

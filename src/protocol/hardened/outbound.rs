@@ -8,9 +8,11 @@
 //! check of this server's parts, such as its lines, and an *inquiry* is one round of asking the
 //! peers for help. Bold letters name [messages](Message).
 
+use super::ask_in_turn::intervals_to_skip;
 use super::job::{InquiryStage, Job, OutboundState, PageState, ReceptionState, SendPhase, Task};
 use super::{Mutant, Server, StepContext};
 use crate::base::ids::JobId;
+use crate::base::units::Bytes;
 use crate::protocol::contract::Protocol as _;
 use crate::protocol::interface::{CallEnd, DiagnosisResult, Outbox, Output, Timer};
 use crate::protocol::message::{CallResult, HandoverSide, Message, Term};
@@ -23,7 +25,11 @@ impl<O: Outbox> StepContext<'_, O> {
     }
 
     /// Returns the job's outbound state if the job is in `phase` and not suspended.
-    fn outbound_in_phase(&mut self, id: JobId, phase: SendPhase) -> Option<&mut OutboundState> {
+    pub(super) fn outbound_in_phase(
+        &mut self,
+        id: JobId,
+        phase: SendPhase,
+    ) -> Option<&mut OutboundState> {
         self.job(id)
             .filter(|job| !job.suspended)
             .and_then(Job::as_outbound)
@@ -124,7 +130,9 @@ impl<O: Outbox> StepContext<'_, O> {
         if self.settings.copies > 1 {
             self.server.intents.set_lines(diagnosis.free.lines_in_all);
         }
+        let should_evacuate = self.should_evacuate();
         let Some(job) = self.job(id).filter(|job| !job.suspended) else { return };
+        let must_move = should_evacuate && job.size == Bytes::ZERO && job.is_movable();
         job.size = diagnosis.size;
         let inquiry_failed = job.has_failed_inquiry();
         let Some(outbound) = job.as_outbound() else {
@@ -132,6 +140,9 @@ impl<O: Outbox> StepContext<'_, O> {
         };
         if outbound.phase != SendPhase::Diagnosing {
             return;
+        }
+        if must_move {
+            return self.request_help(id, Part::Modem);
         }
         let cannot_call = diagnosis.free.lines_in_all == 0 || diagnosis.unusable.has(Part::Modem);
         if cannot_call && self.hand_back(id) {
@@ -188,6 +199,7 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Handles the completion of encoding or decoding.
     pub(super) fn on_image_processed(&mut self, id: JobId) {
+        self.render_next_after(id);
         let Some(outbound) = self.outbound_in_phase(id, SendPhase::Encoding) else {
             return self.on_decoded(id);
         };
@@ -205,6 +217,7 @@ impl<O: Outbox> StepContext<'_, O> {
     /// Handles a failure of image processing during encoding or decoding. A fax for which no peer
     /// had an image processor either waits for the next round.
     pub(super) fn on_image_processing_failed(&mut self, id: JobId) {
+        self.render_next_after(id);
         let has_asked = self.inquiry(id).is_some_and(|inquiry| {
             inquiry.stage == InquiryStage::NoHelper && inquiry.shortage == Part::Imaging
         });
@@ -294,7 +307,7 @@ impl<O: Outbox> StepContext<'_, O> {
         outbound.has_queued = uses_shortest_queue;
         let priority = job.options.priority;
         self.server.waiting_for_line.insert(priority, id);
-        let intervals_to_skip = self.intervals_to_skip(id);
+        let intervals_to_skip = intervals_to_skip(&self.server.waiting_for_line, id);
         if let Some(outbound) = self.outbound(id) {
             outbound.intervals_to_skip = intervals_to_skip;
         }
@@ -303,6 +316,7 @@ impl<O: Outbox> StepContext<'_, O> {
     pub(super) fn leave_queue(&mut self, id: JobId) {
         if let Some(priority) = self.job(id).map(|job| job.options.priority) {
             self.server.waiting_for_line.remove(priority, id);
+            self.server.slow_renderer.waiting.remove(priority, id);
         }
     }
 

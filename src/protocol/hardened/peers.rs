@@ -373,11 +373,10 @@ impl<O: Outbox> StepContext<'_, O> {
                 }
                 return;
             }
-            (Reachability::Dead, _) => {
+            (Reachability::Dead | Reachability::Pstn, _) => {
                 peer.probe_pending = true;
                 return self.diagnose_modem();
             }
-            (Reachability::Pstn, _) => return peer.probe_pending = true,
         };
         let current = peer.reachability;
         peer.was_cut_off |= current == Reachability::Pstn;
@@ -450,6 +449,15 @@ impl<O: Outbox> StepContext<'_, O> {
                     trusts_silence && silence_timeout * u64::from(probes) >= check_after
                 }
                 Reachability::Dead => true,
+                // The call that found it alive cannot be repeated, so only its silence is left to go by.
+                Reachability::Pstn
+                    if trusts_silence && peer.probe_pending && peer.path != LanPath::Broken =>
+                {
+                    peer.reachability = Reachability::Silent(0);
+                    self.out
+                        .put(Output::Arm { timer: Timer::Silence(peer.id), span: silence_timeout });
+                    false
+                }
                 Reachability::Lan | Reachability::Pstn => false,
             };
             if is_dead && std::mem::take(&mut peer.probe_pending) {

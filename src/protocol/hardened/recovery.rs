@@ -9,6 +9,7 @@ use super::job::{DocumentLocation, PageState, ReceptionState, RetrievalState, Se
 use super::peers::Reachability;
 use super::replication::Intents;
 use super::retry_delays::should_await_dead_helper;
+use super::slow_renderer::SlowRenderer;
 use super::{Mutant, Server, StepContext};
 use crate::base::ids::JobId;
 use crate::protocol::interface::{Outbox, Output, Timer};
@@ -22,6 +23,7 @@ impl Server {
     pub(super) fn clear_volatile_state(&mut self) {
         self.congested = false;
         self.waiting_for_line.clear();
+        self.slow_renderer = SlowRenderer::default();
         self.reservations.clear();
         self.selection_state = HelperSelector::default();
         self.intents = Intents::default();

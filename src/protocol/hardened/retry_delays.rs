@@ -142,7 +142,7 @@ fn outbound_retry_delay(
         SendPhase::WaitingFor(Part::Modem) => Some(Span::ZERO),
         // No timer is needed, because the driver reports each line that becomes idle.
         SendPhase::WaitingFor(Part::Line) if !asks_while_queued => None,
-        SendPhase::WaitingFor(Part::Line) => {
+        SendPhase::WaitingFor(Part::Line | Part::Imaging) => {
             Some(settings.ask_again_after * u64::from(1 + outbound.intervals_to_skip))
         }
         SendPhase::HandingOver(Handover { transferred: false, medium: Medium::Pstn, .. }) => None,

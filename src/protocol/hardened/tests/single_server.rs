@@ -323,8 +323,8 @@ fn confirmed_pages_are_kept_for_redial() {
 fn draining_server_refuses_work_and_evacuates_jobs() {
     let mut node = TestServer::with_copies(1, Delivery::AtLeastOnce);
     node.submit();
-    let outputs = node.step(Input::Drain(true));
-    assert_eq!(sent_letters(&outputs), "nn");
+    assert_eq!(sent_letters(&node.step(Input::Drain(true))), "", "the fax is measured first");
+    assert_eq!(sent_letters(&node.finish_diagnosis(&[])), "nn");
     // The only output for an incoming call is to hang up.
     assert_eq!(node.step(Input::Ringing { job: JobId(9), client: CLIENT }).len(), 1);
     let (shortage, job, space) = (Part::Line, JobId(8), Bytes::ZERO);
