@@ -188,7 +188,8 @@ class Recount:
                     fax.stored = None
             case "call_started":
                 fax.call_at = server
-                fax.last_call_at = server
+                if fax.outcome is None:
+                    fax.last_call_at = server
             case "call_ended":
                 fax.call_at = None
             case "call_dropped" if fax.outcome is None:

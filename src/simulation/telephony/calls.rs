@@ -108,7 +108,10 @@ impl Call {
             server: self.server,
             peer,
             job: self.try_job().filter(|_| self.kind != CallKind::Held)?,
-            is_between_servers: !matches!(self.kind, CallKind::Outgoing | CallKind::Incoming),
+            is_between_servers: !matches!(
+                self.kind,
+                CallKind::Outgoing | CallKind::Incoming | CallKind::Held
+            ),
         })
     }
 }

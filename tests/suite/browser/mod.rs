@@ -145,7 +145,10 @@ fn broken_or_external_links(page: &Path) -> Vec<String> {
         .collect();
     let resolves = |link: &&str| match link.strip_prefix('#') {
         Some(id) => text.contains(&format!("id=\"{id}\"")),
-        None => link.starts_with("data:") || page.with_file_name(link).is_file(),
+        None => {
+            link.starts_with("data:")
+                || page.with_file_name(link.split('#').next().unwrap()).is_file()
+        }
     };
     links.into_iter().filter(|link| !resolves(link)).map(str::to_owned).collect()
 }
