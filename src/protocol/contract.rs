@@ -393,20 +393,23 @@ pub struct Assumptions {
     /// that finds no helper must try [`Output::Code`](super::Output::Code). Without this flag, the
     /// processor is unusable while any fault of it is active, whatever its queue.
     pub diagnoses_slow_rendering: bool,
+    /// A server that receives calls keeps lines for them, unless the scenario sets `protect-callers = false`. A kept
+    /// line does not count as idle. A diagnosis also finds no line for a fax if only the last idle one is left, but
+    /// the node may still dial on that line. The server gives up the kept lines while a fax that
+    /// has waited long finds no line.
+    pub protects_callers: bool,
     /// A server refuses a peer's document for which it has no space. Otherwise the transfer waits.
-    pub(crate) refuses_without_space: bool,
+    pub refuses_without_space: bool,
     /// A sender learns that its document has arrived, even without [`Self::sessions_tell`].
-    pub(crate) learns_of_arrival: bool,
+    pub learns_of_arrival: bool,
     /// The driver hands back a dial whose fax has expired, as a call that was not made.
-    pub(crate) skips_expired_dials: bool,
+    pub skips_expired_dials: bool,
     /// A probe call to a peer without a working trunk fails, instead of getting a busy signal.
-    pub(crate) probes_need_trunk: bool,
-    /// Even a fault that has ended can excuse a duplicate. Built-in protocols and their wrappers are judged so.
-    pub(crate) faults_have_lasting_effects: bool,
-    /// Like [`Self::heartbeat`], for heartbeats that go only to the shared queue.
-    pub(crate) queue_heartbeat: Option<(Span, u32)>,
-    /// The protocol is faxsim's own, and no product has it.
-    pub(crate) is_own_design: bool,
+    pub probes_need_trunk: bool,
+    /// Even a fault that has ended can excuse a duplicate, because the protocol may act on it much later.
+    pub faults_have_lasting_effects: bool,
+    /// Like [`Self::heartbeat`], for heartbeats that go only to the [shared queue](Self::has_queue).
+    pub queue_heartbeat: Option<(Span, u32)>,
 }
 
 /// Invariants that are checked only for protocols that declare them.
@@ -485,13 +488,13 @@ impl Assumptions {
         server_order_matters: true,
         guarantees: Guarantees::NONE,
         diagnoses_slow_rendering: false,
+        protects_callers: false,
         refuses_without_space: false,
         learns_of_arrival: false,
         skips_expired_dials: false,
         probes_need_trunk: false,
         faults_have_lasting_effects: false,
         queue_heartbeat: None,
-        is_own_design: false,
     };
 
     /// The defaults of the built-in protocols and their wrappers.

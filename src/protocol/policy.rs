@@ -120,7 +120,7 @@ impl Policy {
             clients_mark_resubmissions: is_hardened,
             refers_clients: is_hardened,
             result_ends_upload: is_hardened,
-            is_own_design: is_hardened,
+            protects_callers: is_hardened,
             accepts_one_copy: matches!(self, Self::Hardened(settings) if settings.accept_one_copy),
             probes_need_trunk: matches!(self, Self::Hardened(settings) if settings.has_strict_fencing()),
             load_sharing: Some(load_sharing),

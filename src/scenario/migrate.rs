@@ -13,8 +13,12 @@ use crate::scenario::syntax::tree::{Node, Table, Value};
 /// From this revision on, the defaults are those of a real site.
 const REAL_SITE_REVISION: u32 = 10;
 
-const EARLIER_SITE: [(&str, &str); 3] =
-    [("equipment", r#""1993""#), ("policy", r#""patent""#), ("length", r#""1 d""#)];
+const EARLIER_SITE: [(&str, &str); 4] = [
+    ("equipment", r#""1993""#),
+    ("policy", r#""patent""#),
+    ("length", r#""1 d""#),
+    ("protect-callers", "false"),
+];
 /// A declared `remote` had the defaults of any other remote fax machine.
 const EARLIER_REMOTE: [(&str, &str); 4] =
     [("modem", r#""9600 V.29""#), ("ecm", "false"), ("coding", r#""MH""#), ("lines", "1")];
@@ -122,7 +126,7 @@ mod tests {
     fn earlier_scenario_equals_one_that_states_the_earlier_defaults() {
         let stored = load("facsimiles.remote.busy = 0.1\ntraffic = [{ rate = '100/day' }]");
         let stated = load(
-            "equipment = '1993'\npolicy = 'patent'\n\
+            "equipment = '1993'\npolicy = 'patent'\nprotect-callers = false\n\
              facsimiles.remote = { busy = 0.1, modem = '9600 V.29', ecm = false, coding = 'MH', lines = 1 }\n\
              traffic = [{ stages = [{ at = '0 s', rate = '100/day' }] }]",
         );

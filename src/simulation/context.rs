@@ -2,11 +2,13 @@
 
 use std::collections::VecDeque;
 
+use super::reachability::directions_in_use;
 use super::{FollowUp, SimEvent};
 use crate::base::engine::{Digest, EventQueue};
 use crate::base::ids::ServerId;
 use crate::base::units::{Span, Time};
 use crate::protocol::{Assumptions, Input};
+use crate::record::events::Direction;
 use crate::scenario::Scenario;
 
 /// How far a run has got.
@@ -28,6 +30,8 @@ pub(crate) struct Context<'s> {
     pub(super) scenario: &'s Scenario,
     /// The protocol's assumptions about its environment.
     pub(super) assumptions: Assumptions,
+    /// Whether the servers [protect their callers](Assumptions::protects_callers), and there are any.
+    pub(super) keeps_lines_for_callers: bool,
     pub(super) now: Time,
     pub(super) stage: RunStage,
     pub(super) queue: EventQueue<SimEvent>,
@@ -42,6 +46,9 @@ impl<'s> Context<'s> {
         Self {
             scenario,
             assumptions,
+            keeps_lines_for_callers: assumptions.protects_callers
+                && scenario.protect_callers
+                && directions_in_use(scenario)[Direction::Incoming as usize],
             now: Time::ZERO,
             stage: RunStage::Running,
             queue: EventQueue::new(),

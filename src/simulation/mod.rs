@@ -178,6 +178,8 @@ enum SimEvent {
     ReactionDue,
     /// The health check of a load balancer may reach its verdict on a failed server.
     HealthVerdictDue,
+    /// A server samples its incoming load.
+    ReviewCallerReserve(ServerId),
     /// Repaired clients take up their work.
     ClientsResume,
     /// The warm-up period ends.
@@ -585,6 +587,7 @@ impl Core<'_, '_> {
             SimEvent::Drain { drain, stage } => self.on_drain_stage(drain, stage),
             SimEvent::ReactionDue => self.review_redundancy(),
             SimEvent::HealthVerdictDue => self.run_health_checks(),
+            SimEvent::ReviewCallerReserve(server) => self.review_caller_reserve(server),
             SimEvent::ClientsResume => client_outages::resume(self),
             SimEvent::WarmUpOver => self.on_warm_up_over(),
         }

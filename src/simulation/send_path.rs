@@ -308,6 +308,7 @@ impl Core<'_, '_> {
     pub(super) fn record_dial(&mut self, server: ServerId, job: JobId) {
         self.faxes.end_dial_wait(self.context.now, job);
         self.accounts().update_backlog_on_dial(server, job);
+
         let fax = self.faxes.get_mut(job);
         if fax.dials == 0
             && let Some(ready_at) = fax.ready_at

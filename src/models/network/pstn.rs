@@ -23,6 +23,21 @@ pub(crate) enum LineState {
     Hangs,
 }
 
+/// The lines that outgoing calls leave to callers for the time being.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct CallerReserve {
+    /// The callers' share of the lines. Their calls in progress count against it. Unless it is 0, the last idle line
+    /// is kept too, however many calls are in progress (trunk reservation).
+    pub(crate) lines: u32,
+}
+
+impl CallerReserve {
+    /// Returns how many idle lines outgoing calls must leave.
+    fn idle_lines_to_keep(self, incoming_calls: u32) -> u32 {
+        self.lines.saturating_sub(incoming_calls).max(self.lines.min(1))
+    }
+}
+
 /// A group of lines with linear hunting: a call takes the lowest-numbered idle line.
 #[derive(Clone, Debug)]
 pub(crate) struct TrunkGroup {
@@ -42,7 +57,9 @@ pub(crate) struct TrunkGroup {
     answers_from: Vec<Time>,
     /// The number of lines that outgoing calls leave to callers. Incoming calls count against it.
     incoming_only: u32,
-    /// The lines with an incoming call or its turnaround, if `incoming_only` is above 0.
+    /// The lines that are kept for callers because of recent calls. `None` if that is turned off.
+    caller_reserve: Option<CallerReserve>,
+    /// The lines with an incoming call or its turnaround, if lines can be kept for callers.
     incoming_lines: Vec<u32>,
     busy_count: u32,
     /// Counts the times that a line has got a new use, and wraps around.
@@ -79,6 +96,7 @@ impl TrunkGroup {
             ringing_hung_lines: Vec::new(),
             answers_from: Vec::new(),
             incoming_only: 0,
+            caller_reserve: None,
             incoming_lines: Vec::new(),
             busy_count: 0,
             assignments: 0,
@@ -146,7 +164,7 @@ impl TrunkGroup {
         let Some(line) =
             lowest_hung.filter(|&line| lowest_spare.is_none_or(|idle_line| line < idle_line))
         else {
-            if self.incoming_only > 0 {
+            if self.may_keep_lines() {
                 self.incoming_lines.extend(lowest_spare);
             }
             return lowest_spare.map(|line| self.seize_line(now, line, token));
@@ -189,7 +207,7 @@ impl TrunkGroup {
     /// starts at the other end.
     pub(crate) fn seize_idle(&mut self, now: Time, token: u32) -> Option<u32> {
         // Otherwise the lines that are left to callers may be those that answer none after a dial.
-        let line = if self.incoming_only > 0 {
+        let line = if self.may_keep_lines() {
             self.lines.iter().rposition(|&line| line == LineState::Idle)? as u32
         } else {
             self.lowest_idle()?
@@ -353,13 +371,46 @@ impl TrunkGroup {
         self.incoming_only = lines;
     }
 
+    /// Keeps the lines of `reserve` for callers, apart from one of the lines that work now.
+    pub(crate) fn set_caller_reserve(&mut self, reserve: CallerReserve) {
+        let working = self.in_service - self.stuck_count;
+        self.caller_reserve =
+            Some(CallerReserve { lines: reserve.lines.min(working.saturating_sub(1)) });
+    }
+
+    /// Like [`Self::seize`], but may take a line of the [`CallerReserve`]. A probe is short, and failover waits for it.
+    pub(crate) fn seize_for_probe(&mut self, now: Time, token: u32) -> Option<u32> {
+        if self.caller_reserve.is_some() && self.idle() > self.reserved {
+            self.seize_idle(now, token)
+        } else {
+            self.seize(now, token)
+        }
+    }
+
+    pub(crate) const fn are_all_working(&self) -> bool {
+        self.in_service - self.stuck_count == self.lines.len() as u32
+    }
+
+    const fn may_keep_lines(&self) -> bool {
+        self.incoming_only > 0 || self.caller_reserve.is_some()
+    }
+
+    /// Returns the number of lines with an incoming call or its turnaround, once there is a [`CallerReserve`].
+    pub(crate) const fn incoming(&self) -> u32 {
+        self.incoming_lines.len() as u32
+    }
+
     /// Returns the number of idle lines that are not kept for callers.
-    pub(crate) const fn idle_for_dials(&self) -> u32 {
-        if self.incoming_only == 0 {
+    #[inline]
+    pub(crate) fn idle_for_dials(&self) -> u32 {
+        if !self.may_keep_lines() {
             return self.idle();
         }
-        self.idle()
-            .saturating_sub(self.incoming_only.saturating_sub(self.incoming_lines.len() as u32))
+        let kept = match self.caller_reserve {
+            Some(reserve) => reserve.idle_lines_to_keep(self.incoming()),
+            None => self.incoming_only.saturating_sub(self.incoming()),
+        };
+        self.idle().saturating_sub(kept)
     }
 
     /// Returns the number of lines in service that are not kept for callers.
@@ -368,7 +419,7 @@ impl TrunkGroup {
     }
 
     /// Returns the number of idle lines that are not reserved.
-    pub(crate) const fn spare(&self) -> u32 {
+    pub(crate) fn spare(&self) -> u32 {
         self.idle_for_dials().saturating_sub(self.reserved)
     }
 

@@ -31,6 +31,8 @@ pub(crate) struct ResourceStatus {
     pub idle_lines: u32,
     /// The number of idle lines that the server keeps for its own clients.
     pub(crate) own_lines: u32,
+    /// See [`ResourceReadings::spares_last_line`].
+    pub(crate) spares_last_line: bool,
     /// Total lines in service.
     pub(crate) lines_in_all: u32,
     /// Free disk space.
@@ -47,6 +49,12 @@ impl ResourceStatus {
     /// lacks a part, the lines that this server keeps for its own clients count as unavailable.
     pub(crate) fn findings(&self, parts: Parts, subject: &DiagnosisReason) -> DiagnosisResult {
         let available_lines = match subject {
+            DiagnosisReason::Job(_)
+            | DiagnosisReason::Peer { about: RequestTopic::Trouble(_), .. }
+                if self.spares_last_line =>
+            {
+                0
+            }
             DiagnosisReason::Peer { about: RequestTopic::Trouble(_), .. } => {
                 self.idle_lines.saturating_sub(self.own_lines)
             }
@@ -164,6 +172,7 @@ impl<W: Environment> EventContext<'_, W> {
             imaging_works,
             idle_lines,
             own_lines: readings.client_only_lines,
+            spares_last_line: readings.spares_last_line,
             lines_in_all: readings.lines_in_service,
             memory: disk.free().saturating_sub(readings.withheld_space),
             memory_in_all: disk.capacity(),
@@ -204,6 +213,7 @@ mod tests {
             imaging_works: false,
             idle_lines: 1,
             own_lines: 1,
+            spares_last_line: false,
             lines_in_all: 2,
             memory: Bytes::ZERO,
             memory_in_all: Bytes::ZERO,

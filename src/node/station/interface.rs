@@ -235,6 +235,8 @@ pub(crate) struct ResourceReadings {
     pub(crate) lines_in_service: u32,
     /// Idle lines that the server keeps for its own clients.
     pub(crate) client_only_lines: u32,
+    /// Whether only one line is idle, and the fax should leave it to callers if a peer can send it.
+    pub(crate) spares_last_line: bool,
     /// Space in the shared store that must not count as free, because it is held for data that
     /// servers have received and will forward to the store. Zero if the environment reserves that
     /// space with [`Event::ReserveSharedStoreSpace`] instead.

@@ -23,6 +23,7 @@ const READINGS: ResourceReadings = ResourceReadings {
     imaging: ImagingState::Ready,
     lines_in_service: 1,
     client_only_lines: 0,
+    spares_last_line: false,
     withheld_space: Bytes::ZERO,
 };
 

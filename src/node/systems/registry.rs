@@ -26,6 +26,8 @@ pub struct Entry {
     build: fn(&'static str, &Json) -> Result<Policy, String>,
     /// Descriptions of the settings, as `(key, description)` pairs.
     key_descriptions: &'static [(&'static str, &'static str)],
+    /// Whether the protocol is faxsim's own, so that no product has it.
+    is_own_design: bool,
 }
 
 /// The built-in protocols. Each closure builds the policy from its JSON settings. To add a
@@ -37,9 +39,12 @@ static BUILT_IN: &[Entry] = &[
     Entry::with_builder(BUILT_IN_POLICIES[1], |_, it| {
         Ok(ServerPolicy::Patent(from_json::<PatentSettings>(it)?).into())
     }),
-    Entry::with_builder(BUILT_IN_POLICIES[2], |_, it| {
-        Ok(ServerPolicy::Hardened(from_json::<HardenedSettings>(it)?).into())
-    }),
+    Entry {
+        is_own_design: true,
+        ..Entry::with_builder(BUILT_IN_POLICIES[2], |_, it| {
+            Ok(ServerPolicy::Hardened(from_json::<HardenedSettings>(it)?).into())
+        })
+    },
     Entry::with_builder(BUILT_IN_POLICIES[3], |_, it| {
         require_no_settings(it, ServerPolicy::StaticProxy)
     }),
@@ -87,7 +92,12 @@ impl Entry {
         let build = |name, settings: &Json| {
             Ok(Policy::Registered(RegisteredProtocol::new::<P>(name, from_json(settings)?)))
         };
-        Self { info: PolicyInfo { name, about: description }, build, key_descriptions: &[] }
+        Self {
+            info: PolicyInfo { name, about: description },
+            build,
+            key_descriptions: &[],
+            is_own_design: false,
+        }
     }
 
     /// Adds descriptions of the settings, as `(key, description)` pairs.
@@ -101,7 +111,11 @@ impl Entry {
         info: PolicyInfo,
         build: fn(&'static str, &Json) -> Result<Policy, String>,
     ) -> Self {
-        Self { info, build, key_descriptions: &[] }
+        Self { info, build, key_descriptions: &[], is_own_design: false }
+    }
+
+    pub(crate) const fn is_own_design(&self) -> bool {
+        self.is_own_design
     }
 
     /// Returns the name used in scenarios.

@@ -79,8 +79,12 @@ struct DispatcherStep<'a, O> {
 }
 
 /// The policy's assumptions about its environment.
-pub(crate) const ASSUMPTIONS: Assumptions =
-    Assumptions { peers_are_mutual: true, one_dispatcher: true, ..Assumptions::BUILT_IN };
+pub(crate) const ASSUMPTIONS: Assumptions = Assumptions {
+    peers_are_mutual: true,
+    one_dispatcher: true,
+    protects_callers: true,
+    ..Assumptions::BUILT_IN
+};
 
 impl Protocol for Dispatcher {
     type Settings = ();

@@ -25,7 +25,7 @@ impl HasContent for SiteWithoutProtocol<'_> {
         #[rustfmt::skip]
         let Scenario {
             policy, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
-            failover, setup_time, lans, bridges, servers, queues, load_balancers, trunks, clients,
+            failover, protect_callers, setup_time, lans, bridges, servers, queues, load_balancers, trunks, clients,
             facsimiles, documents, traffic, faults, drains, disturbances,
             reactions, failure_domains, excerpt, withheld_source,
             // These follow from the servers and the load balancers.
@@ -40,7 +40,7 @@ impl HasContent for SiteWithoutProtocol<'_> {
         #[rustfmt::skip]
         let values: &[&dyn HasContent] = &[
             policy, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
-            failover, setup_time, lans, bridges, servers, queues, load_balancers, trunks,
+            failover, protect_callers, setup_time, lans, bridges, servers, queues, load_balancers, trunks,
             clients, facsimiles, documents, traffic, &replays, faults, drains, disturbances, reactions,
             failure_domains, excerpt, withheld_source,
         ];

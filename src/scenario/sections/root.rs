@@ -74,7 +74,8 @@ section! {
         /// Weekday and time of day at the start. A run with a `rate` per day starts at 07:00 by default.
         pub(crate) start: Clock = clock(), default r#""Mon 00:00""#;
         /// A fax that takes longer than this to arrive is late, unless its source has a `deadline`. The
-        /// metric `late_results` applies the same limit to the time until the client has a result.
+        /// metric `late_results` applies the same limit to the time until the client has a result. Under
+        /// `protect-callers`, a fax may take a reserved line after a quarter of this time.
         pub(crate) late_after: Span = quantity("1 s", "36525 d"), default r#""30 min""#;
         /// A fax that waits longer than this for its first call counts towards `wait.too_long`.
         pub(crate) acceptable_wait: Span = quantity("0 s", "36525 d"), default r#""20 s""#;
@@ -90,6 +91,9 @@ section! {
         /// down or drained, which raises availability. Clients also leave a server that they cannot
         /// reach. Otherwise clients wait for it and calls go unanswered.
         pub(crate) failover: bool = boolean(), default "false";
+        /// Whether `hardened`, `ideal-pool` and protocols that ask for it reserve lines for callers, at each server that has lately received
+        /// calls. A server with `own-lines` or `incoming-only` above 0 follows those keys instead.
+        pub(crate) protect_callers: bool = boolean(), default "true";
         /// PSTN call setup time, from off-hook to answer. ISDN and SIP calls take about 10 s: 5 s
         /// until ringing (the ITU-T E.721 mean for trunk calls) plus one ring. Analogue modems wait
         /// for dial tone and dial, and take about 14 s. An incoming call takes its line when it rings.

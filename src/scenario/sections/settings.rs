@@ -144,6 +144,12 @@ impl Scenario {
         self.settings.resolve_policy(name, |name| self.custom_strategy(name))
     }
 
+    /// Returns whether the policy `name` is one that no product has.
+    pub(crate) fn is_own_design(name: &str) -> bool {
+        crate::node::systems::entries()
+            .any(|entry| Some(entry.name()) == name.split('/').next() && entry.is_own_design())
+    }
+
     pub(crate) fn is_hardened(&self) -> bool {
         self.policy.split('/').next() == Some("hardened")
     }

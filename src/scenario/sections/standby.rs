@@ -47,15 +47,7 @@ pub(crate) struct Standby {
     pub(crate) failback_delay: Option<Span>,
 }
 
-// The default failback adds nothing, so that stored studies keep the hashes of their scenarios.
-has_content!(@impl Standby, |value, out| {
-    let Self { primaries, switchover_time, failback_delay } = value;
-    primaries.write_to(out);
-    switchover_time.write_to(out);
-    if *failback_delay != Some(Span::ZERO) {
-        failback_delay.write_to(out);
-    }
-});
+has_content!(struct Standby { primaries, switchover_time, failback_delay });
 
 impl Scenario {
     /// Returns the role of `server` if it is a standby.

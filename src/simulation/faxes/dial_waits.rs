@@ -71,6 +71,7 @@ impl Core<'_, '_> {
             id,
             if lacks_channel { Cause::Channel } else { Cause::Line },
         );
+        self.watch_line_wait(server, id);
     }
 
     /// Records that a fax is waiting because `part` of `server` is unavailable.

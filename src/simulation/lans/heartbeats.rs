@@ -46,11 +46,15 @@ impl Core<'_, '_> {
         let has_both_channels =
             self.telephony.trunks().has_channels_between(self.detection.access(), from, to);
         let site = &mut self.servers[from];
-        let line =
-            if site.can_call() && has_spare_line { site.lines.seize(now, call_id) } else { None };
+        let line = if site.can_call() && has_spare_line {
+            site.lines.seize_for_probe(now, call_id)
+        } else {
+            None
+        };
         let Some(line) = line else {
             site.waiting_probes = site.waiting_probes.saturating_add(1);
             self.telephony.claim_line(from);
+            self.resume_reserve_reviews(from);
             let end = CallEnd::NotDialled;
             return self.context.enqueue_input(from, Input::PeerCalled { peer: to, end });
         };

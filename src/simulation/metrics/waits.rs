@@ -24,7 +24,11 @@ impl<'r, 's> WaitFacts<'r, 's> {
     pub(crate) fn unreserved_idle_lines(&self, server: ServerId) -> u32 {
         let site = &self.0.servers[server];
         let incoming_only = self.0.context.scenario.line_use(server).incoming_only;
-        let for_callers = incoming_only.saturating_sub(self.0.telephony.incoming_calls_at(server));
+        let for_callers = if site.caller_protection.is_enabled() {
+            site.lines.idle() - site.lines.idle_for_dials()
+        } else {
+            incoming_only.saturating_sub(self.0.telephony.incoming_calls_at(server))
+        };
         site.lines.idle().saturating_sub(site.station.volatile.promises.lines() + for_callers)
     }
 

@@ -233,6 +233,10 @@ impl Core<'_, '_> {
                     site.lines.in_service_for_dials()
                 },
                 client_only_lines: site.config.own_lines(),
+                spares_last_line: request
+                    .subject
+                    .job()
+                    .is_some_and(|job| self.spares_last_line(server, job)),
                 withheld_space: Bytes::ZERO,
             };
             if let DiagnosisReason::Job(job) = request.subject {

@@ -45,6 +45,7 @@ use crate::node::station::{DiagnosisRequest, Disk};
 use crate::node::systems::{DynNode, Policy};
 use crate::protocol::{Node, ServerSetup};
 use crate::scenario::{Fault, PeerTopology, Scenario};
+use crate::simulation::telephony::caller_protection::CallerProtection;
 use custom_requests::{BlindSpots, CustomRequests};
 use dispatcher::Dispatcher;
 use site::Site;
@@ -78,7 +79,15 @@ impl<'s> Servers<'s> {
             let mirrors = if policy.assumptions().copies > 1 { &setup.peers[..] } else { &[] };
             let config = ServerConfig::of_server(scenario, setup.id, mirrors);
             let mut site = Site::new(spec, config, nodes.next(), policy);
-            site.lines.keep_for_callers(scenario.line_use(setup.id).incoming_only);
+            let incoming_only = scenario.line_use(setup.id).incoming_only;
+            site.lines.keep_for_callers(incoming_only);
+            let assumptions = policy.assumptions();
+            // A pool ignores `own-lines`.
+            let has_stated_reserve =
+                incoming_only > 0 || spec.own_lines > 0 && !assumptions.one_dispatcher;
+            if assumptions.protects_callers && scenario.protect_callers && !has_stated_reserve {
+                site.caller_protection = CallerProtection::enabled();
+            }
             sites.push(site);
         }
         if let Some(queue) = scenario.sites().get(setups.len()) {

@@ -22,6 +22,7 @@ use crate::scenario::{
 };
 use crate::simulation::faxes::references::JobRef;
 use crate::simulation::lans::admission::AdmissionQueue;
+use crate::simulation::telephony::caller_protection::CallerProtection;
 use crate::simulation::telephony::channel_waits::DialPreparations;
 use crate::simulation::telephony::dial_order::LineWaiters;
 use crate::simulation::telephony::line_assignment::LineReviews;
@@ -38,6 +39,7 @@ pub(crate) struct Site {
     /// Keeps alive the jobs for which the station has data or reservations.
     pub(super) job_refs: FastMap<JobId, JobRef>,
     pub(crate) lines: TrunkGroup,
+    pub(crate) caller_protection: CallerProtection,
     /// The probe calls that have found no line or no working modem. If there are any, the next
     /// line is offered to the node before any fax.
     pub(crate) waiting_probes: u32,
@@ -86,6 +88,7 @@ impl Site {
             occupancy: Occupancy::default(),
             job_refs: FastMap::default(),
             lines: TrunkGroup::new(spec.lines),
+            caller_protection: CallerProtection::default(),
             waiting_probes: 0,
             line_waiters: LineWaiters::default(),
             dial_preparations: DialPreparations::default(),

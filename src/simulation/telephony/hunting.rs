@@ -118,10 +118,11 @@ impl Core<'_, '_> {
             return None;
         }
         let site = &self.servers[server];
-        if !site.accepts_jobs()
-            || !site.can_call()
-            || !site.lines.can_take_incoming_call(self.context.now)
-        {
+        if !site.accepts_jobs() || !site.can_call() {
+            return None;
+        }
+        self.record_call_offered(server);
+        if !self.servers[server].lines.can_take_incoming_call(self.context.now) {
             return None;
         }
         match self.route_call(server, ChannelUse::Incoming, search.job) {

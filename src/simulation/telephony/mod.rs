@@ -17,6 +17,7 @@ pub(crate) mod call_drops;
 pub(crate) mod call_history;
 mod call_rates;
 pub(crate) mod call_routes;
+pub(crate) mod caller_protection;
 pub(crate) mod calls;
 pub(crate) mod channel_waits;
 pub(crate) mod dial_order;

@@ -35,6 +35,7 @@ fn simulation_is_send() {
 /// Job 1 is an incoming fax and job 2 an outgoing one, each of three pages. Both go to server 14.
 const NETWORK: &str = r#"
 policy = "patent"
+protect-callers = false
 equipment = "1993"
 length = "1 d"
 

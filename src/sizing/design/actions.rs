@@ -5,7 +5,6 @@ use super::{new_parts, reservations};
 use crate::analysis::experiment::batches::lower_priorities;
 use crate::base::ids::{Part, ServerId};
 use crate::base::units::{Bytes, Span};
-use crate::protocol::Assumptions;
 use crate::scenario::TWO_COPIES;
 use crate::scenario::{ACCEPT_ONE_COPY, LoadedScenario, Name, Scenario};
 use crate::sizing::capacity::formula::traffic_directions;
@@ -201,8 +200,8 @@ impl Action {
         let has_peers = scenario.servers.len() > 1 && !scenario.is_ideal_pool();
         let (kind, set) = match self {
             &Self::Policy(to) => {
-                let Assumptions { has_queue, is_own_design, .. } =
-                    scenario.policy_named(to)?.assumptions();
+                let has_queue = scenario.policy_named(to)?.assumptions().has_queue;
+                let is_own_design = Scenario::is_own_design(to);
                 (
                     ChangeKind::Policy { from: scenario.policy, to, has_queue, is_own_design },
                     vec![format!("policy={}", to)],

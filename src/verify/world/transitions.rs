@@ -480,6 +480,7 @@ impl World {
             station::DiagnosisRequest { parts, subject, reserve: reserve.map(pages_to_bytes) };
         let withheld = if self.is_queue(id) { self.reserved_in_store() } else { Bytes::ZERO };
         let readings = ResourceReadings {
+            spares_last_line: false,
             // The model has no clock, so rendering is never slow.
             imaging: if imaging_works { ImagingState::Ready } else { ImagingState::Failed },
             lines_in_service,

@@ -1,18 +1,18 @@
 Mon 20:00:10     10.000 s  pc52 submits job 1 to server14, a fax for fax57 (a).
 Mon 20:00:10     10.224 s  server14 accepts job 1.
 Mon 20:02       120.000 s  server14 starts draining and gets no new jobs.
-Mon 20:02       120.000 s  server14 looks for a server to take job 1 and asks server15 and server16 (n, round 1).
-Mon 20:02       120.002 s  server15 reserves disk space and a line for server14's job 1.
-Mon 20:02       120.002 s  server15 has an idle line and offers server14 its fax modem for job 1 (p).
-Mon 20:02       120.004 s  server16 reserves disk space and a line for server14's job 1.
-Mon 20:02       120.004 s  server16 has an idle line and offers server14 its fax modem for job 1 (p).
-Mon 20:02       120.007 s  server14 tells server15 that its help with job 1 is no longer needed (x, round 1).
-Mon 20:02       120.008 s  The unused reservation at server15 for server14's job 1 is released.
-Mon 20:02:01    121.034 s  server14 transfers job 1 to server16 permanently, via the LAN (k).
-Mon 20:02:01    121.053 s  The unused reservation at server16 for server14's job 1 is released.
-Mon 20:02:01    121.053 s  server16 takes job 1 over permanently.
-Mon 20:02:01    121.053 s  server16 tells server14 that it has taken job 1 over permanently (z).
-Mon 20:02:01    121.056 s  server14 acknowledges server16's message about job 1 (y).
+Mon 20:02       120.001 s  server14 looks for a server to take job 1 and asks server15 and server16 (n, round 1).
+Mon 20:02       120.003 s  server15 reserves disk space and a line for server14's job 1.
+Mon 20:02       120.003 s  server15 has an idle line and offers server14 its fax modem for job 1 (p).
+Mon 20:02       120.005 s  server16 reserves disk space and a line for server14's job 1.
+Mon 20:02       120.005 s  server16 has an idle line and offers server14 its fax modem for job 1 (p).
+Mon 20:02       120.008 s  server14 tells server15 that its help with job 1 is no longer needed (x, round 1).
+Mon 20:02       120.009 s  The unused reservation at server15 for server14's job 1 is released.
+Mon 20:02:01    121.035 s  server14 transfers job 1 to server16 permanently, via the LAN (k).
+Mon 20:02:01    121.054 s  The unused reservation at server16 for server14's job 1 is released.
+Mon 20:02:01    121.054 s  server16 takes job 1 over permanently.
+Mon 20:02:01    121.054 s  server16 tells server14 that it has taken job 1 over permanently (z).
+Mon 20:02:01    121.057 s  server14 acknowledges server16's message about job 1 (y).
 Mon 20:02:02    122.000 s  server14 has finished draining.
 Mon 20:02:02    122.000 s  server14 goes down.
 Mon 20:02:15    135.001 s  server15 calls server14 to see whether it is up (t via the PSTN).

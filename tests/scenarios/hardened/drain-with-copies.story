@@ -74,6 +74,7 @@
    279.926 s  Page 1 of job 2 is confirmed at server15.
    298.220 s  Page 2 of job 2 is confirmed at server15.
    298.220 s  Job 2 is delivered after 3 min 58 s.
+   300.000 s  The client of job 4 moves from server14 to server15.
    300.000 s  pc52 submits job 4 to server15, a fax for fax58 (a).
    300.447 s  server15 asks server16 to store a second copy of job 4 (S).
    300.451 s  server16 tells server15 that it has space for job 4 (V).

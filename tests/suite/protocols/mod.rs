@@ -1,5 +1,6 @@
 //! Tests of the built-in policies and their protocols.
 
+mod caller_protection;
 mod congestion;
 mod failure_cases;
 mod hardened_invariants;
@@ -15,3 +16,4 @@ mod systems;
 mod takeover;
 mod takeover_cost;
 mod time_breakdown;
+mod tournament;

@@ -207,7 +207,12 @@ fn advice(site: &LoadedScenario, Results { record }: &Results) -> Vec<Vec<String
     {
         settings.push(vec!["settings.hardened.fencing=strict".to_owned()]);
     }
+    let protects_callers = assumptions.protects_callers
+        && site.scenario.protect_callers
+        && record.incoming.offered > 0;
+    // `own-lines` would replace the protection, which does more for callers.
     if record.findings.has_failure(FailureReason::CallerBusy)
+        && !protects_callers
         && record.servers.iter().any(|server| server.helped > 0)
     {
         let lines = servers.iter().map(|server| server.lines).max().unwrap_or(1);
@@ -225,6 +230,9 @@ fn advice(site: &LoadedScenario, Results { record }: &Results) -> Vec<Vec<String
     }
     if record.findings.harms.iter().any(depends_on_load) {
         settings.extend(without_reservations(site));
+        if protects_callers && record.outgoing.offered > 0 {
+            settings.push(vec!["protect-callers=false".to_owned()]);
+        }
         settings.extend(
             lower_priorities(&site.scenario)
                 .map(|(source, priority)| vec![format!("traffic.{source}.priority={priority}")]),

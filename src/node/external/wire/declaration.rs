@@ -94,6 +94,21 @@ pub(in crate::node::external) struct Declaration {
     /// helps. By default, the renderer is unusable while any fault of it is active.
     #[serde(default)]
     diagnoses_slow_rendering: bool,
+    /// Whether a server that receives calls keeps lines for them, as under "hardened".
+    #[serde(default)]
+    protects_callers: bool,
+    /// Whether a server refuses a peer's fax for which it has no space. By default, the transfer waits.
+    #[serde(default)]
+    refuses_without_space: bool,
+    /// Whether a dial for an expired fax ends as a call that was not made. By default, the call is made.
+    #[serde(default)]
+    skips_expired_dials: bool,
+    /// Whether a probe call to a peer without a working trunk fails. By default, it gets a busy signal.
+    #[serde(default)]
+    probes_need_trunk: bool,
+    /// Whether the checkers let even a fault that has ended excuse a duplicate, as they do for the built-in policies.
+    #[serde(default)]
+    faults_have_lasting_effects: bool,
     /// Whether no fax is ever delivered twice, not even one that is in doubt.
     #[serde(default)]
     at_most_once: bool,
@@ -251,6 +266,11 @@ impl Declaration {
             load_sharing: self.load_sharing.map(Into::into),
             expects_losses: self.tolerates_message_loss,
             diagnoses_slow_rendering: self.diagnoses_slow_rendering,
+            protects_callers: self.protects_callers,
+            refuses_without_space: self.refuses_without_space,
+            skips_expired_dials: self.skips_expired_dials,
+            probes_need_trunk: self.probes_need_trunk,
+            faults_have_lasting_effects: self.faults_have_lasting_effects,
             at_most_once: self.at_most_once,
             copies: self.copies.unwrap_or(1),
             ..Assumptions::DEFAULT

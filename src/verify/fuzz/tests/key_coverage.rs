@@ -25,7 +25,7 @@ pub(super) type Exemption = (&'static str, &'static str, &'static str);
 
 const EXEMPT: &[Exemption] = &[
     ("", "warm-up late-after acceptable-wait fit-warnings targets assume-redundant", REPORTS),
-    ("", "policy", POLICY),
+    ("", "policy protect-callers", POLICY),
     ("", "load", ARRIVAL_PROCESS),
     ("", "equipment setup-time start repair-crews", TIMING),
     ("[[expect]]", "", REPORTS),

@@ -47,6 +47,7 @@ const TOP_LEVEL: Options = &[
     ("failover", "true"),
     ("setup-time", "'4 s' | '14 s'"),
     ("equipment", "'1993'"),
+    ("protect-callers", "false"),
 ];
 
 const REACTIONS: Options = &[

@@ -128,6 +128,7 @@ fn run_names_lent_lines_and_their_remedy_works() {
 /// A batch takes the lines of `s1` for an hour, while callers ring each server's own number.
 const BACKLOG_SITE: &str = "
     policy = 'hardened'
+    protect-callers = false
     failover = true
     length = '5 h'
     lans.lan.rate = '1 Gbit/s'

@@ -85,7 +85,7 @@ fn blocking_agrees_with_the_markov_chain_under_every_policy() {
 
 #[test]
 fn a_mailing_leaves_the_reserved_lines_to_callers() {
-    let text = "length = '30 min'\nservers.fax = { count = 2, lines = 4, disk = '9 GiB', profile = 'hylafax' }\n\
+    let text = "length = '30 min'\nprotect-callers = false\nservers.fax = { count = 2, lines = 4, disk = '9 GiB', profile = 'hylafax' }\n\
         clients.office = { count = 2, server = 'fax' }\ndocuments.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
         traffic = [{ at = '1 s', batch = 300 }, { from = 'remote', interval = '97 s', redials = 0 }]";
     for policy in POLICIES {
