@@ -155,6 +155,13 @@ impl Core<'_, '_> {
             let reorders_dials = self.servers[server].config.reorders_dials();
             let input = if reorders_dials { self.direct_line_offer(server, input) } else { input };
             self.servers.bring_node_to(server);
+            // A disk failure is not deferred, and must not overtake the news that a peer has a document.
+            while input == Input::DiskFailed
+                && let Some((arrival, _job)) =
+                    self.servers[server].lifecycle.take_deferred_arrival()
+            {
+                self.run_step(server, &arrival);
+            }
             self.run_step(server, &input);
         }
     }

@@ -3,7 +3,7 @@
 use crate::base::ids::ServerId;
 use crate::base::units::{Span, Time};
 use crate::models::network::gauge::TimeWeighted;
-use crate::protocol::Input;
+use crate::protocol::{HandoverSide, Input};
 use crate::simulation::faxes::jobs::JournalPin;
 use crate::simulation::faxes::references::JobRef;
 
@@ -149,6 +149,15 @@ impl Lifecycle {
             _ => pause.deferred.push((input, job)),
         }
         true
+    }
+
+    /// Removes and returns the first deferred notice that a document has arrived at a peer.
+    pub(crate) fn take_deferred_arrival(&mut self) -> Option<(Input, Option<JobRef>)> {
+        let deferred = &mut self.pause.as_mut()?.deferred;
+        let index = deferred.iter().position(|(input, _)| {
+            matches!(input, Input::TransferEnded { side: HandoverSide::Giver, whole: true, .. })
+        })?;
+        Some(deferred.remove(index))
     }
 
     /// Ends the pause if its time is over.
