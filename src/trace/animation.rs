@@ -247,12 +247,12 @@ impl<'s> AnimationRecorder<'s> {
             Some(_) => FAILED,
             None => "",
         };
-        let states = &mut self.recording.link_states[link_index];
-        let previous = states.last().map_or("", |&(_, status)| status);
+        let history = &mut self.recording.link_states[link_index];
+        let previous = history.last().map_or("", |&(_, status)| status);
         if status == previous {
             return;
         }
-        states.push((self.now_ms, status));
+        history.push((self.now_ms, status));
         let (verb, kind) = match (previous, status) {
             (_, CONGESTED) => ("is", CaptionKind::Fault),
             (CONGESTED, "") => ("is no longer", CaptionKind::Plain),

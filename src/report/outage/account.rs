@@ -156,10 +156,11 @@ impl<'a> AccountText<'a> {
                 && is_used
             {
                 let name = direction.name();
-                text += &match back_at.since(account.down_at) {
-                    Span::ZERO => format!("; {name} not interrupted"),
-                    after => format!("; {name} after {}", duration(after)),
+                let interruption = match back_at.since(account.down_at) {
+                    Span::ZERO => "not interrupted".to_owned(),
+                    after => format!("after {}", duration(after)),
                 };
+                text = format!("{text}; {name} {interruption}");
             }
         }
         Milestone { label: "service back", at, text }

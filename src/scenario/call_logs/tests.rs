@@ -138,7 +138,7 @@ fn freeswitch_log() -> String {
         format!(
             "\"Fax\",\"{from}\",\"{to}\",\"public\",\"{}\",\"{}\",\"{}\",\"{duration}\",\"{talk}\",\"{cause}\",\"0-1\",\"\",\"\"\n",
             iso(start),
-            answer.map(iso).unwrap_or_default(),
+            answer.map_or_default(iso),
             iso(end),
         )
     })
@@ -150,7 +150,7 @@ fn asterisk_log(extra_fields: usize) -> String {
         let disposition = if is_busy { "BUSY" } else { "ANSWERED" };
         let talk = answer.map_or(0, |answer| end.since(answer).as_nanos() / 1_000_000_000);
         let duration = end.since(start).as_nanos() / 1_000_000_000;
-        let answer = answer.map(|answer| format!("\"{}\"", iso(answer))).unwrap_or_default();
+        let answer = answer.map_or_default(|answer| format!("\"{}\"", iso(answer)));
         let optional_fields = ["\"1778486748.7\"", "\"\"", "\"\"", "\"1778486748.7\"", "7"];
         let extra_text = [&[""], &optional_fields[..extra_fields]].concat().join(",");
         format!(
@@ -351,7 +351,7 @@ fn missing_start_falls_back_to_answer_time() {
         let talk = answer.map_or(0, |answer| end.since(answer).as_nanos() / 1_000_000_000);
         format!(
             "\"0-1\",\"\",\"{direction}\",\"{from}\",\"{to}\",\"{}\",\"{}\",\"{talk}\",\"\",\"\"\n",
-            answer.map(iso).unwrap_or_default(),
+            answer.map_or_default(iso),
             iso(end)
         )
     });

@@ -306,6 +306,6 @@ mod tests {
             "explain shows the original path"
         );
         assert!(loaded.text().contains(" } # ours\n"), "{}", loaded.text());
-        assert!(parse_at("elsewhere/a.toml", loaded.text()).unwrap().scenario == loaded.scenario);
+        assert_eq!(parse_at("elsewhere/a.toml", loaded.text()).unwrap().scenario, loaded.scenario);
     }
 }

@@ -230,7 +230,7 @@ impl Blame<'_, '_> {
         // dispatcher, and otherwise the failover peers if the whole group is down.
         let (alternatives, tries_alternatives) = if let Some(dispatcher) = self.servers.dispatcher()
         {
-            (dispatcher.overflow_servers(&self.servers, load_balancer), true)
+            (dispatcher.overflow_servers(self.servers, load_balancer), true)
         } else {
             (peers.to_vec(), self.context.scenario.failover)
         };

@@ -198,7 +198,7 @@ impl Accounts<'_, '_> {
         }
         let &Job { counted, flow, .. } = self.faxes.get(id);
         self.faxes.stats.record(self.context.now, counted, Some(outcome));
-        self.faxes.schedule_after_think_time(&mut self.context, flow);
+        self.faxes.schedule_after_think_time(self.context, flow);
         let job = self.faxes.get_mut(id);
         job.outcome = Some(outcome);
         let (settlement, breakdown) =

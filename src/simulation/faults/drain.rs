@@ -37,7 +37,7 @@ impl Core<'_, '_> {
             DrainStage::Start => {
                 self.emit(&TraceEvent::DrainBegins(server));
                 self.start_outage(part, PartState::Drained, &mut |run| {
-                    run.stop_taking_jobs(server)
+                    run.stop_taking_jobs(server);
                 });
                 schedule_drain_check(&mut self.context, index, ends_at);
             }

@@ -24,7 +24,7 @@ impl Core<'_, '_> {
             return self.keep_down_until(server, until);
         }
         self.start_outage(Part::Server(server), PartState::Paused, &mut |run| {
-            run.freeze(server, until)
+            run.freeze(server, until);
         });
     }
 

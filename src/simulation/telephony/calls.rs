@@ -248,6 +248,15 @@ impl Core<'_, '_> {
         self.start_or_continue_call(kind, job, capabilities, near, remote, ChannelSource::New)
     }
 
+    /// Returns the pages of `job` that a new call at `server` need not carry again.
+    fn pages_confirmed_before(&self, kind: CallKind, job: Option<JobId>, server: ServerId) -> u32 {
+        match (kind, job) {
+            (CallKind::Outgoing, Some(job)) => self.faxes.get(job).calls.pages_sent_by(server),
+            (CallKind::Incoming, Some(job)) => self.faxes.get(job).pages_received,
+            _ => 0,
+        }
+    }
+
     /// Like [`Self::start_call`], with the channels from `source`.
     pub(crate) fn start_or_continue_call(
         &mut self,
@@ -265,11 +274,7 @@ impl Core<'_, '_> {
         } else {
             (CallStage::Connecting, GAP_BETWEEN_FAXES)
         };
-        let pages_confirmed = match (kind, job) {
-            (CallKind::Outgoing, Some(job)) => self.faxes.get(job).calls.pages_sent_by(server),
-            (CallKind::Incoming, Some(job)) => self.faxes.get(job).pages_received,
-            _ => 0,
-        };
+        let pages_confirmed = self.pages_confirmed_before(kind, job, server);
         let holding_time = match (kind, stage, job) {
             (CallKind::Incoming | CallKind::Outgoing, CallStage::Connecting, Some(job)) => {
                 self.faxes.remaining_holding_time(&mut self.context, job, pages_confirmed)

@@ -161,12 +161,12 @@ fn handover_call_drops_when_the_helper_fails() {
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Pstn);
     script.run_until(330);
     assert_eq!(script.take_inputs(), [(S15, arriving(S14, INCOMING_JOB, 1))]);
-    assert!(script.sim.state.servers[S15].lines.busy() == 1);
+    assert_eq!(script.sim.state.servers[S15].lines.busy(), 1);
     script.fail(ids::Part::Modem(S15));
     let inputs = script.take_inputs();
     assert!(inputs.contains(&(S14, transfer_ended(S15, INCOMING_JOB, 1, false))), "{inputs:?}");
     assert!(inputs.contains(&(S15, transfer_ended(S14, INCOMING_JOB, 1, false))), "{inputs:?}");
-    assert!(script.sim.state.servers[S15].station.disk.used().get() == 0);
+    assert_eq!(script.sim.state.servers[S15].station.disk.used().get(), 0);
 }
 
 #[test]

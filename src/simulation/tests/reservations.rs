@@ -132,7 +132,7 @@ fn handover_call_uses_its_reserved_line() {
     script.receive_all_but(0);
     script.run_until(300);
     script.reserve(S15, S14, INCOMING_JOB, RequestTopic::LineUse, 0);
-    assert!(script.sim.state.servers[S15].lines.spare() == 0);
+    assert_eq!(script.sim.state.servers[S15].lines.spare(), 0);
     script.send_document(S14, S15, INCOMING_JOB, (1, HandoverPurpose::Help), Medium::Pstn);
     assert_eq!(script.sim.state.servers[S15].lines.busy(), 1);
     script.inputs.clear();

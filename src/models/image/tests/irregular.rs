@@ -211,7 +211,7 @@ fn reads_lzw_from_before_tiff_6() {
     let image = strokes(&mut rng(6), WIDTH, 50);
     let strip = weezl::encode::Encoder::new(BitOrder::Lsb, 8).encode(image.bytes()).unwrap();
     let file = TestPage::new(WIDTH, 50, strip).with(259, &[5]).to_file();
-    assert!(read_one(&file) == (image, vec![]));
+    assert_eq!(read_one(&file), (image, vec![]));
 }
 
 #[test]

@@ -266,5 +266,5 @@ fn suggested_command_converts_other_compressions() {
     let message = read(&jpeg).unwrap_err().to_string();
     let (_, command) = message.split_once("`tiffcp ").unwrap();
     let (options, _) = command.split_once(" FILE").unwrap();
-    assert!(read_one(&tiffcp(folder.path(), &jpeg, options)).0 == image);
+    assert_eq!(read_one(&tiffcp(folder.path(), &jpeg, options)).0, image);
 }

@@ -201,7 +201,7 @@ fn resolution_unit_may_be_inches_or_centimetres() {
     // them with 80.31 and 77.17 pixels per centimetre, which are 204 and 196 per inch.
     let at = in_centimetres.len() - 16;
     in_centimetres[at..].copy_from_slice(&[8_031, 100, 7_717, 100].map(u32::to_le_bytes).concat());
-    assert!(read(&in_centimetres) == Ok(vec![page]));
+    assert_eq!(read(&in_centimetres), Ok(vec![page]));
 }
 
 #[test]
@@ -210,7 +210,7 @@ fn photometric_interpretation_and_palette_are_honoured() {
     let file = write_tiff(std::slice::from_ref(&page));
     let inverted = PageImage::new(page.bitmap().inverted(), Resolution::Fine);
     // PhotometricInterpretation (262) is 1 for black-is-zero and 3 for a palette.
-    assert!(read(&replace_entry(&file, 262, [262, 3, 1, 0, 1, 0])) == Ok(vec![inverted.clone()]));
+    assert_eq!(read(&replace_entry(&file, 262, [262, 3, 1, 0, 1, 0])), Ok(vec![inverted.clone()]));
     for (colours, page) in [([0xFFFF, 0].repeat(3), page), ([0, 0xFFFF].repeat(3), inverted)] {
         // Append the colour map, which holds the red, green and blue values of both colours. The
         // entry for ColorMap (320) takes the place of the one for PageNumber (297).
@@ -218,7 +218,7 @@ fn photometric_interpretation_and_palette_are_honoured() {
         let palette = replace_entry(&file, 297, [320, 3, 6, 0, at as u16, (at >> 16) as u16]);
         let palette = replace_entry(&palette, 262, [262, 3, 1, 0, 3, 0]);
         let colours = colours.into_iter().flat_map(u16::to_le_bytes).collect::<Vec<_>>();
-        assert!(read(&[palette, colours].concat()) == Ok(vec![page]));
+        assert_eq!(read(&[palette, colours].concat()), Ok(vec![page]));
     }
 }
 

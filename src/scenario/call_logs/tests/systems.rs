@@ -149,7 +149,7 @@ fn asterisk_master(call: &KnownCall) -> String {
     let KnownCall { id, talk, length, .. } = *call;
     let [from, to] = call.ends(call.own, call.remote);
     let start = iso(call.start);
-    let answer = call.answer().map(iso).unwrap_or_default();
+    let answer = call.answer().map_or_default(iso);
     let end = iso(call.end());
     let epoch = unix(call.start);
     let result = call.result("ANSWERED", "BUSY");
@@ -182,7 +182,7 @@ fn freeswitch(call: &KnownCall) -> String {
     let KnownCall { id, talk, length, .. } = *call;
     let [from, to] = call.ends(call.own, call.remote);
     let start = iso(call.start);
-    let answer = call.answer().map(iso).unwrap_or_default();
+    let answer = call.answer().map_or_default(iso);
     let end = iso(call.end());
     let context = call.way("public", "default");
     let result = call.result("NORMAL_CLEARING", "USER_BUSY");
@@ -291,7 +291,7 @@ fn cisco(call: &KnownCall) -> String {
 fn three_cx_log(call: &KnownCall) -> String {
     let KnownCall { id, extension, remote, .. } = *call;
     let start = iso(call.start);
-    let answer = call.answer().map(iso).unwrap_or_default();
+    let answer = call.answer().map_or_default(iso);
     let end = iso(call.end());
     let talking = clock(call.talk);
     let result = call.result("TerminatedBySrc", "Failed_Busy");

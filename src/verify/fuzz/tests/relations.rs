@@ -149,7 +149,7 @@ const SHARED_CAPACITY_KEYS: [&str; 5] = [
 ];
 
 fn has_trunk_fault(site: &Site, scenario: &Scenario) -> bool {
-    let domains = site.0.get("failure-domains").map(Value::to_string).unwrap_or_default();
+    let domains = site.0.get("failure-domains").map_or_default(Value::to_string);
     domains.contains("trunk-") || scenario.faults.iter().any(|it| matches!(it.part, Part::Trunk(_)))
 }
 
