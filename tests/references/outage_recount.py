@@ -87,7 +87,7 @@ class Fax:
     accepted_by: str | None = None
     taken_by: str | None = None
     call_at: str | None = None
-    last_call_at: str | None = None
+    last_page_at: str | None = None
     copies: set[str] = field(default_factory=set)
     stored: float | None = None
     outcome: str | None = None
@@ -188,8 +188,9 @@ class Recount:
                     fax.stored = None
             case "call_started":
                 fax.call_at = server
-                if fax.outcome is None:
-                    fax.last_call_at = server
+            # Two servers can be calling at once, so the last page tells which of them has delivered.
+            case "page_confirmed" if fax.outcome is None or fax.ended == event["time_s"]:
+                fax.last_page_at = server
             case "call_ended":
                 fax.call_at = None
             case "call_dropped" if fax.outcome is None:
@@ -232,7 +233,7 @@ def tally(faxes: list[Fax]) -> dict[str, Any]:
         "lost": sum(fax.outcome == "lost" for fax in faxes),
         "duplicated": sum(fax.duplicates for fax in faxes),
         "last_s": max((end for end in ends if end < math.inf), default=None),
-        "by_server": dict(Counter(fax.last_call_at for fax in delivered)),
+        "by_server": dict(Counter(fax.last_page_at for fax in delivered)),
     }
 
 
