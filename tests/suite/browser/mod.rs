@@ -144,7 +144,11 @@ fn broken_or_external_links(page: &Path) -> Vec<String> {
         .filter_map(|rest| rest.split('"').next())
         .collect();
     let resolves = |link: &&str| match link.strip_prefix('#') {
-        Some(id) => text.contains(&format!("id=\"{id}\"")),
+        // The animation takes a number as the second to show.
+        Some(id) => {
+            text.contains(&format!("id=\"{id}\""))
+                || id.parse::<f64>().is_ok() && text.contains("hashchange")
+        }
         None => {
             link.starts_with("data:")
                 || page.with_file_name(link.split('#').next().unwrap()).is_file()

@@ -69,7 +69,8 @@ fn published_animation_of_a_takeover() {
 fn published_day_at_the_office() {
     let report =
         generate_and_publish(&["run", "scenarios/office-1993.toml"], 0, "reports/office-1993");
-    browser::assert_printed_sheets(report.path(), 2);
+    // The account of the worst outage needs the third sheet.
+    browser::assert_printed_sheets(report.path(), 3);
 }
 
 /// Capacity planning for an office in two commands: `new`, then `plan`. The report is published in
