@@ -184,10 +184,13 @@ impl HeartbeatScheduler {
                 group.subscribers.insert(scenario.queue_id());
             }
             // Do not batch this sender's heartbeats if a group's timeout can expire between two
-            // consecutive heartbeats.
+            // consecutive heartbeats, or if the clocks split a LAN's peers, who would then hear it in another order.
             let first_group = group_offsets[from];
             let send_interval = adjust_for_clock(interval, scenario.servers[from].clock);
-            if groups[first_group..].iter().any(|group| group.timeout <= send_interval) {
+            let own_groups = &groups[first_group..];
+            let splits_a_lan =
+                own_groups.array_windows().any(|[first, second]| first.key.0 == second.key.0);
+            if splits_a_lan || own_groups.iter().any(|group| group.timeout <= send_interval) {
                 groups.truncate(first_group);
             }
             group_offsets.push(groups.len());

@@ -171,9 +171,6 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
         panic!("{policy} can be wrapped");
     };
     let (expected, wrapped_index) = (simulate(&built_in), Settings::register(configured).index);
-    let servers = &built_in.scenario.servers;
-    let has_clock_groups = built_in.scenario.disturbances.is_empty()
-        && servers.iter().any(|it| it.clock.to_bits() != servers[0].clock.to_bits());
     for wrapper in WRAPPERS.map(|entry| entry.name()) {
         let set =
             vec![format!("policy={wrapper}"), format!("settings.{wrapper}.index={wrapped_index}")];
@@ -189,12 +186,6 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
             wrapped.events = expected.events;
             // The simulator counts these faxes with `counts_on`, which only one wrapper forwards.
             wrapped.with_one_copy = expected.with_one_copy;
-            if wrapped.digest[1] != expected.digest[1] && has_clock_groups {
-                // A batch reaches peers in the order of their clock rates. Their replies then queue
-                // in another order, which shifts times slightly.
-                assert_eq!(wrapped.digest[0], expected.digest[0], "{wrapper}, {policy}:\n{text}");
-                continue;
-            }
             if wrapped.digest[1] != expected.digest[1] {
                 wrapped.digest[3] = expected.digest[3];
             }
