@@ -283,8 +283,11 @@ fn is_found_by_walks(mutant: Mutant, max_walks: u32) -> bool {
     let inputs = (setting_with_mutant(mutant), action_weights(), choices());
     let mut runner = TestRunner::deterministic();
     (0..max_walks).any(|_| {
-        let (setting, weights, choices) =
+        let (mut setting, weights, choices) =
             inputs.new_tree(&mut runner).expect("inputs can be generated").current();
+        // The rarest bugs need a failed LAN and a lost message.
+        setting.budget.failures = setting.budget.failures.max(4);
+        setting.budget.losses = setting.budget.losses.max(4);
         walk::random_walk(&setting, &weights, &choices).is_some()
     })
 }

@@ -15,7 +15,8 @@
 //!   `hardened` sends meanwhile, beyond those of the better baseline, excuses one caller. This is no
 //!   excuse for a second copy.
 //!
-//! At full size, load sharing needs these conditions in 261 of 4,733 cases, and two copies in 80. The sites have
+//! An outgoing fax may also wait for as long as lines are kept for callers, if clearly fewer faxes are then
+//! undelivered. The sites have
 //! no slow links or disks, no drains, and no batch for a number with one line. `hard_days` holds every
 //! policy to three laws on such stressed sites.
 
@@ -42,6 +43,8 @@ const DECIDING_SEEDS: Range<u64> = 1_000..1_100;
 const STAGES: [Range<u64>; 3] = [SCREENING_SEEDS, CONFIRMING_SEEDS, DECIDING_SEEDS];
 
 const ALL_CALLERS: f64 = f64::INFINITY;
+/// The time for which a fax leaves a line to callers, by default.
+const OVERDUE_MINUTES: f64 = 7.5;
 
 const CONVENTIONAL: &[&str] = &["policy=conventional"];
 const PATENT: &[&str] = &["policy=patent"];
@@ -203,10 +206,13 @@ fn is_clearly_above(value: f64, baseline: f64) -> bool {
 impl Service {
     /// Returns the respects in which this is clearly worse than `baseline`.
     fn harms(self, baseline: Self, excused_callers: f64) -> [bool; 3] {
+        let saves_faxes = is_clearly_above(baseline.undelivered, self.undelivered);
+        let minutes_for_callers = if saves_faxes { OVERDUE_MINUTES } else { 0.0 };
         // Losing a backlog is not clearing it.
-        let is_slower = is_clearly_above(self.backlog_minutes, baseline.backlog_minutes)
-            && baseline.undelivered_outgoing < baseline.offered_outgoing / 10.0
-            && !is_clearly_above(baseline.undelivered_outgoing, self.undelivered_outgoing);
+        let is_slower =
+            is_clearly_above(self.backlog_minutes - minutes_for_callers, baseline.backlog_minutes)
+                && baseline.undelivered_outgoing < baseline.offered_outgoing / 10.0
+                && !is_clearly_above(baseline.undelivered_outgoing, self.undelivered_outgoing);
         let sends_fewer =
             is_clearly_above(self.undelivered_outgoing, baseline.undelivered_outgoing);
         [
