@@ -285,9 +285,11 @@ fn is_found_by_walks(mutant: Mutant, max_walks: u32) -> bool {
     (0..max_walks).any(|_| {
         let (mut setting, weights, choices) =
             inputs.new_tree(&mut runner).expect("inputs can be generated").current();
-        // The rarest bugs need a failed LAN and a lost message.
-        setting.budget.failures = setting.budget.failures.max(4);
-        setting.budget.losses = setting.budget.losses.max(4);
+        if mutant == Mutant::LineUseTimeIgnored {
+            // This bug needs a failed LAN and a lost message, and a restart hides it.
+            setting.budget =
+                Budget { losses: 8, doubles: 0, stops: 0, deaths: 0, failures: 3, disks: 0 };
+        }
         walk::random_walk(&setting, &weights, &choices).is_some()
     })
 }
