@@ -438,6 +438,8 @@ pub enum Annotation {
         is_continued: bool,
         /// Whether the server stopped before the last page because of an earlier crash.
         is_shortened: bool,
+        /// Whether a person answered, at a wrong number.
+        is_wrong_number: bool,
         /// The trunk that carried the call.
         trunk: Option<TrunkId>,
     },

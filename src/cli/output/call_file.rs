@@ -32,7 +32,8 @@ pub(in crate::cli) struct CallLogWriter<'r, W: Write> {
     pages: u32,
     /// Whether another fax follows in that call.
     is_continued: bool,
-    is_shortened: bool,
+    /// The reason for that call's failure, if its end does not imply it.
+    reason: Option<&'static str>,
     /// The communication ID of each call in which another fax follows, by server and line.
     open_calls: CompactMap<(ServerId, u32), u32>,
 }
@@ -65,7 +66,7 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
             v34_rate: None,
             pages: 0,
             is_continued: false,
-            is_shortened: false,
+            reason: None,
             open_calls: CompactMap::new(),
         }
     }
@@ -96,12 +97,9 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
             params: call.answered.map_or(0, |_| call.session.params_with(v34)),
             pages: self.pages,
             job_time: now.since(start),
-            connection_time: answered.map_or(Span::ZERO, |answered| now.since(answered)),
-            reason: if self.is_shortened {
-                SHORTENED
-            } else {
-                failure_reason(call.end, is_outgoing)
-            },
+            connection_time: answered
+                .map_or(Span::ZERO, |at| now.since(at).max(MIN_CONNECTION_TIME)),
+            reason: self.reason.unwrap_or(failure_reason(call.end, is_outgoing)),
             dcs: &call.answered.map_or(String::new(), |_| call.session.dcs_with(v34)),
         };
         let id = self.writer.write_in_call(&record, open_call)?;
@@ -112,8 +110,12 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
     }
 }
 
+/// HylaFAX logs at least this for a call that connected (`sendFax` in `FaxSend.c++`).
+const MIN_CONNECTION_TIME: Span = Span::from_secs(1);
 /// HylaFAX's message for a fax that it has shortened after a crash.
 const SHORTENED: &str = "Internal botch; bad post-page handling string";
+/// HylaFAX's message for a call that a person has answered.
+const NO_CARRIER: &str = "No carrier detected";
 
 /// Returns HylaFAX's message for a failed call (from `ClassModem::callStatus` and the session
 /// errors of its Class 1 driver), or an empty string for a successful one.
@@ -133,11 +135,14 @@ impl<W: Write> Observer for CallLogWriter<'_, W> {
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
         match *annotation {
             Annotation::V34Call(rate) => self.v34_rate = Some(rate),
-            Annotation::CallSummary { pages, is_continued, is_shortened, .. } => {
+            Annotation::CallSummary {
+                pages, is_continued, is_shortened, is_wrong_number, ..
+            } => {
                 self.v34_rate = None;
                 self.pages = pages;
                 self.is_continued = is_continued;
-                self.is_shortened = is_shortened;
+                self.reason =
+                    is_shortened.then_some(SHORTENED).or(is_wrong_number.then_some(NO_CARRIER));
             }
             _ => {}
         }

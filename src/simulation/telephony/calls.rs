@@ -645,6 +645,7 @@ impl Core<'_, '_> {
                 pages,
                 is_continued: call.is_continued,
                 is_shortened,
+                is_wrong_number: matches!(call.remote, RemoteEnd::Person),
                 trunk: call.channels[0].map(ChannelGrant::trunk),
             },
         );
