@@ -16,10 +16,10 @@ pub(in crate::cli) fn summarize(rows: &[(&'static str, u32)]) -> String {
 pub(in crate::cli) fn describe(kind: &str, plural: &str) -> String {
     let record = |explanation: &str| format!("{kind} record{plural} ({explanation})");
     match kind {
-        "CALL" => record("incoming calls without a fax"),
+        "CALL" => record("incoming calls that were not answered, or are already counted"),
         "POLL" => record("polled faxes"),
         "PAGE" => record("pager messages"),
-        "UNSENT" | "KILLED" => record("jobs that ended without a call"),
+        "UNSENT" | "KILLED" => record("jobs that were cancelled, or are already counted"),
         "PROXY" => record("faxes sent by another server"),
         "inside" => format!("internal call{plural} (between the site's own numbers)"),
         "other calls" => {

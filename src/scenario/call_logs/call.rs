@@ -14,16 +14,46 @@ pub enum Direction {
 }
 
 /// How a call ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum CallOutcome {
     /// All pages were transferred or, if the log has no page counts, the call was answered.
     Completed,
     /// The number was busy.
     Busy,
-    /// The call did not connect, for a reason other than a busy signal.
+    /// The call did not connect, for a reason that has no variant of its own.
     NoAnswer,
     /// The call connected, but not all pages were transferred.
     Dropped,
+    /// No fax machine could be heard, as when a person answers at a wrong number.
+    NoCarrier,
+    /// The site's own modem or line failed to dial.
+    ModemFailure,
+    /// No call was made, because another program had locked the modem.
+    Locked,
+    /// No call was ever made, because the fax expired in the queue. The start is its submission.
+    Expired,
+}
+
+impl CallOutcome {
+    /// Returns whether the attempt took a line. Only such attempts count against a retry limit.
+    pub(crate) const fn is_call(self) -> bool {
+        !matches!(self, Self::Locked | Self::Expired)
+    }
+
+    /// Returns whether a fax machine answered.
+    pub(crate) const fn is_connected(self) -> bool {
+        matches!(self, Self::Completed | Self::Dropped)
+    }
+
+    /// Returns whether the log blames the site's own modem or line.
+    pub(crate) const fn is_local_failure(self) -> bool {
+        matches!(self, Self::ModemFailure | Self::Locked)
+    }
+
+    /// Returns whether a call was made, and got neither a busy signal nor a fax machine.
+    pub(crate) const fn is_unanswered(self) -> bool {
+        matches!(self, Self::NoAnswer | Self::NoCarrier | Self::ModemFailure)
+    }
 }
 
 /// A fax call or call attempt.

@@ -42,6 +42,7 @@ impl CallLog {
         let voice_calls = self.reading.voice_calls.iter().map(|call| (call, false));
         let mut calls: Vec<_> =
             self.calls.iter().map(|call| (call, true)).chain(voice_calls).collect();
+        calls.retain(|(call, _)| call.outcome.is_call());
         calls.stable_sort_by_key(|(call, _)| call.start);
         for (call, is_fax) in calls {
             let row = self.cells(call, is_fax, &servers);
@@ -67,8 +68,8 @@ impl CallLog {
         let result = match call.outcome {
             CallOutcome::Completed => "completed",
             CallOutcome::Busy => "busy",
-            CallOutcome::NoAnswer => "no-answer",
             CallOutcome::Dropped => "failed",
+            _ => "no-answer",
         };
         let modem = if is_fax {
             servers.qualified_modem(call, self.resolve(call.modem))

@@ -35,7 +35,8 @@ mod tests;
 
 pub(crate) use ambiguity::Ambiguity;
 pub(crate) use assembly::faxes::LoggedFax;
-pub(crate) use assembly::servers::LogServers;
+pub(crate) use assembly::servers::{LogServers, unqualified_modem};
+pub(crate) use assembly::sessions::RowId;
 pub use call::Direction;
 pub(crate) use call::{Call, CallOutcome, CallParty, LogCapabilities};
 pub(crate) use detection::layout::{Candidate, DELIMITERS, find_candidates};
@@ -50,6 +51,7 @@ pub(crate) use mapping::rule::{Aspect, Origin};
 pub(crate) use options::ReadOptions;
 pub(crate) use reading::Reading;
 
+use assembly::lone_rows::{INCOMING_CALL_ROWS, LoneRows, UNSENT_ROWS};
 use assembly::servers::FileServers;
 use assembly::sessions;
 use assembly::table::TableFile;
@@ -265,7 +267,15 @@ impl CallLog {
                     if self.sessions.add_incoming_call(&call, file) {
                         continue;
                     }
-                    "CALL"
+                    state
+                        .lone_rows
+                        .add_incoming_call(&call, self.intern_call(&call, file, line as u32));
+                    INCOMING_CALL_ROWS
+                }
+                Ok(HylafaxRow::Expired(job)) => {
+                    self.other_row_dates.extend(job.start);
+                    state.lone_rows.add_expiry(&job, self.intern_call(&job, file, line as u32));
+                    UNSENT_ROWS
                 }
                 Ok(HylafaxRow::Other(kind, date)) => {
                     self.other_row_dates.extend(date);
@@ -273,7 +283,10 @@ impl CallLog {
                 }
                 Ok(HylafaxRow::Attempt(row)) => {
                     state.has_date.push(row.start.is_some());
-                    self.add_attempt(&row, file, line as u32);
+                    self.sessions.add_attempt(&row, (file, line as u32));
+                    let call = self.intern_call(&row, file, line as u32);
+                    state.lone_rows.add_attempt(&row, &call);
+                    self.calls.push(call);
                     continue;
                 }
                 Err(_) if lines.peek().is_none() && text.is_truncated() && line > 1 => {
@@ -294,14 +307,14 @@ impl CallLog {
         Ok(())
     }
 
-    fn add_attempt(&mut self, row: &hylafax::Attempt<'_>, file: u32, line: u32) {
-        self.sessions.add_attempt(row, (file, line));
+    /// Converts a HylaFAX row to a call.
+    fn intern_call(&mut self, row: &hylafax::Attempt<'_>, file: u32, line: u32) -> Call {
         let mut intern_party = |field: hylafax::FieldText| {
             let text = if values::is_unknown_party(field.text) { "" } else { field.text };
             CallParty { name: self.interner.intern(text), column: field.column as u32 }
         };
         let (near, far) = (intern_party(row.near), intern_party(row.far));
-        self.calls.push(Call {
+        Call {
             // A placeholder for a missing date, which `fill_missing_dates` replaces.
             start: row.start.unwrap_or(Date::MONDAY),
             submitted: None,
@@ -316,18 +329,22 @@ impl CallLog {
             far,
             file,
             line,
-        });
+        }
     }
 
     /// Completes the calls of HylaFAX files after all have been read.
-    fn finish_hylafax(&mut self, state: HylafaxState) -> Result<(), CallLogError> {
+    fn finish_hylafax(&mut self, mut state: HylafaxState) -> Result<(), CallLogError> {
+        for dates in state.submitted.values_mut() {
+            dates.sort_unstable();
+        }
         if !state.has_date.is_empty() {
             self.fill_missing_dates(state.has_date)?;
+            self.add_lone_rows(&state.lone_rows, &state.submitted);
             self.formats.push("HylaFAX xferfaxlog".to_owned());
             self.fields = vec!["date", "duration", "sender", "number", "pages", "reason"];
         }
         self.capabilities.has_submissions = !state.submitted.is_empty();
-        self.assign_submission_times(state.submitted);
+        self.assign_submission_times(&state.submitted);
         Ok(())
     }
 
@@ -401,14 +418,9 @@ impl CallLog {
 
     /// Sets the submission time of each outgoing call to the latest submission of its job number
     /// that is not after the call.
-    fn assign_submission_times(&mut self, mut submitted: HashMap<StringId, Vec<Date>>) {
-        for dates in submitted.values_mut() {
-            dates.sort_unstable();
-        }
+    fn assign_submission_times(&mut self, submitted: &Submissions) {
         for call in self.calls.iter_mut().filter(|call| call.direction == Direction::Outgoing) {
-            let dates = submitted.get(&call.job).map_or(&[][..], Vec::as_slice);
-            let earlier_count = dates.partition_point(|date| *date <= call.start);
-            call.submitted = earlier_count.checked_sub(1).map(|last| dates[last]);
+            call.submitted = latest_submission(submitted, call);
         }
     }
 
@@ -492,8 +504,18 @@ impl SeenRows {
 struct HylafaxState {
     /// For each call, whether its row has a date.
     has_date: Vec<bool>,
-    /// Submission times by job number.
-    submitted: HashMap<StringId, Vec<Date>>,
+    submitted: Submissions,
+    lone_rows: LoneRows,
+}
+
+/// Submission times by job number.
+type Submissions = HashMap<StringId, Vec<Date>>;
+
+/// Returns the latest submission of the job of `call` that is not after the call. The times of each
+/// job must be sorted.
+fn latest_submission(submitted: &Submissions, call: &Call) -> Option<Date> {
+    let dates = submitted.get(&call.job)?;
+    dates[..dates.partition_point(|date| *date <= call.start)].last().copied()
 }
 
 /// Returns whether one of the first lines of `text` is a row of a HylaFAX `xferfaxlog`.

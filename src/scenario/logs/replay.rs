@@ -143,9 +143,11 @@ fn attempts(log: &CallLog, fax: &LoggedFax, keep_call_times: bool) -> LoggedCall
     }
     let failed_call = |call: &Call| {
         let result = match call.outcome {
-            CallOutcome::Completed => return None,
+            CallOutcome::Completed | CallOutcome::Locked | CallOutcome::Expired => return None,
             CallOutcome::Busy => CallResult::Busy,
-            CallOutcome::NoAnswer => CallResult::NoAnswer,
+            CallOutcome::NoAnswer | CallOutcome::NoCarrier | CallOutcome::ModemFailure => {
+                CallResult::NoAnswer
+            }
             CallOutcome::Dropped => CallResult::Broken,
         };
         Some(FailedCall { result, duration: call.duration.unwrap_or_default(), pages: call.pages })
@@ -157,7 +159,9 @@ fn attempts(log: &CallLog, fax: &LoggedFax, keep_call_times: bool) -> LoggedCall
     let call_time = row_time.filter(|_| pages_done > 0).map(|time| {
         Span::from_nanos(time.as_nanos().saturating_mul(pages).div_ceil(pages - pages_done))
     });
-    LoggedCalls { failed, is_given_up: !fax.is_completed, call_time, ..LoggedCalls::default() }
+    // A fax that was never dialled is offered like any other.
+    let is_given_up = !fax.is_completed && !failed.is_empty();
+    LoggedCalls { failed, is_given_up, call_time, ..LoggedCalls::default() }
 }
 
 /// Returns the offset from each call's timestamp to its assumed start. Calls in the same minute are

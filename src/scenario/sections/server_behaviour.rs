@@ -115,6 +115,9 @@ has_content!(variants of Profile {
     "Hylafax" => Hylafax,
 });
 
+/// The value of `dials-to-person` in [`HYLAFAX`].
+pub(crate) const HYLAFAX_DIALS_TO_PERSON: usize = 2;
+
 /// The keys and TOML values of HylaFAX 6.0.7 with iaxmodem 1.2.0, from the calibration runs of
 /// `docs/accuracy.md`, apart from its turnarounds. The names in capitals are HylaFAX's settings and functions.
 const HYLAFAX: [(&str, &str); 9] = [

@@ -197,14 +197,26 @@ fn endpoints_map_to_entities_of_the_same_name() {
 }
 
 #[test]
-fn call_rows_are_skipped_and_counted() {
-    let call = row("07:59", "CALL", "", ["fax", "100", ""], 0, "");
+fn rows_of_other_kinds_are_skipped_and_counted() {
+    let call = row("07:59", "POLL", "", ["fax", "100", ""], 0, "");
     let submit = "03/30/08 08:00\tSUBMIT\t\"\"\t\"\"\t7\n";
     let log = [&call, submit, &call, &send_row("08:00", "7", 1, "")].concat();
     let loaded = load_with_logs("", LOG_TRAFFIC, &[&log]).unwrap();
     let replay = replays(&loaded)[0];
-    assert_eq!(replay.left_out, [("CALL", 2)]);
+    assert_eq!(replay.left_out, [("POLL", 2)]);
     assert_eq!(replay.rows[0].at, Time::ZERO + Span::from_secs(60), "the log begins with a call");
+}
+
+#[test]
+fn call_row_is_replayed_unless_it_has_a_fax() {
+    let [call, fax] =
+        ["CALL", "RECV"].map(|kind| row("08:00", kind, "", ["fax", "100", ""], 1, ""));
+    let voice_call = row("09:00", "CALL", "", ["fax", "100", ""], 0, "No sender protocol");
+    for rows in [[&fax, &call, &voice_call], [&voice_call, &call, &fax]] {
+        let log = rows.map(String::as_str).concat();
+        let loaded = load_with_logs("", LOG_TRAFFIC, &[&log]).unwrap();
+        assert_eq!(replays(&loaded)[0].rows.len(), 2, "{log}");
+    }
 }
 
 /// HylaFAX+ logs a `SUBMIT` row when a job is submitted.

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use crate::base::words::{by_count, format_count};
 use crate::cli::output::skipped_rows;
 use crate::report::format;
-use crate::scenario::call_logs::{Aspect, CallLog, LogServers, Origin, Reading};
+use crate::scenario::call_logs::{Aspect, CallLog, CallOutcome, LogServers, Origin, Reading};
 
 /// The width at which the list of columns is wrapped.
 const LINE_WIDTH: usize = 100;
@@ -55,8 +55,13 @@ pub(super) fn summarize(log: &CallLog) -> String {
             let _ = writeln!(text, "{count:width$} {description}");
         }
     };
-    let fax_calls = log.calls.len() as u32;
+    let count_with = |outcome| log.calls.iter().filter(|it| it.outcome == outcome).count() as u32;
+    let locked = count_with(CallOutcome::Locked);
+    let expired = count_with(CallOutcome::Expired);
+    let fax_calls = log.calls.len() as u32 - locked - expired;
     add_row(fax_calls, &format!("fax call{} {period}", plural(fax_calls)));
+    add_row(locked, &format!("attempt{} on a locked modem", plural(locked)));
+    add_row(expired, &format!("job{} that expired before any call", plural(expired)));
     let supplements = reading.supplements;
     add_row(supplements, &format!("row{} with further times of those calls", plural(supplements)));
     for (reason, count) in log.skipped_rows() {

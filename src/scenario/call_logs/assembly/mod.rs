@@ -7,6 +7,7 @@ pub(super) mod faxes;
 pub(super) mod join;
 pub(super) mod labels;
 pub(super) mod leg;
+pub(super) mod lone_rows;
 pub(super) mod matcher;
 pub(super) mod outliers;
 pub(super) mod routing;

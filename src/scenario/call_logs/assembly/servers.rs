@@ -5,7 +5,7 @@ use std::borrow::Cow;
 
 use crate::base::ordering::CompactMap;
 use crate::scenario::call_logs::input::words;
-use crate::scenario::call_logs::{Call, CallLog, StringId};
+use crate::scenario::call_logs::{Call, CallLog, CallOutcome, StringId};
 
 /// The servers from which the files of a log come.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -38,7 +38,8 @@ impl LogServers {
         };
         let mut by_modem = CompactMap::new();
         let mut by_file = vec![None; log.files.len()];
-        for call in &log.calls {
+        // An expired fax has no modem, which does not make it one of a further server.
+        for call in log.calls.iter().filter(|call| call.outcome != CallOutcome::Expired) {
             let modem = log.interner.resolve(call.modem);
             let file = call.file as usize;
             if let Some(server_name) = server_name_from_modem(modem) {
@@ -78,6 +79,11 @@ impl LogServers {
             None => format!("server{}:{modem}", self.index_of(call) + 1).into(),
         }
     }
+}
+
+/// Returns the name of a modem without that of its server.
+pub(crate) fn unqualified_modem(modem: &str) -> &str {
+    server_name_from_modem(modem).map_or(modem, |server| &modem[server.len() + 1..])
 }
 
 /// Extracts the server name from a modem name.

@@ -6,14 +6,14 @@
 
 use crate::base::ordering::{CompactMap, CompactSet};
 use crate::base::units::{Date, Span};
-use crate::scenario::call_logs::input::hylafax::{Attempt, IncomingCall};
+use crate::scenario::call_logs::input::hylafax::Attempt;
 use crate::scenario::call_logs::{Call, CallLog, CallOutcome, Direction};
 
 /// The index of a row's file, and its line number.
 pub(crate) type RowId = (u32, u32);
 
 /// A row's date is cut to the minute, so its fax may have started this much later.
-const DATE_RESOLUTION: Span = Span::from_secs(60);
+pub(super) const DATE_RESOLUTION: Span = Span::from_secs(60);
 /// The most by which one fax of a call may seem to overlap the next, or to be apart from it.
 const ROUNDING: Span = Span::from_secs(3);
 /// The most time that a call takes besides its faxes. A longer `CALL` row is about another call.
@@ -39,6 +39,8 @@ struct Session {
     /// The number that was dialled, or the station ID of the caller.
     far_end: String,
     last_row: RowId,
+    /// The date of the last row.
+    date: Date,
     /// The total duration of the rows so far.
     duration: Span,
     /// The earliest and latest time at which the last fax ended, or `None` if none can follow it.
@@ -49,6 +51,9 @@ impl Sessions {
     /// Adds a `SEND` or `RECV` row. The rows of a file must be added in their order.
     pub(crate) fn add_attempt(&mut self, attempt: &Attempt<'_>, row: RowId) {
         let (Some(date), Some(duration)) = (attempt.start, attempt.duration) else { return };
+        if !attempt.outcome.is_call() {
+            return;
+        }
         let id = attempt.communication_id;
         let (mut start_window, mut total) = ((date, date + DATE_RESOLUTION), duration);
         let latest = self.latest.get(attempt.modem);
@@ -70,6 +75,7 @@ impl Sessions {
             direction: attempt.direction,
             far_end: attempt.far.text.to_owned(),
             last_row: row,
+            date,
             duration: total,
             end_window: can_continue
                 .then(|| (start_window.0 + duration, start_window.1 + duration)),
@@ -79,12 +85,14 @@ impl Sessions {
 
     /// Adds a `CALL` row of the file with the index `file`. Returns whether the row belongs to
     /// received faxes.
-    pub(crate) fn add_incoming_call(&mut self, call: &IncomingCall<'_>, file: u32) -> bool {
+    pub(crate) fn add_incoming_call(&mut self, call: &Attempt<'_>, file: u32) -> bool {
+        let Some(duration) = call.duration else { return false };
         let Some(session) = self.latest.remove(call.modem) else { return false };
-        let extra_time = call.duration.saturating_sub(session.duration);
+        let extra_time = duration.saturating_sub(session.duration);
         let is_same_call = !session.id.is_empty()
             && (session.id.as_str(), session.last_row.0) == (call.communication_id, file)
             && session.direction == Direction::Incoming
+            && call.start.is_none_or(|start| start <= session.date)
             && extra_time <= MAX_EXTRA_TIME;
         if is_same_call {
             self.extra_times.insert(session.last_row, extra_time);

@@ -19,7 +19,9 @@ impl CallLog {
         let mut all_windows = vec![(Span::ZERO, LAST_SECOND); self.calls.len()];
         let mut calls_by_modem: HashMap<(u32, StringId), Vec<usize>> = HashMap::new();
         for (index, call) in self.calls.iter().enumerate() {
-            calls_by_modem.entry((call.file, call.modem)).or_default().push(index);
+            if call.outcome.is_call() {
+                calls_by_modem.entry((call.file, call.modem)).or_default().push(index);
+            }
         }
         for call_indices in calls_by_modem.values() {
             if let Some(windows) = self.modem_start_windows(call_indices) {

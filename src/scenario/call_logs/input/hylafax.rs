@@ -13,11 +13,13 @@ use crate::base::units::{Date, Span};
 use crate::scenario::call_logs::call::{CallOutcome, Direction};
 
 const MIN_FIELDS: usize = 14;
-/// The known record types other than `SEND`, `RECV` and `SUBMIT`. None adds a fax sent or
-/// received by this server.
+/// The known record types other than `SEND`, `RECV` and `SUBMIT`.
 const OTHER_KINDS: [&str; 6] = ["CALL", "POLL", "PAGE", "UNSENT", "PROXY", "KILLED"];
 /// The label under which rows of an unknown record type are counted as skipped.
 const UNKNOWN_KIND: &str = "others";
+/// The reason in the `UNSENT` row of an expired job (`timeoutJob` in HylaFAX+'s `faxQueueApp.c++`).
+/// Jobs that were removed, rejected or given up get such a row too, with other reasons.
+const EXPIRY_REASON: &str = "kill time expired";
 /// The largest page count that is accepted.
 const MAX_PAGES: u32 = 10_000;
 
@@ -44,8 +46,10 @@ mod field {
 pub(crate) enum Row<'l> {
     /// An attempt to send or receive a fax.
     Attempt(Attempt<'l>),
-    /// The summary of an incoming call, whether or not it carried faxes.
-    Call(IncomingCall<'l>),
+    /// The summary of an incoming call, whether or not it carried faxes. It is timed from the answer.
+    Call(Attempt<'l>),
+    /// The end of a job whose kill time has passed, with or without calls (HylaFAX+ only).
+    Expired(Attempt<'l>),
     /// A job submission (HylaFAX+ only), with the job number and the time.
     Submitted(&'l str, Option<Date>),
     /// Any other row, with its record type and time.
@@ -80,16 +84,6 @@ pub(crate) struct Attempt<'l> {
     pub(crate) outcome: CallOutcome,
 }
 
-/// A `CALL` row that has a duration.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct IncomingCall<'l> {
-    pub(crate) start: Option<Date>,
-    pub(crate) communication_id: &'l str,
-    pub(crate) modem: &'l str,
-    /// The time from the answer to the end of the call.
-    pub(crate) duration: Span,
-}
-
 /// The text of a field and its position in the line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct FieldText<'l> {
@@ -108,33 +102,43 @@ pub(crate) struct RowError {
 impl<'l> Row<'l> {
     pub(crate) fn parse(line: &'l str) -> Result<Self, RowError> {
         let fields = RowFields::new(line);
-        let field_count = fields.0.len();
-        if field_count == 1 {
+        if fields.0.len() == 1 {
             let message = "this row has no tabs; expected at least 14 tab-separated fields";
             return Err(RowError { column: 1, message: message.to_owned() });
         }
-        let direction = match fields.text(field::KIND) {
-            "SEND" => Direction::Outgoing,
-            "RECV" => Direction::Incoming,
+        match fields.text(field::KIND) {
+            "SEND" => Attempt::parse(&fields, Direction::Outgoing).map(Self::Attempt),
+            "RECV" => Attempt::parse(&fields, Direction::Incoming).map(Self::Attempt),
             "SUBMIT" => {
                 let date = parse_date(fields.text(field::DATE)).unwrap_or(None);
-                return Ok(Self::Submitted(fields.text(field::JOB), date));
+                Ok(Self::Submitted(fields.text(field::JOB), date))
             }
             other => {
                 let kind = parse_other_kind(other)
                     .map_err(|message| fields.error(field::KIND, &message))?;
-                let start = parse_date(fields.text(field::DATE)).unwrap_or(None);
-                return Ok(match (kind, parse_duration(fields.text(field::JOB_TIME))) {
-                    ("CALL", Ok(Some(duration))) => Self::Call(IncomingCall {
-                        start,
-                        communication_id: fields.text(field::COMMUNICATION_ID),
-                        modem: fields.text(field::MODEM),
-                        duration,
-                    }),
-                    _ => Self::Other(kind, start),
-                });
+                Ok(Self::parse_other(&fields, kind))
             }
+        }
+    }
+
+    /// Parses a row of one of the `OTHER_KINDS`. Its fields may be missing or invalid.
+    fn parse_other(fields: &RowFields<'l>, kind: &'static str) -> Self {
+        let row = match kind {
+            "CALL" => Attempt::parse(fields, Direction::Incoming).ok().map(Self::Call),
+            "UNSENT" if fields.text(field::REASON).to_lowercase().contains(EXPIRY_REASON) => {
+                Attempt::parse(fields, Direction::Outgoing).ok().map(Self::Expired)
+            }
+            _ => None,
         };
+        row.unwrap_or_else(|| {
+            Self::Other(kind, parse_date(fields.text(field::DATE)).unwrap_or(None))
+        })
+    }
+}
+
+impl<'l> Attempt<'l> {
+    fn parse(fields: &RowFields<'l>, direction: Direction) -> Result<Self, RowError> {
+        let field_count = fields.0.len();
         if field_count < MIN_FIELDS {
             let message = format!(
                 "this row has {field_count} fields; expected at least 14, separated by tabs"
@@ -159,7 +163,7 @@ impl<'l> Row<'l> {
             Direction::Outgoing => (field::SENDER, field::NUMBER),
             Direction::Incoming => (field::NUMBER, field::REMOTE_STATION_ID),
         };
-        Ok(Self::Attempt(Attempt {
+        Ok(Self {
             start: date,
             direction,
             communication_id: fields.text(field::COMMUNICATION_ID),
@@ -172,7 +176,7 @@ impl<'l> Row<'l> {
             duration,
             connection_time,
             outcome: classify_outcome(fields.text(field::REASON), transferred_pages, is_connected),
-        }))
+        })
     }
 }
 
@@ -299,12 +303,19 @@ fn parse_duration(text: &str) -> Result<Option<Span>, String> {
     Ok(Some(Span::from_secs(seconds)))
 }
 
-/// Prefixes of HylaFAX's failure reasons for calls that reached no fax machine (see
-/// `ClassModem::callStatus` in its source). The log gives such calls a connection time even though
-/// they did not connect. Reasons that are not specific to HylaFAX, such as a busy signal, are
-/// recognised by `values::parse_status`.
-const NO_CONNECTION_REASONS: [&str; 5] =
-    ["no carrier", "no local dialtone", "invalid dialing", "glare", "ringback"];
+/// Prefixes of HylaFAX's failure reasons for attempts that reached no fax machine, from
+/// `ClassModem::callStatus` and `FaxServer::sendFax` in its source. The latter also says which are
+/// faults of the modem. The log may give such attempts a connection time.
+const NO_CONNECTION_REASONS: [(&str, CallOutcome); 8] = [
+    ("no carrier", CallOutcome::NoCarrier),
+    ("ringback", CallOutcome::NoAnswer),
+    ("no local dialtone", CallOutcome::ModemFailure),
+    ("invalid dialing", CallOutcome::ModemFailure),
+    ("unknown problem", CallOutcome::ModemFailure),
+    ("glare", CallOutcome::ModemFailure),
+    ("unable to configure modem", CallOutcome::ModemFailure),
+    ("can not lock modem", CallOutcome::Locked),
+];
 
 /// Determines an attempt's outcome from its failure reason. On success the reason is empty, or `OK`
 /// in some programs.
@@ -312,17 +323,20 @@ fn classify_outcome(reason: &str, pages: u32, is_connected: bool) -> CallOutcome
     if reason.is_empty() || reason.eq_ignore_ascii_case("ok") {
         return CallOutcome::Completed;
     }
+    if pages > 0 {
+        return CallOutcome::Dropped;
+    }
     let lower = reason.to_lowercase();
+    let known = NO_CONNECTION_REASONS.iter().find(|(prefix, _)| lower.starts_with(prefix));
+    if let Some((_, outcome)) = known {
+        return *outcome;
+    }
     match values::parse_status(reason, false) {
-        _ if pages > 0 => CallOutcome::Dropped,
         Some(CallStatus::Busy) => CallOutcome::Busy,
         Some(CallStatus::NotReached) => CallOutcome::NoAnswer,
         // For a call that did not connect, GOfax.IP (a HylaFAX backend) writes FreeSWITCH's hangup
         // cause, which is in upper case, and still reports a connection time.
         _ if reason.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'_') => {
-            CallOutcome::NoAnswer
-        }
-        _ if NO_CONNECTION_REASONS.iter().any(|prefix| lower.starts_with(prefix)) => {
             CallOutcome::NoAnswer
         }
         _ if is_connected => CallOutcome::Dropped,
@@ -431,6 +445,9 @@ mod tests {
             assert_eq!(outcome(busy, "0:00"), CallOutcome::Busy, "{busy}");
         }
         assert_eq!(outcome("\"NO_ANSWER\"", "0:00"), CallOutcome::NoAnswer);
+        assert_eq!(outcome("No carrier detected {E002}", "0:08"), CallOutcome::NoCarrier);
+        assert_eq!(outcome("No local dialtone", "0:00"), CallOutcome::ModemFailure);
+        assert_eq!(outcome("Can not lock modem device {E346}", "0:00"), CallOutcome::Locked);
         assert_eq!(
             outcome("\"No response to EOP repeated 3 tries\"", "0:42"),
             CallOutcome::Dropped

@@ -240,10 +240,10 @@ fn skipped_log_records_are_noted() {
                    documents = \"letter\"\n";
     let dir = TestDir::new(&format!("{}{traffic}", &OFFICE[..OFFICE.find("[[traffic]]").unwrap()]));
     let log = include_str!("../../../fixtures/xferfaxlog");
-    fs::write(dir.path("log"), log.replacen("SEND", "CALL", 1)).unwrap();
+    fs::write(dir.path("log"), log.replacen("SEND", "POLL", 1)).unwrap();
     let output = dir.faxsim("run office.toml");
     let expected = "note: traffic1: the run ends before 2 of the 3 faxes in its log; remove `length` to replay them all\n\
-                note: traffic1: skipped in its log: 1 CALL record (incoming calls without a fax)\n";
+                note: traffic1: skipped in its log: 1 POLL record (polled faxes)\n";
     assert_eq!((output.code, &*output.stderr), (0, expected));
 }
 
