@@ -2,8 +2,10 @@
 //! `blocking` compute its metrics, and `model` fits a scenario to it, replacing the records with arrival rates (`rates`),
 //! their variation from day to day (`variation`), bursts (`bursts`, `bunching`, `arrivals`, `backlogs`) and size
 //! distributions (`sizes`), which `traffic` combines into sources. `unusual` finds the periods that
-//! the model leaves out, and `notes` names them. `turnaround` estimates the time between the calls of
-//! a HylaFAX modem. `replay` writes a scenario with the logged faxes instead of the fitted ones.
+//! the model leaves out, and `notes` names them. `outages` and `silences` find the site's own failures,
+//! and `faults` names them. The other failures give the `retries` and the `far_ends`. `turnaround`
+//! estimates the time between the calls of a HylaFAX modem. `replay` writes a scenario with the logged
+//! faxes instead of the fitted ones.
 
 use std::path::PathBuf;
 
@@ -14,12 +16,17 @@ mod backlogs;
 mod blocking;
 mod bunching;
 mod bursts;
+mod far_ends;
+mod faults;
 mod hours;
 mod lines;
 mod model;
 mod notes;
+mod outages;
 mod rates;
 mod replay;
+mod retries;
+mod silences;
 mod sizes;
 mod summary;
 #[cfg(test)]
@@ -34,6 +41,7 @@ pub(crate) use summary::SiteSummary;
 
 use self::hours::{HourlyCounts, pool_business_days};
 use self::lines::fewest_lines;
+use self::outages::{Outages, Scope};
 use self::unusual::UnusualPeriods;
 use crate::base::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::base::units::{Date, Span, Time};
@@ -70,6 +78,7 @@ pub(crate) struct SiteLog {
     is_included: Vec<bool>,
     /// Empty for a part of a log.
     unusual: UnusualPeriods,
+    outages: Outages,
     /// The number of lines of each server.
     lines: Vec<u32>,
     /// Whether any outgoing call has a duration, and whether any incoming one has.
@@ -87,18 +96,35 @@ impl SiteLog {
         let last_call_start = log.calls[log.calls.len() - 1].start;
         let hours = last_call_start.since(start).as_nanos() / HOUR.as_nanos() + 1;
         let mut site = Self::new(log, start, vec![true; hours as usize], Vec::new());
+        site.outages = Outages::find(&site);
         site.lines = site.lines_per_server();
+        site.leave_out_outages();
+        let without_outages = site.is_included.clone();
         let counts = site.hourly_batches(site.faxes.iter());
-        site.leave_out(UnusualPeriods::find(&counts));
+        site.leave_out(UnusualPeriods::find(&counts), &without_outages);
         // An hour with a burst is no rush if the other hours have such bursts too.
         if site.has_unmodelled_rushes() {
-            site.leave_out(UnusualPeriods::find_among_bursts(&counts, site.dispersion()));
+            let unusual = UnusualPeriods::find_among_bursts(&counts, site.dispersion());
+            site.leave_out(unusual, &without_outages);
         }
         Ok(site)
     }
 
-    fn leave_out(&mut self, unusual: UnusualPeriods) {
-        self.is_included.fill(true);
+    /// Leaves out the hours of outages, unless no other day shows the traffic at that time.
+    fn leave_out_outages(&mut self) {
+        let outage_hours = self.outage_hours();
+        let counts = self.hourly_counts([].into_iter());
+        let slot = |hour: usize| pool_business_days(counts.hour_of_week(hour));
+        let other_hours = (0..counts.len()).filter(|hour| !outage_hours.contains(hour));
+        let covered: CompactSet<usize> = other_hours.map(slot).collect();
+        for &hour in &outage_hours {
+            self.is_included[hour] = !covered.contains(&slot(hour));
+        }
+    }
+
+    /// Includes the hours for which `is_usable` is true, apart from the `unusual` ones.
+    fn leave_out(&mut self, unusual: UnusualPeriods, is_usable: &[bool]) {
+        self.is_included.copy_from_slice(is_usable);
         for hour in unusual.left_out() {
             self.is_included[hour] = false;
         }
@@ -125,6 +151,7 @@ impl SiteLog {
             hours: is_included.len() as u64,
             is_included,
             unusual: UnusualPeriods::default(),
+            outages: Outages::default(),
             lines,
         }
     }
@@ -162,6 +189,7 @@ impl SiteLog {
         let (early, late) = (part(true)?, part(false)?);
         let (in_early, in_late) = self.is_included.split_at(early_hours as usize);
         let mut early = Self::new(early, self.start, in_early.to_vec(), self.lines.clone());
+        early.outages = self.outages.for_part();
         if early.servers.names != self.servers.names {
             early.lines = early.lines_per_server();
         }
@@ -172,9 +200,12 @@ impl SiteLog {
         let is_compared =
             |(hour, is_included): (usize, &bool)| *is_included && covered.contains(&slot(hour));
         let in_late: Vec<_> = (in_early.len()..).zip(in_late).map(is_compared).collect();
-        in_late
-            .contains(&true)
-            .then(|| (early, Self::new(late, split_date, in_late, self.lines.clone())))
+        if !in_late.contains(&true) {
+            return None;
+        }
+        let mut late = Self::new(late, split_date, in_late, self.lines.clone());
+        late.outages = self.outages.for_part();
+        Some((early, late))
     }
 
     /// Builds a log from the calls of a simulated run. The new log has the hours and the line count
@@ -221,8 +252,12 @@ impl SiteLog {
 
     /// Returns whether the hour of `date` counts in a model and in a comparison with one.
     fn includes(&self, date: Date) -> bool {
-        let hour = date.since(self.start).as_nanos() / HOUR.as_nanos();
-        self.is_included.get(hour as usize) == Some(&true)
+        self.is_included.get(self.hour_of(date)) == Some(&true)
+    }
+
+    /// Returns the number of whole hours from the start of the log to `date`.
+    fn hour_of(&self, date: Date) -> usize {
+        (date.since(self.start).as_nanos() / HOUR.as_nanos()) as usize
     }
 
     fn hourly_counts(&self, dates: impl Iterator<Item = Date>) -> HourlyCounts {
@@ -296,6 +331,10 @@ impl SiteLog {
         &self.log.calls[fax.first_call()]
     }
 
+    fn calls_of<'s>(&'s self, fax: &'s LoggedFax) -> impl Iterator<Item = &'s Call> {
+        fax.calls().map(|index| &self.log.calls[index])
+    }
+
     /// Returns when `fax` was submitted, or the date of its first call if that is unknown.
     fn arrival(&self, fax: &LoggedFax) -> Date {
         call_arrival(self.first_call(fax))
@@ -319,12 +358,18 @@ impl SiteLog {
     /// for each of its modems, and these peaks are summed. If the log has implausibly many modem
     /// names, the peak of the whole server is used instead. If the records have only minute
     /// resolution, a peak is the fewest lines with which every call could start within its minute.
+    /// A modem that never worked does not count.
     fn lines_per_server(&self) -> Vec<u32> {
         let slack = self.start_slack();
         let mut per_modem = vec![CompactMap::<StringId, Vec<_>>::new(); self.servers.names.len()];
         let mut per_server = vec![Vec::new(); self.servers.names.len()];
+        let dead_modems = self.outages.list.iter().filter(|outage| self.is_dead_modem(outage));
+        let dead_modems: CompactSet<Scope> = dead_modems.map(|outage| outage.scope).collect();
         for call in &self.log.calls {
             let (server, times) = (self.servers.index_of(call), (call.start, self.line_time(call)));
+            if !call.outcome.is_call() || dead_modems.contains(&Scope::Modem(server, call.modem)) {
+                continue;
+            }
             per_modem[server].entry(call.modem).or_default().push(times);
             per_server[server].push(times);
         }
@@ -332,8 +377,8 @@ impl SiteLog {
             let server_peak = fewest_lines(&whole_server, slack).max(1);
             // Some programs log a different modem name for every call.
             let has_real_modems = modems.len() <= server_peak as usize * MAX_MODEMS_PER_LINE;
-            let modem_lines = modems.values().map(|calls| fewest_lines(calls, slack)).sum();
-            if has_real_modems { modem_lines } else { server_peak }
+            let modem_lines = modems.values().map(|calls| fewest_lines(calls, slack)).sum::<u32>();
+            if has_real_modems { modem_lines.max(1) } else { server_peak }
         });
         lines.collect()
     }

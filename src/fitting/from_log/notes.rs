@@ -7,7 +7,7 @@ use super::{HOUR, SiteLog};
 use crate::base::units::Span;
 
 /// The most periods that one sentence names.
-const MAX_NAMED: usize = 5;
+pub(super) const MAX_NAMED: usize = 5;
 /// A log of at most this many clock hours is checked for how much of them it fills.
 const SHORT_LOG_HOURS: u64 = 4;
 /// A short log must fill this fraction of its clock hours.

@@ -48,22 +48,33 @@ pub(crate) struct SiteSummary {
     pub(crate) daily_blocking: Vec<BlockingCurve>,
 }
 
+/// The part of a log that is summarised.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Selection {
+    All,
+    /// The included hours, without the site's own failures and the delays that these caused.
+    Ordinary,
+}
+
 impl SiteLog {
     /// Computes the summary metrics of the whole log.
     pub(crate) fn summary(&self) -> SiteSummary {
-        self.summary_where(&|_| true)
+        self.summary_of(Selection::All)
     }
 
-    /// Computes the summary metrics of the hours in which the log is compared with a model.
+    /// Computes the summary metrics of the hours and calls in which the log is compared with a model.
     pub(crate) fn summary_of_included_hours(&self) -> SiteSummary {
-        self.summary_where(&|date| self.includes(date))
+        self.summary_of(Selection::Ordinary)
     }
 
-    /// Computes the summary metrics of the calls that start, and the faxes that arrive, at a date
-    /// for which `is_selected` is true.
-    fn summary_where(&self, is_selected: &dyn Fn(Date) -> bool) -> SiteSummary {
-        let calls = || self.log.calls.iter().filter(|call| is_selected(call.start));
-        let faxes = || self.faxes.iter().filter(|fax| is_selected(self.arrival(fax)));
+    fn summary_of(&self, selection: Selection) -> SiteSummary {
+        let is_all = selection == Selection::All;
+        let is_selected = &|call: &Call| {
+            call.outcome.is_call()
+                && (is_all || self.includes(call.start) && self.is_ordinary(call))
+        };
+        let calls = || self.log.calls.iter().filter(|call| is_selected(call));
+        let faxes = || self.faxes.iter().filter(|fax| is_all || self.includes(self.arrival(fax)));
         let sent_faxes =
             || faxes().filter(|it| self.first_call(it).direction == Direction::Outgoing);
         let pages: u64 = calls().map(|it| u64::from(it.pages)).sum();
@@ -76,7 +87,7 @@ impl SiteLog {
         }
 
         let (mut outgoing_calls, mut busy_signals) = (0, 0);
-        let is_dial = |call: &&Call| is_selected(call.start) && !self.log.is_continuation(call);
+        let is_dial = |call: &&Call| is_selected(call) && !self.log.is_continuation(call);
         for call in self.outgoing_calls().filter(is_dial) {
             outgoing_calls += 1;
             busy_signals += u32::from(call.outcome == CallOutcome::Busy);
@@ -84,7 +95,12 @@ impl SiteLog {
         let sent = sent_faxes().count();
         let starts = self.call_starts();
         let mut delivery_secs = Vec::new();
+        let mut timed_faxes = 0;
         for fax in sent_faxes() {
+            if !is_all && self.calls_of(fax).any(|call| self.is_own_failure(call)) {
+                continue;
+            }
+            timed_faxes += 1 + fax.further_faxes;
             // If several faxes shared a call, each has a completed row of its own.
             for index in fax.calls() {
                 let call = &self.log.calls[index];
@@ -118,7 +134,7 @@ impl SiteLog {
             busy_hour_faxes: f64::from(arrivals_by_hour.iter().max().copied().unwrap_or(0)),
             outgoing_calls: f64::from(outgoing_calls),
             busy_fraction: f64::from(busy_signals) / f64::from(outgoing_calls),
-            on_time_fraction: on_time as f64 / (sent as f64 + further_faxes[0]),
+            on_time_fraction: on_time as f64 / f64::from(timed_faxes),
             delivery_percentiles: [quantile(0.5), quantile(0.95)],
             peak_calls,
             all_busy_minutes,
@@ -135,9 +151,9 @@ impl SiteLog {
         calls.map(|(call, window)| call.start + middle(window)).collect()
     }
 
-    fn daily_blocking(&self, is_selected: &dyn Fn(Date) -> bool) -> Vec<BlockingCurve> {
+    fn daily_blocking(&self, is_selected: &dyn Fn(&Call) -> bool) -> Vec<BlockingCurve> {
         let calls = self.log.calls.iter().zip(start_offsets(&self.log));
-        let calls = calls.filter(|(call, _)| is_selected(call.start));
+        let calls = calls.filter(|(call, _)| is_selected(call));
         let mut calls: Vec<_> =
             calls.map(|(call, offset)| (call.start + offset, self.line_time(call))).collect();
         calls.retain(|(_, duration)| *duration > Span::ZERO);
@@ -151,11 +167,11 @@ impl SiteLog {
 
     /// Returns the peak number of concurrent calls, and the minutes during which all lines were
     /// busy. `starts` holds the start time of each call. Only selected calls count.
-    fn line_occupancy(&self, starts: &[Date], is_selected: &dyn Fn(Date) -> bool) -> (f64, f64) {
+    fn line_occupancy(&self, starts: &[Date], is_selected: &dyn Fn(&Call) -> bool) -> (f64, f64) {
         let mut changes = Vec::with_capacity(2 * self.log.calls.len());
         for (call, &start) in self.log.calls.iter().zip(starts) {
             let duration = self.line_time(call);
-            if duration > Span::ZERO && is_selected(call.start) {
+            if duration > Span::ZERO && is_selected(call) {
                 changes.extend([(start, 1), (start + duration, -1)]);
             }
         }

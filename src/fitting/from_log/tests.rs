@@ -2,6 +2,7 @@
 
 use super::hours::HourlyCounts;
 use super::rates::fit_stages;
+use super::silences::ServerCalls;
 use super::unusual::{UnusualPeriods, find_growth};
 use super::variation::{FittedDays, fit_days};
 use super::{HOUR, HOURS_PER_WEEK};
@@ -201,4 +202,25 @@ fn growth_is_found_but_days_that_merely_differ_are_none() {
     };
     assert_eq!((0..40).filter(|seed| has_growth(seed, 0.0)).count(), 0);
     assert!((0..40).filter(|seed| has_growth(seed, 0.3)).count() >= 38);
+}
+
+#[test]
+fn silence_is_found_but_nights_holidays_and_slow_days_are_none() {
+    let silences = |dates: &[Date], omitted_hours: std::ops::Range<u64>| {
+        let omitted =
+            Date::MONDAY + HOUR * omitted_hours.start..Date::MONDAY + HOUR * omitted_hours.end;
+        let dates = dates.iter().filter(|date| !omitted.contains(date));
+        ServerCalls(dates.map(|date| *date..*date + Span::from_secs(60)).collect()).silences()
+    };
+    let mut found = 0;
+    for seed in 0..40 {
+        let varied = arrivals(seed, "sent", 3, UNEVEN_WEEK, 0.5);
+        assert_eq!(silences(&varied, 0..0), [], "seed {seed}");
+        let even = arrivals(seed, "sent", 3, EVEN_WEEK, 0.0);
+        assert_eq!(silences(&even, 48..72), [], "seed {seed}");
+        // From 10:00 to 12:00 on the first Wednesday.
+        let middle = Date::MONDAY + HOUR * 59;
+        found += u32::from(matches!(&silences(&even, 58..60)[..], [it] if it.contains(&middle)));
+    }
+    assert!(found >= 36, "{found}");
 }

@@ -4,6 +4,11 @@
 //! The log has start times only to the minute, so one gap says little. In a long chain of calls
 //! that were made back to back, however, only a narrow range of gaps puts every start into its
 //! logged minute.
+//!
+//! A modem that is soon taken again forms such chains by chance, and their gaps then include idle
+//! time. A chain therefore counts only while all other modems are in one too, as when faxes queue.
+
+use std::ops::Range;
 
 use super::SiteLog;
 use crate::base::ordering::CompactMap;
@@ -18,9 +23,19 @@ const STEP: f64 = 0.25;
 const MAX_TURNAROUND: f64 = 30.0;
 /// The seconds by which one gap may differ from the rest, since durations are whole seconds.
 const JITTER: f64 = 0.5;
-/// The fewest gaps in a chain that counts as back to back, and in all such chains together.
+/// The fewest gaps in a chain that counts as back to back.
 const MIN_CHAIN_GAPS: u32 = 10;
-const MIN_TOTAL_GAPS: u32 = 20;
+/// The fewest calls that each modem makes, on average, while all modems are in a chain.
+const MIN_QUEUE_CALLS: f64 = 8.0;
+/// The fewest calls of all modems in all such periods.
+const MIN_TOTAL_CALLS: f64 = 20.0;
+/// The turnaround times that score these fractions of the best give the estimate and its range.
+const ESTIMATE_SCORE: f64 = 0.9;
+const RANGE_SCORE: f64 = 0.3;
+/// The seconds by which the range is widened. It is wider below, because even these periods may
+/// have some idle time, and a duration that is cut to whole seconds lengthens the gap after it.
+const MARGIN_BELOW: f64 = 1.5;
+const MARGIN_ABOVE: f64 = 1.0;
 /// An estimate needs a range of equally good turnaround times that is no wider than this.
 const MAX_RANGE_SECS: f64 = 10.0;
 /// One call in this many may contradict a turnaround time, for example because a clock was set.
@@ -39,12 +54,19 @@ struct ModemCall {
     direction: Direction,
     /// Whether this is a further fax in the call before it.
     is_continuation: bool,
+    /// Whether it failed because of the site's own equipment. Such calls repeat at the retry
+    /// interval, which can look like a chain.
+    is_own_failure: bool,
 }
 
 impl ModemCall {
     /// Returns the earliest and the latest start.
     fn start_window(self) -> (f64, f64) {
         (self.minute - 1.0, self.minute + 61.0)
+    }
+
+    fn can_be_in_chain(self) -> bool {
+        self.direction == Direction::Outgoing && !self.is_own_failure
     }
 }
 
@@ -93,50 +115,116 @@ impl Modems {
         candidates(limit).take_while(|turnaround| fits(*turnaround)).last().unwrap_or(0.0)
     }
 
-    /// Returns the number of gaps in each long chain of outgoing calls that can all have started
-    /// exactly `turnaround` after the call before.
-    fn chains(&self, turnaround: f64) -> Vec<u32> {
-        let mut chains = Vec::new();
-        for calls in &self.0 {
-            let (mut window, mut gaps) = (calls[0].start_window(), 0);
-            for (last, next) in calls.iter().zip(&calls[1..]) {
-                let step = last.duration + if next.is_continuation { 0.0 } else { turnaround };
-                let (earliest, latest) = next.start_window();
-                window =
-                    (earliest.max(window.0 + step - JITTER), latest.min(window.1 + step + JITTER));
-                let is_sending = [last, next].iter().all(|it| it.direction == Direction::Outgoing);
-                if is_sending && window.0 <= window.1 {
-                    gaps += u32::from(!next.is_continuation);
-                } else {
-                    chains.extend((gaps >= MIN_CHAIN_GAPS).then_some(gaps));
-                    (window, gaps) = (next.start_window(), 0);
-                }
+    /// Returns the length of each period in which all sending modems are in a chain with this
+    /// `turnaround`, in seconds.
+    fn queue_periods(&self, turnaround: f64) -> Vec<f64> {
+        let mut changes = Vec::new();
+        for calls in self.sending() {
+            for chain in chains(calls, turnaround) {
+                changes.extend([(chain.start, 1), (chain.end, -1)]);
             }
-            chains.extend((gaps >= MIN_CHAIN_GAPS).then_some(gaps));
         }
-        chains
+        changes.sort_unstable_by(|a, b| a.0.total_cmp(&b.0).then(a.1.cmp(&b.1)));
+        let modems = self.sending().count() as i32;
+        let min_secs = MIN_QUEUE_CALLS * (self.mean_sending_secs() + turnaround);
+        let mut periods = Vec::new();
+        let mut modems_in_chain = 0;
+        for [(start, change), (end, _)] in changes.array_windows() {
+            modems_in_chain += change;
+            if modems_in_chain >= modems && end - start >= min_secs {
+                periods.push(end - start);
+            }
+        }
+        periods
     }
 
-    /// Returns the turnaround before a dial that explains the longest chains, and a note on how
-    /// certain it is. Returns `None` if there are too few chains to tell.
-    fn estimate_before_dial(&self) -> Option<(f64, String)> {
-        // Squares prefer one chain to the pieces into which a wrong turnaround breaks it.
-        let score =
-            |turnaround| self.chains(turnaround).iter().map(|it| f64::from(*it * *it)).sum();
-        let scores: Vec<(f64, f64)> = candidates(self.upper_bound(BEFORE_DIAL, MAX_TURNAROUND))
-            .map(|turnaround| (turnaround, score(turnaround)))
-            .collect();
-        let best_score = scores.iter().map(|it| it.1).fold(0.0, f64::max);
-        let is_best = |it: &&(f64, f64)| it.1 >= 0.9 * best_score;
-        let (lowest, highest) = (scores.iter().find(is_best)?.0, scores.iter().rfind(is_best)?.0);
-        let turnaround = f64::midpoint(lowest, highest);
-        let gaps: u32 = self.chains(turnaround).iter().sum();
-        let note = format!(
-            "estimated from {gaps} back-to-back calls, which allow {lowest:.1} to {highest:.1} s"
-        );
-        (gaps >= MIN_TOTAL_GAPS && highest - lowest <= MAX_RANGE_SECS && highest < MAX_TURNAROUND)
-            .then_some((turnaround, note))
+    /// Returns the calls of each modem that sends faxes.
+    fn sending(&self) -> impl Iterator<Item = &Vec<ModemCall>> {
+        self.0.iter().filter(|calls| calls.iter().any(|call| call.can_be_in_chain()))
     }
+
+    /// Returns the mean duration of an outgoing call, with all the faxes that it carries.
+    fn mean_sending_secs(&self) -> f64 {
+        let sent = || self.0.iter().flatten().filter(|call| call.can_be_in_chain());
+        let calls = sent().filter(|call| !call.is_continuation).count();
+        (sent().map(|call| call.duration).sum::<f64>() / calls.max(1) as f64).max(1.0)
+    }
+
+    /// Returns the turnaround before a dial that explains the longest periods with a queue, unless
+    /// there are too few of them to tell.
+    fn estimate_before_dial(&self) -> Option<Estimate> {
+        let mut scores = Vec::new();
+        for turnaround in candidates(self.upper_bound(BEFORE_DIAL, MAX_TURNAROUND)) {
+            // Squares prefer one period to the pieces into which a wrong turnaround breaks it.
+            let score: f64 = self.queue_periods(turnaround).iter().map(|it| it * it).sum();
+            scores.push((turnaround, score));
+        }
+        let best = range_scoring(&scores, ESTIMATE_SCORE)?;
+        let possible = range_scoring(&scores, RANGE_SCORE)?;
+        let seconds = f64::midpoint(best.start, best.end);
+        let queue_secs: f64 = self.queue_periods(seconds).iter().sum();
+        let calls_per_modem = queue_secs / (self.mean_sending_secs() + seconds);
+        let calls = calls_per_modem * self.sending().count() as f64;
+        let is_clear = calls >= MIN_TOTAL_CALLS
+            && best.end - best.start <= MAX_RANGE_SECS
+            && possible.end < MAX_TURNAROUND;
+        let range = (possible.start - MARGIN_BELOW).max(0.0)..possible.end + MARGIN_ABOVE;
+        is_clear.then_some(Estimate { seconds, range, calls })
+    }
+}
+
+/// A turnaround, estimated from back-to-back calls.
+#[derive(Debug)]
+struct Estimate {
+    seconds: f64,
+    range: Range<f64>,
+    calls: f64,
+}
+
+impl Estimate {
+    fn note(&self) -> String {
+        let Self { range: Range { start, end }, calls, .. } = self;
+        format!(
+            "estimated from {calls:.0} back-to-back calls, which allow {start:.1} to {end:.1} s"
+        )
+    }
+}
+
+/// Returns the period of each long chain among the `calls` of a modem: outgoing calls that can all
+/// have started exactly `turnaround` after the call before.
+fn chains(calls: &[ModemCall], turnaround: f64) -> Vec<Range<f64>> {
+    let mut chains = Vec::new();
+    let mut first = calls[0];
+    let mut window = first.start_window();
+    let mut gaps = 0;
+    for (index, last) in calls.iter().enumerate() {
+        if let Some(next) = calls.get(index + 1) {
+            let step = last.duration + if next.is_continuation { 0.0 } else { turnaround };
+            let (earliest, latest) = next.start_window();
+            window = (earliest.max(window.0 + step - JITTER), latest.min(window.1 + step + JITTER));
+            if last.can_be_in_chain() && next.can_be_in_chain() && window.0 <= window.1 {
+                gaps += u32::from(!next.is_continuation);
+                continue;
+            }
+        }
+        if gaps >= MIN_CHAIN_GAPS {
+            chains.push(first.minute..last.minute + last.duration);
+        }
+        if let Some(next) = calls.get(index + 1) {
+            first = *next;
+            window = next.start_window();
+            gaps = 0;
+        }
+    }
+    chains
+}
+
+/// Returns the lowest and the highest turnaround in `scores` that has this `fraction` of the best
+/// score, unless none has any.
+fn range_scoring(scores: &[(f64, f64)], fraction: f64) -> Option<Range<f64>> {
+    let best = scores.iter().map(|(_, score)| *score).fold(0.0, f64::max);
+    let is_good = |(_, score): &&(f64, f64)| *score > 0.0 && *score >= fraction * best;
+    Some(scores.iter().find(is_good)?.0..scores.iter().rfind(is_good)?.0)
 }
 
 /// Returns the turnaround times from 0 to `limit`.
@@ -166,8 +254,8 @@ impl FittedTurnaround {
             for (key, default, filter) in keys {
                 let estimate = (key == BEFORE_DIAL_KEY).then(|| modems.estimate_before_dial());
                 let bound = modems.upper_bound(filter, default.as_secs_f64());
-                if let Some((seconds, note)) = estimate.flatten() {
-                    overrides.push((key, seconds, note));
+                if let Some(estimate) = estimate.flatten() {
+                    overrides.push((key, estimate.seconds, estimate.note()));
                 } else if bound < default.as_secs_f64() {
                     overrides.push((
                         key,
@@ -231,7 +319,7 @@ impl SiteLog {
             return Vec::new();
         }
         let mut servers = vec![(0, CompactMap::<_, Vec<_>>::new()); self.servers.names.len()];
-        for call in &self.log.calls {
+        for call in self.log.calls.iter().filter(|call| call.outcome.is_call()) {
             let (count, modems) = &mut servers[self.servers.index_of(call)];
             *count += 1;
             if *count <= MAX_CALLS {
@@ -240,6 +328,7 @@ impl SiteLog {
                     duration: call.duration.unwrap_or_default().as_secs_f64(),
                     direction: call.direction,
                     is_continuation: self.log.is_continuation(call),
+                    is_own_failure: self.is_own_failure(call),
                 });
             }
         }
@@ -267,31 +356,80 @@ mod tests {
     use super::*;
     use crate::base::engine::RandomStreams;
 
-    /// Logs the outgoing calls of one modem with `turnaround`, which gets Poisson arrivals at a
-    /// fraction `load` of its capacity. Times are cut as HylaFAX does.
-    fn modem(seed: u64, turnaround: f64, load: f64, calls: u32) -> Modems {
-        let mut stream = RandomStreams::new(seed, 0).stream("calls");
-        let (mut arrival, mut free_from) = (0.0, 0.0_f64);
-        let call = |_| {
-            arrival -= libm::log(stream.unit_open()) * (60.0 + turnaround) / load;
-            let start = free_from.max(arrival) + turnaround;
-            free_from = start + 20.0 + 80.0 * stream.unit_open();
-            ModemCall {
-                minute: (start / 60.0).floor() * 60.0,
-                duration: free_from.floor() - start.floor(),
-                direction: Direction::Outgoing,
-                is_continuation: false,
+    /// How a server chooses among its idle modems.
+    #[derive(Clone, Copy, Debug, PartialEq)]
+    enum Choice {
+        First,
+        LongestIdle,
+    }
+
+    struct Server {
+        modems: usize,
+        choice: Choice,
+        turnaround: f64,
+    }
+
+    impl Server {
+        /// Logs the outgoing calls for Poisson arrivals at a fraction `load` of the capacity. Times
+        /// are cut as HylaFAX does.
+        fn log(&self, seed: u64, load: f64, calls: u32) -> Modems {
+            let mut stream = RandomStreams::new(seed, 0).stream("calls");
+            let mut logs = vec![Vec::new(); self.modems];
+            let mut free_from = vec![0.0_f64; self.modems];
+            let mut arrival = 0.0;
+            for _ in 0..calls {
+                let mean_gap = (60.0 + self.turnaround) / load / self.modems as f64;
+                arrival -= libm::log(stream.unit_open()) * mean_gap;
+                let earliest = free_from.iter().copied().fold(f64::INFINITY, f64::min);
+                let limit =
+                    if self.choice == Choice::First { earliest.max(arrival) } else { earliest };
+                let modem = free_from.iter().position(|at| *at <= limit).unwrap();
+                let start = free_from[modem].max(arrival) + self.turnaround;
+                free_from[modem] = start + 20.0 + 80.0 * stream.unit_open();
+                logs[modem].push(ModemCall {
+                    minute: (start / 60.0).floor() * 60.0,
+                    duration: free_from[modem].floor() - start.floor(),
+                    direction: Direction::Outgoing,
+                    is_continuation: false,
+                    is_own_failure: false,
+                });
             }
-        };
-        Modems(vec![(0..calls).map(call).collect()])
+            logs.retain(|calls| !calls.is_empty());
+            Modems(logs)
+        }
+    }
+
+    fn modem(seed: u64, turnaround: f64, load: f64, calls: u32) -> Modems {
+        Server { modems: 1, choice: Choice::First, turnaround }.log(seed, load, calls)
+    }
+
+    #[test]
+    fn stated_range_holds_the_turnaround_of_many_modems() {
+        let mut seed = 0;
+        let mut estimates = Vec::new();
+        for modems in [2, 4, 8, 16] {
+            for choice in [Choice::First, Choice::LongestIdle] {
+                for load in [0.4, 0.6, 0.8, 1.1] {
+                    seed += 1;
+                    let turnaround = [2.0, 5.0, 10.5, 16.0, 22.0][seed as usize % 5];
+                    let log =
+                        Server { modems, choice, turnaround }.log(seed, load, 100 * modems as u32);
+                    let estimate = log.estimate_before_dial();
+                    assert!(load < 1.0 || estimate.is_some(), "{modems} {choice:?}");
+                    estimates.extend(estimate.map(|it| (turnaround, it)));
+                }
+            }
+        }
+        let misses = estimates.iter().filter(|(truth, it)| !it.range.contains(truth)).count();
+        assert!(misses * 10 <= estimates.len(), "{estimates:?}");
     }
 
     #[test]
     fn turnaround_of_a_busy_modem_is_recovered() {
         for turnaround in [0.0, 4.9, 10.5, 22.0] {
             for (seed, (load, calls)) in (0..12).zip([(5.0, 40), (0.8, 600)].into_iter().cycle()) {
-                let (found, _) =
-                    modem(seed, turnaround, load, calls).estimate_before_dial().unwrap();
+                let found =
+                    modem(seed, turnaround, load, calls).estimate_before_dial().unwrap().seconds;
                 assert!((found - turnaround).abs() < 1.5, "{turnaround} {load} {seed}: {found}");
             }
         }

@@ -302,6 +302,8 @@ fn comparison_notes(
         );
     }
     notes.extend(site.quiet_days_note());
+    notes.extend(site.outage_notes());
+    notes.extend(site.retry_limit_note());
     notes.extend(site.turnaround_notes());
     notes
 }

@@ -108,8 +108,7 @@ fn dead_numbers_are_modelled_separately() {
         "{model}"
     );
     assert!(
-        model.contains("[facsimiles.others]\nlines = 1000")
-            && model.contains("\nno-answer = 0.0\n"),
+        model.contains("[facsimiles.others]\nlines = 1000") && model.contains("\nno-answer = 0.0 "),
         "{model}"
     );
 }

@@ -7,7 +7,9 @@ mod from_log;
 mod hylafax_logs;
 mod log_replay;
 mod mappings;
+mod own_failures;
 mod projects;
+mod round_trip;
 
 /// Removes the warning that fax or voice was inferred, which depends on the format of a log and not on its calls.
 fn without_inference(text: &str) -> String {
