@@ -23,6 +23,7 @@ use self::monitor::Callback;
 use self::store::RunStore;
 use self::store::folder::Storage;
 use crate::analysis::study_store::answers;
+use crate::base::ordering::CompactSet;
 use crate::migrate;
 use crate::migrate::words::Spelling;
 use crate::node::systems;
@@ -114,28 +115,40 @@ impl Analysis {
     /// Identifies `command` on these files, in this and every later model revision. A request keeps the key
     /// under which the folder has its answer.
     pub(crate) fn request_key(&self, command: &Command) -> String {
-        let key = self.key_of(&command.words);
-        let Some(folder) = &self.storage.folder else { return key };
-        let Some(words) = migrate::commands::earlier_spelling(&command.words) else { return key };
-        let earlier_key = self.key_of(&words);
-        let saved = answers::read(folder);
-        if !saved.contains_key(&key) && saved.contains_key(&earlier_key) {
-            earlier_key
-        } else {
-            key
-        }
+        let words = &command.words;
+        self.saved_key(words)
+            .or_else(|| self.saved_key(&migrate::commands::earlier_spelling(words)?))
+            .unwrap_or_else(|| self.key_of(words, None))
     }
 
-    /// Hashes the `words` of a command, its programs, and the texts and logs of the files.
-    pub(crate) fn key_of(&self, words: &[String]) -> String {
+    /// Returns the key of the folder's answer to the command `words`, if it has one.
+    pub(crate) fn saved_key(&self, words: &[String]) -> Option<String> {
+        let saved = answers::read(self.storage.folder.as_ref()?);
+        // Another model revision may have given the same logs other call times.
+        let revisions: CompactSet<_> = saved.values().map(|answer| answer.revision).collect();
+        let revisions = [None].into_iter().chain(revisions.into_iter().map(Some));
+        revisions.map(|revision| self.key_of(words, revision)).find(|key| saved.contains_key(key))
+    }
+
+    /// Hashes the `words` of a command, its programs, and the texts and logs of the files. The logs are
+    /// replayed as in the model `revision`, if one is given.
+    fn key_of(&self, words: &[String], revision: Option<u32>) -> String {
         let files = self
             .files
             .iter()
-            .map(|file| (normalised(file.loaded.text()), file.loaded.scenario.log_hash()));
+            .map(|file| (normalised(file.loaded.text()), log_hash(&file.loaded, revision)));
         let programs = systems::entries().filter_map(|entry| entry.default_policy().program());
         let programs: Vec<_> = programs.map(|program| &program.fingerprint).collect();
         let words = migrate::commands::hashed_words(words);
         hash_of(&[&words, &programs, &files.collect::<Vec<_>>()])
+    }
+}
+
+fn log_hash(loaded: &LoadedScenario, revision: Option<u32>) -> Option<String> {
+    let own_hash = loaded.scenario.log_hash()?;
+    match revision {
+        Some(_) => loaded.as_of(revision).ok()?.scenario.log_hash(),
+        None => Some(own_hash),
     }
 }
 

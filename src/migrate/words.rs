@@ -20,7 +20,11 @@ pub(crate) const KEYS: Words = Words(&[
     ("disk-rate", "storage-rate"),
     ("disks", "storages"),
     ("patent", "seed"),
+    (LOG_KEY, "xferfaxlog"),
 ]);
+
+/// Those releases had this key beside its older word, so their hashes have whichever the file had.
+pub(crate) const LOG_KEY: &str = "log";
 
 /// The parts of a server, after the dot.
 pub(crate) const PARTS: Words = Words(&[("disk", "storage"), ("modem", "unit")]);

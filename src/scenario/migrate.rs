@@ -1,13 +1,17 @@
-//! Scenarios. Up to model revision 9, they had other defaults, and `hardened` had the setting `ask-in-turn`.
+//! Scenarios. Up to model revision 9, they had other defaults, the key `xferfaxlog` had its own call times, and
+//! `hardened` had the setting `ask-in-turn`.
 //!
 //! The earlier defaults apply only where stored runs belong to a scenario: in a study, a live run or a log
 //! of the fuzzer.
 
+use crate::migrate::words::{KEYS, LOG_KEY};
 use crate::scenario::Scenario;
+use crate::scenario::logs::cache::{LogCache, TrafficLog};
 use crate::scenario::sections::deadline::DEFAULT_EXPIRY;
 use crate::scenario::sections::defaults::apply_preset;
 use crate::scenario::sections::working_day::has_daily_rate;
-use crate::scenario::syntax::error::SourceLocation;
+use crate::scenario::syntax::error::{ScenarioSource, SourceLocation};
+use crate::scenario::syntax::spelling::has_older_word;
 use crate::scenario::syntax::tree::{Node, Table, Value};
 
 /// From this revision on, the defaults are those of a real site.
@@ -45,6 +49,38 @@ pub(crate) fn state_defaults(root: &mut Table, revision: Option<u32>) {
     for source in root.tables_mut("traffic") {
         spread_daily_rate_evenly(source);
     }
+}
+
+/// States the call times of a model `revision` in `root`. Under the key `xferfaxlog`, they were computed from the
+/// pages, unless the log had submission times.
+pub(in crate::scenario) fn state_call_times(
+    root: &mut Table,
+    logs: &LogCache,
+    source: &ScenarioSource,
+    revision: Option<u32>,
+) {
+    if revision >= Some(REAL_SITE_REVISION) {
+        return;
+    }
+    for traffic in root.tables_mut("traffic") {
+        if has_older_log_key(traffic, source)
+            && let Ok(Some((TrafficLog::Calls(log), _))) = logs.load_for(traffic, source)
+            && log.capabilities.has_pages
+            && !log.capabilities.has_submissions
+        {
+            apply_preset(traffic, &[("logged-call-times", "false")], &SourceLocation::Default);
+        }
+    }
+}
+
+fn has_older_log_key(traffic: &Table, source: &ScenarioSource) -> bool {
+    let Some(entry) = traffic.entry(LOG_KEY) else { return false };
+    let SourceLocation::SetOption(index) = entry.location else {
+        return has_older_word(entry, &source.text);
+    };
+    // The key ends the option's path, or is in a table that is its value.
+    let option = source.set_options[index].replace(' ', "");
+    option.contains(&format!("{}=", KEYS.older(LOG_KEY)))
 }
 
 /// Gives `scenario` the expiry of a model `revision`. No key states it for outgoing faxes alone.
@@ -115,6 +151,7 @@ fn find_in_value(node: &Node) -> Option<SourceLocation> {
 mod tests {
     use crate::record::events::Direction;
     use crate::scenario::{LoadedScenario, Overrides, parse};
+    use crate::tests::repository;
 
     const SITE: &str = "servers.fax = { count = 2, modem = '33600 V.34' }\n";
 
@@ -141,6 +178,28 @@ mod tests {
         let stored = load("traffic = [{ name = 'sent', rate = '1/h' }]").as_of(Some(9)).unwrap();
         let varied = stored.with_overrides(&["sent.rate=24/day".to_owned()]).unwrap();
         assert_eq!(varied.scenario, stored.scenario);
+    }
+
+    #[test]
+    fn older_log_key_has_its_own_call_times_only_in_an_earlier_scenario() {
+        let log = repository().join("scenarios/replay/north.xferfaxlog");
+        let replay = |key: &str, further_keys: &str| {
+            load(&format!("[[traffic]]\nname = 'a'\n{key} = '{}'\n{further_keys}", log.display()))
+        };
+        let earlier = |loaded: &LoadedScenario| loaded.as_of(Some(9)).unwrap().scenario;
+        let logged = replay("log", "");
+        let computed = replay("log", "logged-call-times = false");
+        assert_ne!(earlier(&logged), earlier(&computed));
+
+        let option = format!("traffic=[{{ name = 'a', xferfaxlog = '{}' }}]", log.display());
+        let from_option = logged.with_overrides(&[option]).unwrap();
+        let option = format!("a.xferfaxlog='{}'", log.display());
+        let varied = replay("xferfaxlog", "").with_overrides(&[option]).unwrap();
+        for older in [replay("xferfaxlog", ""), from_option, varied] {
+            assert_eq!(older.scenario, logged.scenario);
+            assert_eq!(earlier(&older), earlier(&computed));
+        }
+        assert_eq!(earlier(&replay("xferfaxlog", "logged-call-times = true")), earlier(&logged));
     }
 
     #[test]

@@ -281,6 +281,7 @@ fn read_tree(
     // An override may have replaced a whole list of tables.
     names::assign_default_names(&mut root);
     let logs = LogCache::new(&file.logs);
+    migrate::state_call_times(&mut root, &logs, &source, file.revision);
     logs.apply_defaults(&mut root, &source)?;
     defaults::complete_default_entities(&mut root);
     migrate::state_defaults(&mut root, file.revision);

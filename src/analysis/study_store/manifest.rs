@@ -595,8 +595,9 @@ fn is_same_scenario(copy: Option<&str>, hash: &str, scenario: &LoadedScenario) -
 fn replays_logs(text: &str) -> bool {
     let (text, _) = decode_lossy(text.as_bytes());
     let root: toml::Table = text.parse().unwrap_or_default();
-    let mut traffic = root.get("traffic").and_then(toml::Value::as_array).into_iter().flatten();
-    traffic.any(|source| source.get("log").or(source.get("xferfaxlog")).is_some())
+    let traffic = root.get("traffic").and_then(toml::Value::as_array).into_iter().flatten();
+    let mut keys = traffic.filter_map(toml::Value::as_table).flat_map(toml::Table::keys);
+    keys.any(|key| migrate::words::KEYS.today(key) == "log")
 }
 
 fn text_hash(loaded: &LoadedScenario) -> Option<String> {

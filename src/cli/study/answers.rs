@@ -36,7 +36,7 @@ impl<'f> AnswerFile<'f> {
         let replaced_words = commands::with_removed_option(&command.words);
         Self {
             place,
-            replaced_request: replaced_words.map(|words| analysis.key_of(&words)),
+            replaced_request: replaced_words.and_then(|words| analysis.saved_key(&words)),
             needs_runs: storage.force || storage.shard.is_some(),
             is_search: command.words[0] == "plan",
             has_files: true,

@@ -36,7 +36,6 @@ impl SiteLog {
         }
         writer.key("clients", names.iter().map(|name| clients_name(name)).collect::<Vec<_>>());
         writer.key("facsimiles", vec!["others"]);
-        writer.key("logged-call-times", true);
         writer.finish()
     }
 

@@ -22,9 +22,6 @@ use crate::scenario::syntax::parsers::ValueParser;
 use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::{Node, Table, Value};
 
-/// The traffic keys that refer to a log.
-const LOG_KEYS: [&str; 2] = ["log", "xferfaxlog"];
-
 /// The file paths of a log, and the `Debug` text of its parsing options. An inline log uses its own
 /// text in place of a path.
 type LogKey = (Vec<PathBuf>, String);
@@ -113,7 +110,7 @@ impl LogCache {
         traffic: &'t Table,
         source: &ScenarioSource,
     ) -> Result<Option<(TrafficLog, &'t Node)>, ScenarioError> {
-        let Some(node) = LOG_KEYS.iter().find_map(|key| traffic.get(key)) else { return Ok(None) };
+        let Some(node) = traffic.get("log") else { return Ok(None) };
         // A value with line breaks is an inline table, not a path.
         if let Value::Text(rows) = &node.value
             && rows.contains('\n')
@@ -207,16 +204,11 @@ impl LogCache {
         let needs_document = root.tables("traffic").any(replays_call_records);
         let document = if needs_document { defaults::ensure_sole_document(root) } else { None };
         for traffic in root.tables_mut("traffic") {
-            let Ok(Some((TrafficLog::Calls(log), _))) = self.load_for(traffic, source) else {
+            if !replays_call_records(traffic) {
                 continue;
-            };
-            // The logged call durations are replayed by default. The exception is a log under the
-            // `xferfaxlog` key that has page counts but no submission times.
-            let use_logged_times = traffic.get("xferfaxlog").is_none()
-                || log.capabilities.has_submissions
-                || !log.capabilities.has_pages;
+            }
             let defaults = [
-                ("logged-call-times", Some(Value::Boolean(use_logged_times))),
+                ("logged-call-times", Some(Value::Boolean(true))),
                 ("redials", Some(Value::Integer(0))),
                 ("documents", document.clone()),
             ];

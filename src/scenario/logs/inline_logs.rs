@@ -18,8 +18,7 @@ use crate::scenario::syntax::tree::{Node, Table, Value};
 pub(in crate::scenario) fn to_standalone_text(scenario: &Scenario, mut root: Table) -> String {
     for (table, traffic) in root.tables_mut("traffic").zip(&scenario.traffic) {
         let Arrivals::Log(replay) = &traffic.arrivals else { continue };
-        let is_replaced =
-            |key: &str| LOG_ONLY_KEYS.contains(&key) || ["documents", "xferfaxlog"].contains(&key);
+        let is_replaced = |key: &str| LOG_ONLY_KEYS.contains(&key) || key == "documents";
         table.entries.retain(|entry| !is_replaced(&entry.key));
         let rows = Value::Text(format_rows(scenario, &replay.rows, &traffic.logged_calls()));
         table.set("log", Node { value: rows, location: SourceLocation::Default });

@@ -23,8 +23,7 @@ use crate::scenario::syntax::reader::ScenarioReader;
 use crate::scenario::syntax::tree::Table;
 
 /// The keys that select the arrival process. Exactly one must be set.
-const ARRIVAL_KEYS: [&str; 7] =
-    ["at", "rate", "stages", "interval", "sources", "log", "xferfaxlog"];
+const ARRIVAL_KEYS: [&str; 6] = ["at", "rate", "stages", "interval", "sources", "log"];
 /// The keys of the traffic mix: senders, recipients and documents. They do not apply to a replayed
 /// log, whose rows supply the senders and recipients and, in a table of faxes, the documents too.
 const MIX_KEYS: [&str; 3] = ["from", "to", "documents"];
@@ -80,7 +79,7 @@ pub(super) fn resolve_traffic(
         let message = "`day-variation` applies only to traffic with `rate` or `stages`; remove it";
         return Err(reader.error_at_keys(table, &["day-variation"], message));
     }
-    let is_log = keys.log.is_some() || keys.xferfaxlog.is_some();
+    let is_log = keys.log.is_some();
     if !is_log && let Some(entry) = LOG_ONLY_KEYS.iter().find_map(|key| table.entry(key)) {
         let message = format!("`{}` applies only to traffic from a `log`; remove it", entry.key);
         return Err(reader.error_at(&entry.location, message));
@@ -121,7 +120,7 @@ pub(super) fn resolve_traffic(
         Arrivals::Sources { sources, think_time, mix }
     } else {
         let message = "this traffic has no arrival times; add one of `at`, `rate`, `stages`, `interval`, \
-             `sources`, `log`, `xferfaxlog`";
+             `sources`, `log`";
         return Err(reader.error_at(&table.location, message));
     };
     let TrafficKeys { name, active, priority, send_at, expires_after, .. } = keys;

@@ -396,9 +396,6 @@ pub(in crate::scenario) fn infer_traffic_keys(root: &mut Table) {
         [EntityKind::Client, EntityKind::Facsimile].map(|kind| EndpointSet::new(root, kind));
     for traffic in root.tables_mut(EntityKind::Traffic.key()).filter(|it| it.get("log").is_none()) {
         set_if_absent(traffic, "documents", only_document.as_ref());
-        if traffic.get("xferfaxlog").is_some() {
-            continue;
-        }
         let first_in = |key: &str| traffic.get(key).and_then(|node| first_name(&node.value));
         let is_incoming = first_in("from").is_some_and(|from| facsimiles.contains(from))
             || first_in("to").is_some_and(|to| clients.contains(to));

@@ -78,7 +78,7 @@ pub(in crate::scenario) fn add_documents_for_pages(root: &mut Table) {
     for (index, traffic) in root.tables_mut(EntityKind::Traffic.key()).enumerate() {
         let is_stated =
             |key: &&str| traffic.get(key).is_some_and(|it| it.location != SourceLocation::Default);
-        if !["documents", "log", "xferfaxlog"].iter().any(is_stated) {
+        if !["documents", "log"].iter().any(is_stated) {
             let entries = traffic.entries.extract_if(.., |entry| entry.key == "pages");
             counts.extend(entries.map(|entry| (index, entry.node)));
         }

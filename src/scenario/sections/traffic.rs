@@ -22,8 +22,8 @@ use crate::scenario::syntax::parsers::{
 use crate::scenario::syntax::section::{FileUse, section};
 
 section! {
-    /// A traffic source. Exactly one of `at`, `rate`, `stages`, `interval`, `sources`, `log` and
-    /// `xferfaxlog` sets its arrival times.
+    /// A traffic source. Exactly one of `at`, `rate`, `stages`, `interval`, `sources` and `log`
+    /// sets its arrival times.
     pub(in crate::scenario) struct TrafficKeys => Traffic, arrivals::resolve_traffic {
         /// Its name. Default: traffic1, traffic2 and so on.
         name: String = text(), filled;
@@ -84,8 +84,6 @@ section! {
         /// at,from,to,document. Give paths relative to the scenario file, or the table inline. Each
         /// fax is replayed once. `start` and `length` default to those of the log.
         log: Option<()> = NamesFiles(FileUse::Path, LogPathParser), optional;
-        /// Like `log`, for HylaFAX activity logs.
-        xferfaxlog: Option<()> = NamesFiles(FileUse::Path, LogPathParser), optional;
         /// The path of a file that says what the log's columns and values mean, as written by
         /// `faxsim new --write-mapping`. Default: detected.
         mapping: Option<String> = NamesFiles(FileUse::Path, text()), optional;
@@ -107,7 +105,7 @@ section! {
         /// The site's time zone, such as "Europe/Berlin", for logs in UTC.
         time_zone: Option<String> = text(), optional;
         /// Whether replayed calls keep their logged duration instead of one computed from their
-        /// pages. Default: true, except for an `xferfaxlog` without submission times.
+        /// pages. Default: true.
         logged_call_times: Option<bool> = boolean(), optional;
         /// Clients that stand in, in turn, for logged senders and called numbers that match no
         /// client. Default: additional clients of the servers.

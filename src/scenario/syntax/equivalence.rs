@@ -21,7 +21,7 @@ pub(crate) fn normalised(text: &str) -> Option<String> {
         ScenarioSource { name: String::new(), text: text.to_owned(), set_options: Vec::new() };
     let mut root = tree::parse(&source).ok()?;
     spelling::upgrade_keys(&mut root, &DESCRIPTION, &source).ok()?;
-    spelling::use_older_words(&mut root, &DESCRIPTION);
+    spelling::use_older_words(&mut root, &DESCRIPTION, text);
     root.entries.retain(|entry| entry.key != "title");
     plain_table(&root).map(|table| table.to_string())
 }
@@ -54,6 +54,14 @@ mod tests {
             SCENARIO.replace("seed", "patent").replace('\'', "\"")
         );
         assert!(are_equivalent(SCENARIO, &reworded));
+    }
+
+    #[test]
+    fn key_of_a_log_is_hashed_as_written() {
+        for key in ["log", "xferfaxlog"] {
+            let text = format!("[[traffic]]\n{key} = \"a\"\n");
+            assert_eq!(normalised(&text), Some(text));
+        }
     }
 
     #[test]

@@ -39,12 +39,20 @@ pub(in crate::scenario) fn upgrade_keys(
     Ok(())
 }
 
-/// Gives the older words to the keys and values of an [upgraded](upgrade_keys) tree.
-pub(super) fn use_older_words(root: &mut Table, description: &SectionDescription) {
+/// Gives the older words to the keys and values of the [upgraded](upgrade_keys) tree of `text`.
+pub(super) fn use_older_words(root: &mut Table, description: &SectionDescription, text: &str) {
     for_each_key(root, description, &mut |entry| {
         respell_value(entry, Spelling::Older);
-        entry.key = words::KEYS.older(&entry.key).to_owned();
+        if entry.key != words::LOG_KEY || has_older_word(entry, text) {
+            entry.key = words::KEYS.older(&entry.key).to_owned();
+        }
     });
+}
+
+/// Returns whether the file `text` has the older word for the key of `entry`.
+pub(in crate::scenario) fn has_older_word(entry: &Entry, text: &str) -> bool {
+    let SourceLocation::File(span) = &entry.location else { return false };
+    text.get(span.clone()).is_some_and(|written| written.contains(words::KEYS.older(&entry.key)))
 }
 
 fn respell_value(entry: &mut Entry, spelling: Spelling) {
@@ -89,11 +97,8 @@ fn merge(
 /// Spells each key that the file has as the file does, so that an edit finds it.
 pub(super) fn use_spelling_of_file(root: &mut Table, description: &SectionDescription, text: &str) {
     for_each_key(root, description, &mut |entry| {
-        let older = words::KEYS.older(&entry.key);
-        if let SourceLocation::File(span) = &entry.location
-            && text.get(span.clone()).is_some_and(|written| written.contains(older))
-        {
-            entry.key = older.to_owned();
+        if has_older_word(entry, text) {
+            entry.key = words::KEYS.older(&entry.key).to_owned();
         }
     });
 }

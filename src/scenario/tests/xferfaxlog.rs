@@ -30,7 +30,7 @@ pages = ["itu1", "itu4"]
 
 /// A traffic source that replays the log file `first`. The listed clients and facsimiles stand in
 /// for logged names that match nothing in the scenario.
-const LOG_TRAFFIC: &str = "[[traffic]]\nxferfaxlog = \"first\"\nclients = [\"pc52\", \"pc53\"]\n\
+const LOG_TRAFFIC: &str = "[[traffic]]\nlog = \"first\"\nclients = [\"pc52\", \"pc53\"]\n\
                        facsimiles = [\"fax57\", \"fax58\"]\ndocuments = \"letter\"\n";
 
 /// Loads [`NETWORK`] with the given top-level keys and traffic. The `logs` are written to files
@@ -189,7 +189,7 @@ fn arrivals_within_a_minute_are_spread_evenly() {
 fn endpoints_map_to_entities_of_the_same_name() {
     let log = row("08:00", "SEND", "1", ["pc53@office", "fax58", ""], 1, "")
         + &row("08:01", "RECV", "f", ["fax", "pc53", "fax58"], 1, "");
-    let traffic = "[[traffic]]\nxferfaxlog = \"first\"\ndocuments = \"letter\"\n";
+    let traffic = "[[traffic]]\nlog = \"first\"\ndocuments = \"letter\"\n";
     let loaded = load_with_logs("", traffic, &[&log]).unwrap();
     for row in &replays(&loaded)[0].rows {
         assert_eq!((row.client, row.facsimile), (ClientId(1), FacsimileId(1)));
@@ -257,7 +257,7 @@ fn calls_on_one_modem_do_not_overlap() {
 fn unknown_endpoints_get_default_stand_ins() {
     let log =
         send_row("08:00", "1", 1, "") + &row("08:01", "RECV", "f", ["fax", "100", "555"], 2, "");
-    let loaded = load_with_logs("", "[[traffic]]\nxferfaxlog = \"first\"\n", &[&log]).unwrap();
+    let loaded = load_with_logs("", "[[traffic]]\nlog = \"first\"\n", &[&log]).unwrap();
     let scenario = &loaded.scenario;
     for row in &replays(&loaded)[0].rows {
         assert_eq!(scenario.clients[row.client.index()].name, "clients");
@@ -281,7 +281,7 @@ fn logs_of_several_servers_share_one_start_date() {
     let loaded = load_with_logs("start = \"Sun 08:00\"\n", &traffic, &logs).unwrap();
     assert_eq!(first_arrival_minutes(&loaded), [30.0, 10.0]);
     assert_eq!(loaded.scenario.date(Time::ZERO).to_string(), "03/30/08 08:00");
-    assert!(loaded.explain().contains("xferfaxlog = \"second\""));
+    assert!(loaded.explain().contains("log = \"second\""));
 }
 
 #[test]
@@ -307,7 +307,7 @@ fn log_errors_include_line_and_column() {
         (traffic_with("from = \"pc52\""), good.clone()),
         (traffic_with("service = \"broadcast\""), good.clone()),
         (traffic_with("rate = \"1 /h\""), good.clone()),
-        (traffic_without("xferfaxlog"), good),
+        (traffic_without("log"), good),
     ];
     let messages =
         cases.iter().map(|(traffic, log)| load_with_logs("", traffic, &[log]).unwrap_err());

@@ -74,6 +74,8 @@ const MIGRATE_CALLERS: [(&str, &[&str]); 9] = [
             "analysis/mod.rs",
             "cli/options/older_words.rs",
             "analysis/experiment/design.rs",
+            "analysis/study_store/manifest.rs",
+            "scenario/migrate.rs",
             "scenario/sections/expect.rs",
             "sizing/failover/migrate.rs",
             "scenario/action_log.rs",

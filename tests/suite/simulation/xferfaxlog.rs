@@ -66,7 +66,7 @@ repair-after = "5 min"
 "#;
 
 /// Traffic that replays the log written by an earlier run.
-const REPLAY: &str = "[[traffic]]\nxferfaxlog = \"out/data/xferfaxlog\"\ndocuments = \"letter\"\n";
+const REPLAY: &str = "[[traffic]]\nlog = \"out/data/xferfaxlog\"\ndocuments = \"letter\"\n";
 
 /// A fax: whether it is outgoing, its client, its facsimile (the remote fax
 /// machine), and its page count.

@@ -53,7 +53,7 @@ const EXEMPT: &[Exemption] = &[
     ),
     (
         "[[traffic]]",
-        "log xferfaxlog mapping columns results fax-numbers date-order year time-zone logged-call-times clients facsimiles",
+        "log mapping columns results fax-numbers date-order year time-zone logged-call-times clients facsimiles",
         ARRIVAL_PROCESS,
     ),
     ("[[traffic]]", "channels other-numbers", TOPOLOGY),

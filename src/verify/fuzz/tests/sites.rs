@@ -30,7 +30,7 @@ const EXEMPT: &[Exemption] = &[
     ("[pages.NAME]", "file", "gives the four sizes that are generated directly"),
     (
         "[[traffic]]",
-        "log xferfaxlog mapping columns results fax-numbers date-order year time-zone logged-call-times clients facsimiles",
+        "log mapping columns results fax-numbers date-order year time-zone logged-call-times clients facsimiles",
         "reads a log, whose names and dates would have to change with the site",
     ),
 ];

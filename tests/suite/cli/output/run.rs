@@ -236,7 +236,7 @@ fn report_is_self_contained_and_comes_with_its_data() {
 
 #[test]
 fn skipped_log_records_are_noted() {
-    let traffic = "[[traffic]]\nxferfaxlog = \"log\"\nclients = \"pc52\"\nfacsimiles = \"fax57\"\n\
+    let traffic = "[[traffic]]\nlog = \"log\"\nclients = \"pc52\"\nfacsimiles = \"fax57\"\n\
                    documents = \"letter\"\n";
     let dir = TestDir::new(&format!("{}{traffic}", &OFFICE[..OFFICE.find("[[traffic]]").unwrap()]));
     let log = include_str!("../../../fixtures/xferfaxlog");

@@ -375,8 +375,7 @@ fn submission_records_reproduce_waiting_for_a_line() {
             "",
         );
     }
-    let dir =
-        TestDir::new("[servers.fax]\n[[traffic]]\nxferfaxlog = \"xferfaxlog\"\n").with_details();
+    let dir = TestDir::new("[servers.fax]\n[[traffic]]\nlog = \"xferfaxlog\"\n").with_details();
     fs::write(dir.path("xferfaxlog"), &log).unwrap();
     let stdout = dir.faxsim("run office.toml").expect_success();
     let outgoing_row = stdout.lines().filter(|line| line.starts_with("outgoing ")).nth(1).unwrap();
@@ -397,7 +396,7 @@ fn anonymous_callers_are_spread_over_all_facsimiles() {
         let file = format!("fax{index}.tif");
         log_row(6 * index, "RECV", "ttyS0", &file, ["5551000", "<UNSPECIFIED>"], (2, 60), "")
     };
-    let scenario = "[servers.fax]\n[facsimiles.m]\ncount = 20\n[[traffic]]\nxferfaxlog = \"xferfaxlog\"\nfacsimiles = \"m\"\n";
+    let scenario = "[servers.fax]\n[facsimiles.m]\ncount = 20\n[[traffic]]\nlog = \"xferfaxlog\"\nfacsimiles = \"m\"\n";
     let dir = TestDir::new(scenario);
     fs::write(dir.path("xferfaxlog"), (0..40).map(call).collect::<String>()).unwrap();
     dir.faxsim("run office.toml --out out").expect_success();

@@ -26,7 +26,7 @@ pages = ["itu1"]
 
 /// A traffic source that replays the `xferfaxlog` in the file `log`. The source is also named
 /// `log`, which is how the notes refer to it.
-const LOG_TRAFFIC: &str = "[[traffic]]\nname = \"log\"\nxferfaxlog = \"log\"\nclients = \"pc\"\n\
+const LOG_TRAFFIC: &str = "[[traffic]]\nname = \"log\"\nlog = \"log\"\nclients = \"pc\"\n\
                    facsimiles = \"others\"\ndocuments = \"letter\"\n";
 /// A traffic source that replays the table in `calls.csv`.
 const CSV_TRAFFIC: &str = "[[traffic]]\nname = \"calls\"\nlog = \"calls.csv\"\n";
@@ -276,10 +276,10 @@ fn rotated_log_files_are_merged() {
 }
 
 #[test]
-fn calls_can_use_their_logged_durations() {
+fn calls_keep_their_logged_durations() {
     let log = log_row(["02/01/24 10:00", "SEND", "ttyS0", "7", "ann", "555", "1", "0:07:01", ""])
         + &log_row(["02/01/24 10:30", "RECV", "ttyS0", "f.tif", "100", "555", "1", "0:08:02", ""]);
-    let dir = TestDir::new(&format!("{OFFICE}{LOG_TRAFFIC}logged-call-times = true\n"));
+    let dir = TestDir::new(&format!("{OFFICE}{LOG_TRAFFIC}"));
     fs::write(dir.path("log"), &log).unwrap();
     let result = ReplayResult::from_dir(&dir);
     assert_eq!(result.jobs.len(), 2);

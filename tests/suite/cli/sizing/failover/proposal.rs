@@ -322,7 +322,7 @@ fn paths_resolve_from_the_new_folder() {
     let dir = TestDir::new(
         "policy = 'conventional'\nlength = '2 h'\nservers.fax.lines = 1\n\
          pages.own.file = 'invoice.tif' # ours\ndocuments.order.pages = ['own']\n\
-         [[traffic]]\nrate = '20 /h'\n[[traffic]]\nxferfaxlog = ['xferfaxlog']\n",
+         [[traffic]]\nrate = '20 /h'\n[[traffic]]\nlog = ['xferfaxlog']\n",
     );
     fs::copy(repository().join("scenarios/invoice.tif"), dir.path("invoice.tif")).unwrap();
     fs::copy(repository().join("tests/fixtures/xferfaxlog"), dir.path("xferfaxlog")).unwrap();
