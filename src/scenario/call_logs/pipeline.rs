@@ -25,15 +25,17 @@ impl CallLog {
         let mut table = CdrTable::new(layouts, mem::take(&mut self.interner));
         let Mapping { is_complete, rules, fax_numbers, .. } = mapping;
         let mut answers = Vec::new();
+        let mut last_resorts = Vec::new();
         if !*is_complete {
             answers = take_answers(rules);
-            stated::add_vendor_rules(&table, rules);
+            last_resorts = stated::add_vendor_rules(&table, rules);
         }
         for (index, file) in files.into_iter().enumerate() {
             self.add_rows(&mut table, index, &file, (rules, options), seen)?;
         }
         self.remove_ignored(&mut table, &mut rules[Aspect::Exclusion]);
         table.unify_utc_offsets();
+        join::mark_dialled_legs(&mut table);
 
         if *is_complete {
             stated::add_direction_words(&table, Words::Unambiguous, &mut rules[Aspect::Direction]);
@@ -42,6 +44,7 @@ impl CallLog {
             stated::remove_inapplicable(&table, &mut rules[Aspect::Direction]);
             stated::add_direction_words(&table, Words::All, &mut rules[Aspect::Direction]);
             directions::add_inferred(&table, fax_numbers, &mut rules[Aspect::Direction]);
+            stated::add_last_resorts(&table, &last_resorts, &mut rules[Aspect::Direction]);
             restore_answers(rules, &answers, Aspect::Direction);
             stated::add_result_words(&mut table, &mut rules[Aspect::Result]);
         }

@@ -8,6 +8,7 @@ mod ambiguity;
 mod corrections;
 mod encodings;
 mod exports;
+mod freeswitch;
 mod generated;
 mod mappings;
 mod meanings;

@@ -21,6 +21,26 @@ const MAX_PERIODS_PER_ID: usize = 3;
 /// Likewise for an identifier under which more pairs of numbers than this were connected.
 const MAX_PAIRS_PER_ID: usize = 12;
 
+/// Marks the legs that the switch dialled for an inbound leg of the log. They are outbound wherever
+/// their call goes, so that leg decides the direction.
+pub(crate) fn mark_dialled_legs(table: &mut CdrTable) {
+    let CdrTable { legs, texts, .. } = table;
+    let has_direction = |leg: &Leg, word: &str| {
+        let direction = texts.first(leg.labels, Subject::LegDirection);
+        direction.is_some_and(|text| texts.resolve(text).eq_ignore_ascii_case(word))
+    };
+    let mut inbound_ids = HashSet::new();
+    let mut ids_named_by_inbound = HashSet::new();
+    for leg in legs.iter().filter(|leg| has_direction(leg, "inbound")) {
+        inbound_ids.insert(leg.routing.ids[0]);
+        ids_named_by_inbound.extend(leg.routing.linked_id());
+    }
+    for leg in legs.iter_mut().filter(|leg| has_direction(leg, "outbound")) {
+        leg.routing.is_passed_on |= ids_named_by_inbound.contains(&leg.routing.ids[0])
+            || leg.routing.linked_id().is_some_and(|id| inbound_ids.contains(&id));
+    }
+}
+
 /// Replaces the legs of each call with one leg that spans them, at the place of the first.
 pub(crate) fn join_legs(table: &mut CdrTable) {
     let has_seconds = table.layouts.iter().any(|layout| layout.has_seconds);

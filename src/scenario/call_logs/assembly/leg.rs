@@ -292,6 +292,7 @@ impl<'l> LegParser<'l> {
                 CallField::Folder => {
                     self.labels.add(Subject::Folder, text.rsplit('/').nth(1).unwrap_or_default());
                 }
+                CallField::LegDirection => self.labels.add(Subject::LegDirection, text),
                 CallField::Internal => self.labels.add(Subject::Internal, text),
                 CallField::Kind => self.labels.add(Subject::Kind, text),
                 CallField::Application => self.labels.add(Subject::Application, text),

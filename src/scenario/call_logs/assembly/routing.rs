@@ -32,8 +32,8 @@ pub(crate) struct Routing {
     pub(crate) ids: [u64; 3],
     /// Whether the row names another leg, so that its identifiers alone decide what it joins.
     pub(crate) is_linked: bool,
-    /// Whether the leg starts at one of Asterisk's `Local` channels, which pass a call on within
-    /// the PBX.
+    /// Whether the leg continues another: it starts at one of Asterisk's `Local` channels, which
+    /// pass a call on within the PBX, or the switch dialled it for a leg that came in.
     pub(crate) is_passed_on: bool,
     /// The row's own identifier, which joins it to no other.
     pub(crate) record_id: u64,
@@ -119,6 +119,11 @@ impl Routing {
             ids[1] = 0;
         }
         Self { ids, is_linked, is_passed_on, record_id }
+    }
+
+    /// Returns the identifier of the other leg that the row names.
+    pub(super) fn linked_id(&self) -> Option<u64> {
+        (self.is_linked && self.ids[1] != 0).then_some(self.ids[1])
     }
 
     /// Returns whether the leg was passed on from one that has one of `ids`.

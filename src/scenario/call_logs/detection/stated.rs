@@ -10,6 +10,7 @@ use crate::scenario::call_logs::assembly::matcher::Matcher;
 use crate::scenario::call_logs::assembly::table::CdrTable;
 use crate::scenario::call_logs::input::results::CallStatus;
 use crate::scenario::call_logs::input::values::{self, CallDirection, DirectionWord, OUTGOING};
+use crate::scenario::call_logs::mapping::Mapping;
 use crate::scenario::call_logs::mapping::field::CallField;
 use crate::scenario::call_logs::mapping::rule::{
     Aspect, Condition, Meaning, Origin, Rule, Rules, Subject,
@@ -49,7 +50,8 @@ impl CdrTable {
     }
 }
 
-pub(crate) fn add_vendor_rules(table: &CdrTable, rules: &mut Rules) {
+/// Returns the shipped mappings that apply to `table`, each with the indices of its tables.
+pub(crate) fn shipped_mappings(table: &CdrTable) -> Vec<(Mapping, Vec<usize>)> {
     let mut shipped: Vec<(&str, Vec<usize>)> = Vec::new();
     for layout in &table.layouts {
         let own = if layout.format.is_unknown() { ASTERISK_MAPPING } else { layout.format.mapping };
@@ -60,13 +62,32 @@ pub(crate) fn add_vendor_rules(table: &CdrTable, rules: &mut Rules) {
             }
         }
     }
-    for (text, tables) in shipped {
-        for rule in systems::shipped(text).rules.iter() {
-            rules[rule.meaning.aspect()]
-                .extend(table.confine(Rule { origin: Origin::Vendor, ..rule.clone() }, &tables));
+    shipped.into_iter().map(|(text, tables)| (systems::shipped(text), tables)).collect()
+}
+
+/// Adds the rules of the shipped mappings, and returns those for the direction that are only guesses.
+pub(crate) fn add_vendor_rules(table: &CdrTable, rules: &mut Rules) -> Vec<Rule> {
+    let mut last_resorts = Vec::new();
+    for (mapping, tables) in shipped_mappings(table) {
+        for rule in mapping.rules.iter().filter_map(|rule| table.confine(rule.clone(), &tables)) {
+            match (rule.origin, rule.meaning.aspect()) {
+                (Origin::Guessed, Aspect::Direction) => last_resorts.push(rule),
+                (_, aspect) => rules[aspect].push(Rule { origin: Origin::Vendor, ..rule }),
+            }
         }
     }
     rules[Aspect::Direction].stable_sort_by_key(Rank::of);
+    last_resorts
+}
+
+/// Appends those of the `last_resorts` that take a leg which `rules` leave open.
+pub(crate) fn add_last_resorts(table: &CdrTable, last_resorts: &[Rule], rules: &mut Vec<Rule>) {
+    for rule in last_resorts {
+        rules.push(rule.clone());
+        if !table.match_all(rules).contains(&Some(rules.len() - 1)) {
+            rules.pop();
+        }
+    }
 }
 
 /// Removes the vendors' rules and exceptions for details that the log never has. Only in a log

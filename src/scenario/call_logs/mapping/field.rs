@@ -80,11 +80,13 @@ pub(crate) enum CallField {
     Server,
     /// Whether the duration counts from the `start` of the call or from its `answer`.
     TimedFrom,
+    /// Whether the leg reached the switch (`inbound`) or was dialled by it (`outbound`).
+    LegDirection,
 }
 
 impl CallField {
     /// The names of the fields in a mapping and in the `columns` option.
-    pub(crate) const NAMES: [(&str, Self); 42] = [
+    pub(crate) const NAMES: [(&str, Self); 43] = [
         ("start", Self::Start),
         ("answer", Self::Answer),
         ("end", Self::End),
@@ -127,6 +129,7 @@ impl CallField {
         ("modem", Self::Modem),
         ("server", Self::Server),
         ("timed-from", Self::TimedFrom),
+        ("leg-direction", Self::LegDirection),
     ];
 
     pub(crate) fn name(self) -> &'static str {

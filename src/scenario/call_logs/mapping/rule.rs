@@ -123,6 +123,7 @@ pub(crate) enum Subject {
     Own,
     Remote,
     Direction,
+    LegDirection,
     Internal,
     Folder,
     Result,
@@ -152,12 +153,13 @@ pub(crate) enum Subject {
 }
 
 impl Subject {
-    pub(crate) const NAMES: [(&str, Self); 25] = [
+    pub(crate) const NAMES: [(&str, Self); 26] = [
         ("caller", Self::Caller),
         ("callee", Self::Callee),
         ("own", Self::Own),
         ("remote", Self::Remote),
         ("direction", Self::Direction),
+        ("leg-direction", Self::LegDirection),
         ("internal", Self::Internal),
         ("folder", Self::Folder),
         ("result", Self::Result),

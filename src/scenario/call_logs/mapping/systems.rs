@@ -5,6 +5,7 @@
 //! have, and those that a table lacks are left out.
 
 use super::Mapping;
+use crate::scenario::call_logs::input::dates::ParsedDate;
 
 /// The rules that all telephone systems share.
 pub(crate) const EXTENSION_RULES: &str = include_str!("systems/extensions.toml");
@@ -69,11 +70,12 @@ impl Format {
 }
 
 /// The known formats. The first one that matches is used.
-pub(crate) static FORMATS: [Format; 29] = [
+pub(crate) static FORMATS: [Format; 32] = [
     CALL_LIST,
     ASTERISK_MASTER,
     ASTERISK_TABLE,
-    Format { name: "FusionPBX CDR export", signature: &["xmlcdruuid"], orders: &[], ..FREESWITCH },
+    FUSIONPBX,
+    Format { signature: &["domainuuid", "calleridnumber", "destinationnumber"], ..FUSIONPBX },
     FUSIONPBX_FAX_LOG,
     Format::with_header(
         "FusionPBX fax list",
@@ -126,6 +128,12 @@ pub(crate) static FORMATS: [Format; 29] = [
         include_str!("systems/ringcentral-api.toml"),
     ),
     FREESWITCH,
+    Format { signature: &["ani", "destinationnumber", "billsec"], orders: &[], ..FREESWITCH },
+    Format {
+        signature: &["calleridnumber", "destinationnumber", "startstamp"],
+        orders: &[],
+        ..FREESWITCH
+    },
     CISCO,
     THREE_CX_CDR,
     THREE_CX_REPORT,
@@ -215,19 +223,30 @@ fn is_asterisk_id(cell: &str) -> bool {
 const MOD_CDR_CSV: &str = "calleridname,calleridnumber,destinationnumber,context,startstamp,\
                            answerstamp,endstamp,duration,billsec,hangupcause";
 
-/// The last order is that of the template `opencdrrate`, which has no start time.
+/// The first order is that of the template `opencdrrate`, which has no start time. It must precede the
+/// others, because a number of 10 or 13 digits in its fifth column would pass for a Unix time.
 const FREESWITCH: Format = Format {
     name: "FreeSWITCH Master.csv",
     signature: &["calleridnumber", "destinationnumber", "billsec"],
     orders: &[
+        &["uuid,signalbond,direction,ani,destinationnumber,answerstamp,endstamp,billsec"],
         &[MOD_CDR_CSV, "uuid,bleguuid"],
         &[MOD_CDR_CSV],
-        &["uuid,signalbond,direction,ani,destinationnumber,answerstamp,endstamp,billsec"],
     ],
-    patterns: &[("direction", |cell| matches!(cell, "inbound" | "outbound"))],
+    patterns: &[
+        ("direction", |cell| matches!(cell, "inbound" | "outbound")),
+        // A dialplan may have a destination called `inbound`.
+        ("destinationnumber", |cell| !ParsedDate::parse(cell).is_some_and(ParsedDate::has_time)),
+    ],
     mapping: include_str!("systems/freeswitch.toml"),
     ..UNKNOWN_TABLE
 };
+
+const FUSIONPBX: Format = Format::with_header(
+    "FusionPBX CDR export",
+    &["xmlcdruuid"],
+    include_str!("systems/fusionpbx.toml"),
+);
 
 const FUSIONPBX_FAX_LOG: Format = Format {
     name: "FusionPBX fax log",
