@@ -6,12 +6,14 @@ use super::model::{CALLERS_NAME, REMOTE_NAME, mean_secs};
 use crate::base::ordering::{CompactMap, CompactSet};
 use crate::base::statistics::binomial::proportion_interval;
 use crate::scenario::ScenarioWriter;
-use crate::scenario::call_logs::{Call, CallOutcome, Direction, LoggedFax, StringId};
+use crate::scenario::call_logs::{Call, CallOutcome, Direction, FailureGap, LoggedFax, StringId};
 
 /// A phone number is considered dead if it was called at least this often and never answered.
 const DEAD_NUMBER_MIN_CALLS: usize = 3;
 /// The range of a probability has a confidence of 99 %, because all four of a model should hold.
 const RANGE_DEVIATIONS: f64 = 2.576;
+/// The comment on a probability for which the log lacks calls.
+const OMITTED_CALLS_NOTE: &str = "not measured: the system has not logged all unanswered calls";
 
 /// How often something happened in a number of trials.
 #[derive(Clone, Copy)]
@@ -82,7 +84,11 @@ impl SiteLog {
             "all remote fax machines, as one group",
         );
         if !self.recorded_details().has_failures {
-            writer.key_with_note("busy", 0.0, "the log contains only answered calls");
+            let note = match self.log.reading.failure_gap {
+                Some(_) => OMITTED_CALLS_NOTE,
+                None => "the log contains only answered calls",
+            };
+            writer.key_with_note("busy", 0.0, note);
         } else if !to_live.is_empty() {
             self.write_unconnected_calls(&to_live, writer);
         }
@@ -121,8 +127,6 @@ impl SiteLog {
     fn write_unconnected_calls(&self, calls: &[&Call], writer: &mut ScenarioWriter) {
         let trials = calls.iter().filter(|call| !self.log.is_continuation(call)).count();
         let busy = Frequency { events: count_with_outcome(calls, CallOutcome::Busy), trials };
-        busy.write("busy", "probability that the far end is busy", writer);
-
         let wrong_numbers = self.faxes_to_wrong_numbers();
         let calls_to_wrong_numbers = wrong_numbers.iter().flat_map(|fax| self.calls_of(fax));
         let answered_by_person = calls_to_wrong_numbers
@@ -130,7 +134,20 @@ impl SiteLog {
             .count();
         let unanswered = calls.iter().filter(|call| call.outcome.is_unanswered()).count();
         let no_answer = Frequency { events: unanswered - answered_by_person, trials };
-        no_answer.write("no-answer", "probability that nobody answers", writer);
+        match self.log.reading.failure_gap {
+            None => {
+                busy.write("busy", "probability that the far end is busy", writer);
+                no_answer.write("no-answer", "probability that nobody answers", writer);
+            }
+            Some(FailureGap::Causes) => {
+                writer.key_with_note("busy", 0.0, "not measured: it is part of `no-answer`");
+                no_answer.write("no-answer", "probability of a busy number or no answer", writer);
+            }
+            Some(FailureGap::Calls { .. }) => {
+                writer.key_with_note("busy", busy.probability(), OMITTED_CALLS_NOTE);
+                writer.key_with_note("no-answer", no_answer.probability(), OMITTED_CALLS_NOTE);
+            }
+        }
 
         if !wrong_numbers.is_empty() {
             let is_connected =

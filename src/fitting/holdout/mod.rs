@@ -12,7 +12,7 @@ pub(crate) use statistic::{Comparison, Statistic, Unit, Verdict};
 use self::recorder::CallRecorder;
 use crate::base::units::{Span, Time};
 use crate::fitting::from_log::{SiteLog, SiteSummary};
-use crate::scenario::call_logs::{Direction, ObservedCall};
+use crate::scenario::call_logs::{Direction, FailureGap, ObservedCall};
 use crate::scenario::{Overrides, Scenario, ScenarioError, parse};
 use crate::simulation::{RunStopped, Simulation};
 
@@ -104,8 +104,10 @@ impl<'s> HoldoutTest<'s> {
         );
         statistics.dedup();
         statistics.push(Statistic::LinesNeeded);
-        if details.has_failures && overall.sent > 0.0 {
-            statistics.push(Statistic::FarEndBusy);
+        let gap = self.site.log.reading.failure_gap.as_ref();
+        let has_all_calls = details.has_failures && !matches!(gap, Some(FailureGap::Calls { .. }));
+        if has_all_calls && overall.sent > 0.0 {
+            statistics.extend(gap.is_none().then_some(Statistic::FarEndBusy));
             if self.site.is_timed(Direction::Outgoing) {
                 statistics.extend([
                     Statistic::OnTime,

@@ -49,7 +49,7 @@ pub(crate) use interner::StringId;
 pub(crate) use mapping::Mapping;
 pub(crate) use mapping::rule::{Aspect, Origin};
 pub(crate) use options::ReadOptions;
-pub(crate) use reading::Reading;
+pub(crate) use reading::{FailureGap, Reading};
 
 use assembly::lone_rows::{INCOMING_CALL_ROWS, LoneRows, UNSENT_ROWS};
 use assembly::servers::FileServers;

@@ -80,9 +80,14 @@ impl CallLog {
         }
         table.count_calls(rules);
         self.note_overruled_types(&table, &rules[Aspect::Kind]);
+        let failure_gap = table.failure_gap();
 
         self.interner = mem::take(&mut table.texts.strings);
         self.add_calls(&table, rules)?;
+        if let Some(gap) = failure_gap {
+            self.set_failure_gap(gap);
+        }
+        self.check_clock(&table, options);
         self.reading_mut().ambiguity = Ambiguity::find(self, &table.legs, rules);
         self.reading_mut().inferred_kinds = ambiguity::inferred_kinds(&table.legs, rules);
         tables::record_layouts(&table.layouts, mapping);

@@ -53,6 +53,7 @@ pub(crate) struct Reading {
     /// The mapping that the log was read by, with the number of calls that each rule took.
     pub(crate) mapping: Mapping,
     pub(crate) ambiguity: Option<Ambiguity>,
+    pub(crate) failure_gap: Option<FailureGap>,
     pub(super) inferred_kinds: Option<String>,
     /// Doubts about rows that were kept.
     pub(super) warnings: Vec<String>,
@@ -75,6 +76,15 @@ impl Reading {
     pub(crate) fn has_voice_calls(&self) -> bool {
         !self.voice_calls.is_empty()
     }
+}
+
+/// What a log lacks about failed outgoing faxes, although it has columns for answers or results.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum FailureGap {
+    /// A call to a busy number looks like one that nobody answered.
+    Causes,
+    /// The system has left out the unanswered calls of some or all faxes. The `reason` is a clause.
+    Calls { reason: String },
 }
 
 /// The meaning given to a column.

@@ -5,6 +5,7 @@ use std::fs;
 use super::*;
 
 mod ambiguity;
+mod asterisk;
 mod corrections;
 mod encodings;
 mod exports;
@@ -362,6 +363,7 @@ fn missing_start_falls_back_to_answer_time() {
     assert_eq!(total_seconds(&log), 248 + 58 + 66 + 85 + 95 + 55);
     assert_eq!(iso(log.calls[1].start), "2026-05-11 08:28:07");
     assert!(!log.capabilities.includes_dialling && log.capabilities.has_failures);
+    assert_eq!(log.reading.failure_gap, Some(FailureGap::Causes));
 }
 
 /// A caller's name or a header cell may contain a line break.

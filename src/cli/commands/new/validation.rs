@@ -13,7 +13,7 @@ use crate::fitting::holdout::{
     Verdict,
 };
 use crate::report::{format, tables};
-use crate::scenario::call_logs::{CallOutcome, Direction};
+use crate::scenario::call_logs::{CallOutcome, Direction, FailureGap};
 
 /// The name that advice gives to a scenario that replays the log.
 pub(super) const REPLAY_FILE: &str = "replay.toml";
@@ -33,7 +33,8 @@ pub(super) fn summarize_log(site: &SiteLog) -> String {
         log.fields.join(", "),
         pluralize(overall.total_faxes() as usize, "fax", "faxes")
     );
-    if capabilities.has_failures {
+    let missing_failures = describe_missing_failures(site);
+    if missing_failures.is_none() || busy_calls > 0 {
         let _ = write!(text, ", {} to a busy number", pluralize(busy_calls, "call", "calls"));
     }
     let failed = site.failed_reception_count();
@@ -74,7 +75,7 @@ pub(super) fn summarize_log(site: &SiteLog) -> String {
     // Each entry is (whether the log records this detail, its description). No log records the last
     // one.
     let details = [
-        (capabilities.has_failures, "busy calls and delivery times (it has only answered calls)"),
+        (missing_failures.is_none(), missing_failures.as_deref().unwrap_or_default()),
         (
             capabilities.has_pages || !capabilities.has_durations,
             "page counts (call durations are used instead)",
@@ -100,6 +101,19 @@ pub(super) fn summarize_log(site: &SiteLog) -> String {
         details.into_iter().filter(|(is_known, _)| !is_known).map(|(_, description)| description);
     let _ = write!(text, "Not in the log: {}\n\n", missing.collect::<Vec<_>>().join("; "));
     text
+}
+
+/// Says what the log lacks about failed calls, if anything.
+fn describe_missing_failures(site: &SiteLog) -> Option<String> {
+    let reason = match &site.log.reading.failure_gap {
+        Some(FailureGap::Causes) => {
+            return Some("busy calls (they count as unanswered)".to_owned());
+        }
+        Some(FailureGap::Calls { reason }) => reason,
+        None if site.recorded_details().has_failures => return None,
+        None => "it has only answered calls",
+    };
+    Some(format!("busy calls and delivery times ({reason})"))
 }
 
 /// Returns whether the durations differ, but only by whole minutes.

@@ -41,6 +41,8 @@ pub(crate) struct Leg {
     pub(crate) start: Date,
     /// The offset of `start` from UTC in seconds, if known.
     pub(crate) utc_offset: Option<i32>,
+    /// The offset of the start in the row, if that has none and an identifier of the row implies one.
+    pub(super) implied_utc_offset: Option<i32>,
     pub(crate) submitted: Option<Date>,
     /// The length of the call. Whether it includes the time before the answer depends on the table.
     pub(crate) duration: Option<Span>,
@@ -180,6 +182,8 @@ struct CellValues {
     talk_time: Option<Span>,
     ring_time: Option<Span>,
     hold_time: Span,
+    /// The Unix time in an identifier.
+    id_time: Option<u64>,
     /// Whether the row only announces a call that another row describes.
     is_event: bool,
 }
@@ -251,6 +255,9 @@ impl<'l> LegParser<'l> {
             *end = *end + crate::scenario::call_logs::DAY;
         }
         (leg.start, leg.utc_offset) = self.to_local_time(timestamp);
+        if let (Some((start, None)), Some(id_time)) = (cells.start, cells.id_time) {
+            leg.implied_utc_offset = dates::utc_offset_of(start, id_time);
+        }
         leg.duration =
             cells.call_duration(!layout.has_seconds).map(|duration| duration.min(MAX_DURATION));
         let is_reversed =
@@ -358,6 +365,7 @@ impl<'l> LegParser<'l> {
         Leg {
             start: Date::MONDAY,
             utc_offset: None,
+            implied_utc_offset: None,
             submitted: None,
             duration: None,
             includes_setup: None,
@@ -451,6 +459,11 @@ impl<'l> LegParser<'l> {
                 _ => {}
             },
             CallField::Pages | CallField::TotalPages => parse_pages_cell(leg, column, text)?,
+            CallField::CallId | CallField::LinkedId | CallField::RecordId
+                if column.has_unix_time =>
+            {
+                cells.id_time = cells.id_time.or_else(|| dates::unix_time_in_id(text));
+            }
             CallField::Job => leg.job = interner.intern(text),
             CallField::Modem => leg.modem = interner.intern(text),
             // The columns are in the order of their fields, so the modem has been read.

@@ -1,8 +1,10 @@
 //! Builds calls from rows, and faxes and servers from calls.
 
 pub(super) mod classify;
+mod clock;
 pub(super) mod doubts;
 mod encoding;
+mod failures;
 pub(super) mod faxes;
 pub(super) mod join;
 pub(super) mod labels;

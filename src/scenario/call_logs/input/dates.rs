@@ -61,6 +61,8 @@ const FOREIGN_MONTHS: [(&str, u32); 26] = [
 /// The years in which a call can have been made. The limit also keeps the time between any two
 /// dates within the range of a `Span`.
 const YEARS: RangeInclusive<i32> = 1970..=2199;
+/// No time zone is further from UTC.
+pub(super) const MAX_UTC_OFFSET: Span = Span::from_secs(14 * 3_600);
 const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 /// Filler words that may accompany a time of day.
 const FILLERS: [&str; 4] = ["uhr", "um", "at", "à"];
@@ -173,6 +175,28 @@ impl Timestamp {
         };
         (date > epoch + Span::from_secs(2 * 86_400)).then_some((date, utc_offset))
     }
+}
+
+/// Returns the seconds since 1970 in an identifier such as `pbx-1772467200.17`, which has an optional
+/// name, the Unix time and a counter.
+pub(crate) fn unix_time_in_id(id: &str) -> Option<u64> {
+    let (time, counter) = id.rsplit('-').next()?.split_once('.')?;
+    counter.parse::<u64>().ok()?;
+    time.parse().ok()
+}
+
+/// Returns the offset of `start` from UTC in seconds, given that `unix_time` is about the same moment.
+/// Returns `None` if their difference is that of no time zone.
+pub(crate) fn utc_offset_of(start: Date, unix_time: u64) -> Option<i32> {
+    /// The offsets of all time zones are multiples of this.
+    const STEP_SECS: i128 = 15 * 60;
+    const TOLERANCE_SECS: i128 = 30;
+    let since_1970 = start.since(Date::from_ymd(1970, 1, 1)?).as_secs_f64() as i128;
+    let difference = since_1970 - i128::from(unix_time);
+    let offset = (difference + STEP_SECS / 2).div_euclid(STEP_SECS) * STEP_SECS;
+    let is_zone = (difference - offset).abs() <= TOLERANCE_SECS
+        && offset.abs() as f64 <= MAX_UTC_OFFSET.as_secs_f64();
+    is_zone.then_some(offset as i32)
 }
 
 /// Returns the number of the month that `word` names, in full or abbreviated.

@@ -104,6 +104,8 @@ pub(crate) struct Column {
     pub(crate) is_required: bool,
     /// Whether a column of pages counts those of the whole fax, also for a failed call.
     pub(crate) is_total: bool,
+    /// Whether the identifiers in the column have the Unix time at which their call started.
+    pub(crate) has_unix_time: bool,
 }
 
 impl Column {
@@ -127,10 +129,11 @@ impl Column {
             has_cause_codes: has("sip q isdn error errorcode release") || name.contains("cause"),
             is_required: false,
             is_total: false,
+            has_unix_time: words::is_in("uniqueid linkedid", &name),
         }
     }
 
-    fn flags(&mut self) -> [(&'static str, &mut bool); 6] {
+    fn flags(&mut self) -> [(&'static str, &mut bool); 7] {
         [
             ("utc", &mut self.is_utc),
             ("thousands", &mut self.groups_digits),
@@ -138,6 +141,7 @@ impl Column {
             ("cause", &mut self.has_cause_codes),
             ("required", &mut self.is_required),
             ("total", &mut self.is_total),
+            ("unix-time", &mut self.has_unix_time),
         ]
     }
 

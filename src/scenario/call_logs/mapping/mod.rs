@@ -12,7 +12,7 @@ pub(super) mod write;
 use self::column::ColumnSpec;
 use self::field::CallField;
 use self::pattern::Patterns;
-use self::rule::Rules;
+use self::rule::{Rule, Rules};
 use super::input::date_order::DateOrder;
 
 /// The contents of a mapping file.
@@ -29,6 +29,19 @@ pub(crate) struct Mapping {
     pub(crate) servers: Vec<(String, Patterns)>,
     /// Likewise for those that were detected. Later logs have other files, so these are only shown.
     pub(crate) detected_servers: Vec<(String, Patterns)>,
+    /// Only a shipped mapping has this.
+    pub(crate) omitted_failures: Option<OmittedFailures>,
+}
+
+/// The outgoing faxes that a system may log only once they are answered.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct OmittedFailures {
+    /// The rules that match those faxes.
+    pub(crate) of: Vec<Rule>,
+    /// An unanswered outgoing fax that matches one of these rules shows that none is omitted.
+    pub(crate) unless_failed: Vec<Rule>,
+    /// A clause for the user, which names the system's setting.
+    pub(crate) reason: String,
 }
 
 /// The part of a mapping that concerns the files with one set of columns.

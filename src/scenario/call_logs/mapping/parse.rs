@@ -12,7 +12,7 @@ use super::field::CallField;
 use super::pattern::{Comparison, Patterns};
 use super::rule::{Condition, Meaning, Origin, Rule, Rules, Subject};
 use super::systems::FORMATS;
-use super::{LegRule, Mapping, TableMapping, by_name, list_names};
+use super::{LegRule, Mapping, OmittedFailures, TableMapping, by_name, list_names};
 use crate::base::user_files::inputs::{self, InputKind};
 use crate::base::user_files::text::{self, EncodingError};
 use crate::scenario::call_logs::CallLogError;
@@ -59,6 +59,15 @@ impl Mapping {
             parser.error(&Spanned::new(error.span().unwrap_or_default(), ()), &message)
         })?;
         parser.mapping(root.get_ref())
+    }
+
+    /// Parses the `text` of a shipped mapping, which may also say what its system does not log.
+    pub(super) fn parse_shipped(text: &str) -> Result<Self, CallLogError> {
+        let parser = Parser { name: "", text };
+        let mut root = DeTable::parse(text).expect("a shipped mapping is valid TOML").into_inner();
+        let node = root.remove("omitted-failures");
+        let omitted_failures = node.map(|node| parser.omitted_failures(&node)).transpose()?;
+        Ok(Self { omitted_failures, ..parser.mapping(&root)? })
     }
 }
 
@@ -168,7 +177,15 @@ impl Parser<'_> {
                 format!("this rule needs `is`, with one of {}", list_names(&Meaning::NAMES));
             return Err(self.error(node, &message));
         };
-        let mut rule = Rule::new([], self.choice(meaning, &Meaning::NAMES)?, Origin::User);
+        self.rule_with_meaning(table, self.choice(meaning, &Meaning::NAMES)?)
+    }
+
+    fn rule_with_meaning(
+        &self,
+        table: &DeTable<'_>,
+        meaning: Meaning,
+    ) -> Result<Rule, CallLogError> {
+        let mut rule = Rule::new([], meaning, Origin::User);
         for (key, value) in table {
             match key.get_ref().as_ref() {
                 "is" => {}
@@ -187,6 +204,21 @@ impl Parser<'_> {
             }
         }
         Ok(rule)
+    }
+
+    fn omitted_failures(&self, node: &Node<'_>) -> Result<OmittedFailures, CallLogError> {
+        let table = self.table(node)?;
+        Ok(OmittedFailures {
+            of: self.fax_selectors(&table["of"])?,
+            unless_failed: self.fax_selectors(&table["unless-failed"])?,
+            reason: self.text(&table["reason"])?,
+        })
+    }
+
+    /// Reads rules that only select faxes, and so have no `is`.
+    fn fax_selectors(&self, node: &Node<'_>) -> Result<Vec<Rule>, CallLogError> {
+        let rule = |item| self.rule_with_meaning(self.table(item)?, Meaning::Fax);
+        items(node).iter().map(rule).collect()
     }
 
     fn patterns(

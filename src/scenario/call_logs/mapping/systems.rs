@@ -5,7 +5,7 @@
 //! have, and those that a table lacks are left out.
 
 use super::Mapping;
-use crate::scenario::call_logs::input::dates::ParsedDate;
+use crate::scenario::call_logs::input::dates::{ParsedDate, unix_time_in_id};
 
 /// The rules that all telephone systems share.
 pub(crate) const EXTENSION_RULES: &str = include_str!("systems/extensions.toml");
@@ -47,7 +47,7 @@ pub(crate) const UNKNOWN_TABLE: Format = Format {
 
 /// Parses the text of a shipped mapping.
 pub(crate) fn shipped(text: &str) -> Mapping {
-    Mapping::parse("", text).expect("a shipped mapping is valid")
+    Mapping::parse_shipped(text).expect("a shipped mapping is valid")
 }
 
 impl Format {
@@ -210,12 +210,8 @@ const ASTERISK_TABLE: Format = Format {
     ..ASTERISK_MASTER
 };
 
-/// An identifier is the Unix time, a dot and a counter, optionally after the system's name.
 fn is_asterisk_id(cell: &str) -> bool {
-    let parts = cell.rsplit('-').next().and_then(|id| id.split_once('.'));
-    parts.is_some_and(|(time, counter)| {
-        time.parse::<u64>().is_ok() && counter.parse::<u64>().is_ok()
-    })
+    unix_time_in_id(cell).is_some()
 }
 
 /// The first 10 columns of the templates `example`, `snom` and `linksys` in FreeSWITCH's

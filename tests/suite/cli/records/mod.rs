@@ -4,6 +4,7 @@ mod bursts;
 mod busy_days;
 mod call_records;
 mod from_log;
+mod gaps;
 mod hylafax_logs;
 mod log_replay;
 mod mappings;
