@@ -27,6 +27,10 @@ impl Date {
         NaiveDate::from_ymd_opt(year, month, day)?.and_hms_opt(0, 0, 0).map(Self)
     }
 
+    pub(crate) fn year(self) -> i32 {
+        self.0.year()
+    }
+
     /// Formats the date as `YYYY-MM-DD`.
     pub(crate) fn format_day(self) -> String {
         self.0.format("%Y-%m-%d").to_string()

@@ -45,6 +45,7 @@ pub(crate) use input::dates::ParsedDate;
 pub(crate) use input::rows::{Splitter, field_start_column};
 pub(crate) use input::text::{LogText, MAX_LINE_BYTES};
 pub(crate) use input::values::{is_phone_number, parse_duration};
+pub(crate) use input::year::FIRST_YEARS;
 pub(crate) use interner::StringId;
 pub(crate) use mapping::Mapping;
 pub(crate) use mapping::rule::{Aspect, Origin};

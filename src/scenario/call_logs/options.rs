@@ -25,6 +25,9 @@ pub(crate) struct ReadOptions {
     pub(super) date_order: Option<DateOrder>,
     /// The year of the first call, for dates that have none. If `None`, the year is inferred.
     pub(crate) year: Option<i32>,
+    /// The time in UTC at which the log was last written. It settles missing and two-digit years. A
+    /// scenario gives none, because its results must not depend on the day.
+    pub(crate) written: Option<Date>,
     /// The name of the site's time zone. If it is set, all timestamps in tables of call detail
     /// records are converted to this zone, and those without a UTC offset are taken to be in UTC.
     pub(super) time_zone: Option<&'static str>,
@@ -79,6 +82,7 @@ impl ReadOptions {
     /// Returns the user's mapping with the other options applied to it.
     pub(super) fn edited_mapping(&self) -> Mapping {
         let mut mapping = self.mapping.clone();
+        mapping.year = self.year.or(mapping.year);
         if mapping.tables.is_empty() {
             mapping.tables.push(TableMapping::default());
         }

@@ -17,6 +17,7 @@ mod mutation;
 mod rules;
 mod sites;
 mod systems;
+mod years;
 
 type TestCall = (u32, &'static str, Option<u64>, u64, &'static str, bool);
 

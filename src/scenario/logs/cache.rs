@@ -14,7 +14,9 @@ use super::fax_table::FaxTable;
 use crate::base::ordering::CompactMap;
 use crate::base::units::{Date, Span, Time};
 use crate::scenario::calendar::{Clock, Moment};
-use crate::scenario::call_logs::{CallLog, CallLogError, LogText, Mapping, ReadOptions};
+use crate::scenario::call_logs::{
+    CallLog, CallLogError, FIRST_YEARS, LogText, Mapping, ReadOptions,
+};
 use crate::scenario::sections::defaults;
 use crate::scenario::syntax::error::{ScenarioError, ScenarioSource, SourceLocation};
 use crate::scenario::syntax::kind::EntityKind;
@@ -368,7 +370,7 @@ fn parse_options(traffic: &Table, source: &ScenarioSource) -> Result<ReadOptions
     apply_key("date-order", &mut |options, text| options.set_date_order(text))?;
     apply_key("time-zone", &mut |options, text| options.set_time_zone(text))?;
     if let Some(Value::Integer(year)) = traffic.get("year").map(|node| &node.value) {
-        options.year = i32::try_from(*year).ok().filter(|year| (1970..2199).contains(year));
+        options.year = i32::try_from(*year).ok().filter(|year| FIRST_YEARS.contains(year));
     }
     Ok(options)
 }

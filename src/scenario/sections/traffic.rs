@@ -99,8 +99,8 @@ section! {
         /// Whether log dates such as 03/04/26 are `day-first`, `month-first` or `year-first`.
         /// Default: detected.
         date_order: Option<String> = text(), optional;
-        /// The year of a log's first call, if its dates have none. Default: the latest year up to
-        /// 2026 that leaves the fewest calls on weekends.
+        /// The year of a log's first call, if its dates have none. Default: that of the `mapping`, or
+        /// else a placeholder in which few calls fall on weekends.
         year: Option<u32> = integer(1970, 2198), optional;
         /// The site's time zone, such as "Europe/Berlin", for logs in UTC.
         time_zone: Option<String> = text(), optional;

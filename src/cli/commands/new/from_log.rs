@@ -3,12 +3,14 @@
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
+use std::time::{SystemTime, UNIX_EPOCH};
 
 use clap::Args;
 use toml::{Table, Value};
 
 use super::file::{check_new, write_all_new, write_new};
 use super::{reading, validation};
+use crate::base::units::{Date, Span};
 use crate::cli::exit::Failure;
 use crate::cli::output::scenario_notes;
 use crate::fitting::from_log::SiteLog;
@@ -51,7 +53,7 @@ pub(super) struct FromLogArguments {
     /// Order of ambiguous dates such as 03/04/26: day-first, month-first or year-first
     #[arg(long, requires = "logs", value_name = "ORDER")]
     date_order: Option<String>,
-    /// Year of the first call, for logs whose dates have none
+    /// Year of the first call, for logs whose dates have none. By default, the latest year that fits
     #[arg(long, requires = "logs", value_parser = clap::value_parser!(i32).range(1970..2199))]
     year: Option<i32>,
     /// Local time zone, such as Europe/Berlin, for logs with UTC timestamps
@@ -94,7 +96,8 @@ impl FromLogArguments {
         let (text, comparison) = if self.replay {
             let relocation = Relocation::between(Path::new(""), file.unwrap_or(Path::new("")));
             (
-                relocation.apply(&site_log.replay_scenario(self.traffic_keys(&relocation))),
+                relocation
+                    .apply(&site_log.replay_scenario(self.traffic_keys(&site_log, &relocation))),
                 String::new(),
             )
         } else {
@@ -182,13 +185,18 @@ impl FromLogArguments {
     }
 
     /// Returns the keys of a traffic source that replays the logs, as they are before the `relocation`.
-    fn traffic_keys(&self, relocation: &Relocation) -> Table {
+    fn traffic_keys(&self, site_log: &SiteLog, relocation: &Relocation) -> Table {
         let path =
             |log: &PathBuf| relocation.relative_if_nearby(log).to_string_lossy().into_owned();
         let logs = ("log", Value::from(self.logs.iter().map(path).collect::<Vec<_>>()));
         let mapping = self.mapping.as_ref().map(|file| ("mapping", Value::from(path(file))));
         let keys = [logs].into_iter().chain(mapping).chain(self.reading_options());
-        keys.map(|(name, value)| (name.to_owned(), value)).collect()
+        let mut keys: Table = keys.map(|(name, value)| (name.to_owned(), value)).collect();
+        // A scenario is read without a clock, and so could not infer the year again.
+        if let Some(year) = site_log.log.reading.mapping.year {
+            keys.insert("year".to_owned(), year.into());
+        }
+        keys
     }
 
     /// Returns this command with `--replay`. It goes into the model, so it has placeholders for
@@ -220,6 +228,7 @@ impl FromLogArguments {
         let mut options = ReadOptions::default();
 
         options.year = self.year;
+        options.written = time_of_writing(&self.logs);
         let usage_error = |reason: String| Failure::new(super::Exit::Usage, reason);
         if let Some(path) = &self.mapping {
             options.mapping = Mapping::open(path).map_err(|error| match error {
@@ -251,6 +260,24 @@ impl FromLogArguments {
             .map_err(usage_error)?;
         Ok(options)
     }
+}
+
+/// Returns the time in UTC at which the last of `logs` was written, and at most the present.
+fn time_of_writing(logs: &[PathBuf]) -> Option<Date> {
+    let now = to_date(SystemTime::now())?;
+    let latest = logs.iter().map(|log| modification_time(log).unwrap_or(now)).max()?;
+    Some(latest.min(now))
+}
+
+fn modification_time(file: &Path) -> Option<Date> {
+    let modified = to_date(file.metadata().ok()?.modified().ok()?)?;
+    // Archives and devices without a clock give their files a date such as 1970, 1980 or 2000.
+    (modified > Date::MONDAY).then_some(modified)
+}
+
+fn to_date(time: SystemTime) -> Option<Date> {
+    let nanos = time.duration_since(UNIX_EPOCH).ok()?.as_nanos().try_into().ok()?;
+    Some(Date::from_ymd(1970, 1, 1)? + Span::from_nanos(nanos))
 }
 
 impl FittedScenario {

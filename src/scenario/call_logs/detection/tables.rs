@@ -10,15 +10,17 @@ use crate::scenario::call_logs::input::date_order::{DateOrder, DateRules, DayCou
 use crate::scenario::call_logs::input::dates::Timestamp;
 use crate::scenario::call_logs::input::rows::Row;
 use crate::scenario::call_logs::input::words::shorten;
+use crate::scenario::call_logs::input::year::YearlessDays;
 use crate::scenario::call_logs::mapping::field::CallField;
 use crate::scenario::call_logs::mapping::{Mapping, TableMapping};
 use crate::scenario::call_logs::{CallLog, CallLogError, ReadOptions};
 
-/// Returns the layout of each of `files`, and notes in `log` what was assumed.
+/// Returns the layout of each of `files`, and notes in `log` what was assumed. If dates lack their
+/// year, `mapping` gets the one that they are read in.
 pub(crate) fn find_layouts(
     log: &mut CallLog,
     files: &[TableFile],
-    mapping: &Mapping,
+    mapping: &mut Mapping,
     options: &ReadOptions,
 ) -> Result<Vec<TableLayout>, CallLogError> {
     let texts: Vec<_> = files.iter().map(|file| file.text.contents()).collect();
@@ -65,6 +67,8 @@ pub(crate) fn find_layouts(
     }
     let entries: CompactMap<_, _> =
         layouts.iter().map(|layout| (layout.table, layout.entry)).collect();
+    let mut days = Vec::new();
+    let mut yearless_file = None;
     for (index, entry) in entries {
         let given = &mapping.tables[entry];
         let mut times = StartTimes::default();
@@ -73,15 +77,40 @@ pub(crate) fn find_layouts(
         {
             times.scan(file, text, layout);
         }
-        let date_rules = times.date_rules(log, given, options)?;
+        let order = times.date_order(log, given, options)?;
         for layout in layouts.iter_mut().filter(|layout| layout.table == index) {
-            layout.date_rules = date_rules;
+            layout.date_rules = DateRules::in_order(order);
             layout.has_seconds = given.has_seconds.unwrap_or(times.has_seconds);
-            layout.needs_date_order = times.days.iter().any(|(day, _)| day.has_ambiguous_format);
+            layout.needs_date_order = order == DateOrder::Year
+                || times.days.iter().any(|(day, _)| day.has_ambiguous_format);
         }
+        yearless_file = yearless_file.or(times.yearless_file());
+        days.extend(times.days.into_iter().map(|day| (day, order)));
         if index == entry {
             log.reading_mut().warnings.extend(binding::missing_fields(given, &layouts));
         }
+    }
+    let days = YearlessDays::new(days);
+    let is_inferred = mapping.year.is_none();
+    mapping.year = mapping.year.or_else(|| days.likeliest_year(options.written));
+    let Some(year) = mapping.year else { return Ok(layouts) };
+    for layout in &mut layouts {
+        layout.date_rules = days.rules(layout.date_rules.order, year);
+    }
+    // A mapping may have been saved for an earlier log, so its year is named too.
+    if let (None, Some(file), Some(first)) = (options.year, yearless_file, days.first_date(year)) {
+        let is_placeholder = is_inferred && options.written.is_none();
+        let advice = if is_placeholder {
+            "that year is only a placeholder with likely weekdays, so set `year`"
+        } else {
+            "set `year` if that is wrong"
+        };
+        let note = format!(
+            "the dates in {} have no year, so the first is taken to be {}; {advice}",
+            log.files[file as usize],
+            first.format("%A %Y-%m-%d")
+        );
+        log.reading_mut().warnings.push(note);
     }
     Ok(layouts)
 }
@@ -164,33 +193,40 @@ impl StartTimes {
         }
     }
 
-    fn date_rules(
+    /// Returns the index of the first file with a date that has no year.
+    fn yearless_file(&self) -> Option<u32> {
+        let index = self.days.iter().position(|(day, _)| !day.has_year())?;
+        let (_, (file, ..)) = self.first_cells[index];
+        Some(file)
+    }
+
+    fn date_order(
         &self,
         log: &mut CallLog,
         given: &TableMapping,
         options: &ReadOptions,
-    ) -> Result<DateRules, CallLogError> {
-        let order = given.date_order.map_or_else(|| DateOrder::infer(&self.days), Ok).map_err(
-            |orders| {
-                let (index, doubt) = describe_ambiguity(&self.days, orders);
-                let (text, (file, line, column)) = &self.first_cells[index];
-                log.error_at(*file, *line, *column, &format!("`{text}` {doubt}"))
-            },
-        )?;
-        let rules = DateRules::new(&self.days, order, options.year);
-        let yearless =
-            self.days.iter().filter(|(day, _)| !day.has_year() && options.year.is_none());
-        if let Some(day) = yearless.filter_map(|(day, _)| day.resolve_by(rules)).min() {
-            let (_, (file, ..)) = self.first_cells[0];
-            let note = format!(
-                "the dates in {} have no year, so the first is taken to be {}, which leaves the fewest \
-                 calls on weekends; set `year` if that is wrong",
-                log.files[file as usize],
-                day.format("%A %Y-%m-%d")
-            );
-            log.reading_mut().warnings.push(note);
+    ) -> Result<DateOrder, CallLogError> {
+        if let Some(order) = given.date_order {
+            return Ok(order);
         }
-        Ok(rules)
+        let order = DateOrder::infer(&self.days, options.written).map_err(|orders| {
+            let (index, doubt) = describe_ambiguity(&self.days, orders);
+            let (text, (file, line, column)) = &self.first_cells[index];
+            log.error_at(*file, *line, *column, &format!("`{text}` {doubt}"))
+        })?;
+        // Only the time of writing tells which reading of a single day is the likelier one.
+        if let ([(day, _)], None) = (&self.days[..], options.written)
+            && day.resolve_by(DateRules::in_order(DateOrder::Year))
+                > day.resolve_by(DateRules::in_order(order))
+            && day.may_start_with_year()
+        {
+            let (text, _) = &self.first_cells[0];
+            log.reading_mut().warnings.push(format!(
+                "`{text}` is read as {}; if it starts with the year, set `date-order` to `year-first`",
+                order.description()
+            ));
+        }
+        Ok(order)
     }
 }
 

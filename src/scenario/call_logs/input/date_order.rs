@@ -1,15 +1,9 @@
-//! Settles what the dates of a table leave open, from all of them together: the order of day, month
-//! and year, and the year itself if they have none.
+//! Settles the order of day, month and year in the dates of a table, from all of them together.
 
-use super::dates::{ParsedDate, parse_unambiguous, parse_year};
+use super::dates::{MAX_UTC_OFFSET, ParsedDate, parse_unambiguous, parse_year};
 use crate::base::ordering::CompactMap;
 use crate::base::units::{Date, Span};
 
-/// A year in which logs are likely to have been written. It stands in for the clock, so that a log
-/// is read the same way at any time.
-const RECENT_YEAR: i32 = 2026;
-/// The calendar repeats after this many years.
-const CALENDAR_CYCLE: i32 = 28;
 /// A year is ignored if another has this many times as many rows.
 const STRAY_RATIO: u32 = 10;
 const LEAP_YEAR: i32 = 2000;
@@ -41,40 +35,6 @@ impl DateRules {
     pub(crate) const fn in_order(order: DateOrder) -> Self {
         Self { order, year: LEAP_YEAR, first_day: (1, 1) }
     }
-
-    /// Returns the rules for `days`. If they have no year and `year` is `None`, it is the latest one
-    /// in which they fall on the weekdays that they name, and the fewest rows on weekends.
-    pub(crate) fn new(days: &[DayCount], order: DateOrder, year: Option<i32>) -> Self {
-        let yearless: Vec<_> = days.iter().filter(|(day, _)| !day.has_year()).collect();
-        let first_day = first_day(yearless.iter().map(|(day, _)| *day), order);
-        let misfit = |year: &i32| {
-            let (mut wrong_days, mut weekend_rows) = (0, 0);
-            for (day, rows) in &yearless {
-                let date = day.resolve_by(Self { order, year: *year, first_day });
-                let weekday = date.map(|it| it.since_monday().as_nanos() / DAY.as_nanos());
-                let is_wrong =
-                    weekday.is_none() || day.weekday.is_some_and(|it| Some(it) != weekday);
-                wrong_days += u32::from(is_wrong);
-                weekend_rows += if weekday >= Some(5) { *rows } else { 0 };
-            }
-            (wrong_days, weekend_rows)
-        };
-        let likeliest = || (RECENT_YEAR - CALENDAR_CYCLE..=RECENT_YEAR).rev().min_by_key(misfit);
-        Self { order, year: year.or_else(likeliest).unwrap_or(RECENT_YEAR), first_day }
-    }
-}
-
-/// Returns the month and day that follow the longest part of the calendar without any of `days`.
-fn first_day(days: impl Iterator<Item = ParsedDate>, order: DateOrder) -> (u32, u32) {
-    let dated = |day: ParsedDate| {
-        Some((day.resolve_by(DateRules::in_order(order))?, day.month_and_day(order)))
-    };
-    let mut days: Vec<_> = days.filter_map(dated).collect();
-    days.sort_unstable();
-    let Some((first, last)) = days.first().zip(days.last()) else { return (1, 1) };
-    let over_new_year = ((first.0 + DAY * 366).since(last.0), first.1);
-    let gaps = days.windows(2).map(|pair| (pair[1].0.since(pair[0].0), pair[1].1));
-    gaps.fold(over_new_year, Ord::max).1
 }
 
 impl DateOrder {
@@ -89,19 +49,19 @@ impl DateOrder {
     /// Infers the order of `days`, which have separators. The error holds two orders that fit.
     ///
     /// A date such as `26/03/17` may start with the year. The wrong reading spreads the days of a
-    /// month over as many years.
-    pub(crate) fn infer(days: &[DayCount]) -> Result<Self, [Self; 2]> {
+    /// month over as many years. `written` is the time at which the log was last written, if known.
+    pub(crate) fn infer(days: &[DayCount], written: Option<Date>) -> Result<Self, [Self; 2]> {
         let dates: Vec<_> = days.iter().map(|(day, _)| *day).collect();
         let day_first = infer_day_first(&dates);
         let usual = if day_first == Some(false) { Self::Month } else { Self::Day };
-        let [own, other] = [usual, Self::Year].map(|order| Years::new(days, order));
+        let [own, other] = [usual, Self::Year].map(|order| Years::new(days, order, written));
         if dates.iter().any(|date| date.may_start_with_year()) && other.invalid <= own.invalid {
-            let is_more_recent = other.distance < own.distance;
+            let is_closer = other.distance < own.distance;
             let has_fewer = other.count < own.count;
-            if has_fewer && (is_more_recent || own.count > 2) || own.count == 0 && other.count > 0 {
+            if has_fewer && (is_closer || own.count > 2) || own.count == 0 && other.count > 0 {
                 return Ok(Self::Year);
             }
-            if has_fewer || other.count == own.count && is_more_recent {
+            if has_fewer || other.count == own.count && is_closer {
                 return Err([usual, Self::Year]);
             }
         }
@@ -154,25 +114,33 @@ struct Years {
     invalid: usize,
     /// The number of different years.
     count: usize,
-    /// The largest distance of a year from [`RECENT_YEAR`].
+    /// The largest distance of a year from the one in which the log was written, or if that is not
+    /// known, from another year of the log. It is the maximum if most rows would be in the future.
     distance: u32,
 }
 
 impl Years {
-    fn new(days: &[DayCount], order: DateOrder) -> Self {
+    fn new(days: &[DayCount], order: DateOrder, written: Option<Date>) -> Self {
         let rules = DateRules::in_order(order);
         let (mut rows_by_year, mut invalid) = (CompactMap::<i32, u32>::new(), 0);
+        let mut future_rows = 0;
         for (day, rows) in days {
-            match day.resolve_by(rules) {
-                Some(_) => *rows_by_year.entry(day.year_by(rules)).or_default() += rows,
-                None => invalid += 1,
+            let Some(date) = day.resolve_by(rules) else {
+                invalid += 1;
+                continue;
+            };
+            *rows_by_year.entry(date.year()).or_default() += rows;
+            if written.is_some_and(|written| date > written + MAX_UTC_OFFSET) {
+                future_rows += rows;
             }
         }
+        let is_in_future = future_rows * 2 > rows_by_year.values().sum();
         // A few rows may be misdated.
         let most_rows = rows_by_year.values().copied().max().unwrap_or(0);
         rows_by_year.retain(|_, rows| *rows * STRAY_RATIO > most_rows);
-        let distance =
-            rows_by_year.keys().map(|year| year.abs_diff(RECENT_YEAR)).max().unwrap_or(0);
+        let reference = written.map(Date::year).or(rows_by_year.keys().copied().max());
+        let distances = rows_by_year.keys().filter_map(|year| Some(year.abs_diff(reference?)));
+        let distance = if is_in_future { u32::MAX } else { distances.max().unwrap_or(0) };
         Self { invalid, count: rows_by_year.len(), distance }
     }
 }

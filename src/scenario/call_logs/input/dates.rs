@@ -1,5 +1,6 @@
 //! Parses dates as people and spreadsheets write them: `2026-03-04 09:30`, `4.3.26 9:30`,
-//! `3/4/2026 9:30 AM`, `4 Mar 2026`. What a format leaves open is settled by `date_order`.
+//! `3/4/2026 9:30 AM`, `4 Mar 2026`. What a format leaves open is settled by `date_order`
+//! and `year`.
 
 use std::ops::RangeInclusive;
 
@@ -354,7 +355,7 @@ impl ParsedDate {
         Date::from_ymd(year, month, day).map(|date| date + self.time.unwrap_or_default())
     }
 
-    pub(crate) fn year_by(self, rules: DateRules) -> i32 {
+    fn year_by(self, rules: DateRules) -> i32 {
         match (self.year_first, self.year) {
             (Some((year, _)), _) if rules.order == DateOrder::Year => year,
             (_, Some(year)) => year,

@@ -13,3 +13,4 @@ pub(super) mod values;
 pub(super) mod words;
 #[cfg(feature = "cli")]
 pub(super) mod workbook;
+pub(super) mod year;

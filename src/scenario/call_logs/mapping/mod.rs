@@ -25,6 +25,8 @@ pub(crate) struct Mapping {
     pub(crate) rules: Rules,
     /// The site's fax numbers, which have yet to become rules.
     pub(crate) fax_numbers: Vec<String>,
+    /// The year of the first call, for dates that have none.
+    pub(crate) year: Option<i32>,
     /// The name of each server, with its files.
     pub(crate) servers: Vec<(String, Patterns)>,
     /// Likewise for those that were detected. Later logs have other files, so these are only shown.

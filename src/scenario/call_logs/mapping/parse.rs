@@ -18,9 +18,10 @@ use crate::base::user_files::text::{self, EncodingError};
 use crate::scenario::call_logs::CallLogError;
 use crate::scenario::call_logs::input::date_order::DateOrder;
 use crate::scenario::call_logs::input::words::shorten;
+use crate::scenario::call_logs::input::year::FIRST_YEARS;
 
 const MAX_BYTES: u64 = 4 << 20;
-const ROOT_KEYS: [&str; 5] = ["detect", "rules", "fax-numbers", "servers", "tables"];
+const ROOT_KEYS: [&str; 6] = ["detect", "rules", "fax-numbers", "year", "servers", "tables"];
 const TABLE_KEYS: [&str; 5] = ["system", "legs", "date-order", "has-seconds", "columns"];
 
 type Node<'t> = Spanned<DeValue<'t>>;
@@ -90,7 +91,7 @@ impl Parser<'_> {
                 mapping.tables.push(self.table_mapping(table)?);
             }
         } else {
-            self.check_keys(root, &[ROOT_KEYS, TABLE_KEYS].concat())?;
+            self.check_keys(root, &[&ROOT_KEYS[..], &TABLE_KEYS].concat())?;
             mapping.tables.push(self.table_mapping(root)?);
         }
         if let Some(node) = root.get("rules") {
@@ -98,6 +99,9 @@ impl Parser<'_> {
         }
         if let Some(node) = root.get("fax-numbers") {
             mapping.fax_numbers = self.patterns(node, Comparison::PhoneNumber, true)?.texts;
+        }
+        if let Some(node) = root.get("year") {
+            mapping.year = Some(self.year(node)?);
         }
         if let Some(node) = root.get("servers") {
             for (name, files) in self.table(node)? {
@@ -133,7 +137,7 @@ impl Parser<'_> {
     fn columns(&self, node: &Node<'_>) -> Result<Vec<ColumnSpec>, CallLogError> {
         let mut columns = Vec::new();
         for (key, names) in self.table(node)? {
-            if [ROOT_KEYS, TABLE_KEYS].concat().contains(&key.get_ref().as_ref()) {
+            if [&ROOT_KEYS[..], &TABLE_KEYS].concat().contains(&key.get_ref().as_ref()) {
                 return Err(self.error(key, "this key belongs above `[columns]`"));
             }
             let field = self.look_up(key, key.get_ref(), &CallField::NAMES)?;
@@ -268,6 +272,14 @@ impl Parser<'_> {
             DeValue::Integer(number) => Ok(number.to_string()),
             _ => Err(self.error(node, "expected quoted text or a whole number")),
         }
+    }
+
+    fn year(&self, node: &Node<'_>) -> Result<i32, CallLogError> {
+        let year = self.text(node)?.parse().ok().filter(|year| FIRST_YEARS.contains(year));
+        year.ok_or_else(|| {
+            let (first, last) = FIRST_YEARS.into_inner();
+            self.error(node, &format!("expected a year from {first} to {last}"))
+        })
     }
 
     fn boolean(&self, node: &Node<'_>) -> Result<bool, CallLogError> {

@@ -54,6 +54,9 @@ impl Display for Mapping {
                 writeln!(f, "fax-numbers = {}", list(&self.fax_numbers))?;
             }
         }
+        if let Some(year) = self.year {
+            writeln!(f, "year = {year} # of the first call; change or remove it for a later log")?;
+        }
         writeln!(f, "rules = [")?;
         let titles = ["Rows that are left out", "Direction", "Fax or voice", "Result"];
         for (aspect, title) in Aspect::ALL.into_iter().zip(titles) {

@@ -30,6 +30,7 @@ fn dates_in_any_style_are_read_as_written_or_refused() {
     ];
     let mut random = ChaCha8Rng::seed_from_u64(1);
     let (logs, mut refused) = (quick_or_full(60, 600), 0);
+    let options = ReadOptions { written: Date::from_ymd(2026, 12, 31), ..ReadOptions::default() };
     for style in STYLES.iter().cycle().take(logs) {
         // A weekday identifies one of the last five years.
         let first = Date::from_ymd(2025, 1, 1).unwrap() + DAY * random.random_range(0..600_u64);
@@ -41,7 +42,7 @@ fn dates_in_any_style_are_read_as_written_or_refused() {
         let rows =
             (5_550_100..).zip(&starts).map(|(to, at)| format!("{};60;{to}\n", at.format(style)));
         let text = "Start;Duration;Callee\n".to_owned() + &rows.collect::<String>();
-        match read_with(&[text.as_bytes()], &ReadOptions::default()) {
+        match read_with(&[text.as_bytes()], &options) {
             Ok(log) => {
                 let read: Vec<_> = log.calls.iter().map(|call| call.start).collect();
                 // In a log of one day, the order of a year and a day below 32 is anyone's guess.

@@ -29,8 +29,9 @@ fn written_mapping_gives_the_same_calls_and_the_same_mapping() {
         .into_bytes(),
     );
     let mut refused = 0;
+    let options = ReadOptions { written: Date::from_ymd(2026, 12, 31), ..ReadOptions::default() };
     for content in &logs {
-        let Ok(log) = read_with(&[content], &ReadOptions::default()) else {
+        let Ok(log) = read_with(&[content], &options) else {
             refused += 1;
             continue;
         };
@@ -177,6 +178,7 @@ fn errors_have_their_place_in_the_mapping() {
         ("[[rules]]\nis = 'facs'", "2:6: `facs` is not known"),
         ("rules = [{ is = 'fax', lastapp = 'a' }]", "1:24: `lastapp` is not known"),
         ("fax-numbers = '2025550119-2025550100'", "1:15: `2025550119-2025550100` is not a range"),
+        ("year = 27", "1:8: expected a year from 1970 to 2198"),
         ("[columns]\nrules = []", "2:1: this key belongs above"),
         ("[columns]\npages = 'Sidor'", "2:9: log0 has no column `Sidor`"),
         ("detect = false\n[columns]\nstart = 'start'\ntalk = '2:ages'", "4:8: log0 has no column"),

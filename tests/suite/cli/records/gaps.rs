@@ -1,6 +1,7 @@
 //! Tests that `new --from-log` says what a log lacks, and shows none of it as measured.
 
-use std::fs;
+use std::fs::{self, File};
+use std::time::{Duration, UNIX_EPOCH};
 
 use crate::cli::TestDir;
 
@@ -65,4 +66,34 @@ fn utc_is_named_and_a_second_shift_is_warned_of() {
         assert_eq!([NOTE, WARNING].map(|text| printed.contains(text)), expected, "{printed}");
         assert!(line_with(&model, "start = ").contains(start), "{model}");
     }
+}
+
+#[test]
+fn missing_year_follows_from_the_date_of_the_file_and_is_saved() {
+    const EIGHTH_OF_JANUARY_2021: u64 = 1_610_107_200;
+    const EIGHTH_OF_JANUARY_2016: u64 = 1_452_254_400;
+    let dir = TestDir::new("");
+    let rows: Vec<_> = (4..=8).map(|day| format!("{day} Jan 09:00,555010{day},60,TX\n")).collect();
+    fs::write(dir.path("a.csv"), format!("Date,Number,Duration,Direction\n{}", rows.concat()))
+        .unwrap();
+    let set_modified = |seconds: u64| {
+        let file = File::options().write(true).open(dir.path("a.csv")).unwrap();
+        file.set_modified(UNIX_EPOCH + Duration::from_secs(seconds)).unwrap();
+    };
+    let read = |name: &str| fs::read_to_string(dir.path(name)).unwrap();
+
+    set_modified(EIGHTH_OF_JANUARY_2016);
+    let output = dir.faxsim("new replay.toml --replay --from-log a.csv --write-mapping map.toml");
+    assert!(output.stdout.contains("from 2016-01-04 to 2016-01-08"), "{output:?}");
+    for name in ["replay.toml", "map.toml"] {
+        assert!(read(name).contains("\nyear = 2016"), "{}", read(name));
+    }
+
+    set_modified(EIGHTH_OF_JANUARY_2021);
+    let output = dir.faxsim("new later.toml --replay --from-log a.csv");
+    assert!(output.stdout.contains("from 2021-01-04"), "{output:?}");
+    let output = dir.faxsim("new again.toml --replay --from-log a.csv --mapping map.toml");
+    assert!(output.stdout.contains("from 2016-01-04"), "{output:?}");
+    dir.faxsim("run replay.toml --out run").expect_success();
+    assert!(read("run/data/xferfaxlog").starts_with("01/04/16 09:00"));
 }
