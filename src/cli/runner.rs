@@ -18,7 +18,6 @@ use crate::base::units::Time;
 use crate::node::external;
 use crate::node::systems::{crash, step_log};
 use crate::record::Results;
-use crate::record::time_series::TimeSeries;
 use crate::report::format;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::simulation::{self, Observer, Progress, RunStopped};
@@ -37,16 +36,14 @@ pub(super) fn run(scenario: &Scenario) -> Result<Results, Failure> {
     Ok(finished.expect("the run was not cancelled").results(scenario))
 }
 
-/// Like [`run`], but also records time series and passes events to `observer`. Stops and fails as
-/// soon as `error_slot` holds an error.
-pub(super) fn run_with_time_series(
+/// Like [`run`], for a `recorded_run` whose observers write files. Stops and fails as soon as
+/// `error_slot` holds an error.
+pub(super) fn run_writing<T>(
     scenario: &Scenario,
-    observer: &mut dyn Observer,
     error_slot: &ErrorSlot,
-) -> Result<(Results, TimeSeries), Failure> {
-    let finished = drive(scenario, &|| error_slot.borrow().is_none(), |progress| {
-        simulation::results_with_time_series(scenario, observer, progress)
-    })?;
+    recorded_run: impl FnOnce(Progress) -> Result<T, RunStopped>,
+) -> Result<T, Failure> {
+    let finished = drive(scenario, &|| error_slot.borrow().is_none(), recorded_run)?;
     match error_slot.take() {
         Some(failure) => Err(failure),
         None => Ok(finished.expect("the run was not cancelled")),

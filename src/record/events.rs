@@ -393,6 +393,42 @@ pub enum TraceEvent {
 }
 
 impl TraceEvent {
+    /// Returns the job that the event names, if any.
+    pub(crate) const fn job(&self) -> Option<JobId> {
+        match *self {
+            Self::Departure(Departure { ref message, .. })
+            | Self::Disturbed { ref message, .. } => message.job(),
+            Self::Elapsed { timer, .. } => timer.job(),
+            Self::Offered { job, .. }
+            | Self::Duplicated(job)
+            | Self::Settled(Settlement { job, .. })
+            | Self::Takeover(Takeover { job, .. })
+            | Self::Unhelped { job, .. }
+            | Self::Dialled(DialAttempt { job, .. })
+            | Self::NotAnswered { job, .. }
+            | Self::TurnedAway { job, .. }
+            | Self::CallBegins(CallParties { job, .. })
+            | Self::CallEnds(CallParties { job, .. })
+            | Self::CallOver(FinishedCall { job, .. })
+            | Self::CallBroken { job, .. }
+            | Self::Confirmed { job, .. }
+            | Self::Held { job, .. }
+            | Self::HeldNoMore { job, .. }
+            | Self::Accepted { job, .. }
+            | Self::Reserved { job, .. }
+            | Self::Released { job, .. }
+            | Self::Mirrored { job, .. }
+            | Self::Moved { job, .. }
+            | Self::TransferBroken { job, .. }
+            | Self::InDoubt { job, .. }
+            | Self::Expired { job, .. }
+            | Self::GivenUp(job)
+            | Self::Adopted { job, .. }
+            | Self::ClientMoved { job, .. } => Some(job),
+            _ => None,
+        }
+    }
+
     /// Returns whether the event tells how a measured fax turns out, as opposed to the traffic that it causes.
     #[inline]
     pub(crate) const fn is_about_outcome(&self) -> bool {

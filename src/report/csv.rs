@@ -90,23 +90,44 @@ pub(crate) struct Series<'a> {
     pub(crate) values: Vec<f64>,
 }
 
+/// The cells for the bounds of equal intervals. Many series share them, and they are slow to format.
+pub(crate) struct IntervalBounds {
+    window: Window,
+    cells: Vec<String>,
+}
+
+impl IntervalBounds {
+    pub(crate) const fn new(window: Window) -> Self {
+        Self { window, cells: Vec::new() }
+    }
+
+    /// Returns the `count + 1` bounds of `count` intervals.
+    fn cells(&mut self, count: usize) -> &[String] {
+        if self.cells.len() != count + 1 {
+            let start = self.window.from.as_secs_f64();
+            let length = self.window.length().as_secs_f64() / count as f64;
+            let bounds = (0..=count).map(|bound| start + length * bound as f64);
+            self.cells = bounds.map(|bound| rounded_cell(Some(bound))).collect();
+        }
+        &self.cells
+    }
+}
+
 impl Series<'_> {
     pub(crate) fn backlog(values: &[f64]) -> Self {
         Self { part: "", quantity: "backlog", unit: "faxes", values: values.to_vec() }
     }
 
-    /// Writes a row for each interval of `window`: the cells `keys`, and then the [`TIMELINE_COLUMNS`].
+    /// Writes a row for each interval: the cells `keys`, and then the [`TIMELINE_COLUMNS`].
     pub(crate) fn write(
         &self,
         out: &mut Writer<impl Write>,
         keys: &[String],
-        window: Window,
+        bounds: &mut IntervalBounds,
     ) -> Result<()> {
-        let length = window.length().as_secs_f64() / self.values.len() as f64;
-        for (index, &value) in self.values.iter().enumerate() {
-            let [from, until] = [index, index + 1]
-                .map(|bound| rounded_cell(Some(window.from.as_secs_f64() + length * bound as f64)));
-            let cells = [&from, &until, self.part, self.quantity, &cell(Some(value)), self.unit];
+        let intervals = bounds.cells(self.values.len()).array_windows();
+        for ([from, until], &value) in intervals.zip(&self.values) {
+            let cells = [from, until, self.part, self.quantity, &cell(Some(value)), self.unit];
             out.write_record(keys.iter().map(String::as_str).chain(cells))?;
         }
         Ok(())
@@ -122,9 +143,10 @@ pub(crate) fn timeline(
 ) -> Result<()> {
     let mut out = Writer::from_writer(out);
     out.write_record(TIMELINE_COLUMNS)?;
-    Series::backlog(backlog).write(&mut out, &[], measured)?;
+    let mut bounds = IntervalBounds::new(measured);
+    Series::backlog(backlog).write(&mut out, &[], &mut bounds)?;
     let mut write = |part: &str, quantity: &str, unit: &str, values: Vec<f64>| {
-        Series { part, quantity, unit, values }.write(&mut out, &[], measured)
+        Series { part, quantity, unit, values }.write(&mut out, &[], &mut bounds)
     };
     write("", "in_system", "faxes", course.in_system.clone())?;
     for server in &course.servers {

@@ -5,7 +5,9 @@ use std::io::Write;
 
 use csv::{Result, Writer};
 
-use super::csv::{SERVER_COLUMNS, Series, TIMELINE_COLUMNS, cell, rounded_cell, text_cell};
+use super::csv::{
+    IntervalBounds, SERVER_COLUMNS, Series, TIMELINE_COLUMNS, cell, rounded_cell, text_cell,
+};
 use super::csv::{outage_cells, outage_columns};
 use super::json::verdict_name;
 use super::metric_labels::metric_title;
@@ -228,7 +230,8 @@ pub(crate) fn timeline(plan: &StudyPlan, runs: &[FirstRun], out: impl Write) -> 
     let mut out = Writer::from_writer(out);
     out.write_record(keys.run_headings(&TIMELINE_COLUMNS))?;
     for FirstRun { alternative, measured, backlog, .. } in runs {
-        Series::backlog(backlog).write(&mut out, &keys.run_cells(*alternative, 1), *measured)?;
+        let mut bounds = IntervalBounds::new(*measured);
+        Series::backlog(backlog).write(&mut out, &keys.run_cells(*alternative, 1), &mut bounds)?;
     }
     Ok(out.flush()?)
 }

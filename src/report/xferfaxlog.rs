@@ -2,6 +2,7 @@
 //! row has the 19 tab-separated fields of the manual page xferfaxlog(5F). Fields for which the
 //! simulation has no value are written as `""`.
 
+use std::fmt;
 use std::io::{Result, Write};
 
 use crate::base::units::{Date, NANOS_PER_SECOND, Span};
@@ -74,8 +75,8 @@ impl<W: Write> LogWriter<W> {
         } else {
             write!(self.out, "fax{job:09}.tif\t\"\"\tfax\t\"{client}\"")?;
         }
-        let (job_time, connection_time) =
-            (format_duration(job_time), format_duration(connection_time));
+        let job_time = format_duration(job_time);
+        let connection_time = format_duration(connection_time);
         // An empty DCS means that no session was negotiated, so the facsimile's station ID is
         // unknown.
         let station_id = if dcs.is_empty() { "" } else { facsimile };
@@ -93,9 +94,11 @@ impl<W: Write> LogWriter<W> {
 
 /// Formats `span` as `H:MM:SS`, dropping fractions of a second, as HylaFAX does
 /// (`util/FmtTime.c++`).
-fn format_duration(span: Span) -> String {
+fn format_duration(span: Span) -> impl fmt::Display {
     let seconds = span.as_nanos() / NANOS_PER_SECOND;
-    format!("{}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
+    fmt::from_fn(move |f| {
+        write!(f, "{}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
+    })
 }
 
 #[cfg(test)]

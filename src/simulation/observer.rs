@@ -58,12 +58,14 @@ pub trait Observer {
     /// Called for every trace event.
     fn see(&mut self, now: Time, event: &TraceEvent);
 
-    /// Called when `from` sends a heartbeat over the LAN to each of `peers`. By default, reports
-    /// each one as a [`TraceEvent::Heartbeat`].
+    /// Called when `from` sends a heartbeat over the LAN to each of `peers`, `repeats` times over.
+    /// By default, reports each one as a [`TraceEvent::Heartbeat`].
     #[doc(hidden)]
-    fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
-        for &to in peers {
-            self.see(now, &TraceEvent::Heartbeat { from, to, way: Medium::Lan });
+    fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId], repeats: u64) {
+        for _ in 0..repeats {
+            for &to in peers {
+                self.see(now, &TraceEvent::Heartbeat { from, to, way: Medium::Lan });
+            }
         }
     }
 
@@ -124,8 +126,8 @@ impl<O: Observer + ?Sized> Observer for &mut O {
         (**self).see(now, event);
     }
 
-    fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
-        (**self).heartbeats(now, from, peers);
+    fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId], repeats: u64) {
+        (**self).heartbeats(now, from, peers, repeats);
     }
 
     fn follows_steps(&self) -> bool {
@@ -164,9 +166,9 @@ impl<A: Observer, B: Observer> Observer for (A, B) {
         self.1.see(now, event);
     }
 
-    fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
-        self.0.heartbeats(now, from, peers);
-        self.1.heartbeats(now, from, peers);
+    fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId], repeats: u64) {
+        self.0.heartbeats(now, from, peers, repeats);
+        self.1.heartbeats(now, from, peers, repeats);
     }
 
     fn follows_steps(&self) -> bool {
@@ -206,9 +208,9 @@ impl<O: Observer> Observer for Option<O> {
         }
     }
 
-    fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
+    fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId], repeats: u64) {
         if let Some(observer) = self {
-            observer.heartbeats(now, from, peers);
+            observer.heartbeats(now, from, peers, repeats);
         }
     }
 

@@ -2,7 +2,7 @@
 //! and the story (the event log in sentences) as captions.
 
 use crate::base::ids;
-use crate::record::state_history::{Impairment, ImpairmentKind};
+use crate::record::state_history::{Impairment, ImpairmentKind, StateHistory};
 use std::borrow::Cow;
 use std::cell::RefCell;
 
@@ -43,19 +43,27 @@ pub(crate) fn html_page(
     run: &ScenarioRun<'_>,
     job: Option<JobId>,
 ) -> Result<Option<String>, TraceError> {
-    let Some(history) = run.state_history()? else { return Ok(None) };
+    run.state_history()?.map(|history| html_page_of(run, &history, job)).transpose()
+}
+
+/// Like [`html_page`], for a run whose `history` has already been recorded.
+pub(crate) fn html_page_of(
+    run: &ScenarioRun<'_>,
+    history: &StateHistory,
+    job: Option<JobId>,
+) -> Result<String, TraceError> {
     let has_messages = job.is_some() || history.fax_count <= MAX_FAXES_WITH_MESSAGES;
     let recording = if has_messages { record(run, job)? } else { None };
     let scenario = run.scenario;
     let film_run = FilmRun {
         name: scenario.policy.to_owned(),
         summary: systems::summary_of(scenario.policy).unwrap_or_default(),
-        history: &history,
+        history,
         messages: recording.as_ref(),
         followed_job: job.map(|job| job.0),
     };
     let page = FilmPage { title: &scenario.title, run: film_run };
-    Ok(Some(page.render(&Diagram::of_site(scenario))))
+    Ok(page.render(&Diagram::of_site(scenario)))
 }
 
 /// An animated SVG.

@@ -4,7 +4,7 @@
 
 use std::collections::HashSet;
 
-use crate::base::ids::JobId;
+use crate::base::ids::{JobId, ServerId};
 use crate::base::units::Time;
 use crate::protocol::Node;
 use crate::record::causes::LatencyBreakdown;
@@ -24,7 +24,12 @@ pub(crate) struct TraceNotification<'s> {
 
 /// A consumer of trace events.
 pub(crate) trait TraceListener<'s> {
-    /// Handles the next event.
+    /// Returns whether the listener needs the events of `job`. If not, they may be left out.
+    fn follows(&self, _job: JobId) -> bool {
+        true
+    }
+
+    /// Handles the next event. Heartbeats over the LAN may be left out.
     fn on_event(&mut self, notification: &TraceNotification<'s>);
 
     /// Handles a detail that has no sentence.
@@ -35,6 +40,10 @@ pub(crate) trait TraceListener<'s> {
 }
 
 impl<'s, L: TraceListener<'s> + ?Sized> TraceListener<'s> for &mut L {
+    fn follows(&self, job: JobId) -> bool {
+        (**self).follows(job)
+    }
+
     fn on_event(&mut self, notification: &TraceNotification<'s>) {
         (**self).on_event(notification);
     }
@@ -49,6 +58,10 @@ impl<'s, L: TraceListener<'s> + ?Sized> TraceListener<'s> for &mut L {
 }
 
 impl<'s, A: TraceListener<'s>, B: TraceListener<'s>> TraceListener<'s> for (A, B) {
+    fn follows(&self, job: JobId) -> bool {
+        self.0.follows(job) || self.1.follows(job)
+    }
+
     fn on_event(&mut self, notification: &TraceNotification<'s>) {
         self.0.on_event(notification);
         self.1.on_event(notification);
@@ -95,7 +108,16 @@ impl<'s, L> TraceObserver<'s, L> {
 }
 
 impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
+    fn heartbeats(&mut self, _: Time, _: ServerId, _: &[ServerId], _: u64) {}
+
+    fn needs_heartbeats_in_order(&self) -> bool {
+        false
+    }
+
     fn see(&mut self, at: Time, event: &TraceEvent) {
+        if event.job().is_some_and(|job| !self.listener.follows(job)) {
+            return;
+        }
         self.story_context.observe(event);
         if let TraceEvent::Duplicated(job) = *event {
             // The annotation that follows says what was duplicated.
@@ -137,6 +159,7 @@ impl<'s, L: TraceListener<'s>> Observer for TraceObserver<'s, L> {
         }
         if let (Annotation::TimedCall(departure), Some(reported_early)) =
             (*annotation, &mut self.reported_early)
+            && departure.message.job().is_none_or(|job| self.listener.follows(job))
         {
             reported_early.extend(departure.message.job());
             let event = TraceEvent::Departure(departure);

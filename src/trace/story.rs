@@ -124,6 +124,10 @@ pub(crate) struct Narrator<'r, F> {
 }
 
 impl<'r, F: FnMut(Time, &Sentence<'r>)> TraceListener<'r> for Narrator<'r, F> {
+    fn follows(&self, job: JobId) -> bool {
+        self.job.is_none_or(|selected| selected == job.0)
+    }
+
     fn on_event(&mut self, notification: &TraceNotification<'r>) {
         if matches!(notification.event, TraceEvent::Offered { job, .. } if Some(job.0) == self.job)
         {
@@ -236,5 +240,68 @@ impl<'r, F: FnMut(Time, &Sentence<'r>)> Narrator<'r, F> {
                 }
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::{self, Overrides, Scenario};
+    use crate::simulation::Simulation;
+    use crate::trace::listener::TraceObserver;
+    use crate::verify::fuzz::generator;
+    use crate::verify::fuzz::plan::BaseNetwork;
+
+    const NETWORK: &str = include_str!("../../scenarios/study/holes.toml");
+
+    /// Makes an observer pass on the events of all jobs, or of none.
+    struct FollowsAll(bool);
+
+    impl TraceListener<'_> for FollowsAll {
+        fn follows(&self, _: JobId) -> bool {
+            self.0
+        }
+
+        fn on_event(&mut self, _: &TraceNotification<'_>) {}
+    }
+
+    fn story_of(
+        scenario: &Scenario,
+        job: JobId,
+        other_listener: FollowsAll,
+    ) -> Vec<(Time, String)> {
+        let mut story = Vec::new();
+        let narrator = Narrator::new(Some(job), |at, sentence: &Sentence<'_>| {
+            story.push((at, sentence.to_string()));
+        });
+        let mut observer =
+            TraceObserver::with_early_call_reports(scenario, (narrator, other_listener));
+        let mut run = Simulation::new(scenario, &mut observer);
+        while run.advance(Time::ZERO + Span::from_secs(3_600)) {}
+        drop(run);
+        observer.listener.0.finish();
+        story
+    }
+
+    #[test]
+    fn story_of_a_job_needs_no_events_of_other_jobs() {
+        let mut sentence_count = 0;
+        for policy in ["patent", "hardened", "shared-queue", "ideal-pool"] {
+            let overrides = Overrides { seed: None, set: vec![format!("policy={policy}")] };
+            let loaded = scenario::parse("holes.toml", NETWORK, &overrides).unwrap();
+            let network = BaseNetwork::new("holes.toml", &loaded);
+            for seed in 1..=8 {
+                let scenario = network.apply_plan(&generator::plan(&network, seed)).unwrap();
+                let job = JobId(seed as u32);
+                let story = story_of(&scenario, job, FollowsAll(false));
+                assert_eq!(
+                    story,
+                    story_of(&scenario, job, FollowsAll(true)),
+                    "{policy}, seed {seed}"
+                );
+                sentence_count += story.len();
+            }
+        }
+        assert!(sentence_count > 200, "{sentence_count}");
     }
 }

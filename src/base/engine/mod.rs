@@ -7,6 +7,7 @@
 //! from one stream never affects another.
 
 pub(crate) mod chance;
+mod change_log;
 mod digest;
 mod distribution;
 mod fast_map;
@@ -15,6 +16,7 @@ mod normal;
 mod queue;
 mod streams;
 
+pub(crate) use change_log::ChangeLog;
 pub use digest::{Digest, DigestLevel};
 pub use distribution::Distribution;
 pub(crate) use distribution::choose_weighted;

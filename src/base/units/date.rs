@@ -88,7 +88,10 @@ impl Sub<Span> for Date {
 /// Formats the date as `MM/DD/YY HH:MM`, without seconds.
 impl fmt::Display for Date {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}", self.0.format(FORMAT))
+        // A call log has a date in every row, and parsing `FORMAT` for each would be slow.
+        let Self(date) = self;
+        write!(f, "{:02}/{:02}/{:02} ", date.month(), date.day(), date.year().rem_euclid(100))?;
+        write!(f, "{:02}:{:02}", date.hour(), date.minute())
     }
 }
 

@@ -34,6 +34,11 @@ pub(crate) fn of_text(text: &str) -> String {
 }
 
 fn update(hasher: &mut Hasher, bytes: &[u8]) {
+    // Searching is much faster than splitting, and most files have no carriage return.
+    if !bytes.contains(&b'\r') {
+        hasher.update(bytes);
+        return;
+    }
     for piece in bytes.split(|&byte| byte == b'\r') {
         hasher.update(piece);
     }

@@ -12,12 +12,15 @@ use crate::base::ordering::CompactMap;
 use crate::base::units::{Span, Time};
 use crate::cli::exit::Failure;
 use crate::cli::runner::ErrorSlot;
+use crate::models::network::facsimile::Session;
 use crate::protocol::CallEnd;
 use crate::record::events::{Annotation, V34Rate};
 use crate::report::file_names::CALLS_FILE;
 use crate::report::xferfaxlog::{CallRecord, LogWriter};
 use crate::scenario::Scenario;
 use crate::simulation::{Direction, FinishedCall, Observer, TraceEvent};
+
+type DcsFrames = Vec<((Session, Option<V34Rate>), String)>;
 
 /// An observer that writes one log record for each call.
 pub(in crate::cli) struct CallLogWriter<'r, W: Write> {
@@ -36,6 +39,8 @@ pub(in crate::cli) struct CallLogWriter<'r, W: Write> {
     reason: Option<&'static str>,
     /// The communication ID of each call in which another fax follows, by server and line.
     open_calls: CompactMap<(ServerId, u32), u32>,
+    /// The DCS frame of each kind of session so far, because it is slow to format.
+    dcs_frames: DcsFrames,
 }
 
 impl<'r> CallLogWriter<'r, BufWriter<File>> {
@@ -68,6 +73,7 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
             is_continued: false,
             reason: None,
             open_calls: CompactMap::new(),
+            dcs_frames: Vec::new(),
         }
     }
 
@@ -100,7 +106,7 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
             connection_time: answered
                 .map_or(Span::ZERO, |at| now.since(at).max(MIN_CONNECTION_TIME)),
             reason: self.reason.unwrap_or(failure_reason(call.end, is_outgoing)),
-            dcs: &call.answered.map_or(String::new(), |_| call.session.dcs_with(v34)),
+            dcs: call.answered.map_or("", |_| dcs_frame(&mut self.dcs_frames, call.session, v34)),
         };
         let id = self.writer.write_in_call(&record, open_call)?;
         if self.is_continued {
@@ -108,6 +114,15 @@ impl<'r, W: Write> CallLogWriter<'r, W> {
         }
         Ok(())
     }
+}
+
+/// Returns the DCS frame of a session, and adds it to the `known` ones if it is new.
+fn dcs_frame(known: &mut DcsFrames, session: Session, v34: Option<V34Rate>) -> &str {
+    let index = known.iter().position(|(key, _)| *key == (session, v34)).unwrap_or(known.len());
+    if index == known.len() {
+        known.push(((session, v34), session.dcs_with(v34)));
+    }
+    &known[index].1
 }
 
 /// HylaFAX logs at least this for a call that connected (`sendFax` in `FaxSend.c++`).
@@ -132,6 +147,12 @@ const fn failure_reason(call_end: CallEnd, is_outgoing: bool) -> &'static str {
 }
 
 impl<W: Write> Observer for CallLogWriter<'_, W> {
+    fn heartbeats(&mut self, _: Time, _: ServerId, _: &[ServerId], _: u64) {}
+
+    fn needs_heartbeats_in_order(&self) -> bool {
+        false
+    }
+
     fn annotate(&mut self, _: Time, annotation: &Annotation) {
         match *annotation {
             Annotation::V34Call(rate) => self.v34_rate = Some(rate),

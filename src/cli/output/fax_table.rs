@@ -6,7 +6,7 @@ use std::io::Write;
 use serde::Serialize;
 
 use crate::base::ids::{JobId, ServerId};
-use crate::base::ordering::{CompactSet, StableSort as _};
+use crate::base::ordering::CompactSet;
 use crate::base::units::Time;
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::{Annotation, Direction, Outcome, Settlement, TraceEvent};
@@ -77,7 +77,8 @@ struct FaxRow<'s> {
 /// An observer that collects a row for each fax.
 pub(in crate::cli) struct FaxTable<'s> {
     scenario: &'s Scenario,
-    rows: Vec<FaxRow<'s>>,
+    #[expect(clippy::vec_box, reason = "rows are large, and growing and sorting would copy them")]
+    rows: Vec<Box<FaxRow<'s>>>,
     duplicated: CompactSet<JobId>,
 }
 
@@ -93,11 +94,11 @@ impl<'s> FaxTable<'s> {
         out: impl Write,
     ) -> csv::Result<()> {
         let mut out = csv::WriterBuilder::new().has_headers(false).from_writer(out);
-        self.rows.stable_sort_by_key(|row| row.fax);
+        self.rows.sort_by_cached_key(|row| row.fax);
         for row in self.rows {
             let duplicated = self.duplicated.contains(&JobId(row.fax));
             let source = &text_cell(row.source);
-            out.serialize((keys, FaxRow { source, duplicated, ..row }))?;
+            out.serialize((keys, FaxRow { source, duplicated, ..*row }))?;
         }
         Ok(out.flush()?)
     }
@@ -185,7 +186,7 @@ impl Observer for FaxTable<'_> {
     }
 
     fn reckon(&mut self, now: Time, fax: &Settlement, breakdown: &LatencyBreakdown) {
-        self.rows.push(self.row(now, fax, breakdown));
+        self.rows.push(Box::new(self.row(now, fax, breakdown)));
     }
 
     fn annotate(&mut self, _: Time, annotation: &Annotation) {

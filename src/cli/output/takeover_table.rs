@@ -3,7 +3,7 @@
 
 use std::io::Write;
 
-use crate::base::ids::JobId;
+use crate::base::ids::{JobId, ServerId};
 use crate::base::ordering::CompactMap;
 use crate::base::units::Time;
 use crate::record::events::{Annotation, Takeover, TraceEvent};
@@ -58,6 +58,8 @@ impl Observer for TakeoverTable {
             self.handovers.push(Handover { start: now, takeover, is_completed: false });
         }
     }
+
+    fn heartbeats(&mut self, _: Time, _: ServerId, _: &[ServerId], _: u64) {}
 
     fn needs_heartbeats_in_order(&self) -> bool {
         false

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use smallvec::SmallVec;
 
 use super::references::{JobRef, JobRefCounts};
-use crate::base::engine::EventKey;
+use crate::base::engine::{ChangeLog, EventKey};
 use crate::base::ids::{ClientId, FacsimileId, JobId, Part as FailingPart, ServerId};
 use crate::base::units::{Bytes, Span, Time};
 use crate::models::network::facsimile::Coding;
@@ -376,8 +376,7 @@ pub(crate) struct JobTable {
     only_pinned: BTreeSet<JobId>,
     /// Reference counts, indexed by slot.
     references: JobRefCounts,
-    /// The jobs that may have changed since the last [`Self::take_changed`], once that has been called.
-    changed: Option<Vec<JobId>>,
+    changed: ChangeLog<JobId>,
 }
 
 /// Keeps jobs alive until a stopped server has replayed its journal, the durable log from which it
@@ -508,21 +507,14 @@ impl JobTable {
     #[inline]
     pub(crate) fn get_mut(&mut self, id: JobId) -> &mut Job {
         let slot = self.slot(id).expect("a referenced job is alive");
-        if let Some(changed) = &mut self.changed {
-            note_change(changed, id);
-        }
+        self.changed.note(id);
         &mut self.slots[slot]
     }
 
     /// Replaces the contents of `jobs` with those that may have changed since the previous call.
     pub(crate) fn take_changed(&mut self, jobs: &mut Vec<JobId>) {
-        jobs.clear();
-        if let Some(changed) = &mut self.changed {
-            std::mem::swap(changed, jobs);
-        } else {
-            jobs.extend(self.iter().map(|job| job.id));
-            self.changed = Some(Vec::new());
-        }
+        let alive = self.slot_by_id.iter().filter(|&&slot| slot != REMOVED);
+        self.changed.take(jobs, alive.map(|&slot| self.slots[slot as usize].id));
     }
 
     /// Returns a reference that keeps the job alive.
@@ -666,14 +658,6 @@ impl JobTable {
             .iter()
             .filter(|&&slot| slot != REMOVED)
             .map(move |&slot| &slots[slot as usize])
-    }
-}
-
-#[cold]
-#[inline(never)]
-fn note_change(changed: &mut Vec<JobId>, id: JobId) {
-    if changed.last() != Some(&id) {
-        changed.push(id);
     }
 }
 

@@ -346,10 +346,10 @@ impl Core<'_, '_> {
                     continue;
                 }
                 if let Some(collector) = &mut self.reporting.collector {
-                    (0..repeats).for_each(|_| collector.heartbeats(at, from, &group.peers));
+                    collector.heartbeats(at, from, &group.peers, repeats);
                 }
                 if self.reporting.is_observed {
-                    (0..repeats).for_each(|_| self.observer.heartbeats(at, from, &group.peers));
+                    self.observer.heartbeats(at, from, &group.peers, repeats);
                 }
             }
             self.lans.schedule_heartbeats(&mut self.context, from, at + skipped, event_count);
@@ -370,10 +370,10 @@ impl Core<'_, '_> {
             }
             if !self.reporting.hides_traffic {
                 if let Some(collector) = &mut self.reporting.collector {
-                    collector.heartbeats(now, from, &group.peers);
+                    collector.heartbeats(now, from, &group.peers, 1);
                 }
                 if self.reporting.is_observed {
-                    self.observer.heartbeats(now, from, &group.peers);
+                    self.observer.heartbeats(now, from, &group.peers, 1);
                 }
             }
             let lans = [self.servers[from].config.lan(), group.key.0];

@@ -309,8 +309,8 @@ impl MetricsCollector {
 }
 
 impl Observer for MetricsCollector {
-    fn heartbeats(&mut self, _: Time, _: ServerId, peers: &[ServerId]) {
-        self.heartbeats += peers.len() as u64;
+    fn heartbeats(&mut self, _: Time, _: ServerId, peers: &[ServerId], repeats: u64) {
+        self.heartbeats += peers.len() as u64 * repeats;
     }
 
     fn needs_heartbeats_in_order(&self) -> bool {

@@ -1,9 +1,11 @@
 //! Records the [`StateHistory`] of a run, from the true state after each event. The cost of an event does
-//! not depend on the number of waiting faxes.
+//! not depend on the number of waiting faxes or of healthy servers.
+
+use std::collections::BTreeSet;
 
 use crate::base::engine::FastMap;
 use crate::base::ids::{JobId, LanId, Part, ServerId, TrunkId};
-use crate::base::units::{Span, Time};
+use crate::base::units::{Bytes, Span, Time};
 use crate::models::network::pstn::LineState;
 use crate::record::state_history::{
     DiskLevel, ImpairedPeriod, Impairment, ImpairmentKind, LineUse, ServerHistory, StateHistory,
@@ -32,6 +34,22 @@ enum Place {
     Caller(ServerId),
 }
 
+/// The state of a server at its previous sample, as far as that shows which tracks need no update.
+#[derive(Debug)]
+struct ServerSample {
+    stored: Option<Bytes>,
+    /// A summary of the lines that changes whenever the use of one does.
+    line_summary: Option<[u32; 4]>,
+    /// Whether each line was idle.
+    idle_lines: Vec<bool>,
+}
+
+impl ServerSample {
+    fn before_first(server: &ServerHistory) -> Self {
+        Self { stored: None, line_summary: None, idle_lines: vec![false; server.lines.len()] }
+    }
+}
+
 #[derive(Debug)]
 pub(crate) struct StateRecorder {
     history: StateHistory,
@@ -39,8 +57,15 @@ pub(crate) struct StateRecorder {
     places: FastMap<JobId, Place>,
     /// The faxes whose place the current event may have changed.
     changed_jobs: Vec<JobId>,
-    /// For each server, a summary of its lines that changes whenever the use of one does.
-    line_summaries: Vec<Option<[u32; 4]>>,
+    /// The servers that the current event may have changed.
+    changed_servers: Vec<ServerId>,
+    /// The servers that [may be impaired](may_be_impaired).
+    watched_servers: BTreeSet<ServerId>,
+    /// The update count of the trunks at the previous sample.
+    trunk_updates: u64,
+    /// The impairments at the previous sample.
+    previous_impairments: Vec<Impairment>,
+    previous_samples: Vec<ServerSample>,
     /// The present impairments, each with its index in the history.
     open_impairments: Vec<(Impairment, usize)>,
 }
@@ -75,7 +100,7 @@ impl StateRecorder {
             });
         }
         Self {
-            line_summaries: vec![None; servers.len()],
+            previous_samples: servers.iter().map(ServerSample::before_first).collect(),
             history: StateHistory {
                 start: scenario.known_start(),
                 end: (Time::ZERO + scenario.length).ceil_millis(),
@@ -90,6 +115,10 @@ impl StateRecorder {
             change_count: 0,
             places: FastMap::default(),
             changed_jobs: Vec::new(),
+            changed_servers: Vec::new(),
+            watched_servers: BTreeSet::new(),
+            trunk_updates: 0,
+            previous_impairments: Vec::new(),
             open_impairments: Vec::new(),
         }
     }
@@ -99,12 +128,13 @@ impl StateRecorder {
             return;
         }
         let now = run.context.now.ceil_millis();
+        self.update_watched_servers(run);
         self.sample_impairments(run, now);
         while let Some(id) = self.changed_jobs.pop() {
             let place = if run.faxes.is_alive(id) { place_of(run.faxes.get(id)) } else { None };
             self.move_fax(id, place, now);
         }
-        for server in run.servers.ids() {
+        while let Some(server) = self.changed_servers.pop() {
             self.sample_server(run, server, now);
         }
         for (index, trunk) in self.history.trunks.iter_mut().enumerate() {
@@ -150,30 +180,49 @@ impl StateRecorder {
         let site = &run.servers[server];
         let history = &mut self.history.servers[server.index()];
         let used = site.station.disk.used();
-        let level = DiskLevel {
-            percent_used: (100.0 * used.get() as f64 / history.capacity.get().max(1) as f64).round()
-                as u8,
-            is_low: history.capacity.saturating_sub(used) <= history.low_water,
-        };
-        self.change_count += usize::from(history.disk.set(now, level));
+        let previous = &mut self.previous_samples[server.index()];
+        if previous.stored.replace(used) != Some(used) {
+            self.change_count += usize::from(history.disk.set(now, disk_level(history, used)));
+        }
         let lines = &site.lines;
-        let summary = Some([lines.busy(), lines.idle(), lines.in_service(), lines.assignments()]);
-        if std::mem::replace(&mut self.line_summaries[server.index()], summary) == summary {
+        let summary = [lines.busy(), lines.idle(), lines.in_service(), lines.assignments()];
+        if previous.line_summary.replace(summary) == Some(summary) {
             return;
         }
-        for (line, track) in (0..).zip(&mut history.lines) {
-            self.change_count += usize::from(track.set(now, line_use(run, site, line)));
+        for (line, was_idle) in (0..).zip(&mut previous.idle_lines) {
+            let is_idle = lines.line(line) == LineState::Idle;
+            if !(std::mem::replace(was_idle, is_idle) && is_idle) {
+                let track = &mut history.lines[line as usize];
+                self.change_count += usize::from(track.set(now, line_use(run, site, line)));
+            }
+        }
+    }
+
+    fn update_watched_servers(&mut self, run: &Core<'_, '_>) {
+        let trunk_updates = run.telephony.trunks().update_count();
+        if std::mem::replace(&mut self.trunk_updates, trunk_updates) != trunk_updates {
+            self.changed_servers.extend(run.servers.ids());
+        }
+        for &server in &self.changed_servers {
+            if may_be_impaired(run, server) {
+                self.watched_servers.insert(server);
+            } else {
+                self.watched_servers.remove(&server);
+            }
         }
     }
 
     fn sample_impairments(&mut self, run: &Core<'_, '_>, now: u64) {
-        let present = impairments(run);
+        let present = impairments(run, self.watched_servers.iter().copied());
+        if present == self.previous_impairments {
+            return;
+        }
         let periods = &mut self.history.impairments;
         let is_over = |(impairment, _): &mut (Impairment, usize)| !present.contains(impairment);
         for (_, index) in self.open_impairments.extract_if(.., is_over) {
             periods[index].until = now;
         }
-        for impairment in present {
+        for &impairment in &present {
             if self.open_impairments.iter().all(|(open, _)| *open != impairment) {
                 self.open_impairments.push((impairment, periods.len()));
                 let owner = impairment.part.owner(run.context.scenario).to_owned();
@@ -181,6 +230,15 @@ impl StateRecorder {
                 self.change_count += 2;
             }
         }
+        self.previous_impairments = present;
+    }
+}
+
+fn disk_level(server: &ServerHistory, used: Bytes) -> DiskLevel {
+    DiskLevel {
+        percent_used: (100.0 * used.get() as f64 / server.capacity.get().max(1) as f64).round()
+            as u8,
+        is_low: server.capacity.saturating_sub(used) <= server.low_water,
     }
 }
 
@@ -226,8 +284,17 @@ fn line_use(run: &Core<'_, '_>, site: &Site, line: u32) -> LineUse {
     }
 }
 
-/// Returns the present impairments. One may appear twice.
-fn impairments(run: &Core<'_, '_>) -> Vec<Impairment> {
+/// Returns whether `server` can have an impairment that is no outage of its own. The answer changes only
+/// with the server or with its access to the trunks.
+fn may_be_impaired(run: &Core<'_, '_>, server: ServerId) -> bool {
+    run.servers[server].renderer.is_slowed()
+        || run.context.scenario.standbys.contains(&server)
+        || run.telephony.trunks().cut_off_by(server).is_some()
+}
+
+/// Returns the present impairments. One may appear twice. `servers` must include all that
+/// [may be impaired](may_be_impaired).
+fn impairments(run: &Core<'_, '_>, servers: impl Iterator<Item = ServerId>) -> Vec<Impairment> {
     let mut present = Vec::new();
     let mut add = |part, kind| present.push(Impairment { part, kind });
     for &part in run.outages.down() {
@@ -242,7 +309,7 @@ fn impairments(run: &Core<'_, '_>) -> Vec<Impairment> {
         }
     }
     let has_outage = !run.outages.down().is_empty();
-    for server in (0..run.context.scenario.servers.len()).map(ServerId::from) {
+    for server in servers.filter(|&server| !run.context.is_shared_queue(server)) {
         if run.servers[server].renderer.is_slowed() {
             add(Part::Imaging(server), ImpairmentKind::Slow);
         }
@@ -276,6 +343,7 @@ impl Core<'_, '_> {
     pub(crate) fn sample_state(&mut self) {
         if let Some(mut recorder) = self.state_recorder.take() {
             self.faxes.take_changed(&mut recorder.changed_jobs);
+            self.servers.take_changed(&mut recorder.changed_servers);
             recorder.sample(self);
             self.state_recorder = Some(recorder);
         }
@@ -309,13 +377,13 @@ impl<O: Observer> Simulation<'_, O> {
 
     /// Returns the present impairments. One may appear twice.
     pub(crate) fn impairments(&self) -> Vec<Impairment> {
-        impairments(self.core())
+        impairments(self.core(), self.server_ids())
     }
 }
 
 #[cfg(test)]
 impl<O: Observer> Simulation<'_, O> {
-    /// Asserts that the recorder has missed no change, by looking at every fax and line.
+    /// Asserts that the recorder has missed no change, by looking at every fax, server and line.
     pub(crate) fn assert_history_is_current(&self) {
         let run = self.core();
         let recorder = run.state_recorder.as_ref().expect("the state is being recorded");
@@ -327,7 +395,10 @@ impl<O: Observer> Simulation<'_, O> {
                 run.context.now
             );
         }
+        assert_eq!(recorder.previous_impairments, self.impairments(), "at {:?}", run.context.now);
         for (site, history) in run.servers.iter().zip(&recorder.history.servers) {
+            let level = disk_level(history, site.station.disk.used());
+            assert_eq!(history.disk.latest(), level, "the disk of {}", history.name);
             for (line, track) in (0..).zip(&history.lines) {
                 assert_eq!(
                     track.latest(),

@@ -100,6 +100,8 @@ impl<'s> TimeSeriesRecorder<'s> {
 }
 
 impl Observer for TimeSeriesRecorder<'_> {
+    fn heartbeats(&mut self, _: Time, _: ServerId, _: &[ServerId], _: u64) {}
+
     fn needs_heartbeats_in_order(&self) -> bool {
         false
     }

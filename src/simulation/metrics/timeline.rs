@@ -221,6 +221,8 @@ impl Observer for TimelineRecorder {
         }
     }
 
+    fn heartbeats(&mut self, _: Time, _: ServerId, _: &[ServerId], _: u64) {}
+
     fn needs_heartbeats_in_order(&self) -> bool {
         false
     }

@@ -383,9 +383,9 @@ impl Observer for ScopedCollectors {
         }
     }
 
-    fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId]) {
+    fn heartbeats(&mut self, now: Time, from: ServerId, peers: &[ServerId], repeats: u64) {
         for scoped in self.scoped.iter_mut().filter(|it| it.scope.window.contains(now)) {
-            scoped.metrics.heartbeats(now, from, peers);
+            scoped.metrics.heartbeats(now, from, peers, repeats);
         }
     }
 

@@ -39,6 +39,7 @@ use smallvec::SmallVec;
 use self::config::ServerConfig;
 use super::faxes::references::JobRef;
 use super::{Context, FollowUp};
+use crate::base::engine::ChangeLog;
 use crate::base::ids::{LanId, Part, ServerId};
 use crate::base::units::Time;
 use crate::node::station::{DiagnosisRequest, Disk};
@@ -55,6 +56,7 @@ use standby::StandbyState;
 pub(crate) struct Servers<'s> {
     /// The servers, followed by the shared queue if there is one.
     sites: Vec<Site>,
+    changed: ChangeLog<ServerId>,
     peers: PeerTopology<'s>,
     standbys: Vec<StandbyState>,
     dispatcher: Option<Box<Dispatcher>>,
@@ -97,6 +99,7 @@ impl<'s> Servers<'s> {
             policy.assumptions().one_dispatcher.then(|| Box::new(Dispatcher::new(sites.len())));
         Self {
             sites,
+            changed: ChangeLog::default(),
             peers,
             dispatcher,
             custom_requests: CustomRequests::of(policy),
@@ -136,12 +139,18 @@ impl<'s> Servers<'s> {
         &self.diagnoses[diagnosis as usize].0
     }
 
+    /// Replaces the contents of `servers` with the sites that may have changed since the previous call,
+    /// in order. A move of an ideal pool's node from site to site does not count.
+    pub(crate) fn take_changed(&mut self, servers: &mut Vec<ServerId>) {
+        let all = self.ids();
+        self.changed.take(servers, all);
+        servers.sort_unstable();
+        servers.dedup();
+    }
+
     /// Panics unless all stored bytes and reserved lines are accounted for.
     pub(crate) fn audit(&self) {
-        for site in &self.sites {
-            site.station.disk.audit();
-            site.audit_reservations();
-        }
+        self.sites.iter().for_each(Site::audit);
     }
 
     pub(crate) fn reset_metrics(&mut self, now: Time) {
@@ -236,6 +245,7 @@ impl Index<ServerId> for Servers<'_> {
 impl IndexMut<ServerId> for Servers<'_> {
     #[inline]
     fn index_mut(&mut self, server: ServerId) -> &mut Site {
+        self.changed.note(server);
         &mut self.sites[server.index()]
     }
 }

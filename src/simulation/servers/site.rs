@@ -135,8 +135,10 @@ impl Site {
         self.waiting_probes > 0 && self.can_call()
     }
 
-    /// Panics unless the reserved lines and disk space match the station's reservations.
-    pub(crate) fn audit_reservations(&self) {
+    /// Panics unless all stored bytes are accounted for, and the reserved lines and disk space match the
+    /// station's reservations.
+    pub(crate) fn audit(&self) {
+        self.station.disk.audit();
         let reservations = &self.station.volatile.promises;
         let reserved_lines = self.lines.reserved();
         assert_eq!(reservations.lines(), reserved_lines, "reserved lines match");

@@ -78,6 +78,7 @@ pub(crate) struct TrunkTable {
     /// that their faxes go to that peer. If no peer can call either, a server is not listed here:
     /// it dials anyway, and its calls fail.
     pub(super) cut_off: Vec<ServerId>,
+    update_count: u64,
 }
 
 /// The trunks of one server, in the order in which its calls try them.
@@ -231,11 +232,13 @@ impl TrunkTable {
             by_server: by_server.into_iter().map(ServerTrunks::new).collect(),
             max_channels_per_call,
             cut_off: Vec::new(),
+            update_count: 0,
         }
     }
 
     /// Takes over the answers of `access`, so that calls need not ask it.
     pub(super) fn update(&mut self, access: &Access<'_>) -> TrunkChanges {
+        self.update_count += 1;
         let mut changes = TrunkChanges::default();
         for (index, trunk) in self.trunks.iter_mut().enumerate() {
             let is_up = !access.down.contains(&Part::Trunk(index.into()));
@@ -259,6 +262,11 @@ impl TrunkTable {
             }
         }
         changes
+    }
+
+    /// Returns a number that grows whenever the access of a server to a trunk may have changed.
+    pub(crate) const fn update_count(&self) -> u64 {
+        self.update_count
     }
 
     fn all_of(&self, server: ServerId) -> &[(TrunkId, TrunkAccess)] {

@@ -34,7 +34,7 @@ use crate::report::origin::Origin;
 use crate::report::tables;
 use crate::report::{json, page, run_summary};
 use crate::scenario::{LoadedScenario, Scenario};
-use crate::simulation::TimelineRecorder;
+use crate::simulation::{self, TimelineRecorder};
 use crate::sizing::what_if::PageInput;
 
 const EXAMPLES: &str = "  faxsim run office.toml
@@ -176,8 +176,14 @@ impl Run {
         let recorders = (BacklogSeries::new(measured), page_recorders);
         let mut observers =
             (CallLogWriter::new(&folder, scenario, &error_slot)?, (tables, recorders));
-        let (results, series) =
-            runner::run_with_time_series(scenario, &mut observers, &error_slot)?;
+        let (results, series, history) = runner::run_writing(scenario, &error_slot, |progress| {
+            if self.report.is_some() {
+                return simulation::results_with_state_history(scenario, &mut observers, progress);
+            }
+            let (results, series) =
+                simulation::results_with_time_series(scenario, &mut observers, progress)?;
+            Ok((results, series, None))
+        })?;
         let (call_writer, ((faxes, takeovers), (backlog, page_recorders))) = observers;
         call_writer.finish()?;
         let results = self.with_causes(loaded, results)?;
@@ -192,6 +198,7 @@ impl Run {
                 series,
                 timeline: timeline_recorder.finish(),
                 outages: fine_backlog.into_outage_course(&results.record),
+                history,
             };
             let page_options =
                 PageInput { vary: self.sliders.vary.clone(), ..PageInput::default() };

@@ -8,6 +8,7 @@ use crate::cli::output::folder::StagedFolder;
 use crate::cli::runner::ConsoleDriver;
 use crate::record::Results;
 use crate::record::outage_account::OutageCourse;
+use crate::record::state_history::StateHistory;
 use crate::record::time_series::{RunData, TimeSeries};
 use crate::record::timeline::RunTimeline;
 use crate::report::busy_calls::CallMetricNames;
@@ -25,6 +26,8 @@ pub(super) struct RunCourse {
     pub(super) series: TimeSeries,
     pub(super) timeline: RunTimeline,
     pub(super) outages: OutageCourse,
+    /// `None` if the site is too large for an animation.
+    pub(super) history: Option<StateHistory>,
 }
 
 /// Writes the page, the animation and the charts, and adds their names to the other `files`.
@@ -36,7 +39,7 @@ pub(super) fn write(
     command: &Command,
     files: &mut Vec<String>,
 ) -> Result<(), Failure> {
-    let RunCourse { mut series, timeline, outages } = course;
+    let RunCourse { mut series, timeline, outages, history } = course;
     let record = &results.record;
     // `remarkable` holds the failed and the slowest jobs. The report describes their events in
     // sentences.
@@ -59,8 +62,11 @@ pub(super) fn write(
     for chart in charts.iter().map(|(chart, ..)| chart).chain(&outage_chart) {
         texts.extend(chart.name.map(|name| (chart_file(name), chart.to_svg())));
     }
-    let film = animation::html_page(&trace::ScenarioRun::new(scenario, &ConsoleDriver), None)?;
-    texts.extend(film.map(|html| (page::animation::FILE.to_owned(), html)));
+    if let Some(history) = history {
+        let run = trace::ScenarioRun::new(scenario, &ConsoleDriver);
+        let film = animation::html_page_of(&run, &history, None)?;
+        texts.push((page::animation::FILE.to_owned(), film));
+    }
     for (name, text) in texts {
         folder.write_text(&name, &text)?;
         files.push(name);

@@ -12,7 +12,6 @@ use crate::record::time_series::NotableJob;
 use crate::report::format::Timestamp;
 use crate::report::story::{self, Sentence};
 use crate::scenario::Scenario;
-use crate::simulation::TraceEvent;
 use crate::trace::ScenarioRun;
 use crate::trace::listener::{TraceListener, TraceNotification, TraceObserver};
 use crate::trace::story::Narrator;
@@ -59,21 +58,22 @@ pub(super) fn fill_in(
     Ok(())
 }
 
-/// Forwards each event to the narrator of its job, which turns it into sentences. Events that are
-/// not attributed to a job go to all narrators.
+/// Forwards each event to the narrator of its job, which turns it into sentences. Sentences about
+/// the network go to all narrators.
 struct JobDispatcher<'s, F> {
     narrators: Vec<(JobId, Narrator<'s, F>)>,
 }
 
 impl<'s, F: FnMut(Time, &Sentence<'s>)> TraceListener<'s> for JobDispatcher<'s, F> {
+    fn follows(&self, job: JobId) -> bool {
+        self.narrators.iter().any(|(narrated_job, _)| *narrated_job == job)
+    }
+
     fn on_event(&mut self, event: &TraceNotification<'s>) {
-        let event_job = match &event.event {
-            TraceEvent::Departure(departure) => departure.message.job(),
-            TraceEvent::Settled(settlement) => Some(settlement.job),
-            TraceEvent::CallOver(call) => Some(call.job),
-            TraceEvent::Confirmed { job, .. } | TraceEvent::Accepted { job, .. } => Some(*job),
-            _ => None,
-        };
+        let event_job = event.event.job();
+        if event_job.is_none() && event.sentence.as_ref().is_none_or(Sentence::concerns_all_jobs) {
+            return;
+        }
         for (job, narrator) in &mut self.narrators {
             if event_job.is_none_or(|event_job| event_job == *job) {
                 narrator.on_event(event);

@@ -69,7 +69,7 @@ impl Observer for Day {
         }
     }
 
-    fn heartbeats(&mut self, _: Time, _: ServerId, _: &[ServerId]) {}
+    fn heartbeats(&mut self, _: Time, _: ServerId, _: &[ServerId], _: u64) {}
 
     fn needs_heartbeats_in_order(&self) -> bool {
         false
