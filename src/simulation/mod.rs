@@ -429,15 +429,18 @@ impl<'s, O: Observer> Simulation<'s, O> {
         self.core_mut().accounts().settle_lost_jobs();
     }
 
-    /// Checks the accounting invariants: all stored bytes are accounted for, every reserved line
-    /// has a reservation, and the job counts add up. (That a line carries at most one call is
+    /// Checks the accounting invariants: all bytes stored at `servers` are accounted for, each of their
+    /// reserved lines has a reservation, and the job counts add up. (That a line carries at most one call is
     /// asserted whenever it is seized or released.)
     ///
     /// # Panics
     ///
     /// Panics if an invariant is violated.
-    pub(crate) fn audit(&self) {
-        self.core().audit();
+    pub(crate) fn audit(&self, servers: &[ServerId]) {
+        for &server in servers {
+            self.state.servers[server].audit();
+        }
+        self.state.faxes.stats().ledger().audit();
     }
 }
 
@@ -645,7 +648,7 @@ impl Core<'_, '_> {
         }
     }
 
-    /// See [`Simulation::audit`].
+    /// Like [`Simulation::audit`], for all servers.
     fn audit(&self) {
         self.servers.audit();
         self.faxes.stats().ledger().audit();

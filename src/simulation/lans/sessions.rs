@@ -454,9 +454,11 @@ impl Sessions {
 
     /// Returns the job and token of every submission, admitted or not, in order of job arrival.
     pub(crate) fn submissions(&self) -> Vec<(JobId, u32)> {
-        let tokens = self.transfers.ids_where(Transfer::is_submission).into_iter();
-        let mut submissions: Vec<_> =
-            tokens.map(|token| (self.transfers[token].payload.job(), token)).collect();
+        let mut submissions = Vec::new();
+        for (&job, tokens) in &self.document_tokens {
+            let submitted = tokens.iter().filter(|&&token| self.transfers[token].is_submission());
+            submissions.extend(submitted.map(|&token| (job, token)));
+        }
         submissions.sort_unstable();
         submissions
     }

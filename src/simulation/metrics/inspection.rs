@@ -150,6 +150,11 @@ impl<O: Observer> Simulation<'_, O> {
         self.state.faxes.take_changed(jobs);
     }
 
+    /// Like [`Self::take_changed_jobs`], for the servers and the shared queue.
+    pub(crate) fn take_changed_servers(&mut self, servers: &mut Vec<ServerId>) {
+        self.state.servers.take_changed(servers);
+    }
+
     /// Returns the servers in order, followed by the shared queue if there is one.
     pub fn servers(&self) -> impl Iterator<Item = ServerFacts> {
         self.state.servers.ids().map(|id| {

@@ -76,6 +76,14 @@ impl<'r, 's> WaitFacts<'r, 's> {
         waiting
     }
 
+    /// Returns `false` if there are no [`Self::faxes_awaiting_line`]. The answer depends only on the site
+    /// that holds the node of `server`.
+    pub(crate) fn may_have_faxes_awaiting_line(&self, server: ServerId) -> bool {
+        let station = &self.0.servers.controlling_site(server).station;
+        station.node().waiting_for_line() != Some(0)
+            || !station.destinations.jobs_where(|_| true).is_empty()
+    }
+
     /// Returns the number of faxes that the shared queue has yet to assign to a server.
     pub(crate) fn faxes_in_shared_queue(&self) -> usize {
         self.0.servers.node(self.0.context.scenario.queue_id()).view().waiting_for_line

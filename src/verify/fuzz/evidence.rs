@@ -102,11 +102,15 @@ impl FaultEvidence {
         }
     }
 
-    pub(super) fn on_event(&mut self, now: Time, event: &TraceEvent, ledger: &mut CallLedger) {
+    pub(super) fn follow_congestion(&mut self, now: Time, ledger: &mut CallLedger) {
         if self.is_congested != self.congestion.iter().any(|window| window.contains(now)) {
             self.is_congested = !self.is_congested;
             self.on_part_changed(now, self.network_parts[0], ledger);
         }
+    }
+
+    pub(super) fn on_event(&mut self, now: Time, event: &TraceEvent, ledger: &mut CallLedger) {
+        self.follow_congestion(now, ledger);
         match *event {
             TraceEvent::Offered { job, .. } => {
                 self.arrivals.insert(job, now);

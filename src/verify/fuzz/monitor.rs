@@ -61,7 +61,7 @@ pub(super) struct LivenessMonitor {
     /// For each job: the number of copies that it had lost when it last had them all.
     copies_lost_at_restore: BTreeMap<JobId, u32>,
     shared_queue: SharedQueueMonitor,
-    safety: SafetyChecker,
+    pub(super) safety: SafetyChecker,
 }
 
 /// Updates `since`, which maps each condition to the time since which it has held, so that it has

@@ -319,6 +319,10 @@ impl Observer for InvariantObserver {
         }
     }
 
+    fn heartbeats(&mut self, now: Time, _: ServerId, _: &[ServerId], _: u64) {
+        self.evidence.follow_congestion(now, &mut self.ledger);
+    }
+
     fn needs_heartbeats_in_order(&self) -> bool {
         false
     }

@@ -11,6 +11,7 @@ use super::monitor::LivenessMonitor;
 use super::observer::InvariantObserver;
 use super::plan::{BaseNetwork, FuzzPlan};
 use crate::base::engine::Digest;
+use crate::base::ids::JobId;
 use crate::base::units::{Span, Time};
 use crate::node::systems::crash;
 use crate::protocol::PropertyKind;
@@ -146,6 +147,8 @@ pub(super) fn hash_of_nodes(run: &ObservedRun<'_>) -> u64 {
 /// Decides when a run whose faults have ended is over.
 #[derive(Default)]
 pub(super) struct Settling {
+    /// A job that was not settled at the previous event, and most likely still is not.
+    unsettled_job: Option<JobId>,
     quiescent_since: Option<Time>,
     /// The hashes of the nodes since then.
     states: BTreeSet<u64>,
@@ -154,7 +157,10 @@ pub(super) struct Settling {
 
 impl Settling {
     pub(super) fn is_complete(&mut self, run: &ObservedRun<'_>) -> bool {
-        if !invariants::is_quiescent(run) {
+        if self.unsettled_job.is_none_or(|job| invariants::is_settled(run, job)) {
+            self.unsettled_job = invariants::first_unsettled_job(run);
+        }
+        if self.unsettled_job.is_some() || invariants::has_leftovers(run) {
             return false;
         }
         let since = *self.quiescent_since.get_or_insert(run.now());
@@ -213,9 +219,10 @@ fn run_to_quiescence(
     let mut end = last_action_at.max(Time::ZERO + scenario.length.saturating_sub(STALL_TIMEOUT));
     let (mut previously_unsettled, mut settling) = (None, Settling::default());
     let mut waited = Span::ZERO;
+    run.audit(&run.server_ids().collect::<Vec<_>>());
     loop {
         while advance(run, monitor, end)? {
-            run.audit();
+            monitor.safety.audit_event(run);
             if run.now() > last_action_at && settling.is_complete(run) {
                 SafetyChecker::check_all(run, &mut monitor.exemptions)?;
                 invariants::check_quiescent_with(run, &mut monitor.exemptions)?;

@@ -1,11 +1,15 @@
-//! Checks the safety invariants after each event, at a cost that does not grow with the backlog.
+//! Checks the safety invariants after each event, at a cost that grows neither with the backlog nor with
+//! the number of servers.
 //!
 //! Only the jobs that the event has touched are checked, and all jobs after a failure, a repair or a drain.
 //! Waste is a lasting state that takes a scan of the waiting faxes to find, so a large backlog is scanned
-//! only every few events.
+//! only every few events. The scan leaves out the servers at which no fax waits.
 
-use super::{CheckScope, ObservedRun, check_scope, durability};
-use crate::base::ids::JobId;
+use std::collections::BTreeSet;
+
+use super::{CheckScope, ObservedRun, check_scope, durability, waste};
+use crate::base::ids::{JobId, ServerId};
+use crate::simulation::WaitFacts;
 use crate::verify::exemptions::ExemptionUses;
 use crate::verify::invariants::Violation;
 
@@ -22,6 +26,10 @@ pub(in crate::verify::fuzz) struct SafetyChecker {
     /// The open jobs of which no copy remains. Such a job is lost as soon as its result is no longer in
     /// transit, which does not touch it.
     jobs_without_copy: Vec<JobId>,
+    /// The servers that the latest event has touched.
+    servers: Vec<ServerId>,
+    /// The servers at which a fax may wait for a line.
+    queueing_servers: BTreeSet<ServerId>,
     /// The lengths that the observer's lists had at the latest check.
     known_lost: usize,
     known_unreported: usize,
@@ -38,6 +46,8 @@ impl SafetyChecker {
         uses: &mut ExemptionUses,
     ) -> Result<(), Violation> {
         run.take_changed_jobs(&mut self.jobs);
+        run.take_changed_servers(&mut self.servers);
+        self.update_queueing_servers(run);
         let observer = run.observer();
         let has_site_changed = self.known_changes != observer.change_count;
         if has_site_changed {
@@ -60,7 +70,7 @@ impl SafetyChecker {
             jobs: Some(&self.jobs),
             known_lost: self.known_lost,
             known_unreported: self.known_unreported,
-            includes_waste: self.has_scanned(),
+            queueing_servers: self.has_scanned().then_some(&self.queueing_servers),
         };
         check_scope(run, &scope, uses)?;
 
@@ -76,16 +86,47 @@ impl SafetyChecker {
         Ok(())
     }
 
+    fn update_queueing_servers(&mut self, run: &ObservedRun<'_>) {
+        let facts = WaitFacts::of(run);
+        for &server in &self.servers {
+            // The queue of a pool changes without touching the servers that could serve it.
+            let is_queueing = server != run.scenario().queue_id()
+                && (run.observer().is_pool || facts.may_have_faxes_awaiting_line(server));
+            if is_queueing {
+                self.queueing_servers.insert(server);
+            } else {
+                self.queueing_servers.remove(&server);
+            }
+        }
+    }
+
+    #[cfg(test)]
+    pub(in crate::verify::fuzz) const fn queueing_servers(&self) -> &BTreeSet<ServerId> {
+        &self.queueing_servers
+    }
+
+    /// Audits the accounts of the servers that the latest event has touched. Panics if they are wrong.
+    pub(in crate::verify::fuzz) fn audit_event(&self, run: &ObservedRun<'_>) {
+        run.audit(&self.servers);
+    }
+
     /// Returns whether the latest check has looked for waste.
     pub(in crate::verify::fuzz) const fn has_scanned(&self) -> bool {
         self.events_since_scan == 0
     }
 
-    /// Checks all jobs, at the end of a run.
+    /// Checks all jobs and servers, at the end of a run.
     pub(in crate::verify::fuzz) fn check_all(
         run: &ObservedRun<'_>,
         uses: &mut ExemptionUses,
     ) -> Result<(), Violation> {
-        check_scope(run, &CheckScope::EVERYTHING, uses)
+        let servers = waste::servers(run).collect();
+        let scope = CheckScope {
+            jobs: None,
+            known_lost: 0,
+            known_unreported: 0,
+            queueing_servers: Some(&servers),
+        };
+        check_scope(run, &scope, uses)
     }
 }

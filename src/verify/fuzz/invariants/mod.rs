@@ -16,8 +16,10 @@ pub(super) mod starvation;
 mod valid_requests;
 pub(super) mod waste;
 
+use std::collections::BTreeSet;
+
 pub(crate) use super::observer::ObservedRun;
-use crate::base::ids::JobId;
+use crate::base::ids::{JobId, ServerId};
 use crate::protocol::PropertyKind;
 use crate::simulation::JobFacts;
 use crate::verify::exemptions::ExemptionUses;
@@ -57,13 +59,9 @@ struct CheckScope<'j> {
     /// The numbers of lost and of unreported jobs that have been checked already.
     known_lost: usize,
     known_unreported: usize,
-    /// Whether to check the invariants against waste, which look at all waiting faxes.
-    includes_waste: bool,
-}
-
-impl CheckScope<'_> {
-    const EVERYTHING: Self =
-        Self { jobs: None, known_lost: 0, known_unreported: 0, includes_waste: true };
+    /// The servers at which a fax may wait for a line. `None` leaves out all invariants against waste,
+    /// which look at every waiting fax.
+    queueing_servers: Option<&'j BTreeSet<ServerId>>,
 }
 
 /// Checks the invariants that must hold after every event, including the protocol's own, in a
@@ -78,8 +76,8 @@ fn check_scope(
     to_result(NO_JOB_LOST, durability::find_settled_loss(run, lost_jobs, uses))?;
     to_result(CLIENT_IS_TOLD, result_reported::find_violation(run, unreported_jobs, uses))?;
     to_result("no live server is declared dead", failure_detection::find_violation(run))?;
-    if scope.includes_waste {
-        to_result(waste::NO_IDLE_LINE, waste::find_idle_line(run))?;
+    if let Some(servers) = scope.queueing_servers {
+        to_result(waste::NO_IDLE_LINE, waste::find_idle_line(run, servers))?;
         to_result(waste::NO_STRANDED_CLIENT, waste::find_stranded_client(run))?;
     }
     match scope.jobs {
@@ -120,8 +118,17 @@ pub(crate) fn unsettled_jobs(run: &ObservedRun<'_>) -> Vec<JobId> {
     run.jobs().filter(|job| !quiescence::is_settled(run, job)).map(|job| job.id).collect()
 }
 
-/// Returns whether the built-in end-of-run invariants already hold.
-pub(crate) fn is_quiescent(run: &ObservedRun<'_>) -> bool {
-    run.jobs().all(|job| quiescence::is_settled(run, &job))
-        && quiescence::find_leftovers(run, &mut ExemptionUses::default()).is_none()
+/// Returns the first of the [`unsettled_jobs`].
+pub(super) fn first_unsettled_job(run: &ObservedRun<'_>) -> Option<JobId> {
+    run.jobs().find(|job| !quiescence::is_settled(run, job)).map(|job| job.id)
+}
+
+/// Returns whether `job` is none of the [`unsettled_jobs`].
+pub(super) fn is_settled(run: &ObservedRun<'_>, job: JobId) -> bool {
+    run.job_facts(job).is_none_or(|job| quiescence::is_settled(run, &job))
+}
+
+/// Returns whether a server still holds something that it must release before the end of the run.
+pub(super) fn has_leftovers(run: &ObservedRun<'_>) -> bool {
+    quiescence::find_leftovers(run, &mut ExemptionUses::default()).is_some()
 }

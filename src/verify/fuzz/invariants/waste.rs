@@ -14,10 +14,10 @@
 //!
 //! A shared queue learns of idle lines through messages, so `SharedQueueMonitor` gives it time.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::ObservedRun;
-use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::ids::{JobId, LanId, Part, ServerId};
 use crate::base::units::{Bytes, Span, Time};
 use crate::protocol::Timer;
 use crate::scenario::Name;
@@ -29,7 +29,9 @@ pub(in crate::verify::fuzz) const NO_STRANDED_CLIENT: &str = "no client waits at
 /// The time allowed for the messages in which a server reports an idle line and gets a fax.
 const MESSAGE_ALLOWANCE: Span = Span::from_secs(10);
 
-fn servers(run: &ObservedRun<'_>) -> impl Iterator<Item = ServerId> + use<> {
+pub(in crate::verify::fuzz) fn servers(
+    run: &ObservedRun<'_>,
+) -> impl Iterator<Item = ServerId> + use<> {
     (0..run.scenario().servers.len()).map(ServerId::from)
 }
 
@@ -52,10 +54,13 @@ fn possible_calls(run: &ObservedRun<'_>, server: ServerId, channels_per_call: u3
     lines.min(calls.saturating_sub(facts.dials_in_turnaround(server)))
 }
 
-/// Describes a fax that waits for a line although its server could dial it, if there is one.
-pub(in crate::verify::fuzz) fn find_idle_line(run: &ObservedRun<'_>) -> Option<String> {
+/// Describes a fax that waits for a line at one of `servers` although that could dial it, if there is one.
+pub(in crate::verify::fuzz) fn find_idle_line(
+    run: &ObservedRun<'_>,
+    servers: &BTreeSet<ServerId>,
+) -> Option<String> {
     let facts = WaitFacts::of(run);
-    for server in servers(run) {
+    for &server in servers {
         let is_withdrawn = run.observer().is_pool && !facts.accepts_jobs(server);
         if is_withdrawn || facts.unreserved_idle_lines(server) == 0 {
             continue;
@@ -78,12 +83,12 @@ pub(in crate::verify::fuzz) fn find_idle_line(run: &ObservedRun<'_>) -> Option<S
 pub(in crate::verify::fuzz) fn find_stranded_client(run: &ObservedRun<'_>) -> Option<String> {
     let facts = WaitFacts::of(run);
     let takes_uploads = |server| facts.accepts_jobs(server) && facts.has_working_disk(server);
-    for (job, server) in facts.waiting_uploads() {
+    let mut routes = Routes::of(run);
+    for (job, server) in facts.waiting_uploads().filter(|&(_, server)| !takes_uploads(server)) {
         let own_server = facts.own_server(job);
         let size = run.bitmap_size(job);
-        if !takes_uploads(server)
-            && takes_uploads(own_server)
-            && has_route(run, job, own_server) == Some(true)
+        if takes_uploads(own_server)
+            && routes.joins(job, own_server)
             && facts.access().failed_service_check(own_server).is_none()
             && size <= facts.max_document_size(own_server)
             && (!run.observer().is_pool || facts.has_space(own_server, size))
@@ -96,18 +101,21 @@ pub(in crate::verify::fuzz) fn find_stranded_client(run: &ObservedRun<'_>) -> Op
             ));
         }
     }
-    find_cut_off_upload(run)
+    find_cut_off_upload(run, &mut routes)
 }
 
 /// Describes an upload to an unreachable server, if its client could use another.
-fn find_cut_off_upload(run: &ObservedRun<'_>) -> Option<String> {
+fn find_cut_off_upload(run: &ObservedRun<'_>, routes: &mut Routes<'_, '_>) -> Option<String> {
     let facts = WaitFacts::of(run);
-    if !facts.parts_down().iter().any(|part| part.is_network()) {
+    if routes.state != NetworkState::Damaged {
         return None;
     }
     for (job, server) in facts.uploads() {
         // An upload to a paused server waits for it to resume.
-        if !facts.accepts_jobs(server) || has_route(run, job, server) != Some(false) {
+        if !facts.accepts_jobs(server) || routes.joins(job, server) {
+            continue;
+        }
+        if routes.lans_of_sender(job).is_empty() {
             continue;
         }
         let size = run.bitmap_size(job);
@@ -115,7 +123,7 @@ fn find_cut_off_upload(run: &ObservedRun<'_>) -> Option<String> {
             facts.accepts_jobs(other)
                 && facts.has_space(other, size)
                 && size <= facts.max_document_size(other)
-                && has_route(run, job, other) == Some(true)
+                && routes.joins(job, other)
         });
         if let Some(other) = other {
             let (server, other) = (run.name_of(server), run.name_of(other));
@@ -128,20 +136,65 @@ fn find_cut_off_upload(run: &ObservedRun<'_>) -> Option<String> {
     None
 }
 
-/// Returns whether working LANs and bridges join the sender of `job` to `server`, or `None` while
-/// routes and clients may still be reacting.
-fn has_route(run: &ObservedRun<'_>, job: JobId, server: ServerId) -> Option<bool> {
-    let (facts, scenario) = (WaitFacts::of(run), run.scenario());
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum NetworkState {
+    /// All LANs and bridges work.
+    Intact,
+    /// One is down, and routes and clients may still be reacting.
+    Reacting,
+    Damaged,
+}
+
+/// The routes from clients to servers at one instant.
+struct Routes<'r, 's> {
+    run: &'r ObservedRun<'s>,
+    state: NetworkState,
+    /// The LANs that can be reached from each LAN, as far as they have been needed.
+    reachable: BTreeMap<LanId, Vec<LanId>>,
+}
+
+impl<'r, 's> Routes<'r, 's> {
+    fn of(run: &'r ObservedRun<'s>) -> Self {
+        let facts = WaitFacts::of(run);
+        let scenario = run.scenario();
+        let state = if !facts.parts_down().iter().any(|part| part.is_network()) {
+            NetworkState::Intact
+        } else if facts.unchanged_for()
+            <= scenario.failover_time() + scenario.reroute_time().unwrap_or_default()
+        {
+            NetworkState::Reacting
+        } else {
+            NetworkState::Damaged
+        };
+        Self { run, state, reachable: BTreeMap::new() }
+    }
+
+    /// Returns whether working LANs and bridges are known to join the sender of `job` to `server`.
+    fn joins(&mut self, job: JobId, server: ServerId) -> bool {
+        match self.state {
+            NetworkState::Intact => true,
+            NetworkState::Reacting => false,
+            NetworkState::Damaged => {
+                let lan = self.run.scenario().servers[server.index()].lan.id();
+                self.lans_of_sender(job).contains(&lan)
+            }
+        }
+    }
+
+    /// Returns the LANs that the sender of `job` can reach.
+    fn lans_of_sender(&mut self, job: JobId) -> &[LanId] {
+        let lan = WaitFacts::of(self.run).sender_lan(job);
+        self.reachable.entry(lan).or_insert_with(|| reachable_lans(self.run, lan))
+    }
+}
+
+/// Returns the working LANs that working bridges join to `start`.
+fn reachable_lans(run: &ObservedRun<'_>, start: LanId) -> Vec<LanId> {
+    let facts = WaitFacts::of(run);
     let down = facts.parts_down();
-    if !down.iter().any(|part| part.is_network()) {
-        return Some(true);
-    }
-    if facts.unchanged_for()
-        <= scenario.failover_time() + scenario.reroute_time().unwrap_or_default()
-    {
-        return None;
-    }
-    let (mut reached, mut frontier) = (Vec::new(), vec![facts.sender_lan(job)]);
+    let scenario = run.scenario();
+    let mut reached = Vec::new();
+    let mut frontier = vec![start];
     while let Some(lan) = frontier.pop() {
         if reached.contains(&lan) || down.contains(&Part::Lan(lan)) {
             continue;
@@ -154,7 +207,7 @@ fn has_route(run: &ObservedRun<'_>, job: JobId, server: ServerId) -> Option<bool
             }
         }
     }
-    Some(reached.contains(&scenario.servers[server.index()].lan.id()))
+    reached
 }
 
 /// Checks that no fax stays in a shared queue while a server could send it.

@@ -1,14 +1,16 @@
-//! Compares the checks of the touched jobs with those of all jobs, in generated runs of every mutant.
+//! Compares the checks of the touched jobs and servers with those of all, in generated runs.
 
+use super::sites::Site;
 use crate::base::units::Time;
 use crate::node::systems::crash::{self, Crash};
 use crate::protocol::hardened::Mutant;
 use crate::scenario::{self, Overrides};
-use crate::simulation::Simulation;
+use crate::simulation::{Simulation, WaitFacts};
 use crate::tests::size::quick_or_full;
 use crate::verify::exemptions::ExemptionUses;
 use crate::verify::fuzz::generator;
 use crate::verify::fuzz::invariants::incremental::SafetyChecker;
+use crate::verify::fuzz::invariants::waste;
 use crate::verify::fuzz::observer::InvariantObserver;
 use crate::verify::fuzz::plan::BaseNetwork;
 
@@ -51,4 +53,25 @@ fn touched_jobs_show_each_violation_at_the_same_event() {
         }
     }
     assert!(violation_count >= quick_or_full(1, 20), "{violation_count}");
+}
+
+#[test]
+fn scan_for_waste_includes_every_server_at_which_a_fax_waits() {
+    let mut queue_count = 0;
+    for seed in 0..quick_or_full(30, 300) {
+        let scenario = Site::generate(seed).load().unwrap().scenario;
+        let mut run = Simulation::new(&scenario, InvariantObserver::new(&scenario));
+        let mut checker = SafetyChecker::default();
+        while run.events() < MAX_EVENTS && run.advance(Time::ZERO + scenario.length) {
+            // A violation is no concern of this test.
+            _ = checker.check_event(&mut run, &mut ExemptionUses::default());
+            for server in waste::servers(&run) {
+                if !WaitFacts::of(&run).faxes_awaiting_line(server).is_empty() {
+                    assert!(checker.queueing_servers().contains(&server), "seed {seed}");
+                    queue_count += 1;
+                }
+            }
+        }
+    }
+    assert!(queue_count > 1_000, "{queue_count}");
 }

@@ -17,9 +17,10 @@ use crate::verify::fuzz::random::Sampler;
 
 fn find_waste(scenario: &Scenario) -> Option<String> {
     let mut run = Simulation::new(scenario, InvariantObserver::new(scenario));
+    let servers = waste::servers(&run).collect();
     let mut queue_monitor = SharedQueueMonitor::default();
     while run.advance(Time::ZERO + scenario.length) {
-        let found = waste::find_idle_line(&run)
+        let found = waste::find_idle_line(&run, &servers)
             .or_else(|| waste::find_stranded_client(&run))
             .or_else(|| queue_monitor.find_idle_line(&run));
         if let Some(description) = found {
