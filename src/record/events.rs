@@ -429,6 +429,23 @@ impl TraceEvent {
         }
     }
 
+    /// Returns whether this is one of the frequent events that only observers get, because no metric
+    /// needs them. A run without an observer skips them.
+    #[inline]
+    pub(crate) const fn is_only_for_observers(&self) -> bool {
+        matches!(
+            self,
+            Self::CallBegins(_)
+                | Self::CallEnds(_)
+                | Self::CallOver(_)
+                | Self::Confirmed { .. }
+                | Self::Accepted { .. }
+                | Self::Reserved { .. }
+                | Self::Released { .. }
+                | Self::Elapsed { .. }
+        )
+    }
+
     /// Returns whether the event tells how a measured fax turns out, as opposed to the traffic that it causes.
     #[inline]
     pub(crate) const fn is_about_outcome(&self) -> bool {
@@ -538,6 +555,12 @@ pub enum Annotation {
 }
 
 impl Annotation {
+    /// See [`TraceEvent::is_only_for_observers`].
+    #[inline]
+    pub(crate) const fn is_only_for_observers(&self) -> bool {
+        matches!(self, Self::Turnaround(_) | Self::Backlog(_) | Self::Call(..) | Self::Stored(..))
+    }
+
     /// Like [`TraceEvent::is_about_outcome`]. This includes the outcome of a call that was dialled within
     /// the `length` of the run.
     pub(crate) fn is_about_outcome(&self, length: Span) -> bool {

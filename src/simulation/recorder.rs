@@ -12,7 +12,8 @@ use crate::simulation::faxes::jobs::Job;
 /// The state of a run's reporting, apart from the observer, which must be the last field of the run.
 pub(crate) struct Reporting {
     /// Sees each event before the observer does, without the cost of a dynamic call. It gets no calls of
-    /// [`Observer::step`] and [`Observer::after_event`].
+    /// [`Observer::step`] and [`Observer::after_event`], and nothing that is
+    /// [only for observers](TraceEvent::is_only_for_observers).
     pub(super) collector: Option<Box<MetricsCollector>>,
     /// Whether the observer or the state recorder needs to be called at all.
     pub(super) is_observed: bool,
@@ -35,7 +36,9 @@ impl Recorder<'_> {
         if !event.is_about_outcome() && self.reporting.hides_traffic {
             return;
         }
-        if let Some(collector) = &mut self.reporting.collector {
+        if !event.is_only_for_observers()
+            && let Some(collector) = &mut self.reporting.collector
+        {
             collector.see(self.now, event);
         }
         if self.reporting.is_observed {
@@ -48,7 +51,9 @@ impl Recorder<'_> {
         if self.reporting.hides_traffic && !annotation.is_about_outcome(self.reporting.length) {
             return;
         }
-        if let Some(collector) = &mut self.reporting.collector {
+        if !annotation.is_only_for_observers()
+            && let Some(collector) = &mut self.reporting.collector
+        {
             collector.annotate(self.now, annotation);
         }
         if self.reporting.is_observed {
@@ -122,14 +127,30 @@ impl Core<'_, '_> {
         }
     }
 
+    /// Callers pass a known variant, so an event that nobody needs is not even built.
+    #[inline(always)]
     pub(crate) fn emit_for_job(&mut self, id: JobId, event: TraceEvent) {
-        let (mut recorder, faxes) = self.recorder();
-        recorder.emit_for_job(faxes.get(id), &event);
+        if self.reporting.is_observed || !event.is_only_for_observers() {
+            self.record_event(id, &event);
+        }
     }
 
-    pub(crate) fn annotate(&mut self, id: JobId, annotation: Annotation) {
+    fn record_event(&mut self, id: JobId, event: &TraceEvent) {
         let (mut recorder, faxes) = self.recorder();
-        recorder.annotate_job(faxes.get(id), &annotation);
+        recorder.emit_for_job(faxes.get(id), event);
+    }
+
+    /// Like [`Self::emit_for_job`], for an annotation.
+    #[inline(always)]
+    pub(crate) fn annotate(&mut self, id: JobId, annotation: Annotation) {
+        if self.reporting.is_observed || !annotation.is_only_for_observers() {
+            self.record_annotation(id, &annotation);
+        }
+    }
+
+    fn record_annotation(&mut self, id: JobId, annotation: &Annotation) {
+        let (mut recorder, faxes) = self.recorder();
+        recorder.annotate_job(faxes.get(id), annotation);
     }
 
     pub(crate) fn emit_duration(&mut self, id: JobId, event: &TraceEvent) {

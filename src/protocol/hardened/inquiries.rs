@@ -156,11 +156,14 @@ impl<O: Outbox> StepContext<'_, O> {
         let Some(inquiry) = job.inquiry.as_deref_mut().filter(|it| it.round == round) else {
             return;
         };
-        let was_awaited = inquiry.awaited.contains(&responder);
+        let awaited_at = inquiry.awaited.iter().position(|peer| *peer == responder);
+        let was_awaited = awaited_at.is_some();
         if !was_awaited && !inquiry.late.contains(&responder) {
             return;
         }
-        inquiry.awaited.retain(|peer| *peer != responder);
+        if let Some(index) = awaited_at {
+            inquiry.awaited.remove(index);
+        }
         inquiry.late.retain(|peer| *peer != responder);
         // A peer that delegated this job and now offers to help with it has forgotten the job, and
         // is about to void the handover. Ignore its offer.

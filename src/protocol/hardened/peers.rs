@@ -331,10 +331,8 @@ impl<O: Outbox> StepContext<'_, O> {
 
     /// Sends the probes that were waiting for an idle line.
     pub(super) fn send_pending_probes(&mut self) {
-        for index in 0..self.server.peers.len() {
-            if self.server.peers[index].probe_pending {
-                self.probe_peer(self.server.peers[index].id);
-            }
+        while let Some(peer) = self.server.peers.iter().find(|peer| peer.probe_pending) {
+            self.probe_peer(peer.id);
         }
     }
 

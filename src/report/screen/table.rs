@@ -241,6 +241,10 @@ impl Cell {
     fn lines(&self, width: usize) -> Vec<String> {
         let mut lines = Vec::new();
         for whole in wrap(&self.text, width) {
+            if whole.width() <= width {
+                lines.push(whole);
+                continue;
+            }
             let mut line = String::new();
             for letter in whole.chars() {
                 if !line.is_empty() && line.width() + letter.width().unwrap_or(0) > width {

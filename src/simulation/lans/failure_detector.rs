@@ -440,7 +440,7 @@ impl Core<'_, '_> {
         let (from, peers) = (group.from, &group.peers);
         let subscribers = std::mem::take(&mut group.subscribers);
         let mut subscribers: Vec<_> = subscribers.into_iter().collect();
-        if subscribers.len() > 1 {
+        if subscribers.len() > 1 && !peers.is_sorted() {
             // Deliver in the order of the sender's peer list.
             subscribers.sort_by_cached_key(|to| peers.iter().position(|peer| peer == to));
         }

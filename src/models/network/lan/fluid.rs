@@ -34,6 +34,7 @@ use slab::Slab;
 use super::congestion::CongestionMonitor;
 use super::flow_group::FlowGroup;
 use super::group_ends::GroupEnds;
+use super::lone_transfer::LoneTransfer;
 use super::paths::PathTable;
 use super::sharing::{SharedResource, bytes_to_work, work_to_bytes};
 use super::{BridgeConfig, LanConfig, LanEvent, LanEventSink, LanPath};
@@ -56,7 +57,9 @@ pub(crate) struct FluidNetwork<K> {
     /// *hop* number is an index into this list.
     resources: Vec<SharedResource>,
     paths: PathTable,
-    /// The running or stalled transfers, grouped by path. A group has the same index as its path.
+    /// The only transfer, while nothing has changed since its start. It holds its shares, but is in no group.
+    lone: Option<LoneTransfer>,
+    /// The other running or stalled transfers, grouped by path. A group has the same index as its path.
     groups: Vec<FlowGroup>,
     /// For each resource, the non-empty groups that cross it.
     groups_by_resource: Vec<Vec<u32>>,
@@ -151,6 +154,7 @@ impl<K: Copy> FluidNetwork<K> {
         let paths = PathTable::new(lans, bridges);
         Self {
             monitors: lans.iter().enumerate().map(new_monitor).collect(),
+            lone: None,
             groups: vec![FlowGroup::default(); paths.len()],
             groups_by_resource: vec![Vec::new(); resources.len()],
             group_ends: GroupEnds::new(paths.len()),
@@ -201,8 +205,12 @@ impl<K: Copy> FluidNetwork<K> {
         } else {
             let path = self.paths.index_of(from, to);
             self.complete_due_transfers(now, sink);
-            self.add_to_group(now, token, path, bytes);
-            self.rebalance(now, sink);
+            if self.is_idle() && is_up(self.paths.get(path), &self.resources) {
+                self.start_alone(now, token, path, bytes, sink);
+            } else {
+                self.add_to_group(now, token, path, bytes);
+                self.rebalance(now, sink);
+            }
         }
     }
 
@@ -295,7 +303,8 @@ impl<K: Copy> FluidNetwork<K> {
     /// Returns whether `token` is still running, stalled or waiting for its path. If so,
     /// [`LanEventSink::transmitted`] will report the end of that.
     pub(crate) fn watch(&mut self, token: u32) -> bool {
-        let is_pending = self.group_by_token.contains_key(&token)
+        let is_pending = self.lone.is_some_and(|lone| lone.token == token)
+            || self.group_by_token.contains_key(&token)
             || self.waiting.iter().any(|message| message.token == token);
         if is_pending {
             self.watched.insert(token);
@@ -418,8 +427,12 @@ impl<K: Copy> FluidNetwork<K> {
         match event {
             LanEvent::Completion => {
                 self.completion = None;
-                self.complete_due_transfers(now, sink);
-                self.rebalance(now, sink);
+                if let Some(lone) = self.lone.take() {
+                    self.complete_alone(now, lone, sink);
+                } else {
+                    self.complete_due_transfers(now, sink);
+                    self.rebalance(now, sink);
+                }
             }
             LanEvent::Arrival(slot) => {
                 let arrival = self.in_flight.remove(slot as usize);
@@ -464,6 +477,7 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Restarts the metrics at `now`.
     pub(crate) fn reset_measures(&mut self, now: Time) {
+        self.group_lone_transfer();
         for group in 0..self.groups.len() as u32 {
             self.advance_group(group, now);
         }
@@ -521,7 +535,68 @@ impl<K: Copy> FluidNetwork<K> {
     fn carried(&self, resource: usize, now: Time) -> Bytes {
         let groups = self.groups_by_resource[resource].iter();
         let in_progress = groups.map(|&group| self.groups[group as usize].progress(now));
-        work_to_bytes(self.resources[resource].carried() + in_progress.sum::<u128>())
+        let mut work = self.resources[resource].carried() + in_progress.sum::<u128>();
+        if let Some(lone) = &self.lone
+            && self.paths.get(lone.path).hops.contains(&(resource as u32))
+        {
+            work += lone.progress(now);
+        }
+        work_to_bytes(work)
+    }
+
+    /// Returns whether there is no transfer, and nothing left to rebalance.
+    fn is_idle(&self) -> bool {
+        self.completion.is_none() && self.group_by_token.is_empty() && self.dirty.is_empty()
+    }
+
+    /// Starts a transfer on a working path of an idle network.
+    fn start_alone(
+        &mut self,
+        now: Time,
+        token: u32,
+        path_index: u32,
+        bytes: Bytes,
+        sink: &mut impl LanEventSink<Key = K>,
+    ) {
+        let path = self.paths.get(path_index);
+        acquire_shares(path, 1, &mut self.resources);
+        mark_dirty(&mut self.dirty, &path.hops);
+        let rate = smallest_share(path, &self.resources);
+        let lone = LoneTransfer { token, path: path_index, bytes, started_at: now, rate };
+        let end = lone.end();
+        self.lone = Some(lone);
+        self.completion = Some((end, sink.at(end, LanEvent::Completion)));
+        self.update_monitors(now, sink);
+    }
+
+    fn complete_alone(
+        &mut self,
+        now: Time,
+        lone: LoneTransfer,
+        sink: &mut impl LanEventSink<Key = K>,
+    ) {
+        let path = self.paths.get(lone.path);
+        for &hop in &path.hops {
+            let resource = &mut self.resources[hop as usize];
+            resource.add_carried(bytes_to_work(lone.bytes));
+            resource.remove_transfers(1);
+        }
+        mark_dirty(&mut self.dirty, &path.hops);
+        schedule_arrival(&mut self.in_flight, now + path.delay(), lone.token, sink);
+        report_if_watched(&mut self.watched, lone.token, sink);
+        self.update_monitors(now, sink);
+    }
+
+    /// Moves the lone transfer, if any, into its group, as if it had started there.
+    fn group_lone_transfer(&mut self) {
+        let Some(LoneTransfer { token, path, bytes, started_at, .. }) = self.lone.take() else {
+            return;
+        };
+        release_shares(self.paths.get(path), 1, &mut self.resources);
+        self.add_to_group(started_at, token, path, bytes);
+        self.update_rate(path, started_at);
+        // The shares are as before.
+        self.dirty.clear();
     }
 
     /// Advances the transfers of `group` to `now`, at the rate that has held since its last change.
@@ -575,9 +650,12 @@ impl<K: Copy> FluidNetwork<K> {
     }
 
     /// Schedules the arrivals of all fully transmitted transfers, in the order in which they were
-    /// started.
+    /// started. Every change of the shares begins with this, so it leaves no lone transfer.
     #[inline(always)]
     fn complete_due_transfers(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
+        if self.lone.is_some() {
+            self.group_lone_transfer();
+        }
         if self.first_due_group(now).is_some() {
             self.complete_due_groups(now, sink);
         }
@@ -621,6 +699,11 @@ impl<K: Copy> FluidNetwork<K> {
             }
             self.completion = next_end.map(|at| (at, sink.at(at, LanEvent::Completion)));
         }
+        self.update_monitors(now, sink);
+    }
+
+    /// Shows the congestion monitors the rates of the dirty resources, which are then clean.
+    fn update_monitors(&mut self, now: Time, sink: &mut impl LanEventSink<Key = K>) {
         // Only LANs have congestion monitors, and they precede the bridges in the sorted list.
         for &resource in
             self.dirty.iter().take_while(|&&resource| (resource as usize) < self.lan_rates.len())
@@ -633,9 +716,7 @@ impl<K: Copy> FluidNetwork<K> {
 
     /// Recomputes the rate of `group` and the time at which its next transfer ends.
     fn update_rate(&mut self, group: u32, now: Time) {
-        let hops = self.paths.get(group).hops.iter();
-        let shares = hops.map(|&hop| self.resources[hop as usize].share());
-        let rate = shares.min().expect("a path has at least one hop");
+        let rate = smallest_share(self.paths.get(group), &self.resources);
         if rate != self.groups[group as usize].rate() {
             self.advance_group(group, now);
             self.groups[group as usize].set_rate(rate);
@@ -690,6 +771,12 @@ fn is_up(path: &LanPath, resources: &[SharedResource]) -> bool {
     path.hops.iter().all(|&hop| resources[hop as usize].is_up())
 }
 
+/// Returns the bits per second that each transfer on `path` gets.
+fn smallest_share(path: &LanPath, resources: &[SharedResource]) -> u64 {
+    let shares = path.hops.iter().map(|&hop| resources[hop as usize].share());
+    shares.min().expect("a path has at least one hop")
+}
+
 /// Adds `count` transfers to each hop of `path`, unless the path is down.
 #[inline(always)]
 fn acquire_shares(path: &LanPath, count: u64, resources: &mut [SharedResource]) {
@@ -717,12 +804,14 @@ fn short_message_arrival(
     path: &LanPath,
     resources: &[SharedResource],
 ) -> Option<Time> {
-    if !is_up(path, resources) {
-        return None;
+    let mut duration = path.delay();
+    for &hop in &path.hops {
+        let resource = &resources[hop as usize];
+        if !resource.is_up() {
+            return None;
+        }
+        duration += BitRate::new(resource.new_transfer_rate()).time_for(bytes);
     }
-    let rates =
-        path.hops.iter().map(|&hop| BitRate::new(resources[hop as usize].new_transfer_rate()));
-    let duration = rates.fold(path.delay(), |sum, rate| sum + rate.time_for(bytes));
     Some(if ideal { now } else { now + duration })
 }
 

@@ -10,6 +10,7 @@ mod congestion;
 mod flow_group;
 pub(crate) mod fluid;
 mod group_ends;
+mod lone_transfer;
 mod paths;
 mod sharing;
 

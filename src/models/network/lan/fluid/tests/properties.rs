@@ -50,28 +50,43 @@ struct RunResult {
     /// The (source LAN, destination LAN, bytes) of each transfer, by token.
     started: BTreeMap<u32, (u32, u32, u64)>,
     cancelled: Vec<u32>,
+    /// The bytes that each LAN had carried before each step.
+    carried: Vec<[u64; 3]>,
+}
+
+/// When the model's state is updated although nothing has changed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ExtraUpdates {
+    Never,
+    BetweenSteps,
+    /// No transfer then stays alone.
+    AfterStarts,
 }
 
 /// Runs `history` on a chain of three LANs, repairs everything, and runs to completion. The LANs
-/// `A` and `B` have the indices 0 and 1. With `extra_updates`, the model's state is also updated
-/// halfway between steps.
-fn run_history(history: &[(u64, Step)], extra_updates: bool) -> RunResult {
+/// `A` and `B` have the indices 0 and 1.
+fn run_history(history: &[(u64, Step)], extra_updates: ExtraUpdates) -> RunResult {
     let second_bridge = BridgeConfig { joins: vec![B, LanId(2)], ..bridge() };
     let harness = Harness::new(&[lan(), lan(), lan()], &[bridge(), second_bridge]);
-    let mut result = RunResult { harness, started: BTreeMap::new(), cancelled: Vec::new() };
+    let mut result =
+        RunResult { harness, started: BTreeMap::new(), cancelled: Vec::new(), carried: Vec::new() };
     let harness = &mut result.harness;
     for (token, (gap_nanos, step)) in (0..).zip(history) {
         let previous_step_nanos = harness.driver.now.as_nanos();
-        if extra_updates {
+        if extra_updates == ExtraUpdates::BetweenSteps {
             harness.run_until(previous_step_nanos + gap_nanos / 2);
             // Cancelling an unknown token only brings the model's state up to date.
             harness.cancel(u32::MAX);
         }
         harness.run_until(previous_step_nanos + gap_nanos);
+        result.carried.push([A, B, LanId(2)].map(|lan| harness.carried(lan)));
         match *step {
             Step::Start { from, to, bytes } => {
                 harness.start(token, LanId(from), LanId(to), bytes);
                 result.started.insert(token, (from, to, bytes));
+                if extra_updates == ExtraUpdates::AfterStarts {
+                    harness.cancel(u32::MAX);
+                }
             }
             Step::Cancel(token) => {
                 if harness.cancel(token) {
@@ -96,7 +111,7 @@ fn run_history(history: &[(u64, Step)], extra_updates: bool) -> RunResult {
 proptest! {
     #[test]
     fn every_byte_sent_arrives_exactly_once(history in history(false)) {
-        let result = run_history(&history, false);
+        let result = run_history(&history, ExtraUpdates::Never);
         let mut arrived_tokens: Vec<u32> =
             result.harness.driver.arrivals.iter().map(|&(_, token)| token).collect();
         arrived_tokens.sort_unstable();
@@ -113,7 +128,7 @@ proptest! {
 
     #[test]
     fn transfer_arrives_if_and_only_if_not_cancelled(history in history(true)) {
-        let result = run_history(&history, false);
+        let result = run_history(&history, ExtraUpdates::Never);
         let mut arrived_or_cancelled: Vec<u32> =
             result.harness.driver.arrivals.iter().map(|&(_, token)| token).collect();
         arrived_or_cancelled.extend(&result.cancelled);
@@ -124,9 +139,22 @@ proptest! {
     }
 
     #[test]
+    fn lone_transfer_behaves_like_one_in_a_group(history in history(true)) {
+        let alone = run_history(&history, ExtraUpdates::Never);
+        let grouped = run_history(&history, ExtraUpdates::AfterStarts);
+        prop_assert_eq!(alone.carried, grouped.carried);
+        prop_assert_eq!(alone.cancelled, grouped.cancelled);
+        let alone = alone.harness.driver;
+        let grouped = grouped.harness.driver;
+        prop_assert_eq!(alone.arrivals, grouped.arrivals);
+        prop_assert_eq!(alone.congestion_changes, grouped.congestion_changes);
+        prop_assert_eq!(alone.scheduled_count, grouped.scheduled_count);
+    }
+
+    #[test]
     fn extra_state_updates_do_not_change_results(history in history(true)) {
         let (normal, updated_often) =
-            (run_history(&history, false).harness, run_history(&history, true).harness);
+            (run_history(&history, ExtraUpdates::Never).harness, run_history(&history, ExtraUpdates::BetweenSteps).harness);
         prop_assert_eq!(normal.driver.arrivals, updated_often.driver.arrivals);
         prop_assert_eq!(normal.driver.congestion_changes, updated_often.driver.congestion_changes);
     }
