@@ -536,8 +536,9 @@ impl Core<'_, '_> {
         match event {
             SimEvent::Arrival { .. } | SimEvent::BackgroundCall { .. }
                 if self.context.now > self.traffic_until => {}
-            SimEvent::Fault { .. } | SimEvent::Drain { stage: DrainStage::Start, .. }
-                if self.context.now > self.faults_until => {}
+            SimEvent::Fault { .. } if self.context.now > self.faults_until => {}
+            SimEvent::Drain { drain, .. }
+                if self.context.scenario.drains[drain as usize].at > self.faults_until => {}
             SimEvent::Arrival { flow } => self.on_flow_arrival(flow),
             SimEvent::SpacedArrival { flow } => self.generate_document(flow),
             SimEvent::Lan(event) => {

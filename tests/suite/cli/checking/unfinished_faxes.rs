@@ -251,3 +251,21 @@ fn test_and_plan_measure_a_limit_alike() {
         }
     }
 }
+
+#[test]
+fn drain_after_the_end_of_the_run_changes_no_outcome() {
+    let dir = TestDir::new(
+        "length = '1 h'\nservers.fax.lines = 1\n\
+         traffic = [{ from = 'remote', at = '55 min', batch = 10, redials = 50 }]\n\
+         drains = [{ name = 'late', server = 'fax', at = '65 min', for = '2 min' }]\n",
+    );
+    let metrics = |is_active: bool| {
+        let command = format!("run office.toml --causes none --json --set late.active={is_active}");
+        let output = dir.faxsim(&command);
+        assert_eq!(output.code, 0, "{}", output.stderr);
+        let results: serde_json::Value = serde_json::from_str(&output.stdout).unwrap();
+        ["undelivered", "late", "delivery_time.mean"]
+            .map(|name| results["metrics"][name].as_f64().unwrap())
+    };
+    assert_eq!(metrics(true).map(f64::to_bits), metrics(false).map(f64::to_bits));
+}
