@@ -7,7 +7,6 @@ use super::notes::MAX_NAMED;
 use super::outages::{Outage, Scope, Symptom};
 use super::{MINUTE, SiteLog};
 use crate::base::ordering::{CompactMap, StableSort as _};
-use crate::base::units::Span;
 use crate::base::words::{format_count, join_truncated};
 use crate::scenario::ScenarioWriter;
 use crate::scenario::call_logs::{Call, CallOutcome, Direction, unqualified_modem};
@@ -25,12 +24,13 @@ impl SiteLog {
         for (name, outage) in self.named_faults() {
             let description = self.describe_outage(outage, ModemNames::Hidden);
             writer.comment(&format!(
-                "{description} The log does not show the cause, so check `part`. To study this outage, \
-                 add `--set {name}.active=true` to a command."
+                "{description} The log does not show the cause, so check `part`: faxes wait while a \
+                 server or its modem is down, but use up their attempts on a trunk that hangs or at \
+                 numbers that are down. To study this outage, add `--set {name}.active=true` to a command."
             ));
             writer.array_table("faults").key("name", name).key("active", false);
             self.write_failed_part(outage, servers, writer);
-            let minutes = duration(outage).as_nanos().div_ceil(MINUTE.as_nanos()).max(1);
+            let minutes = outage.duration().as_nanos().div_ceil(MINUTE.as_nanos()).max(1);
             writer.key("at", outage.period.start.format("%a %H:%M"));
             writer.key("repair-after", format!("{minutes} min"));
         }
@@ -40,7 +40,7 @@ impl SiteLog {
     fn write_failed_part(&self, outage: &Outage, servers: &[String], writer: &mut ScenarioWriter) {
         let is_at_server = servers.len() > 1
             || outage.symptom == Symptom::Failures(Direction::Incoming)
-            || self.failed_calls(outage).all(|call| call.outcome.is_local_failure());
+            || self.failed_calls(outage).all(|call| call.outcome == CallOutcome::Locked);
         match outage.scope {
             Scope::Modem(server, _) => writer.key("part", format!("{}.line", servers[server])),
             Scope::Server(server) if outage.symptom == Symptom::Silence => {
@@ -59,7 +59,7 @@ impl SiteLog {
     fn named_faults(&self) -> Vec<(String, &Outage)> {
         let mut outages: Vec<_> = self.outages.list.iter().collect();
         outages.retain(|outage| !self.is_dead_modem(outage));
-        outages.stable_sort_by_key(|outage| Reverse(duration(outage)));
+        outages.stable_sort_by_key(|outage| Reverse(outage.duration()));
         outages.truncate(MAX_NAMED);
         outages.stable_sort_by_key(|outage| outage.period.start);
         if let [outage] = outages[..] {
@@ -168,8 +168,4 @@ impl SiteLog {
     fn failed_calls<'s>(&'s self, outage: &'s Outage) -> impl Iterator<Item = &'s Call> {
         outage.calls.iter().map(|index| &self.log.calls[*index])
     }
-}
-
-fn duration(outage: &Outage) -> Span {
-    outage.period.end.since(outage.period.start)
 }

@@ -7,6 +7,7 @@ use std::iter;
 use toml::Value;
 
 use super::rates::{self, FittedStage, fit_stages};
+use super::retries::RetryLimits;
 use super::sizes::{self, SizeClass};
 use super::variation::FittedDays;
 use super::{HOUR, HOURS_PER_DAY, HOURS_PER_WEEK, SiteLog};
@@ -57,7 +58,7 @@ impl SiteLog {
         }
         writer.key("start", start.to_string()).key("length", length);
         writer.key_with_note("load", 1.0, "traffic multiplier: 2 doubles the fax volume");
-        self.write_equipment(&names, &mut writer);
+        self.write_equipment(&names, self.retry_limits().as_ref(), &mut writer);
         let dead_numbers = self.dead_numbers();
         self.write_facsimiles(&dead_numbers, &mut writer);
         let classes = self.write_documents(&mut writer);
@@ -66,9 +67,14 @@ impl SiteLog {
         writer.finish()
     }
 
-    /// Writes the servers with `names`, and the trunk.
-    pub(super) fn write_equipment(&self, names: &[String], writer: &mut ScenarioWriter) {
-        self.write_servers(names, writer);
+    /// Writes the servers with `names` and retry `limits`, and the trunk.
+    pub(super) fn write_equipment(
+        &self,
+        names: &[String],
+        limits: Option<&RetryLimits>,
+        writer: &mut ScenarioWriter,
+    ) {
+        self.write_servers(names, limits, writer);
         self.write_trunk(writer);
     }
 
@@ -102,8 +108,12 @@ impl SiteLog {
     }
 
     /// Writes each server, with its line count and retry settings, and one entry for its clients.
-    fn write_servers(&self, names: &[String], writer: &mut ScenarioWriter) {
-        let limits = self.retry_limits();
+    fn write_servers(
+        &self,
+        names: &[String],
+        limits: Option<&RetryLimits>,
+        writer: &mut ScenarioWriter,
+    ) {
         let intervals = self.retry_intervals();
         let note = "peak concurrent calls, or the modems named in the log";
         let turnarounds = self.fit_turnarounds();
@@ -116,7 +126,7 @@ impl SiteLog {
                 Some(turnaround) => turnaround.write(writer),
                 None => super::turnaround::write_unknown_turnaround(writer),
             }
-            if let Some(limits) = &limits {
+            if let Some(limits) = limits {
                 limits.write(writer);
             }
             intervals.write(turnaround.map_or(0.0, |it| it.before_dial_secs), writer);

@@ -23,6 +23,8 @@ const MIN_FAILURES: usize = 3;
 const NEIGHBOURS: usize = 20;
 /// Callers who are not named may be one caller who retries, by default three times.
 const CALLS_PER_CALLER: usize = 4;
+/// A backlog is gone once this many calls in a row have found an idle line.
+const CALLS_AFTER_BACKLOG: usize = 5;
 /// The calls that an outage drops began at most this long before it.
 const MAX_CALL_TIME: Span = Span::from_secs(15 * 60);
 
@@ -51,6 +53,12 @@ pub(super) struct Outage {
     pub(super) period: Range<Date>,
     /// The indices of the failed calls that show the outage.
     pub(super) calls: Vec<usize>,
+}
+
+impl Outage {
+    pub(super) fn duration(&self) -> Span {
+        self.period.end.since(self.period.start)
+    }
 }
 
 /// The outages of a log, in the order of their starts.
@@ -84,6 +92,12 @@ impl Outages {
     /// Returns these outages for a part of their log, in which the calls have other indices.
     pub(super) fn for_part(&self) -> Self {
         Self { list: Vec::new(), failed_rows: self.failed_rows.clone() }
+    }
+
+    /// Returns whether a server was silent at some time between `first` and `last`.
+    pub(super) fn has_silence_between(&self, first: Date, last: Date) -> bool {
+        let mut silences = self.list.iter().filter(|outage| outage.symptom == Symptom::Silence);
+        silences.any(|silence| first < silence.period.end && silence.period.start < last)
     }
 
     pub(super) fn has_failed(&self, call: &Call) -> bool {
@@ -276,7 +290,8 @@ impl<'s> Search<'s> {
         self.outages.list.push(outage);
     }
 
-    /// Adds the silences of each server, apart from those that follow from its other outages.
+    /// Adds the silences of each server. One that adjoins an outage with failures is part of it, as
+    /// when a crash drops the calls in progress.
     fn add_silences(&mut self) {
         let mut calls_by_server = CompactMap::<usize, Vec<_>>::new();
         for call in self.calls.iter().filter(|call| call.outcome != CallOutcome::Expired) {
@@ -286,17 +301,26 @@ impl<'s> Search<'s> {
         for (server, calls) in calls_by_server {
             let scope = Scope::Server(server);
             for period in ServerCalls(calls).silences() {
-                let includes_period = |outage: &Outage| {
+                let adjoins = |outage: &Outage| {
                     [Scope::Site, scope].contains(&outage.scope)
-                        && outage.period.contains(&period.start)
+                        && outage.period.start <= period.end + MAX_CALL_TIME
+                        && period.start <= outage.period.end + MAX_CALL_TIME
                 };
-                if !self.outages.list.iter().any(includes_period) {
+                let Some(outage) = self.outages.list.iter_mut().find(|outage| adjoins(outage))
+                else {
                     self.add(Outage {
                         scope,
                         symptom: Symptom::Silence,
                         period,
                         calls: Vec::new(),
                     });
+                    continue;
+                };
+                let is_mostly_silent = period.end.since(period.start) > outage.duration();
+                outage.period =
+                    outage.period.start.min(period.start)..outage.period.end.max(period.end);
+                if is_mostly_silent && outage.scope == scope {
+                    outage.symptom = Symptom::Silence;
                 }
             }
         }
@@ -435,15 +459,21 @@ impl SiteLog {
                 waits_by_server.entry(server).or_insert_with(|| self.calls_that_waited(server).0);
             // The first calls after an outage may find idle lines even if a backlog follows them.
             let mut end = outage.period.end + MINUTE * 2;
+            let mut calls_without_wait = 0;
             let first = self.log.calls.partition_point(|call| call.start <= end);
             for (index, call) in self.log.calls.iter().enumerate().skip(first) {
                 if self.servers.index_of(call) != server {
                     continue;
                 }
-                if !has_waited[index] {
+                if has_waited[index] {
+                    end = end.max(call.start);
+                    calls_without_wait = 0;
+                } else {
+                    calls_without_wait += 1;
+                }
+                if calls_without_wait == CALLS_AFTER_BACKLOG {
                     break;
                 }
-                end = end.max(call.start);
             }
             let last_hour = self.hour_of(end).min(self.hours as usize - 1);
             for hour in self.hour_of(outage.period.start)..=last_hour {

@@ -14,7 +14,7 @@ impl SiteLog {
         writer.comment("A fax site with exactly the faxes of its call log. The run covers the time of the log.");
         writer.key("title", "Site that replays its call records");
         let names = self.replay_server_names();
-        self.write_equipment(&names, &mut writer);
+        self.write_equipment(&names, self.replay_limits().as_ref(), &mut writer);
         writer.table(&["facsimiles", "others"]).key_with_note(
             "lines",
             1_000,

@@ -2,7 +2,8 @@
 //!
 //! A server has several limits, and a fax that one of them has ended says nothing about the others.
 //! The limit that explains the most abandoned faxes is therefore fitted first, and the next one to
-//! the faxes that remain. No limit is below the calls that a delivered fax needed.
+//! the faxes that remain. No limit is below the calls that a delivered fax needed, unless the log has
+//! no job numbers: such calls may then be those of several faxes to one number.
 
 use super::model::format_seconds;
 use super::{HOUR, SiteLog};
@@ -11,16 +12,18 @@ use crate::base::units::Span;
 use crate::base::words::join_with_and;
 use crate::protocol::RetryPolicy;
 use crate::scenario::ScenarioWriter;
-use crate::scenario::call_logs::{CallOutcome, Direction, LoggedFax};
+use crate::scenario::call_logs::{Call, CallOutcome, Direction, LoggedFax};
 use crate::scenario::sections::server_behaviour::HYLAFAX_DIALS_TO_PERSON;
 
 /// The minimum number of observed retries needed to estimate a retry interval.
 const MIN_RETRY_SAMPLES: usize = 5;
 /// The fewest abandoned faxes that show a limit. A single one may have been cancelled.
 const MIN_ABANDONED: usize = 2;
-/// A limit may have one exception for this many faxes that it ended, such as a fax with limits of
-/// its own, or one that its sender submitted again.
-const ABANDONED_PER_EXCEPTION: usize = 4;
+/// A limit may have exceptions, such as a fax with limits of its own, or one that its sender
+/// submitted again. Each outweighs this many faxes that the limit ended.
+const ABANDONED_PER_EXCEPTION: usize = 2;
+/// The limit for all calls claims more than that for one cause, so it must explain clearly more faxes.
+const GENERAL_LIMIT_WEIGHT: f64 = 0.75;
 /// A fax whose last call is this close to the end of the log may have been retried later.
 const RETRY_HORIZON: Span = Span::from_secs(3 * 3_600);
 /// The largest value of a limit that a scenario accepts.
@@ -38,8 +41,7 @@ enum Limit {
 }
 
 impl Limit {
-    /// The limits that compete for the abandoned faxes. Of two that explain as many, the later one
-    /// is chosen, because it claims less.
+    /// The limits that compete for the abandoned faxes.
     const COMPETING: [Self; 4] = [Self::All, Self::Dropped, Self::Busy, Self::Unanswered];
 
     /// Returns the key of the limit in a scenario, and its meaning.
@@ -59,7 +61,7 @@ impl Limit {
             Self::All => true,
             Self::Dropped => outcome == CallOutcome::Dropped,
             Self::Busy => outcome == CallOutcome::Busy,
-            Self::Unanswered => outcome.is_unanswered(),
+            Self::Unanswered => matches!(outcome, CallOutcome::NoAnswer | CallOutcome::NoCarrier),
             Self::WrongNumber => outcome == CallOutcome::NoCarrier,
         }
     }
@@ -70,6 +72,8 @@ struct History {
     /// The outcomes of its failed calls, in order.
     failures: Vec<CallOutcome>,
     is_delivered: bool,
+    /// Whether the log shows that all these calls belong to one fax.
+    has_job_number: bool,
 }
 
 impl History {
@@ -101,9 +105,9 @@ impl History {
         counts
     }
 
-    /// Returns whether the fax ended with the first call that reached `value` of `limit`.
-    fn is_ended_by(&self, limit: Limit, value: usize) -> bool {
-        self.final_count(limit).is_some_and(|count| count >= value)
+    /// Returns whether `limit` can have ended the fax, and no retry has exceeded its `value`.
+    fn is_ended_within(&self, limit: Limit, value: usize) -> bool {
+        self.final_count(limit).is_some()
             && self.retried_counts(limit).iter().all(|count| *count < value)
     }
 }
@@ -127,42 +131,46 @@ impl RetryLimits {
         }
         abandoned.retain(|fax| !limits.is_wrong_number(fax));
         while let Some((limit, fitted)) = limits.best_remaining(all, &abandoned) {
-            abandoned.retain(|fax| fax.final_count(limit) != Some(fitted.value));
-            let value = fitted.value.max(needed_for_delivery(all, limit));
-            limits.0.insert(limit, FittedLimit { value, ..fitted });
+            abandoned.retain(|fax| fax.final_count(limit) < Some(fitted.value));
+            limits.0.insert(limit, fitted);
         }
-        limits.reconcile_with_defaults(all);
+        let certain: Vec<_> = all.iter().copied().filter(|fax| fax.has_job_number).collect();
+        limits.raise_for(&certain);
         limits
     }
 
-    /// Returns the limit, among those not yet fitted, at which the most faxes were abandoned. One
-    /// that no fax has exceeded comes before any that some have.
+    /// Returns the limit, among those not yet fitted, at which the faxes that were abandoned most
+    /// outweigh those that were retried.
     fn best_remaining(
         &self,
         all: &[&History],
         abandoned: &[&History],
     ) -> Option<(Limit, FittedLimit)> {
         let mut best = None;
-        let mut best_rank = (false, MIN_ABANDONED);
+        let mut best_score = 0.0;
         for limit in Limit::COMPETING.into_iter().filter(|limit| !self.0.contains_key(limit)) {
+            let weight = if limit == Limit::All { GENERAL_LIMIT_WEIGHT } else { 1.0 };
             let retried = tally(all.iter().flat_map(|fax| fax.retried_counts(limit)));
             for (value, faxes) in tally(abandoned.iter().filter_map(|fax| fax.final_count(limit))) {
                 let exceptions = retried.get(&value).copied().unwrap_or(0);
-                let rank = (exceptions == 0, faxes);
-                if faxes >= MIN_ABANDONED.max(exceptions * ABANDONED_PER_EXCEPTION)
-                    && rank >= best_rank
-                {
+                let score =
+                    weight * faxes.saturating_sub(exceptions * ABANDONED_PER_EXCEPTION) as f64;
+                if faxes >= MIN_ABANDONED && score > best_score {
                     best = Some((limit, FittedLimit { value, abandoned: faxes }));
-                    best_rank = rank;
+                    best_score = score;
                 }
             }
         }
         best
     }
 
-    /// Raises the defaults of `dials` and `tries` to what the log has reached, and removes limits
-    /// that `dials` makes needless.
-    fn reconcile_with_defaults(&mut self, all: &[&History]) {
+    /// Raises the limits so that `all` these faxes get their calls, and removes those that `dials`
+    /// makes needless.
+    fn raise_for(&mut self, all: &[&History]) {
+        for (limit, fitted) in self.0.iter_mut().filter(|(limit, _)| **limit != Limit::WrongNumber)
+        {
+            fitted.value = fitted.value.max(needed_for_delivery(all, *limit));
+        }
         for (limit, default) in default_limits() {
             let most_failures = all.iter().map(|fax| fax.counts(limit).len()).max().unwrap_or(0);
             let value = most_failures.max(needed_for_delivery(all, limit));
@@ -186,7 +194,8 @@ impl RetryLimits {
     fn is_wrong_number(&self, fax: &History) -> bool {
         let fitted = self.0.get(&Limit::WrongNumber);
         let value = fitted.map_or(HYLAFAX_DIALS_TO_PERSON, |limit| limit.value);
-        fax.is_ended_by(Limit::WrongNumber, value) && !fax.failures.contains(&CallOutcome::Dropped)
+        fax.is_ended_within(Limit::WrongNumber, value)
+            && !fax.failures.contains(&CallOutcome::Dropped)
     }
 
     /// Writes the limits into the current table. A default is written as such.
@@ -274,10 +283,13 @@ impl SiteLog {
         let cutoff = self.start + (HOUR * self.hours).saturating_sub(RETRY_HORIZON);
         let mut histories = Vec::new();
         for fax in self.faxes(Direction::Outgoing) {
+            if !self.shows_limits(fax) {
+                continue;
+            }
             let history = self.history(fax);
             let last = &self.log.calls[fax.last_call()];
             // In an outage, HylaFAX's limit for calls without a carrier spares known numbers. Such
-            // faxes therefore show neither that limit nor another one.
+            // faxes therefore end at either of two limits.
             let is_unclear = last.outcome == CallOutcome::NoCarrier && self.is_own_failure(last);
             let is_abandoned = !fax.is_completed && last.start < cutoff && !is_unclear;
             if !history.failures.is_empty() {
@@ -289,10 +301,49 @@ impl SiteLog {
         Some(RetryLimits::fit(&all, abandoned.map(|(history, _)| history).collect()))
     }
 
+    /// Returns the limits for a replay, in which every fax must get the calls that it had in the log.
+    pub(super) fn replay_limits(&self) -> Option<RetryLimits> {
+        let mut histories = Vec::new();
+        for fax in self.faxes(Direction::Outgoing) {
+            let mut history = self.history(fax);
+            for outcome in history.failures.iter_mut().filter(|outcome| outcome.is_unanswered()) {
+                *outcome = CallOutcome::NoAnswer;
+            }
+            histories.push(history);
+        }
+        let mut limits = self.retry_limits()?;
+        limits.raise_for(&Vec::from_iter(&histories));
+        Some(limits)
+    }
+
+    /// Returns whether the calls of `fax` can be compared with the limits. Servers differ in whether
+    /// they count a call that they dropped themselves, and in whether their counts survive a restart.
+    /// Without job numbers, the many retries in an outage cannot be told from further faxes.
+    fn shows_limits(&self, fax: &LoggedFax) -> bool {
+        let first = self.first_call(fax);
+        let last = &self.log.calls[fax.last_call()];
+        let has_job_number = !self.log.resolve(first.job).is_empty();
+        let is_unclear = |call: &Call| {
+            self.is_own_failure(call) && (call.outcome == CallOutcome::Dropped || !has_job_number)
+        };
+        !self.outages.has_silence_between(first.start, last.start)
+            && !self.calls_of(fax).any(is_unclear)
+    }
+
     fn history(&self, fax: &LoggedFax) -> History {
-        let outcomes = fax.calls().map(|call| self.log.calls[call].outcome);
-        let failures = outcomes.filter(|it| it.is_call() && *it != CallOutcome::Completed);
-        History { failures: failures.collect(), is_delivered: fax.is_completed }
+        let mut failures = Vec::new();
+        for call in self.calls_of(fax) {
+            match call.outcome {
+                CallOutcome::Completed | CallOutcome::Locked | CallOutcome::Expired => {}
+                // This says nothing about the number, so it counts only against `dials`.
+                CallOutcome::NoCarrier if self.is_own_failure(call) => {
+                    failures.push(CallOutcome::ModemFailure);
+                }
+                outcome => failures.push(outcome),
+            }
+        }
+        let has_job_number = !self.log.resolve(self.first_call(fax).job).is_empty();
+        History { failures, is_delivered: fax.is_completed, has_job_number }
     }
 
     /// Says which retry limits the log shows.

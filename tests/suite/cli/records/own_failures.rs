@@ -59,8 +59,12 @@ fn format_log(rows: &[Row]) -> String {
 
 /// Returns the summary on the screen, and the model.
 fn fit(rows: &[Row]) -> (String, Model) {
+    fit_text(&format_log(rows))
+}
+
+fn fit_text(log: &str) -> (String, Model) {
     let dir = TestDir::new("");
-    fs::write(dir.path("xferfaxlog"), format_log(rows)).unwrap();
+    fs::write(dir.path("xferfaxlog"), log).unwrap();
     let output = dir.faxsim("new site.toml --from-log xferfaxlog").expect_success();
     (output, Model(fs::read_to_string(dir.path("site.toml")).unwrap()))
 }
@@ -161,13 +165,7 @@ fn no_limit_is_below_the_calls_of_a_delivered_fax() {
 #[test]
 fn hours_in_which_every_call_failed_become_a_fault() {
     let outage = 2 * MINUTES_PER_DAY + 600..2 * MINUTES_PER_DAY + 780;
-    for (failure, part) in [
-        (NO_ANSWER, "others"),
-        (BUSY, "others"),
-        (DROPPED, "others"),
-        (NO_CARRIER, "others"),
-        (NO_DIALTONE, "server1.modem"),
-    ] {
+    for failure in [NO_ANSWER, BUSY, DROPPED, NO_CARRIER, NO_DIALTONE] {
         let reason = |row: Row| if outage.contains(&row.minute) { failure } else { "" };
         let (output, model) = fit(&office(5, 3, reason, twelve_dials));
         assert!(
@@ -180,7 +178,7 @@ fn hours_in_which_every_call_failed_become_a_fault() {
             assert_eq!(model.number(key).unwrap_or(0.0), 0.0, "{}", model.0);
         }
         assert!(!model.0.contains("facsimiles.dead"), "{}", model.0);
-        assert!(model.0.contains(&format!("active = false\npart = \"{part}\"")), "{}", model.0);
+        assert!(model.0.contains("active = false\npart = \"others\""), "{}", model.0);
 
         let dir = TestDir::new(&model.0);
         let late_faxes = |options: &str| {
@@ -260,4 +258,25 @@ fn call_without_a_fax_takes_line_time() {
     let no_fax = "No sender protocol (T.30 T1 timeout)";
     let (output, _) = fit(&[Row::new(480, "RECV", 1, ""), Row::new(540, "CALL", 2, no_fax)]);
     assert_eq!([logged(&output, "faxes  "), logged(&output, "line minutes")], ["1", "2"]);
+}
+
+#[test]
+fn two_faxes_to_one_number_do_not_raise_the_limit_of_a_log_without_job_numbers() {
+    let reason = |row: Row| if row.job.is_multiple_of(10) { NO_ANSWER } else { "" };
+    let mut rows = office(5, 4, reason, |failures| failures.len() < 4);
+    for row in &mut rows {
+        // Each day, one of the unanswered faxes has the number of the one before it.
+        if row.job % 80 == 10 {
+            row.number -= 10;
+        }
+    }
+    let mut log = String::new();
+    for line in format_log(&rows).lines() {
+        let mut fields: Vec<_> = line.split('\t').collect();
+        fields[4] = "";
+        log += &(fields.join("\t") + "\n");
+    }
+    let (_, model) = fit_text(&log);
+    let limits = [model.number("dials"), model.number("dials-if-no-answer")];
+    assert_eq!(limits, [Some(12.0), Some(4.0)], "{}", model.0);
 }

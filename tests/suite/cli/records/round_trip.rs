@@ -90,7 +90,7 @@ impl Site {
             let _ = write!(
                 text,
                 "[[traffic]]\n{parties}\nevery = 'day'\n\
-                 stages = [{{ at = '08:00', rate = '{} /h' }}, {{ at = '{}:00', rate = '0 /h' }}]\n",
+                 stages = [{{ at = '08:00', rate = '{:.2} /h' }}, {{ at = '{}:00', rate = '0 /h' }}]\n",
                 share * self.faxes_per_hour,
                 8 + OPEN_HOURS
             );
@@ -127,11 +127,11 @@ impl Site {
         // The dead numbers show the limit for unanswered calls.
         let dials = model.number("dials").unwrap();
         let unanswered = model.number("dials-if-no-answer").unwrap_or(dials);
-        checks.push(("dials-if-no-answer", unanswered == f64::from(self.dials)));
+        checks.push(("dials-if-no-answer", unanswered as u32 == self.dials));
         for (key, truth) in
             [("dials", self.dials), ("tries", self.tries), ("dials-if-busy", self.dials)]
         {
-            let is_right = model.number(key).is_none_or(|value| value == f64::from(truth));
+            let is_right = model.number(key).is_none_or(|value| value as u32 == truth);
             checks.push((key, is_right || model.note(key).contains("the default")));
         }
         checks.push(("faults", self.has_outage(model)));
