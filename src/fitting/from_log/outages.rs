@@ -249,7 +249,8 @@ impl<'s> Search<'s> {
             }
             Step::SeveralModems => failed().any(|call| call.modem != first.modem),
             Step::Modem => {
-                let (mut completed, mut failed_trials) = (0, 0);
+                let mut completed = 0;
+                let mut failed_trials = 0;
                 for &index in &population[positions_spanned(population, &outage.calls)] {
                     let call = &self.calls[index];
                     if call.outcome == CallOutcome::Completed {

@@ -62,6 +62,7 @@ fn format_rows(scenario: &Scenario, rows: &[LogRow], calls: &CallsByRow) -> Stri
 
 #[cfg(test)]
 mod tests {
+    use crate::scenario::sections::traffic::{LogRow, Replay};
     use crate::scenario::{Arrivals, Overrides, load, parse};
     use crate::tests::repository;
 
@@ -106,6 +107,16 @@ mod tests {
         }
     }
 
+    /// Returns the rows of `replay`, each with the call time that a run uses. A dropped incoming call has
+    /// that time in the details of a log, but in the row of a table.
+    fn rows_with_call_times(replay: &Replay) -> Vec<LogRow> {
+        let mut rows = replay.rows.clone();
+        for (index, calls) in replay.details.calls.iter() {
+            rows[*index].call_time = calls.call_time.or(rows[*index].call_time);
+        }
+        rows
+    }
+
     #[test]
     fn inlined_rows_replay_the_same_faxes_anonymously() {
         let path = repository().join("scenarios/replay/hylafax.toml");
@@ -122,7 +133,7 @@ mod tests {
             else {
                 panic!("expected replayed traffic in both scenarios")
             };
-            assert_eq!(original.rows, reloaded.rows);
+            assert_eq!(rows_with_call_times(original), rows_with_call_times(reloaded));
         }
         assert_eq!(
             (reloaded.length, reloaded.start),
