@@ -230,7 +230,8 @@ fn frames_name_the_server_of_waiting_clients_and_a_full_trunk() {
 #[test]
 #[ignore = "needs Chromium"]
 fn comparison_opens_where_the_backlogs_differ_most() {
-    let dir = TestDir::new(SITE);
+    // A page with an outage opens during that.
+    let dir = TestDir::new(&SITE[..SITE.find("[[faults]]").unwrap()]);
     let policies = "conventional,static-proxy,shared-queue";
     dir.faxsim(&format!("compare office.toml --policy {policies} --replications 10 --report out"))
         .expect_success();
