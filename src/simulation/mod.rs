@@ -749,12 +749,6 @@ fn build_servers<'s>(scenario: &'s Scenario, policy: &Policy) -> (Servers<'s>, H
     let queue = [scenario.queue_id()];
     let receivers =
         setups.iter().map(|setup| if heartbeat.is_some() { &*setup.peers } else { &queue[..] });
-    // Each step of a server, also for a heartbeat, prepares dials for the queue's faxes while the trunks are full.
-    let prepares_dials = !scenario.trunks.is_empty()
-        && servers
-            .iter()
-            .any(|site| site.config.behaviour().turnaround.before_dial.duration > Span::ZERO);
-    let queue_heartbeat = if prepares_dials { None } else { queue_heartbeat };
     let heartbeats = match heartbeat.or(queue_heartbeat) {
         Some(timing) if are_heartbeats_predictable => {
             HeartbeatScheduler::new(scenario, &servers, timing, receivers)

@@ -195,12 +195,14 @@ impl Core<'_, '_> {
         if let Some(waiting) = waiting {
             site.waiting_for_line.set(self.context.now, waiting as u64);
         }
-        let needs_turnarounds = (waiting != Some(0) || self.context.assumptions.has_queue)
+        let needs_turnarounds = waiting != Some(0)
             && site.config.behaviour().turnaround.before_dial.duration > Span::ZERO;
         if site.config.reorders_dials() {
             self.index_job_of(server, input);
         }
-        if needs_turnarounds {
+        if self.context.assumptions.has_queue {
+            self.prepare_dials_for_queue(server, input);
+        } else if needs_turnarounds {
             self.start_advance_turnarounds(server);
         }
         if waiting != Some(0) {

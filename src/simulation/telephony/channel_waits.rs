@@ -11,6 +11,7 @@ use super::turnaround::Purpose;
 use crate::base::ids::{JobId, ServerId};
 use crate::base::units::Span;
 use crate::models::network::pstn::TrunkGroup;
+use crate::protocol::{Input, Message, Timer};
 use crate::simulation::Core;
 
 /// A server's turnarounds before dials.
@@ -104,6 +105,27 @@ impl Core<'_, '_> {
         let credits = &mut self.servers[server].dial_preparations.credits;
         *credits = if has_waited { *credits - 1 } else { still_needed.min(*credits) };
         has_waited
+    }
+
+    /// Starts the turnarounds that a step of `node` may have made necessary under a shared queue. The queue's
+    /// faxes wait for any server. Heartbeats change nothing, so that a run may skip them.
+    pub(crate) fn prepare_dials_for_queue(&mut self, node: ServerId, input: &Input) {
+        let scenario = self.context.scenario;
+        let is_heartbeat = matches!(
+            input,
+            Input::Elapsed(Timer::Heartbeat)
+                | Input::Received { message: Message::Heartbeat { .. }, .. }
+        );
+        if is_heartbeat || scenario.trunks.is_empty() {
+            return;
+        }
+        if node == scenario.queue_id() {
+            for server in 0..scenario.servers.len() {
+                self.start_advance_turnarounds(server.into());
+            }
+        } else {
+            self.start_advance_turnarounds(node);
+        }
     }
 
     /// Starts turnarounds in advance for the faxes that are waiting for a trunk channel.
