@@ -14,11 +14,10 @@ use crate::base::ordering::{CompactMap, CompactSet};
 use crate::migrate::words;
 use crate::record::Results;
 use crate::record::alternatives::Alternative;
-use crate::record::metrics::{MetricSpec, MetricValue, better, weight_of};
+use crate::record::metrics::{MetricValue, better, weight_of};
 use crate::record::run_details::FirstRun;
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
 use crate::record::study_targets::StudyTarget;
-use crate::record::window::WindowedMetric;
 use crate::scenario::canonical_metric_name;
 use crate::scenario::content_hash::{SimulatedSite, SiteWithoutProtocol, hash_of};
 use crate::scenario::{Axis, Combine, Constraint, Scenario, ScenarioFile, hint, unquote};
@@ -195,22 +194,6 @@ impl Design {
         self.scenarios
             .iter()
             .flat_map(|by_policy| &by_policy[usize::from(!self.saved.is_empty())..])
-    }
-
-    /// Adds a metric to the plan for each probe (a metric with an optional time window) that has a
-    /// window. Each probe must name a metric that the runs produce. The caller measures them.
-    pub(crate) fn measure_in_windows(&mut self, probes: &[WindowedMetric]) {
-        for probe in probes.iter().filter(|probe| probe.window.is_some()) {
-            let unit = MetricSpec::find(&probe.metric).map_or("1", |spec| spec.metric.unit);
-            self.metric_names.insert(self.plan.metrics.len(), probe.name());
-            self.requested_count += 1;
-            self.plan.metrics.push(StudyMetric {
-                name: probe.name(),
-                unit,
-                better: None,
-                exact: None,
-            });
-        }
     }
 
     /// Estimates the warm-up period of a variation from pilot runs. Fails if `should_continue` cancels

@@ -44,8 +44,6 @@ pub(crate) struct RunStore {
     pub(super) may_be_exact: bool,
     log: Mutex<RunLog>,
     saved_runs: Mutex<SavedRuns>,
-    /// The keys of the runs in the log that have been counted as used.
-    counted: Mutex<CompactSet<String>>,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -68,7 +66,6 @@ impl RunStore {
             may_be_exact: true,
             log: Mutex::default(),
             saved_runs: Mutex::default(),
-            counted: Mutex::default(),
         }
     }
 
@@ -111,7 +108,6 @@ impl RunStore {
         for (case, run) in cases.iter().zip(runs) {
             let Some(build) = self.first_use(case, run) else { continue };
             lock(&self.saved_runs).used += 1;
-            lock(&self.counted).insert(log_key(case, Some(run.seed())));
             if may_be_outdated(build) {
                 let subject = RunSubject::of(slice::from_ref(run.scenario()));
                 doubtful.push((case, run, subject, build));
@@ -129,17 +125,6 @@ impl RunStore {
             let repeated = run.simulate(should_continue)?;
             Ok(serde_json::to_value(repeated).ok() == serde_json::to_value(logged.value).ok())
         })
-    }
-
-    /// Notes that a journal has supplied `run`, so that its copy in the log needs no check. A run that
-    /// `was_saved` in both counts as used only once.
-    pub(crate) fn note_run_from_journal<R: KeyedRun>(&self, run: &R, was_saved: bool) {
-        let case = run.case_key();
-        self.first_use(&case, run);
-        let is_counted = lock(&self.counted).remove(&log_key(&case, Some(run.seed())));
-        if is_counted && was_saved {
-            lock(&self.saved_runs).used -= 1;
-        }
     }
 
     /// Returns the build of `run` if the log has it from an earlier command, but only once.
@@ -192,7 +177,7 @@ impl RunStore {
     }
 
     /// Returns the saved result of `run`, whose case has the key `case`.
-    pub(crate) fn find<R: KeyedRun>(&self, case: &str, run: &R) -> Option<Measured<R::Output>> {
+    fn find<R: KeyedRun>(&self, case: &str, run: &R) -> Option<Measured<R::Output>> {
         let mut log = lock(&self.log);
         [Some(run.seed()), None].into_iter().find_map(|seed| {
             Some(Measured { value: log.get(&log_key(case, seed))?, is_exact: seed.is_none() })
@@ -200,7 +185,7 @@ impl RunStore {
     }
 
     /// Adds the `result` of `run`, whose case has the key `case`.
-    pub(crate) fn keep<R: KeyedRun>(
+    fn keep<R: KeyedRun>(
         &self,
         case: &str,
         run: &R,

@@ -402,7 +402,8 @@ impl StudyManifest {
         headers.map(|header| header.revision).find(|revision| *revision != REVISION)
     }
 
-    /// Returns whether `faxsim plan` wrote the study. Its search makes only the runs that it needs.
+    /// Returns whether `faxsim plan` of an earlier release wrote the study. It has only the runs that the search
+    /// needed.
     pub(crate) fn is_search(&self) -> bool {
         self.command.as_ref().is_some_and(|command| command.split(' ').nth(1) == Some("plan"))
     }

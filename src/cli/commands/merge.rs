@@ -119,13 +119,7 @@ impl Merge {
         let units = units_between(&vec![0; plan.variations.len()], &replications);
         let missing = runs.missing(&units);
         if !missing.is_empty() && manifest.is_search() {
-            if runs.journal.revision() != REVISION || !manifest.is_repeatable() {
-                return stored_runs::print(folder, &manifest, self.format);
-            }
-            return Err(Failure::new(
-                Exit::Undecided,
-                format_args!("{} {HOLDS_SEARCH}", folder.display()),
-            ));
+            return stored_runs::print(folder, &manifest, self.format);
         }
         if !missing.is_empty() {
             return Err(missing_runs_failure(&missing, units.len()));

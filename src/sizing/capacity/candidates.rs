@@ -72,12 +72,10 @@ pub(crate) struct Candidates<'c> {
     pub(crate) requirements: Requirements<'c>,
     /// The lines or channels being sized, in a search along one key.
     pub(crate) resource: Option<&'c SizedResource>,
-    /// See [`Situation::search_judge`].
-    pub(crate) search_judge: Option<Judge>,
 }
 
 impl Candidates<'_> {
-    pub(super) fn largest(&self) -> Point {
+    pub(crate) fn largest(&self) -> Point {
         self.axes.iter().map(|axis| axis.values.len() - 1).collect()
     }
 
@@ -104,7 +102,7 @@ impl Candidates<'_> {
     /// Builds the situations of the candidate at `point`, starting with the baseline.
     pub(crate) fn situations(&self, point: &[usize]) -> Result<Vec<Situation>, CandidateError> {
         let loaded = self.load(point)?;
-        self.situations_of(&loaded, point).map_err(|cause| self.error_at(point, cause))
+        self.situations_of(&loaded).map_err(|cause| self.error_at(point, cause))
     }
 
     /// Returns the situations of the scenario as written, or none if it lacks a part that one of them fails.
@@ -112,11 +110,7 @@ impl Candidates<'_> {
         self.situations(&[]).unwrap_or_default()
     }
 
-    fn situations_of(
-        &self,
-        loaded: &LoadedScenario,
-        point: &[usize],
-    ) -> Result<Vec<Situation>, CaseError> {
+    fn situations_of(&self, loaded: &LoadedScenario) -> Result<Vec<Situation>, CaseError> {
         let mut situations = Vec::new();
         for (kind, targets) in self.requirements.situations(loaded)? {
             let overrides = kind.overrides().unwrap_or_default();
@@ -131,8 +125,6 @@ impl Candidates<'_> {
             if self.resource.is_some() && situations.is_empty() {
                 situation.observe_busy_calls();
             }
-            situation.design = self.options(point);
-            situation.search_judge = self.search_judge;
             situations.push(situation);
         }
         Ok(situations)
@@ -231,10 +223,11 @@ impl<'c, 'r, E: From<CandidateError>> TriedCandidates<'c, 'r, E> {
             return Ok(evaluation.clone());
         }
         let situations = self.candidates.situations(point)?;
-        // Which designs are tested depends on the results, so the 5 % risk is divided among all.
-        let checks =
-            self.candidates.count() * situations.iter().map(Situation::check_count).sum::<usize>();
-        let judge = self.candidates.search_judge.unwrap_or(Judge::new(self.limit, checks));
+        // Along one key, only the values next to the minimum can make the answer wrong. In a grid, which designs
+        // are tested depends on the results, so the 5 % risk is divided among all.
+        let designs = if self.candidates.axes.len() > 1 { self.candidates.count() } else { 1 };
+        let checks: usize = situations.iter().map(Situation::check_count).sum();
+        let judge = Judge::new(self.limit, designs * checks);
         // Designs whose traffic differs may have different numbers of peaks, and so of situations.
         let first = self.hardest.filter(|&index| index < situations.len());
         let others = (0..situations.len()).rev().filter(|index| Some(*index) != first);

@@ -1,14 +1,14 @@
-//! Searches the combinations of several scenario values for the designs that meet the targets in
+//! Searches the chosen values of one or more keys for the designs that meet the targets in
 //! all situations: the minimal ones or, with prices, the cheapest.
 
-use super::bisection::Bisection;
-use super::candidates::{CandidateError, Candidates, Point, TriedCandidates};
+use super::candidates::{CandidateError, Candidates, Evaluation, Point, TriedCandidates};
 use super::contention;
-use super::frontier::{self, CostFn};
-use super::trial::PlanRuns;
+use super::frontier::{self, CostFn, Frontier};
+use super::trial::{PlanRuns, Trial};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::{Axis, Scenario, unquote};
 use crate::sizing::cases::evaluation::RunLimit;
+use crate::sizing::results::capacity::BusyDaySizing;
 use crate::sizing::results::designs::{Design, DesignPlan, EquipmentPrices, SearchedRange};
 
 /// A kind of item in which the designs differ, although it has no price.
@@ -26,50 +26,99 @@ pub(crate) struct DesignRequest<'r> {
     pub(crate) limit: RunLimit,
 }
 
+/// A finished search.
+pub(crate) struct FoundDesigns {
+    pub(crate) frontier: Frontier,
+    /// The highest candidate that was searched. It is the largest, unless that is too large.
+    pub(crate) ceiling: Point,
+    /// The candidates that were simulated, in order. The first is the largest.
+    pub(crate) tried: Vec<(Point, Evaluation)>,
+}
+
+/// The result of a search along one key, as indices of its values.
+pub(crate) struct ValueBounds {
+    /// The first value that meets the targets.
+    pub(crate) enough: Option<usize>,
+    /// The values before it that may meet them.
+    pub(crate) undecided: Vec<usize>,
+    /// The last value that misses them.
+    pub(crate) too_small: Option<usize>,
+}
+
+impl ValueBounds {
+    /// `highest` has the index and the verdict of the last value that was searched.
+    fn new(frontier: &Frontier, (highest, verdict): (usize, TargetVerdict)) -> Self {
+        let enough = frontier.sufficient.first().map(|point| point[0]);
+        let mut undecided: Vec<_> = frontier.undecided.iter().map(|point| point[0]).collect();
+        undecided.retain(|&index| Some(index) < enough);
+        let too_small = match undecided.first().copied().or(enough) {
+            Some(first_possible) => first_possible.checked_sub(1),
+            None => (verdict == TargetVerdict::No).then_some(highest),
+        };
+        Self { enough, undecided, too_small }
+    }
+}
+
+impl FoundDesigns {
+    /// Returns the result of a search that has one key.
+    pub(crate) fn bounds(&self) -> ValueBounds {
+        ValueBounds::new(&self.frontier, (self.ceiling[0], self.tried[0].1.verdict))
+    }
+}
+
 impl DesignRequest<'_> {
     /// Runs the search, which must be [valid](Self::validate).
     pub(crate) fn search<E: From<CandidateError>>(
         &self,
         source: PlanRuns<'_, E>,
-    ) -> Result<DesignPlan, E> {
+    ) -> Result<FoundDesigns, E> {
         let mut evaluator = TriedCandidates::new(self.candidates, self.limit, source);
         let ceiling = evaluator.find_ceiling()?;
-        let found = self.search_up_to(&ceiling, &mut evaluator)?;
-        let tried = evaluator.tried.iter().map(|(point, it)| self.describe(point, it.verdict));
+        let frontier = self.search_up_to(&ceiling, &mut evaluator)?;
+        Ok(FoundDesigns { frontier, ceiling, tried: evaluator.tried })
+    }
+
+    /// Repeats a search along one key for a busy day, if the volume varies from day to day.
+    pub(crate) fn search_busy_day<E: From<CandidateError>>(
+        &self,
+        found: &FoundDesigns,
+        source: PlanRuns<'_, E>,
+    ) -> Result<Option<BusyDaySizing>, E> {
+        let Candidates { loaded, axes, .. } = self.candidates;
+        let Some(factor) = loaded.scenario.busy_day_factor() else { return Ok(None) };
+        let mut test = |point: &[usize]| {
+            let situation = self.candidates.busy_day(point, factor)?;
+            Trial::new(&situation, situation.judge(self.limit), &|_| {}).decide(source, "busy day")
+        };
+        let highest = (found.ceiling[0], test(&found.ceiling)?);
+        let frontier = frontier::search(&[found.ceiling[0] + 1], &mut test, None)?;
+        let bounds = ValueBounds::new(&frontier, highest);
+        let value = |index: usize| unquote(&axes[0].values[index]).to_owned();
+        Ok(Some(BusyDaySizing {
+            factor,
+            min_sufficient: bounds.enough.map(value),
+            undecided: bounds.undecided.into_iter().map(value).collect(),
+            max_insufficient: bounds.too_small.map(value),
+        }))
+    }
+
+    /// Returns the warning for a search that had to stay below its largest candidate.
+    pub(crate) fn ceiling_warning(&self, found: &FoundDesigns) -> Option<String> {
+        let largest = self.candidates.largest();
+        let name = |point: &Point| self.candidates.options(point).join(" and ");
+        (found.ceiling != largest)
+            .then(|| contention::warning(&name(&largest), &name(&found.ceiling)))
+    }
+
+    /// Assesses the best design of a search, and lists the others.
+    pub(crate) fn plan_of<E: From<CandidateError>>(
+        &self,
+        search: &FoundDesigns,
+        source: PlanRuns<'_, E>,
+    ) -> Result<DesignPlan, E> {
+        let found = &search.frontier;
+        let tried = search.tried.iter().map(|(point, result)| self.describe(point, result.verdict));
         let tried = tried.collect::<Result<_, _>>()?;
-        self.plan_of(&found, tried, &ceiling, source)
-    }
-
-    /// Presents the finished search along a single axis.
-    pub(crate) fn plan_of_bisection<E: From<CandidateError>>(
-        &self,
-        found: &Bisection,
-        source: PlanRuns<'_, E>,
-    ) -> Result<DesignPlan, E> {
-        let sufficient = Vec::from_iter(found.search.answer().map(|index| vec![index]));
-        let undecided = found
-            .search
-            .undecided()
-            .filter(|_| !sufficient.is_empty())
-            .map(|index| vec![index])
-            .collect();
-        let tried =
-            found.tried.iter().map(|(index, result)| self.describe(&[*index], result.verdict));
-        self.plan_of(
-            &frontier::Frontier { sufficient, undecided },
-            tried.collect::<Result<_, _>>()?,
-            &vec![found.count - 1],
-            source,
-        )
-    }
-
-    fn plan_of<E: From<CandidateError>>(
-        &self,
-        found: &frontier::Frontier,
-        tried: Vec<Design>,
-        ceiling: &Point,
-        source: PlanRuns<'_, E>,
-    ) -> Result<DesignPlan, E> {
         let (Candidates { loaded, axes, .. }, largest) =
             (self.candidates, self.candidates.largest());
         let assessed = found.sufficient.first().unwrap_or(&largest);
@@ -91,11 +140,7 @@ impl DesignRequest<'_> {
         let mut caveats = Scenario::warnings_of(&[&self.candidates.load(assessed)?.scenario]);
         caveats.extend(self.candidates.order_warning().filter(|_| found.sufficient.is_empty()));
         caveats.extend(super::outage_notes(&self.candidates.situations(assessed)?));
-        if *ceiling != largest {
-            let [largest, ceiling] =
-                [&largest, ceiling].map(|it| self.candidates.options(it).join(" and "));
-            caveats.push(contention::warning(&largest, &ceiling));
-        }
+        caveats.extend(self.ceiling_warning(search));
         caveats
             .extend(situations.iter().find_map(|(_, it, _)| super::dead_trunk_note(scenario, it)));
         Ok(DesignPlan {
@@ -120,7 +165,7 @@ impl DesignRequest<'_> {
         &self,
         ceiling: &[usize],
         evaluator: &mut TriedCandidates<'_, '_, E>,
-    ) -> Result<frontier::Frontier, E> {
+    ) -> Result<Frontier, E> {
         let cost = |point: &[usize]| -> Result<f64, E> {
             Ok(self.describe(point, TargetVerdict::Undecided)?.cost.unwrap_or(0.0))
         };

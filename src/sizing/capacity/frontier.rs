@@ -21,11 +21,11 @@ pub(super) type CostFn<'f, E> = &'f dyn Fn(&[usize]) -> Result<f64, E>;
 
 /// The result of a search. With costs, `sufficient` and `undecided` are in order of cost.
 #[derive(Debug)]
-pub(super) struct Frontier {
+pub(crate) struct Frontier {
     /// The minimal points among those that meet the targets. With costs, only the cheapest few.
-    pub(super) sufficient: Vec<Point>,
+    pub(crate) sufficient: Vec<Point>,
     /// The points that may meet the targets. With costs, only those cheaper than any that does.
-    pub(super) undecided: Vec<Point>,
+    pub(crate) undecided: Vec<Point>,
 }
 
 /// Searches a grid with `sizes` values on its axes. The highest point is tested first, and the

@@ -3,7 +3,6 @@
 //! capacity, and the bottleneck if no capacity is enough. It also finds the headroom: how far
 //! inputs such as the load can change before the verdict does. This module does no I/O.
 
-pub(crate) mod bisection;
 mod blind_spots;
 pub(crate) mod candidates;
 mod contention;

@@ -40,14 +40,6 @@ pub(crate) struct RunObservation {
     pub(super) longest_line_wait: Span,
 }
 
-impl RunObservation {
-    /// Creates the observation of a run of which only the probes were stored.
-    pub(crate) fn of_probes(values: Vec<Option<f64>>) -> Self {
-        let (counts, obstacles, in_use) = Default::default();
-        Self { values, counts, obstacles, in_use, longest_line_wait: Span::ZERO }
-    }
-}
-
 /// A [`RunObservation`] in a file. Numbers are stored as their bits, so that they are read exactly.
 #[derive(Debug, Serialize, Deserialize)]
 struct StoredObservation {

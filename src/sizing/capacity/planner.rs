@@ -298,7 +298,7 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
         let position_of =
             |capacities: &[u32], capacity: u32| capacities.partition_point(|it| *it < capacity);
         let mut tried = effort::capacities_to_try(situation.scenario(), request.limit, &all);
-        if situation.search_judge.is_some() {
+        if situation.known_answer.is_some() {
             tried.clone_from(&all);
         }
 
@@ -317,6 +317,10 @@ impl<'q, 'r, E> Planner<'q, 'r, E> {
                 return Ok(verdict);
             }
             let (trial, source) = self.trial(index, tried[position]);
+            if situation.known_answer.is_some() {
+                // These are the runs and verdicts that gave the answer.
+                return trial.decide(source, &progress);
+            }
             trial.evaluate(pass, source, &progress)
         };
         let search = match situation.known_answer {

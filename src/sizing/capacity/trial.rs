@@ -20,7 +20,7 @@ use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::metrics::Subject;
 use crate::record::sizing::TargetVerdict;
-use crate::record::window::{Window, WindowedMetric};
+use crate::record::window::Window;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{LoadedScenario, MetricClaim, Scenario};
 use crate::simulation::{self, RunStopped};
@@ -68,25 +68,6 @@ impl RunSpec<'_> {
             deadline: deadlines.min().unwrap_or(DEFAULT_DEADLINE),
         }
     }
-
-    /// Simulates the run, and also returns the values of `further` probes.
-    pub(crate) fn simulate_with(
-        &self,
-        further: &[WindowedMetric],
-        should_continue: ShouldContinue<'_>,
-    ) -> Result<(RunObservation, Vec<Option<f64>>), RunStopped> {
-        let (Situation { kind, criteria, resource, .. }, scenario) =
-            (self.situation, &self.scenario);
-        let mut observer = CapacityObserver::new(scenario, resource.as_ref(), self.scope());
-        let (probes, outage) =
-            ([&criteria.probes, further].concat(), kind.outage().map(|outage| outage.window));
-        let mut values =
-            simulation::measure_probes(scenario, &probes, outage, &mut observer, &mut |_| {
-                should_continue()
-            })?;
-        let further_values = values.split_off(criteria.probes.len());
-        Ok((observer.finish(scenario.measured_window().until, values), further_values))
-    }
 }
 
 impl KeyedRun for RunSpec<'_> {
@@ -112,7 +93,19 @@ impl KeyedRun for RunSpec<'_> {
     }
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<RunObservation, RunStopped> {
-        Ok(self.simulate_with(&[], should_continue)?.0)
+        let Situation { kind, criteria, resource, .. } = self.situation;
+        let scenario = &self.scenario;
+        let mut observer = CapacityObserver::new(scenario, resource.as_ref(), self.scope());
+        let outage = kind.outage().map(|outage| outage.window);
+        let progress = &mut |_| should_continue();
+        let values = simulation::measure_probes(
+            scenario,
+            &criteria.probes,
+            outage,
+            &mut observer,
+            progress,
+        )?;
+        Ok(observer.finish(scenario.measured_window().until, values))
     }
 }
 
@@ -120,8 +113,6 @@ impl KeyedRun for RunSpec<'_> {
 #[derive(Clone, Debug)]
 pub(crate) struct Situation {
     pub(crate) kind: SituationKind,
-    /// The `--set` options that give the candidate design, if a search has chosen any.
-    pub(crate) design: Vec<String>,
     /// The scenarios to run, such as one for each server that can fail. The worst case decides the
     /// verdict.
     pub(crate) cases: Vec<Case>,
@@ -138,10 +129,8 @@ pub(crate) struct Situation {
     pub(crate) blind_spots: BlindSpotProbes,
     /// The probe for the faults that never happened, if any can fail to.
     pub(crate) untriggered_probe: Option<usize>,
-    /// The judge of a search along one key, if verdicts must be those of that search. Such a search
-    /// uses only full runs, which a study can store.
-    pub(crate) search_judge: Option<Judge>,
-    /// The least capacity that may be enough and the least that is, if such a search has found them.
+    /// The least capacity that may be enough and the least that is, if a search among chosen values has
+    /// found them.
     pub(crate) known_answer: Option<[u32; 2]>,
 }
 
@@ -186,13 +175,11 @@ impl Situation {
             cases,
             identical_cases: Vec::new(),
             kind,
-            design: Vec::new(),
             criteria,
             resource,
             day_start,
             blind_spots,
             untriggered_probe,
-            search_judge: None,
             known_answer: None,
         })
     }
@@ -246,7 +233,7 @@ impl Situation {
 
     /// Returns the judge of one configuration in this situation.
     pub(super) fn judge(&self, limit: RunLimit) -> Judge {
-        self.search_judge.unwrap_or_else(|| Judge::new(limit, self.check_count()))
+        Judge::new(limit, self.check_count())
     }
 
     /// Returns whether the site meets the targets as it is.
@@ -258,14 +245,36 @@ impl Situation {
         Trial::new(self, self.judge(limit), &|_| {}).decide(source, "batches")
     }
 
-    /// Assesses the site as it is, with the runs that a plan reports.
-    pub(crate) fn assessment<E>(
+    /// Returns the targets that full runs do not show to be met by the site as it is. The runs end at the first miss.
+    pub(crate) fn unmet_targets<E>(
         &self,
         limit: RunLimit,
         source: PlanRuns<'_, E>,
         purpose: &str,
-    ) -> Result<Assessment, E> {
-        Trial::new(self, self.judge(limit), &|_| {}).run_and_assess(source, purpose)
+    ) -> Result<Vec<TargetResult>, E> {
+        let mut trial = Trial::new(self, self.judge(limit), &|_| {});
+        let mut results = trial.evaluation(source, purpose)?.targets;
+        results.retain(|result| result.applies && result.verdict != TargetVerdict::Yes);
+        Ok(results)
+    }
+
+    /// Returns the values of two `metrics` in each of so many `runs` of the first case.
+    pub(crate) fn sample<E>(
+        &self,
+        metrics: [&str; 2],
+        runs: u32,
+        source: PlanRuns<'_, E>,
+    ) -> Result<Vec<[Option<f64>; 2]>, E> {
+        let mut observed = self.clone();
+        let probes = metrics.map(|metric| observed.criteria.ensure_probe(metric, None));
+        let mut trial =
+            Trial::for_cases(&observed, 0..1, self.judge(RunLimit::fixed(runs)), &|_| {});
+        trial.extend_all(runs, source, "causes")?;
+        let mut values = Vec::new();
+        for run in trial.evaluator.runs(0) {
+            values.push(probes.map(|probe| run.values[probe]));
+        }
+        Ok(values)
     }
 
     /// Returns this situation with only the case at index `case`, which gets `scenario`.
@@ -368,11 +377,7 @@ impl<'s> Trial<'s> {
         judge: Judge,
         change: &dyn Fn(&mut Scenario),
     ) -> Self {
-        let mut trial = Self::for_cases(situation, 0..situation.cases.len(), judge, change);
-        if situation.search_judge.is_some() {
-            trial.evaluator.use_excerpts(None);
-        }
-        trial
+        Self::for_cases(situation, 0..situation.cases.len(), judge, change)
     }
 
     /// Like [`Self::new`], but runs only the cases whose indices are in `cases`.
@@ -473,9 +478,8 @@ impl<'s> Trial<'s> {
         source: PlanRuns<'_, E>,
         purpose: &str,
     ) -> Result<Assessment, E> {
-        if self.situation.search_judge.is_some() {
-            self.decide(source, purpose)?;
-        }
+        // A search that only decides this configuration must reach the same verdict.
+        self.decide(source, purpose)?;
         let reported_runs =
             effort::reported_runs(self.situation.scenario(), self.evaluator.judge().limit());
         self.extend_all(reported_runs, source, purpose)?;

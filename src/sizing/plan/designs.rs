@@ -29,7 +29,8 @@ impl PlanSearch<'_> {
         let request = DesignRequest { candidates, prices, limit: self.limit };
         request.validate::<AnalysisError>()?;
         let advice = self.first_steps(&candidates.present_situations())?;
-        let plan = request.search(source).map_err(|error| with_free_settings(error, &advice))?;
+        let found = request.search(source).map_err(|error| with_free_settings(error, &advice))?;
+        let plan = request.plan_of(&found, source)?;
         let (_, baseline, _) = &plan.situations[0];
         if baseline
             .targets

@@ -43,10 +43,7 @@ impl<'a> SituationJudge<'a> {
 
     /// Returns the targets that full runs do not show to be met in `situation`.
     fn unconfirmed(&self, situation: &Situation) -> Result<Vec<TargetResult>, AnalysisError> {
-        let store = &mut self.search.runs();
-        let mut results = situation.assessment(self.search.limit, store, self.purpose)?.targets;
-        results.retain(|result| result.applies && result.verdict != TargetVerdict::Yes);
-        Ok(results)
+        situation.unmet_targets(self.search.limit, &mut self.search.runs(), self.purpose)
     }
 }
 

@@ -20,20 +20,17 @@ mod parts;
 mod pilot_runs;
 mod present;
 mod search;
-mod study;
 #[cfg(test)]
 mod tests;
 mod work_peaks;
 
 use std::cell::RefCell;
-use std::path::Path;
 
 use self::advice_runs::{BudgetedRuns, advice_budget};
 pub(crate) use self::answer::Answer;
 pub use self::answer::Plan;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
-use crate::analysis::store::folder::Storage;
 use crate::analysis::store::study::{check_replications, restart_note};
 use crate::analysis::{Analysis, check_least_replications};
 use crate::base::units::Time;
@@ -185,9 +182,8 @@ impl Analysis {
             requirements,
             limit,
         };
-        let has_prices = request.equipment_prices.is_some() || request.loss_prices.is_some();
-        let is_along_key = axes.len() == 1 && request.also.is_empty() && !has_prices;
-        let mut plan = if is_along_key { search.in_study() } else { search.in_log() }?;
+        let has_outdated_folder = !self.open_run_log()?;
+        let mut plan = Plan { has_outdated_folder, ..search.find_answer()? };
         match search.complete(&mut plan) {
             Err(AnalysisError::Cancelled(progress)) => plan.cancellation = Some(progress),
             result => result?,
@@ -195,6 +191,27 @@ impl Analysis {
         plan.answer.add_changes(loaded);
         self.store.note_saved_runs();
         Ok(plan)
+    }
+
+    /// Lets the store keep its runs in any folder. Returns `false` if that has runs of another model revision,
+    /// and so must stay as it is.
+    fn open_run_log(&self) -> Result<bool, AnalysisError> {
+        let Self { storage, store, .. } = self;
+        let Some(folder) = &storage.folder else { return Ok(true) };
+        let mut other_revision = storage.other_revision().map(|(revision, _)| revision);
+        if other_revision.is_none()
+            && let Some(log) = storage.open_run_log(store)?
+        {
+            other_revision =
+                log.revision.filter(|&revision| revision != REVISION && !storage.force);
+            if other_revision.is_none() {
+                store.use_log(log);
+            }
+        }
+        if let Some(revision) = other_revision {
+            store.monitor.note(&restart_note(revision, folder));
+        }
+        Ok(other_revision.is_none())
     }
 
     /// Drops the numbers of lines or channels that are fewer than the file reserves, unless that leaves none.
@@ -239,46 +256,20 @@ impl<'a> PlanSearch<'a> {
 
     fn candidates(&self, resource: Option<&'a SizedResource>) -> Candidates<'a> {
         let Self { site, axes, requirements, .. } = *self;
-        Candidates { loaded: site, axes, requirements, resource, search_judge: None }
+        Candidates { loaded: site, axes, requirements, resource }
     }
 
-    /// Searches along one key, and keeps the runs as a study.
-    fn in_study(mut self) -> Result<Plan, AnalysisError> {
+    /// Answers a single `--choose` with the values that were tried, and any other request with its situations.
+    fn find_answer(mut self) -> Result<Plan, AnalysisError> {
+        let PlanRequest { also, equipment_prices, loss_prices, .. } = self.request;
+        let has_prices = equipment_prices.is_some() || loss_prices.is_some();
+        if self.axes.len() != 1 || !also.is_empty() || has_prices {
+            return self.search(&mut self.runs());
+        }
         if !self.limit.is_fixed {
             self.limit.usual = self.limit.most.min(KEY_SEARCH_RUNS);
         }
-        let storage = &self.analysis.storage;
-        match storage.other_revision() {
-            Some((revision, folder)) => {
-                self.start_again(revision, folder, &|| self.along_key(&Storage::default()))
-            }
-            None => self.along_key(storage),
-        }
-    }
-
-    /// Makes any other search, and keeps the runs in a log.
-    fn in_log(self) -> Result<Plan, AnalysisError> {
-        let Analysis { storage, store, .. } = self.analysis;
-        if let (Some(log), Some(folder)) = (storage.open_run_log(store)?, &storage.folder) {
-            if let Some(revision) =
-                log.revision.filter(|revision| *revision != REVISION && !storage.force)
-            {
-                return self.start_again(revision, folder, &|| self.search(&mut &*store));
-            }
-            store.use_log(log);
-        }
-        self.search(&mut &*store)
-    }
-
-    /// Answers from new runs, and leaves the `folder` of another model `revision` as it is.
-    fn start_again(
-        &self,
-        revision: u32,
-        folder: &Path,
-        search: &dyn Fn() -> Result<Plan, AnalysisError>,
-    ) -> Result<Plan, AnalysisError> {
-        self.analysis.store.monitor.note(&restart_note(revision, folder));
-        Ok(Plan { has_outdated_folder: true, ..search()? })
+        self.along_key()
     }
 
     /// Returns the `--set` options for the `values` of [`Plan::minimum`].

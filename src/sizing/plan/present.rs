@@ -59,8 +59,8 @@ impl PlanSearch<'_> {
             {
                 continue;
             }
-            for result in situation.assessment(self.limit, store, PURPOSE)?.targets {
-                if result.applies && result.verdict.rank() < present.verdict().rank() {
+            for result in situation.unmet_targets(self.limit, store, PURPOSE)? {
+                if result.verdict.rank() < present.verdict().rank() {
                     present.shortfall = Some((kind.clone(), result));
                 }
             }

@@ -2,27 +2,22 @@
 //! values that were tried.
 
 use std::fmt::Write as _;
+use std::ops::Add;
 
 use super::pilot_runs::PilotRuns;
-use super::study::{JournalRuns, SearchStudy};
 use super::{Answer, Plan, PlanSearch, with_free_settings};
-use crate::analysis::compare::recorded_metrics;
-use crate::analysis::error::AnalysisError;
-use crate::analysis::store::folder::{Storage, StudyDir};
-use crate::analysis::store::study::StudyRuns;
-use crate::analysis::study_store::manifest::StudyManifest;
-use crate::analysis::study_store::run_log;
+use crate::analysis::error::{AnalysisError, invalid};
 use crate::base::words::capitalise;
 use crate::record::sizing::{AnalyticEstimates, Sizing, SizingTrial, TargetVerdict};
+use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::scenario::{Axis, MetricClaim, Scenario, unquote};
-use crate::sizing::capacity::bisection::{self, Bisection};
-use crate::sizing::capacity::candidates::{Assessments, Candidates};
-use crate::sizing::capacity::designs::DesignRequest;
+use crate::sizing::capacity::candidates::{Assessments, CandidateError, Candidates};
+use crate::sizing::capacity::designs::{DesignRequest, FoundDesigns, ValueBounds};
 use crate::sizing::capacity::formula::comparison;
 use crate::sizing::capacity::resource::SizedResource;
-use crate::sizing::capacity::search::Search;
 use crate::sizing::capacity::{outage_notes, plan_capacity};
-use crate::sizing::cases::evaluation::{Judge, RunLimit};
+use crate::sizing::cases::CaseError;
+use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::design::change_for;
 use crate::sizing::report::capacity::summary::ResultColumn;
 use crate::sizing::report::capacity::{RunClock, details, verdict};
@@ -33,6 +28,9 @@ const MIN_BUSY_FRACTION: f64 = 0.0005;
 
 /// The maximum number of runs for an assessment that only feeds the explanatory notes.
 const EXPLANATION_RUNS: u32 = 10;
+
+/// The runs that count the busy signals of callers who retry.
+const BUSY_SIGNAL_RUNS: u32 = 40;
 
 /// The result of a search along one key.
 #[derive(Clone, Debug)]
@@ -54,18 +52,18 @@ pub(crate) struct KeySearch {
 
 impl PlanSearch<'_> {
     /// Searches the only axis for the smallest value that meets the targets.
-    pub(super) fn along_key(&self, storage: &Storage) -> Result<Plan, AnalysisError> {
-        let (loaded, axis, mut store) = (self.site, &self.axes[0], &self.analysis.store);
+    pub(super) fn along_key(&self) -> Result<Plan, AnalysisError> {
+        let (loaded, axis) = (self.site, &self.axes[0]);
+        let source = &mut self.runs();
         let resource = SizedResource::from_axis(loaded, axis);
         let candidates = self.candidates(resource.as_ref());
-        let mut source = self.open_study(SearchStudy::new(candidates)?, storage)?;
+        for index in 0..axis.values.len() {
+            candidates.load(&[index]).map_err(locate_error)?;
+        }
         let advice = self.first_steps(&candidates.present_situations())?;
-        let candidates = Candidates {
-            search_judge: Some(Judge::new(self.limit, source.study.max_checks)),
-            ..candidates
-        };
-        let found = bisection::search(candidates, self.limit, &mut source)
-            .map_err(|error| with_free_settings(error, &advice))?;
+        let request = DesignRequest { candidates, prices: None, limit: self.limit };
+        let found = request.search(source).map_err(|error| with_free_settings(error, &advice))?;
+        let bounds = found.bounds();
         let situations = self.requirements.situations(loaded)?;
         let claims = &situations[0].1.claims;
         let mut sizing = summarise(&found, axis, claims);
@@ -76,24 +74,23 @@ impl PlanSearch<'_> {
             )));
         }
         if let Some(resource) = &resource {
-            sizing.others = self.estimates(resource, claims, source.takeover_sums)?;
+            sizing.others = self.estimates(candidates, resource, claims)?;
         }
-        let index = found.search.answer().unwrap_or(axis.values.len() - 1);
+        let index = bounds.enough.unwrap_or(axis.values.len() - 1);
         let mut warnings = Scenario::warnings_of(&[&candidates.load(&[index])?.scenario]);
-        warnings.extend(found.warning.clone().into_iter().chain(candidates.order_warning()));
+        warnings
+            .extend(request.ceiling_warning(&found).into_iter().chain(candidates.order_warning()));
         warnings.extend(outage_notes(&candidates.situations(&[index])?));
-        let busy_day = bisection::search_busy_day(candidates, found.count, self.limit, &mut store)?;
-        let setting = format!("{} = {}", axis.path, unquote(&axis.values[index]));
+        let busy_day = request.search_busy_day(&found, source)?;
         let mut findings = Vec::new();
-        let busy_calls = format_busy_calls(&source, claims, (&setting, index));
-        let notes =
-            self.explain(candidates, &found.search, &mut warnings, &mut findings)? + &busy_calls;
+        let busy_calls = self.describe_busy_calls(candidates, claims, index)?;
+        let notes = self.explain(candidates, &bounds, &mut warnings, &mut findings)? + &busy_calls;
         findings.extend(busy_calls.lines().map(str::to_owned));
         let columns = deciding_columns(&found, axis);
         let mut page = self
             .request
             .wants_page
-            .then(|| self.page(candidates, &found, busy_day.as_ref()))
+            .then(|| self.page(&request, &found, busy_day.as_ref()))
             .transpose()?;
         if let Some(page) = &mut page {
             page.warnings_mut().clone_from(&warnings);
@@ -101,7 +98,7 @@ impl PlanSearch<'_> {
         let as_written = if self.request.skips_json {
             Vec::new()
         } else {
-            candidates.assess(&[], self.limit, &mut store)?
+            candidates.assess(&[], self.limit, source)?
         };
         let largest_verdict = found.tried[0].1.verdict;
         let search = KeySearch {
@@ -118,36 +115,21 @@ impl PlanSearch<'_> {
         Ok(Plan::new(Answer::KeySearch(Box::new(search)), advice))
     }
 
-    fn open_study(
-        &self,
-        study: SearchStudy,
-        storage: &Storage,
-    ) -> Result<JournalRuns<'_>, AnalysisError> {
-        let (loaded, store, plan) = (self.site, &self.analysis.store, study.design.plan.clone());
-        let command = self.request.command_line(&self.analysis.files[0]);
-        let mut manifest = StudyManifest::new(
-            self.analysis.files[0].name.as_ref(),
-            loaded,
-            &plan,
-            self.limit.most,
-            None,
-            &command,
-        );
-        manifest.identify(study.design.content_hash(), &plan.policies());
-        let dir = StudyDir::new(storage, manifest, &[loaded], store)?;
-        let metrics = recorded_metrics(&study.design, &dir);
-        let runs = StudyRuns::open(store, (dir, None), plan, metrics, None)?;
-        runs.attach_log(run_log::FILE)?;
-        Ok(JournalRuns { study, runs, takeover_sums: [0.0; 2] })
-    }
-
     /// Returns what formulas and rules of thumb give.
     fn estimates(
         &self,
+        candidates: Candidates<'_>,
         resource: &SizedResource,
         claims: &[MetricClaim],
-        [offered, taken_over]: [f64; 2],
     ) -> Result<Option<AnalyticEstimates>, AnalysisError> {
+        let largest = &candidates.situations(&candidates.largest())?[0];
+        let (mut offered, mut taken_over) = (0.0, 0.0);
+        for [faxes, takeovers] in
+            largest.sample(["offered", "takeovers"], EXPLANATION_RUNS, &mut self.runs())?
+        {
+            offered += faxes.unwrap_or(0.0);
+            taken_over += takeovers.unwrap_or(0.0);
+        }
         let mut failure = None;
         let mut measure_load = |scenario: &Scenario| match self
             .analysis
@@ -165,7 +147,7 @@ impl PlanSearch<'_> {
             scenario,
             sized,
             claims,
-            taken_over / offered.max(1.0),
+            taken_over / f64::max(offered, 1.0),
             &mut measure_load,
         );
         failure.map_or(Ok(estimates), Err)
@@ -174,17 +156,17 @@ impl PlanSearch<'_> {
     /// Adds the curves, the headroom and the needs of single situations to what was `found`.
     fn page(
         &self,
-        candidates: Candidates<'_>,
-        found: &Bisection,
+        search: &DesignRequest<'_>,
+        found: &FoundDesigns,
         busy_day: Option<&BusyDaySizing>,
     ) -> Result<Answer, AnalysisError> {
-        let mut store = &self.analysis.store;
-        let Some(resource) = candidates.resource else {
-            let request = DesignRequest { candidates, prices: None, limit: self.limit };
-            return Ok(Answer::Designs(Box::new(request.plan_of_bisection(found, &mut store)?)));
+        let source = &mut self.runs();
+        let Some(resource) = search.candidates.resource else {
+            return Ok(Answer::Designs(Box::new(search.plan_of(found, source)?)));
         };
-        let (mut request, values, open) =
-            (self.capacity_request(resource)?, &self.axes[0].values, found.search.undecided());
+        let mut request = self.capacity_request(resource)?;
+        let values = &self.axes[0].values;
+        let ValueBounds { enough, too_small, .. } = found.bounds();
         let number = |value: Option<&String>| {
             unquote(value.unwrap_or(&values[values.len() - 1])).parse().unwrap_or(1)
         };
@@ -193,12 +175,12 @@ impl PlanSearch<'_> {
             {
                 [day.undecided.first().or(day.min_sufficient.as_ref()), day.min_sufficient.as_ref()]
             } else {
-                situation.search_judge = candidates.search_judge;
-                [values.get(open.start), values.get(open.end)]
+                let first_possible = too_small.map_or(0, |index| index + 1);
+                [values.get(first_possible), enough.map(|index| &values[index])]
             };
             situation.known_answer = Some(bounds.map(number));
         }
-        Ok(Answer::Capacity(Box::new(plan_capacity(&request, &mut store)?)))
+        Ok(Answer::Capacity(Box::new(plan_capacity(&request, source)?)))
     }
 
     /// Adds the failures that the targets do not measure to `warnings`, and returns notes on:
@@ -210,7 +192,7 @@ impl PlanSearch<'_> {
     fn explain(
         &self,
         candidates: Candidates<'_>,
-        search: &Search,
+        bounds: &ValueBounds,
         warnings: &mut Vec<String>,
         findings: &mut Vec<String>,
     ) -> Result<String, AnalysisError> {
@@ -225,14 +207,8 @@ impl PlanSearch<'_> {
         } else {
             limit
         };
-        let assess = |index: usize| {
-            Candidates { search_judge: None, ..candidates }.assess(
-                &[index],
-                limit,
-                &mut &self.analysis.store,
-            )
-        };
-        let reported_index = search.answer().unwrap_or(axis.values.len() - 1);
+        let assess = |index: usize| candidates.assess(&[index], limit, &mut self.runs());
+        let reported_index = bounds.enough.unwrap_or(axis.values.len() - 1);
         let mut assessments = assess(reported_index)?;
         let mut notes = details::describe_windows(clock, &assessments[0].1) + "\n";
         let mut last_heading_index = None;
@@ -261,16 +237,15 @@ impl PlanSearch<'_> {
         let bottleneck = assessments
             .iter()
             .find_map(|(.., bottleneck)| bottleneck.as_ref())
-            .filter(|_| search.answer().is_none());
+            .filter(|_| bounds.enough.is_none());
         if let Some(cause) = bottleneck {
             let text = verdict::describe_bottleneck(cause, change_for(self.site, cause).as_slice());
             let sentences = [capitalise(&text) + "."];
             add_notes(reported_index, &sentences);
             add_findings(reported_index, &sentences);
         }
-        // The index just before the undecided range is the largest one known to be insufficient.
         if let Some(insufficient_index) =
-            search.last_miss().or(search.answer().is_none().then_some(reported_index))
+            bounds.too_small.or(bounds.enough.is_none().then_some(reported_index))
         {
             if insufficient_index != reported_index {
                 assessments = assess(insufficient_index)?;
@@ -282,17 +257,48 @@ impl PlanSearch<'_> {
         }
         Ok(notes)
     }
+
+    /// Describes the busy signals at the value at `index`. They supplement targets on blocked faxes, which count
+    /// only the callers who give up after their retries.
+    fn describe_busy_calls(
+        &self,
+        candidates: Candidates<'_>,
+        claims: &[MetricClaim],
+        index: usize,
+    ) -> Result<String, AnalysisError> {
+        let axis = &self.axes[0];
+        let setting = format!("{} = {}", axis.path, unquote(&axis.values[index]));
+        let runs = self.limit.usual.min(BUSY_SIGNAL_RUNS);
+        let mut notes = String::new();
+        for claim in claims {
+            let names = CallMetricNames::for_blocked_metric(&claim.measure, &self.site.scenario);
+            let Some(CallMetricNames { busy_fraction, attempts, .. }) = names else { continue };
+            let baseline = &candidates.situations(&[index])?[0];
+            let sample = baseline.sample([&busy_fraction, &attempts], runs, &mut self.runs())?;
+            let total = sample.into_iter().filter_map(BusyCallCounts::new).reduce(Add::add);
+            if let Some(total) = total.filter(|total| total.busy_fraction() >= MIN_BUSY_FRACTION) {
+                let target = MetricClaim { measure: busy_fraction, ..claim.clone() };
+                let _ = writeln!(
+                    notes,
+                    "Callers redial: with {setting}, {}. To limit busy signals, use --target \"{target}\".",
+                    total.describe()
+                );
+            }
+        }
+        Ok(notes)
+    }
 }
 
 /// Returns the results of the last value that misses, the last inconclusive one and the answer. If there is
 /// none of them, returns those of the largest.
-fn deciding_columns(Bisection { search, tried, .. }: &Bisection, axis: &Axis) -> Vec<ResultColumn> {
-    let answer = search.answer().or(Some(tried[0].0));
-    let indices = [search.last_miss(), search.undecided().next_back(), answer];
+fn deciding_columns(found: &FoundDesigns, axis: &Axis) -> Vec<ResultColumn> {
+    let ValueBounds { enough, undecided, too_small } = found.bounds();
+    let tried = &found.tried;
+    let indices = [too_small, undecided.last().copied(), enough.or(Some(tried[0].0[0]))];
     let mut columns: Vec<ResultColumn> = Vec::new();
     for index in indices.into_iter().flatten() {
         let heading = format!("{} = {}", axis.path, unquote(&axis.values[index]));
-        if let Some((_, evaluation)) = tried.iter().find(|(own, _)| *own == index)
+        if let Some((_, evaluation)) = tried.iter().find(|(own, _)| *own == [index])
             && columns.iter().all(|column| column.heading != heading)
         {
             columns.push(ResultColumn { heading, results: evaluation.targets.clone() });
@@ -302,20 +308,17 @@ fn deciding_columns(Bisection { search, tried, .. }: &Bisection, axis: &Axis) ->
 }
 
 /// Returns the result of a search, without the estimates of formulas.
-fn summarise(
-    Bisection { search, tried, .. }: &Bisection,
-    axis: &Axis,
-    claims: &[MetricClaim],
-) -> Sizing {
+fn summarise(found: &FoundDesigns, axis: &Axis, claims: &[MetricClaim]) -> Sizing {
+    let ValueBounds { enough, undecided, too_small } = found.bounds();
     let value = |index: usize| unquote(&axis.values[index]).to_owned();
     let mut trials = Vec::new();
-    for (index, evaluation) in tried {
+    for (point, evaluation) in &found.tried {
         for (claim, result) in
             claims.iter().zip(&evaluation.targets).filter(|(_, result)| result.applies)
         {
             let TargetResult { mean, verdict, .. } = result;
             trials.push(SizingTrial {
-                value: value(*index),
+                value: value(point[0]),
                 target: claim.to_string(),
                 unit: claim.unit,
                 mean: *mean,
@@ -328,36 +331,18 @@ fn summarise(
         // Several targets have no common unit, so use "1", which means dimensionless.
         unit: if let [claim] = claims { claim.unit } else { "1" },
         tried: trials,
-        answer: search.answer().map(value),
-        undecided: search
-            .answer()
-            .map_or_else(Vec::new, |_| search.undecided().map(value).collect()),
-        misses: search.last_miss().map(value),
+        answer: enough.map(value),
+        undecided: undecided.into_iter().map(value).collect(),
+        misses: too_small.map(value),
         path: axis.path.clone(),
         others: None,
     }
 }
 
-/// Formats the busy-signal rates at one candidate value. They supplement targets on blocked faxes,
-/// which count only the callers who give up after redialling. `setting` names the value, as in
-/// "fax.lines = 6".
-fn format_busy_calls(
-    JournalRuns { study, runs, .. }: &JournalRuns<'_>,
-    claims: &[MetricClaim],
-    (setting, index): (&str, usize),
-) -> String {
-    let notes = study.busy_signals.totals(runs).into_iter().filter_map(|(metric_names, totals)| {
-        // The totals are keyed by `[variation index, policy index]`.
-        let totals = totals.into_iter().filter(|([variation, _], _)| *variation == index);
-        let (_, worst) =
-            totals.max_by(|(_, a), (_, b)| a.busy_fraction().total_cmp(&b.busy_fraction()))?;
-        let claim = claims.iter().find(|claim| claim.measure == metric_names.blocked_faxes);
-        let claim = claim.filter(|_| worst.busy_fraction() >= MIN_BUSY_FRACTION)?;
-        let target = MetricClaim { measure: metric_names.busy_fraction.clone(), ..claim.clone() };
-        let description = worst.describe();
-        Some(format!(
-            "Callers redial: with {setting}, {description}. To limit busy signals, use --target \"{target}\".\n"
-        ))
-    });
-    notes.collect()
+/// The error of a scenario names its place in the file, and the option that caused it.
+fn locate_error(error: CandidateError) -> AnalysisError {
+    match *error.cause {
+        CaseError::Scenario(error) => error.into(),
+        cause => invalid(cause),
+    }
 }

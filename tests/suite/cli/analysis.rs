@@ -183,9 +183,8 @@ fn report_of_a_search_adds_to_its_runs_and_then_needs_none() {
     let before = (saved_runs(&dir, "out"), contents(&dir, "page"));
     dir.faxsim(&format!("{plan} --report page")).expect_success();
     assert_eq!((saved_runs(&dir, "out"), contents(&dir, "page")), before);
-    assert!(
-        dir.faxsim(&format!("{plan} --report ./out")).expect_error(2).contains("separate folders")
-    );
+    assert_eq!(dir.faxsim(&format!("{plan} --report ./out")).json(), report);
+    assert_eq!(saved_runs(&dir, "out"), before.0);
 }
 
 #[test]

@@ -4,7 +4,7 @@
 mod prices;
 mod status;
 
-use std::path::{self, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args, value_parser};
 
@@ -12,7 +12,7 @@ use self::prices::PriceOptions;
 use crate::analysis::store::folder::Storage;
 use crate::analysis::study_store::fingerprint::fingerprint;
 use crate::analysis::{self, AnalysisError, PlanRequest};
-use crate::cli::exit::{Failure, usage};
+use crate::cli::exit::Failure;
 use crate::cli::help_footer;
 use crate::cli::output::reporting::ReportWriter;
 use crate::cli::output::what_if::{self, SliderArguments};
@@ -96,7 +96,6 @@ pub(in crate::cli) struct Plan {
 
 impl Plan {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
-        self.check_folders()?;
         let storage = Storage {
             folder: self.study.out.clone(),
             force: self.study.force,
@@ -146,16 +145,6 @@ impl Plan {
         }
         let location = report.map(|folder| format!("\n{}", report_location(folder)));
         plan.to_text() + &location.unwrap_or_default()
-    }
-
-    /// A search along a key keeps its runs as a study, whose folder takes no other report.
-    fn check_folders(&self) -> Result<(), Failure> {
-        let [report, out] =
-            [&self.report, &self.study.out].map(|folder| path::absolute(folder.as_ref()?).ok());
-        if report.is_some() && report == out && !self.choose.is_empty() {
-            return Err(usage("with --choose, --out and --report need separate folders"));
-        }
-        Ok(())
     }
 
     fn request(&self) -> Result<PlanRequest, Failure> {

@@ -21,7 +21,7 @@ fn plan_with_cost(text: &str, targets: &[&str]) -> (CapacityPlan, [f64; 2]) {
         cost.set(cost.get() + faxes / faxes_per_run);
         Ok::<_, Infallible>(batch.iter().map(|run| run.measure(&mut || true).unwrap()).collect())
     };
-    let Ok(_) = request.situations[0].assessment(limit, &mut source, "");
+    let Ok(_) = request.situations[0].unmet_targets(limit, &mut source, "");
     let verdict_cost = cost.replace(0.0);
     let Ok(plan) = plan_capacity(&request, &mut source);
     (plan, [verdict_cost, cost.get()])

@@ -62,6 +62,10 @@ fn force_replaces_the_study_and_nothing_else() {
         let folder = format!("study{old}{new}");
         finish(&dir, &format!("{} {folder}", commands[old]));
         let mut expected = contents(&dir.path(&format!("fresh{new}")));
+        // A plan has no copy of the scenario, and so replaces none.
+        if let Ok(copy) = fs::read(dir.path(&folder).join("scenario.toml")) {
+            expected.entry("scenario.toml".to_owned()).or_insert(copy);
+        }
         for name in TEMPTING_NAMES {
             write_file(&dir.path(&folder).join(name), &chart);
             expected.insert(name.to_owned(), chart.clone());
@@ -193,15 +197,8 @@ fn studies_of_earlier_releases_are_replaced() {
         }
         finish(&dir, &format!("{PLAN} --out study --force"));
         expected.extend(
-            [
-                ".faxsim/answers.json",
-                ".faxsim/journal-0-of-1.csv",
-                "scenario.toml",
-                ".faxsim/plan-runs.jsonl",
-                ".faxsim/result-hashes.json",
-                ".faxsim/study.json",
-            ]
-            .map(str::to_owned),
+            [".faxsim/answers.json", ".faxsim/plan-runs.jsonl", ".faxsim/result-hashes.json"]
+                .map(str::to_owned),
         );
         expected.sort();
         expected.dedup();

@@ -355,10 +355,7 @@ fn note_counts_the_saved_runs_that_were_used() {
         let dir = TestDir::new(SITE);
         dir.faxsim(&format!("{command} --out saved"));
         let files = files_in(&dir, "saved", has_runs);
-        // A search along one key has each run of its journal in its log too.
-        let log = files.get_key_value(".faxsim/plan-runs.jsonl");
-        let counted = files.iter().filter(|file| log.is_none_or(|log| log == *file));
-        let runs = counted.map(|(_, text)| text.lines().count() - 1).sum();
+        let runs = files.values().map(|text| text.lines().count() - 1).sum();
         assert_eq!(
             dir.faxsim(&format!("{command} --out saved")).saved_runs,
             Some(runs),

@@ -210,7 +210,7 @@ fn headline_agrees_with_the_verdict_without_a_failure() {
 fn merge_refers_a_search_to_plan() {
     let dir = TestDir::new(&site(2, 3, ""));
     dir.faxsim("plan office.toml --target calls.busy<5% --choose fax.lines=1..12 --out saved");
-    let stderr = dir.faxsim("merge saved").expect_error(5);
+    let stderr = dir.faxsim("merge saved").expect_error(2);
     assert!(stderr.contains("search of `faxsim plan`") && !stderr.contains("missing"), "{stderr}");
     dir.faxsim("plan office.toml --replications 5 --out general");
     assert!(dir.faxsim("merge general").expect_error(2).contains("search of `faxsim plan`"));
@@ -239,7 +239,7 @@ fn claims_name_their_policy_and_leave_out_pairs() {
 fn report_of_plan_does_not_replace_saved_runs() {
     let dir = TestDir::new(&site(2, 3, ""));
     let command = "plan office.toml --replications 10 --choose fax.lines=5..6";
-    dir.faxsim(&format!("{command} --out saved"));
+    dir.faxsim("compare office.toml --replications 2 --out saved");
     let stderr = dir.faxsim(&format!("{command} --report saved")).expect_error(2);
     assert!(stderr.contains("saved holds the runs of a study"), "{stderr}");
 }

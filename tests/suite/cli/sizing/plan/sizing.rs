@@ -61,8 +61,7 @@ fn finished_runs_are_kept() {
     let dir = TestDir::new(&busy_office());
     let options = ["--out", "out", "--replications", "20", "--jobs", "1"];
     let text = plan_lines(&dir, "outgoing.delivery_time.mean < 3 min", &options).expect_success();
-    // The journal is the file in which each finished run is saved.
-    let journal = dir.path("out/.faxsim/journal-0-of-1.csv");
+    let journal = dir.path("out/.faxsim/plan-runs.jsonl");
     let before = fs::read_to_string(&journal).unwrap();
     assert_eq!(
         plan_lines(&dir, "outgoing.delivery_time.mean < 3 min", &options).expect_success(),
@@ -219,8 +218,8 @@ fn limiting_target_is_named() {
     let targets = ["offered > 100", "outgoing.within(5 min) >= 90 %", "s.not_answered <= 0"];
     let text = run_plan(&dir, "s.lines=1..8", &targets, "--out out").expect_success();
     insta::assert_snapshot!(text);
-    // The saved runs (the journal) for all three targets are reused for the first target alone.
-    let journal = || fs::read_to_string(dir.path("out/.faxsim/journal-0-of-1.csv")).unwrap();
+    // The folder keeps these runs when it gets those of another target.
+    let journal = || fs::read_to_string(dir.path("out/.faxsim/plan-runs.jsonl")).unwrap();
     let before = journal();
     let options = "--out out --replications 10";
     run_plan(&dir, "s.lines=1..8", &targets[..1], options).expect_success();
