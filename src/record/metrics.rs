@@ -10,6 +10,9 @@ mod table;
 
 pub(crate) use properties::{Statistic, Subject};
 
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
 use super::events::Direction;
 use super::service::ServiceRecord;
 use super::{
@@ -137,6 +140,8 @@ impl MetricSpec {
     pub(crate) fn find(name: &str) -> Option<&'static Self> {
         let template = split_argument(name).map(|(prefix, _)| format!("{prefix}(SPAN)"));
         let template = template.as_deref().unwrap_or(name);
+        // Names with the same stem differ in their prefixes, which are few.
+        let candidates = || specs_with_stem(stem(template)).iter().map(|&index| &METRICS[index]);
         let suffix = template.split_once('.').map(|(_, suffix)| suffix);
         let matches_part_metric = |it: &&Self| {
             let template_suffix = it
@@ -144,9 +149,39 @@ impl MetricSpec {
                 .and_then(|part| it.metric.name.strip_prefix(part)?.strip_prefix('.'));
             template_suffix.is_some() && template_suffix == suffix
         };
-        let exact_match = METRICS.iter().find(|it| it.metric.name == template);
-        exact_match.or_else(|| METRICS.iter().find(matches_part_metric))
+        let exact_match = candidates().find(|it| it.metric.name == template);
+        exact_match.or_else(|| candidates().find(matches_part_metric))
     }
+}
+
+/// Returns the last word of a metric's name, without any argument. It is never a placeholder.
+fn stem(name: &str) -> &str {
+    let name = split_argument(name).map_or(name, |(prefix, _)| prefix);
+    name.rsplit_once('.').map_or(name, |(_, last)| last)
+}
+
+/// Returns the indices in [`METRICS`] of the metrics that have this [`stem`], in order.
+fn specs_with_stem(wanted: &str) -> &'static [usize] {
+    static BY_STEM: LazyLock<BTreeMap<&str, Vec<usize>>> = LazyLock::new(|| {
+        let mut by_stem = BTreeMap::<_, Vec<_>>::new();
+        for (index, spec) in METRICS.iter().enumerate() {
+            by_stem.entry(stem(spec.metric.name)).or_default().push(index);
+        }
+        by_stem
+    });
+    BY_STEM.get(wanted).map_or(&[], Vec::as_slice)
+}
+
+/// Returns the metrics that may have any of the `wanted` names or weights, in output order.
+fn candidate_specs(wanted: Option<&[&str]>) -> Vec<&'static MetricSpec> {
+    let Some(names) = wanted else { return specs().collect() };
+    let mut indices = Vec::new();
+    for name in names {
+        indices.extend_from_slice(specs_with_stem(stem(without_weight(name))));
+    }
+    indices.sort_unstable();
+    indices.dedup();
+    indices.into_iter().map(|index| &METRICS[index]).collect()
 }
 
 /// Returns the specifications of all metrics, in output order.
@@ -490,13 +525,14 @@ fn collect_values(record: &Record, wanted: Option<&[&str]>) -> Vec<MetricValue> 
     let weight_count =
         sorted[first_weight..].partition_point(|name| name.starts_with(WEIGHT_PREFIX));
     let weights = &sorted[first_weight..][..weight_count];
+    let candidates = candidate_specs(wanted);
     // Adds the metrics of one scope, with a text in place of each placeholder. `get` returns `None`
     // for a metric of another scope, and `Some(None)` for a metric without a value.
     let mut add = |fillings: &[(&str, &str)], get: &dyn Fn(Accessor) -> Option<Option<f64>>| {
         if wanted.is_some_and(|names| !names.iter().any(|name| has_fillings(name, fillings))) {
             return;
         }
-        for spec in METRICS {
+        for spec in &candidates {
             let Some(value) = get(spec.accessor) else { continue };
             let Metric { name: template, unit, .. } = spec.metric;
             fill_template(&mut name, template, fillings);
