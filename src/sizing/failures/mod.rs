@@ -43,6 +43,9 @@ pub(crate) const DEFAULT_REPLICATIONS: u32 = 20;
 /// The number of failures for which remedies are simulated.
 const REMEDIED_FAILURES: usize = 3;
 
+/// The usual runs after which the verdict on a remedy stays inconclusive. Remedies are ranked by their harm.
+const REMEDY_RUNS: u32 = 50;
+
 /// Executes and keeps runs, each given as a case and a replication number. The analysis reads them
 /// case by case, so that its memory does not grow with their number.
 type FailoverRuns<'r, E> = &'r mut dyn RunSource<(usize, u32), RunValues, E>;
@@ -504,6 +507,9 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         let cases: Vec<_> = all_remedies.map(|remedy| [&remedy.failed, &remedy.baseline]).collect();
         let runs = self.first_runs(&cases)?;
         self.execute("remedies", &runs)?;
+        if !self.limit.is_fixed {
+            self.limit = self.limit.rough(REMEDY_RUNS);
+        }
         for index in worst {
             let mut remedies = Vec::new();
             for RemedyCases { remedy, baseline, failed } in remedies_for(index) {
