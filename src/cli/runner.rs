@@ -189,8 +189,17 @@ pub(super) struct CountProgress {
     /// Ensures that the draw target is set only once, so that the threads do not contend for the
     /// bar's lock.
     reveal: Once,
-    /// The task, if the number of items is unknown.
-    task: Option<&'static str>,
+    kind: CountKind,
+}
+
+#[derive(Clone, Copy)]
+enum CountKind {
+    /// A known number of items.
+    Items,
+    /// The items of a task that cannot tell how many it needs.
+    OpenEnded(&'static str),
+    /// The percentage of a budget. Most searches end long before it is spent.
+    Budget,
 }
 
 impl CountProgress {
@@ -202,17 +211,35 @@ impl CountProgress {
         let label = label.replace('{', "{{").replace('}', "}}");
         let style = format!("{{wide_bar}} {{pos}} of {{len}} {label}, {{eta}} left");
         bar.set_style(ProgressStyle::with_template(&style).expect("the template is valid"));
-        Self { started: Instant::now(), bar, reveal: Once::new(), task: None }
+        Self { started: Instant::now(), bar, reveal: Once::new(), kind: CountKind::Items }
     }
 
     /// Creates a hidden counter for the runs of a `task` that cannot tell how many it needs.
     pub(super) fn open_ended(task: &'static str) -> Self {
-        let progress = Self { task: Some(task), ..Self::new(0, "") };
+        let progress = Self { kind: CountKind::OpenEnded(task), ..Self::new(0, "") };
         let style = format!("{{spinner}} {task}: {{pos}} {{msg}}, {{elapsed}}");
         progress
             .bar
             .set_style(ProgressStyle::with_template(&style).expect("the template is valid"));
         progress
+    }
+
+    /// Creates a hidden bar for the budget of a search.
+    pub(super) fn of_budget() -> Self {
+        let progress = Self { kind: CountKind::Budget, ..Self::new(100, "") };
+        let style = ProgressStyle::with_template("{bar:20} {pos} % of the budget, {wide_msg}");
+        progress.bar.set_style(style.expect("the template is valid"));
+        progress
+    }
+
+    /// Sets the `fraction` of the budget that is spent.
+    pub(super) fn set_spent(&self, fraction: f64) {
+        self.bar.set_position((100.0 * fraction) as u64);
+    }
+
+    /// Returns whether the user has waited for [`PROGRESS_DELAY`].
+    pub(super) fn is_due(&self) -> bool {
+        self.started.elapsed() >= PROGRESS_DELAY
     }
 
     pub(super) fn set_stage(&self, stage: &str) {
@@ -221,7 +248,7 @@ impl CountProgress {
 
     /// Makes the bar visible once [`PROGRESS_DELAY`] has passed.
     pub(super) fn show_if_due(&self) {
-        if self.started.elapsed() >= PROGRESS_DELAY {
+        if self.is_due() {
             self.reveal.call_once(|| self.bar.set_draw_target(ProgressDrawTarget::stderr()));
         }
         progress_lines::print_if_due(&|| self.describe());
@@ -230,9 +257,12 @@ impl CountProgress {
     fn describe(&self) -> String {
         let position = self.bar.position();
         let label = self.bar.message();
-        match self.task {
-            Some(task) => format!("{task}: {position} {label}"),
-            None => format!("{position} of {} {label}", self.bar.length().unwrap_or(position)),
+        match self.kind {
+            CountKind::Items => {
+                format!("{position} of {} {label}", self.bar.length().unwrap_or(position))
+            }
+            CountKind::OpenEnded(task) => format!("{task}: {position} {label}"),
+            CountKind::Budget => format!("{position} % of the budget, {label}"),
         }
     }
 

@@ -39,9 +39,13 @@ pub(in crate::cli) fn print_if_due(describe: &dyn Fn() -> String) {
     let elapsed = timer.started.elapsed();
     if timer.takes_turn(elapsed) {
         let time = format::span(elapsed.as_secs() as f64);
-        let line = format!("progress: {}, after {time}\n", describe());
-        let _ = io::stderr().write_all(line.as_bytes());
+        print(&format!("{}, after {time}", describe()));
     }
+}
+
+/// Prints `text` as a line of progress.
+pub(in crate::cli) fn print(text: &str) {
+    let _ = io::stderr().write_all(format!("progress: {text}\n").as_bytes());
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use crate::analysis::monitor::Monitor;
 use crate::cli::interrupts;
+use crate::cli::output::progress_lines;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::runner::CountProgress;
 
@@ -16,8 +17,21 @@ pub(in crate::cli) struct Console(Mutex<Display>);
 #[derive(Default)]
 struct Display {
     bar: Option<CountProgress>,
-    /// Whether the bar belongs to a search, and so outlasts a batch.
-    is_searching: bool,
+    scope: BarScope,
+    /// An interim result for a pipe or a log, which gets it only if the rest takes a while.
+    announcement: Option<String>,
+}
+
+/// What the progress bar measures.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum BarScope {
+    /// The runs of one batch.
+    #[default]
+    Batch,
+    /// The runs of all batches of a search.
+    Search,
+    /// The budget of a search.
+    Budget,
 }
 
 impl Console {
@@ -33,12 +47,19 @@ impl Monitor for Console {
 
     fn announce(&self, text: &str) {
         if io::stderr().is_terminal() {
-            screen::print_message(text);
+            self.display().bar.iter().for_each(|bar| bar.suspend(|| screen::print_message(text)));
+        } else {
+            self.display().announcement = Some(text.to_owned());
         }
     }
 
     fn should_continue(&self) -> bool {
-        self.display().bar.iter().for_each(CountProgress::show_if_due);
+        if let Display { bar: Some(bar), announcement, .. } = &mut *self.display() {
+            if let Some(text) = announcement.take_if(|_| bar.is_due()) {
+                progress_lines::print(&text);
+            }
+            bar.show_if_due();
+        }
         !interrupts::is_interrupted()
     }
 
@@ -47,20 +68,33 @@ impl Monitor for Console {
     }
 
     fn finish_run(&self) {
-        self.display().bar.iter().for_each(CountProgress::increment);
+        let Display { bar, scope, .. } = &*self.display();
+        if *scope != BarScope::Budget {
+            bar.iter().for_each(CountProgress::increment);
+        }
     }
 
     fn end_batch(&self) {
-        let Display { bar, is_searching } = &mut *self.display();
-        bar.take_if(|_| !*is_searching).iter().for_each(CountProgress::clear);
+        let Display { bar, scope, .. } = &mut *self.display();
+        bar.take_if(|_| *scope == BarScope::Batch).iter().for_each(CountProgress::clear);
     }
 
     fn set_searching(&self, is_searching: bool) {
-        self.display().is_searching = is_searching;
+        self.display().scope = if is_searching { BarScope::Search } else { BarScope::Batch };
         self.end_batch();
         if is_searching {
             interrupts::allow_finishing();
             self.display().bar = Some(CountProgress::open_ended("Searching for a design"));
+        }
+    }
+
+    fn set_spent_budget(&self, fraction: Option<f64>) {
+        self.display().scope = if fraction.is_some() { BarScope::Budget } else { BarScope::Batch };
+        match fraction {
+            Some(fraction) => {
+                self.display().bar.get_or_insert_with(CountProgress::of_budget).set_spent(fraction);
+            }
+            None => self.end_batch(),
         }
     }
 

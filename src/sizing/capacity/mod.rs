@@ -32,6 +32,7 @@ pub(crate) use self::blind_spots::missing_targets;
 
 pub(crate) use self::observer::RunObservation;
 pub(crate) use self::request::CapacityRequest;
+pub(crate) use self::screening::ScreeningStandard;
 pub(crate) use self::trial::{PlanRuns, RunSpec, Situation};
 use crate::analysis::experiment::run_source::{Measured, RunSource};
 use crate::base::ids::Part;

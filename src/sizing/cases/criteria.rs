@@ -116,6 +116,13 @@ pub(crate) struct LossProbes {
 }
 
 impl TargetCheck {
+    /// Returns the indices of all probes that the check needs.
+    fn probes(&self) -> impl Iterator<Item = usize> {
+        let optional = [self.weight_probe, self.offered_probe, self.unfinished_probe];
+        let losses = self.loss_probes.iter().flat_map(|probes| [probes.offered, probes.outcome]);
+        [self.value_probe].into_iter().chain(optional.into_iter().flatten()).chain(losses)
+    }
+
     /// Returns whether this is a time per fax, and clearly most faxes of its window never arrive.
     /// The time of the few others then says nothing about the service.
     pub(super) fn are_most_undelivered(&self, runs: &[impl AsRef<[Option<f64>]>]) -> bool {
@@ -430,18 +437,17 @@ impl Criteria {
 
     /// Returns the probes that the checks need, without those that were added later.
     pub(crate) fn checked_probes(&self) -> &[WindowedMetric] {
-        let used = self.checks.iter().flat_map(|check| {
-            let last_loss_probe =
-                check.loss_probes.map(|probes| probes.offered.max(probes.outcome));
-            [
-                Some(check.value_probe),
-                check.weight_probe,
-                check.offered_probe,
-                last_loss_probe,
-                check.unfinished_probe,
-            ]
-        });
-        &self.probes[..used.flatten().max().map_or(0, |last| last + 1)]
+        let last = self.checks.iter().flat_map(TargetCheck::probes).max();
+        &self.probes[..last.map_or(0, |last| last + 1)]
+    }
+
+    /// Returns the `values` of a run, without those that no check needs.
+    pub(crate) fn only_checked(&self, values: &[Option<f64>]) -> Vec<Option<f64>> {
+        let mut checked = vec![None; values.len()];
+        for probe in self.checks.iter().flat_map(TargetCheck::probes) {
+            checked[probe] = values[probe];
+        }
+        checked
     }
 
     /// Returns the target that the check at index `check` tests.

@@ -2,6 +2,7 @@
 //! sizes of parts that differ. The situations of the plan take the place of failures.
 
 use std::rc::Rc;
+use std::slice;
 
 use super::actions::{self, Action, without};
 use super::candidate::{Candidate, Site, SizeGroup, Structure, sized_parts};
@@ -25,6 +26,31 @@ pub(crate) trait DesignJudge {
     /// Returns the verdict of `faxsim plan` on `design`. Returns `None` if that contradicts the screening,
     /// which is stricter from then on.
     fn confirm(&mut self, design: &LoadedScenario) -> Result<Option<TargetVerdict>, Self::Error>;
+
+    /// Returns whether the search must end with the first design that is enough.
+    fn is_budget_spent(&self) -> bool;
+}
+
+/// Sizes do as well as ample ones if their slack is less by at most this.
+const SLACK_TOLERANCE: f64 = 0.03;
+
+/// The lines or channels that are added in turn to a design that full runs do not confirm.
+const MARGINS: [u32; 3] = [1, 2, 4];
+
+/// The sizes that a search has found.
+struct SizedDesign {
+    design: Candidate,
+    outlook: Outlook,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Outlook {
+    /// The sizes pass the screening.
+    Promising,
+    /// A target stays near its limit, and no larger sizes do better.
+    NearLimit,
+    /// The sizes are ample, and still a target is beyond its limit.
+    BeyondLimit,
 }
 
 pub(crate) struct PlanDesigner<'j, J> {
@@ -76,53 +102,59 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         Ok(None)
     }
 
-    /// Returns settings against batches, together with the lines or channels that they need.
+    /// Returns settings against backlogs, together with the lines or channels that they need.
     pub(crate) fn settings_with_purchase(&mut self) -> Result<Option<SettingAdvice>, J::Error> {
         let settings = self.plain_settings();
         let mut alternatives = reservations::alternatives(&self.site.loaded.scenario);
         if settings.iter().any(|action| matches!(action, Action::LowerPriority(..))) {
             alternatives.insert(0, Vec::new());
         }
-        loop {
-            let mut designs = Vec::new();
-            for reservation in &alternatives {
-                let structure = Structure::new(&self.site, [&settings[..], reservation].concat());
-                let (design, is_enough) = self.size(&structure, &structure.groups)?;
-                if is_enough {
-                    designs.push(design);
-                }
-            }
-            designs.stable_sort_by(|a, b| a.cost(&self.prices).total_cmp(&b.cost(&self.prices)));
-            let Some(cheapest) = designs.into_iter().next() else { return Ok(None) };
-            let design = self.without_needless_settings(cheapest)?;
-            match self.judge.confirm(&self.load(&design)?)? {
-                Some(TargetVerdict::Yes) => return self.advice(&design),
-                Some(TargetVerdict::Undecided) => return self.advice_with_margin(&design),
-                Some(TargetVerdict::No) => return Ok(None),
-                None => {}
+        let mut designs = Vec::new();
+        for reservation in &alternatives {
+            let structure = Structure::new(&self.site, [&settings[..], reservation].concat());
+            let sized = self.size(&structure, &structure.groups)?;
+            if sized.outlook != Outlook::BeyondLimit {
+                designs.push(sized.design);
             }
         }
-    }
-
-    /// Enlarges an inconclusive `design` until full runs confirm it. The least sizes that pass the screening are
-    /// near a limit, so a fixed number of runs often cannot decide them.
-    fn advice_with_margin(
-        &mut self,
-        design: &Candidate,
-    ) -> Result<Option<SettingAdvice>, J::Error> {
-        let mut sizer = Sizer {
-            kinds: by_kind(&design.structure.groups, &self.prices),
-            ample_size: self.ample_size,
-            test: &mut |candidate| self.confirmed_fit(candidate),
-        };
-        let grown = sizer.grow(design)?;
-        if self.confirmed_fit(&grown)? != Fit::Enough {
-            return Ok(None);
+        designs.stable_sort_by(|a, b| a.cost(&self.prices).total_cmp(&b.cost(&self.prices)));
+        let Some(cheapest) = designs.first() else { return Ok(None) };
+        let simplest = self.without_needless_settings(cheapest.clone())?;
+        // Short runs overlook the few callers of a quiet hour, and the least sizes that pass are near a limit.
+        let safest = designs.iter().rev().max_by_key(|design| reservation_count(design));
+        let safest = safest.unwrap_or(cheapest);
+        let mut attempts = vec![simplest];
+        if reservation_count(&attempts[0]) < reservation_count(safest) {
+            attempts.push(safest.clone());
         }
-        self.advice(&grown)
+        attempts.extend(MARGINS.map(|margin| self.with_margin(safest, margin)));
+        for design in attempts {
+            if self.final_verdict(&design)? == TargetVerdict::Yes {
+                return self.advice(&design);
+            }
+            if self.judge.is_budget_spent() {
+                break;
+            }
+        }
+        Ok(None)
     }
 
-    /// Returns the options that enlarge the site until it meets its targets, or else give it ample sizes.
+    /// Returns `design` with `margin` more lines or channels on each part, and as many more in each reservation.
+    fn with_margin(&self, design: &Candidate, margin: u32) -> Candidate {
+        let mut actions = design.structure.applied();
+        for action in &mut actions {
+            if let Action::Reserve(_, count) = action {
+                *count += margin;
+            }
+        }
+        let mut grown = design.clone();
+        for group in &design.structure.groups {
+            grown = grown.resized(slice::from_ref(group), design.size_of(group) + margin);
+        }
+        grown.with_structure(&Structure::new(&self.site, actions))
+    }
+
+    /// Returns the options that enlarge the site until it meets its targets, or until more does not help.
     pub(crate) fn larger_sizes(&mut self) -> Result<Vec<String>, J::Error> {
         let structure = Structure::new(&self.site, Vec::new());
         self.confirmed_sizes(&structure, &structure.groups)
@@ -142,55 +174,89 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         groups: &[SizeGroup],
     ) -> Result<Vec<String>, J::Error> {
         loop {
-            let (design, is_screened) = self.size(structure, groups)?;
-            match self.judge.confirm(&self.load(&design)?)? {
-                Some(TargetVerdict::Yes) if !is_screened => {
-                    return Ok(options(&self.shrink_in_full_runs(design, groups)?));
-                }
-                Some(_) => return Ok(options(&design)),
-                None => {}
+            let SizedDesign { design, outlook } = self.size(structure, groups)?;
+            // A stricter screening can only improve on sizes that have passed.
+            if outlook != Outlook::Promising || self.judge.confirm(&self.load(&design)?)?.is_some()
+            {
+                return Ok(options(&design));
             }
         }
     }
 
-    /// Lowers `ample` sizes that meet a target too narrowly for the screening to show it.
-    fn shrink_in_full_runs(
+    /// Returns the least sizes of `groups` that pass the screening. If even ample ones leave a target near its
+    /// limit, returns the least that do as well. All sizes are screened with the same seeds, so short runs can
+    /// compare them.
+    fn size(
         &mut self,
-        ample: Candidate,
+        structure: &Rc<Structure>,
         groups: &[SizeGroup],
+    ) -> Result<SizedDesign, J::Error> {
+        let present = Candidate::new(structure, 0);
+        if groups.iter().any(|group| group.least < group.owned) {
+            let design = self.shrink(present, groups, None)?;
+            return Ok(SizedDesign { design, outlook: Outlook::Promising });
+        }
+        let grown = self.grow(&present, groups, None)?;
+        match self.judge.screen(&self.load(&grown)?)? {
+            None => {
+                let design = self.shrink(grown, groups, None)?;
+                Ok(SizedDesign { design, outlook: Outlook::Promising })
+            }
+            Some(miss) if miss.verdict == TargetVerdict::No || miss.slack < 0.0 => {
+                Ok(SizedDesign { design: grown, outlook: Outlook::BeyondLimit })
+            }
+            Some(miss) => {
+                let least_slack = Some(miss.slack - SLACK_TOLERANCE);
+                let grown = self.grow(&present, groups, least_slack)?;
+                let design = self.shrink(grown, groups, least_slack)?;
+                Ok(SizedDesign { design, outlook: Outlook::NearLimit })
+            }
+        }
+    }
+
+    /// Returns the verdict of full runs on `design`, even if that contradicts the screening.
+    fn final_verdict(&mut self, design: &Candidate) -> Result<TargetVerdict, J::Error> {
+        let loaded = self.load(design)?;
+        loop {
+            if let Some(verdict) = self.judge.confirm(&loaded)? {
+                return Ok(verdict);
+            }
+        }
+    }
+
+    /// Enlarges `groups` until `design` passes the screening or has any `least_slack`.
+    fn grow(
+        &mut self,
+        design: &Candidate,
+        groups: &[SizeGroup],
+        least_slack: Option<f64>,
+    ) -> Result<Candidate, J::Error> {
+        let mut sizer = Sizer {
+            kinds: by_kind(groups, &self.prices),
+            ample_size: self.ample_size,
+            test: &mut |candidate| self.fit_with_slack(candidate, least_slack),
+        };
+        sizer.grow(design)
+    }
+
+    /// Lowers `groups` while `design` passes the screening or has any `least_slack`, and the budget lasts.
+    fn shrink(
+        &mut self,
+        design: Candidate,
+        groups: &[SizeGroup],
+        least_slack: Option<f64>,
     ) -> Result<Candidate, J::Error> {
         let mut sizer = Sizer {
             kinds: by_kind(groups, &self.prices),
             ample_size: self.ample_size,
             test: &mut |candidate| {
-                let verdict = self.judge.confirm(&self.load(candidate)?)?;
-                Ok(if verdict == Some(TargetVerdict::Yes) { Fit::Enough } else { Fit::TooSmall })
+                if self.judge.is_budget_spent() {
+                    return Ok(Fit::TooSmall);
+                }
+                self.fit_with_slack(candidate, least_slack)
             },
         };
-        sizer.shrink(ample)
-    }
-
-    /// Returns the least sizes of `groups` that pass the screening, or else ample ones, and whether they pass.
-    fn size(
-        &mut self,
-        structure: &Rc<Structure>,
-        groups: &[SizeGroup],
-    ) -> Result<(Candidate, bool), J::Error> {
-        let present = Candidate::new(structure, 0);
-        let may_shrink = groups.iter().any(|group| group.least < group.owned);
-        let mut sizer = Sizer {
-            kinds: by_kind(groups, &self.prices),
-            ample_size: self.ample_size,
-            test: &mut |candidate| self.fit(candidate),
-        };
-        if may_shrink {
-            return Ok((sizer.shrink(present)?, true));
-        }
-        let grown = sizer.grow(&present)?;
-        if (sizer.test)(&grown)? != Fit::Enough {
-            return Ok((grown, false));
-        }
-        Ok((sizer.shrink(grown)?, true))
+        sizer.shrink(design)
     }
 
     /// Returns `group` with the sizes below the present one that are valid and can be bought.
@@ -310,21 +376,21 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
     }
 
     fn fit(&mut self, candidate: &Candidate) -> Result<Fit, J::Error> {
+        self.fit_with_slack(candidate, None)
+    }
+
+    /// Also accepts a target that fails the screening, if it has any `least_slack`.
+    fn fit_with_slack(
+        &mut self,
+        candidate: &Candidate,
+        least_slack: Option<f64>,
+    ) -> Result<Fit, J::Error> {
         Ok(match self.judge.screen(&self.load(candidate)?)? {
             None => Fit::Enough,
+            Some(miss) if least_slack.is_some_and(|least| miss.slack >= least) => Fit::Enough,
             Some(miss) if miss.is_of_voice() => Fit::BlocksVoice,
             Some(_) => Fit::TooSmall,
         })
-    }
-
-    /// Like [`Self::fit`], but only a design that full runs confirm is enough.
-    fn confirmed_fit(&mut self, candidate: &Candidate) -> Result<Fit, J::Error> {
-        let fit = self.fit(candidate)?;
-        if fit != Fit::Enough {
-            return Ok(fit);
-        }
-        let verdict = self.judge.confirm(&self.load(candidate)?)?;
-        Ok(if verdict == Some(TargetVerdict::Yes) { Fit::Enough } else { Fit::TooSmall })
     }
 
     /// Describes `design`, unless it has no setting.
@@ -342,6 +408,11 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
             set: options(design),
         }))
     }
+}
+
+fn reservation_count(design: &Candidate) -> usize {
+    let actions = design.structure.applied();
+    actions.iter().filter(|action| matches!(action, Action::Reserve(..))).count()
 }
 
 fn sorted(mut actions: Vec<Action>) -> Vec<Action> {

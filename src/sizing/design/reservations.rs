@@ -15,13 +15,20 @@ use crate::sizing::results::proposal::{ChangeKind, Item};
 /// The blocking probability of the reserved lines alone. It leaves room for retries and dropped calls.
 const BLOCKING: f64 = 0.002;
 
-/// Returns the lines that callers need while a batch may be going out, or `None` if the two never meet.
+/// Returns the lines that callers need while a batch or the backlog of a scheduled outage may be going out, or
+/// `None` if they never meet either.
 pub(super) fn lines_for_callers(scenario: &Scenario) -> Option<u32> {
     let mut periods =
         Vec::from_iter(scenario.has_random_surges().then(|| scenario.measured_window()));
     for (source, burst) in Peaks::of(scenario).largest_bursts() {
         let (from, lifetime) = (burst.window.from, scenario.traffic[source].longest_lifetime());
         periods.extend(lifetime.map(|lifetime| Window { from, until: from + lifetime }));
+    }
+    for outage in scenario.scheduled_outages() {
+        if scenario.has_traffic(outage, Some(events::Direction::Outgoing)) {
+            // A site with twice the lines that it needs takes as long to catch up as it was down.
+            periods.push(Window { from: outage.from, until: outage.until + outage.length() });
+        }
     }
     let erlangs = peak_erlangs(scenario, &periods, Some(Direction::Incoming));
     (erlangs > 0.0).then(|| lines_for(erlangs, BLOCKING))

@@ -1,7 +1,7 @@
 //! Follows the sizing of a site that misses a target: finds what it needs with other settings, and without its
 //! own faults.
 
-use super::judge::SituationJudge;
+use super::judge::{Goal, SituationJudge};
 use super::{Answer, Plan, PlanRequest, PlanSearch};
 use crate::analysis::error::AnalysisError;
 use crate::analysis::experiment::outage::Outage;
@@ -9,29 +9,37 @@ use crate::scenario::Scenario;
 use crate::sizing::results::plan_advice::{PresentSite, SettingAdvice, SizeWithoutFaults};
 
 /// Counts all lines and channels.
-fn total_size(scenario: &Scenario) -> u32 {
+pub(super) fn total_size(scenario: &Scenario) -> u32 {
     scenario.part_sizes().iter().map(|part| part.size).sum()
 }
 
 impl PlanSearch<'_> {
-    /// Returns settings against batches, if the `present` site needs fewer lines and channels with them than
-    /// `plan` asks for.
+    /// Returns settings against backlogs, with the lines and channels that the `present` site then needs.
     pub(super) fn settings_with_purchase(
         &self,
-        plan: &Plan,
         present: &PresentSite,
     ) -> Result<Option<SettingAdvice>, AnalysisError> {
-        let needed = self.total_needed(plan)?;
-        if needed <= total_size(&self.site.scenario) + 1 {
-            return Ok(None);
-        }
         let purpose = format!("{}; trying a remedy", self.main_result);
-        let mut judge = SituationJudge::new(*self, &purpose);
-        let Some(settings) = self.designer(&mut judge, present).settings_with_purchase()? else {
-            return Ok(None);
-        };
-        let size = total_size(&self.site.with_overrides(&settings.set)?.scenario);
-        Ok((size < needed).then_some(settings))
+        let mut judge = SituationJudge::new(*self, Goal::Sizes, &purpose);
+        self.designer(&mut judge, present).settings_with_purchase()
+    }
+
+    /// Returns whether the values of `--choose` that `plan` asks for add more than one line or channel.
+    pub(super) fn has_large_choice(&self, plan: &Plan) -> Result<bool, AnalysisError> {
+        Ok(!self.axes.is_empty() && self.total_needed(plan)? > total_size(&self.site.scenario) + 1)
+    }
+
+    /// Removes settings that need as many lines and channels as `plan` asks for without them.
+    pub(super) fn drop_settings_without_gain(&self, plan: &mut Plan) -> Result<(), AnalysisError> {
+        if let Some(settings) = &plan.advice.settings
+            && !settings.purchases.is_empty()
+        {
+            let size = total_size(&self.site.with_overrides(&settings.set)?.scenario);
+            if size >= self.total_needed(plan)? {
+                plan.advice.settings = None;
+            }
+        }
+        Ok(())
     }
 
     /// Returns the lines and channels of the answer in `plan`, or the largest number if it has none.

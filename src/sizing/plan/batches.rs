@@ -1,10 +1,14 @@
 //! Tests whether batches without a deadline decide the size, by repeating the search with deadlines.
 
+use super::alternatives::total_size;
 use super::{Answer, Plan, PlanRequest, PlanSearch};
 use crate::analysis::error::AnalysisError;
+use crate::record::sizing::TargetVerdict;
 use crate::scenario::unquote;
 use crate::sizing::cases::RelaxedBatches;
 use crate::sizing::report::capacity::format_capacity;
+use crate::sizing::report::capacity::parts::name_equipment;
+use crate::sizing::report::failover::set_options;
 use crate::sizing::results::batch_advice::BatchAdvice;
 
 impl PlanSearch<'_> {
@@ -17,9 +21,29 @@ impl PlanSearch<'_> {
         };
         let request = &PlanRequest { targets, ..self.request.clone() };
         let requirements = request.requirements(self.work_peaks);
-        let relaxed = PlanSearch { request, requirements, ..*self }.brief_plan(&site)?;
-        let design = relaxed.and_then(|relaxed| self.smaller_design(plan, &relaxed));
+        let search = PlanSearch { request, requirements, ..*self };
+        let design = match &plan.advice.settings {
+            Some(settings) if self.axes.is_empty() => {
+                let size = total_size(&self.site.with_overrides(&settings.set)?.scenario);
+                PlanSearch { site: &site, ..search }.design_below(size)?
+            }
+            _ => search.brief_plan(&site)?.and_then(|relaxed| self.smaller_design(plan, &relaxed)),
+        };
         Ok(design.map(|design| BatchAdvice { design: Some(design), ..advice }))
+    }
+
+    /// Names the equipment with which the site meets its targets, as it is or with settings, if that has fewer
+    /// lines and channels than `size`.
+    fn design_below(&self, size: u32) -> Result<Option<String>, AnalysisError> {
+        let advice = self.first_steps(&self.candidates(None).present_situations())?;
+        if let Some(settings) = &advice.settings {
+            let changed = self.site.with_overrides(&settings.set)?.scenario;
+            let equipment = name_equipment(changed.equipment());
+            let design = format!("{equipment} and `{}`", set_options(&settings.set));
+            return Ok((total_size(&changed) < size).then_some(design));
+        }
+        let enough = advice.present.filter(|present| present.verdict() == TargetVerdict::Yes);
+        Ok(enough.map(|present| format!("the present {}", name_equipment(present.equipment))))
     }
 
     /// Names the answer of `relaxed`, if it is smaller than that of `plan`.

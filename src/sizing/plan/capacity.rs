@@ -8,7 +8,7 @@ use crate::sizing::capacity::resource::SizedResource;
 use crate::sizing::capacity::{CapacityRequest, PlanRuns, plan_capacity};
 use crate::sizing::results::capacity::SituationKind;
 
-/// The usual runs of a size that nobody will buy, because a free setting does as well.
+/// The usual runs of a size that nobody will buy, because a setting needs less.
 const UNWANTED_SIZE_RUNS: u32 = 50;
 
 impl PlanSearch<'_> {
@@ -19,8 +19,9 @@ impl PlanSearch<'_> {
     ) -> Result<Plan, AnalysisError> {
         let mut request = self.capacity_request(resource)?;
         let advice = self.first_steps(&request.situations)?;
-        if advice.free_settings().is_some() {
+        if advice.settings.is_some() {
             request.search_limit = Some(self.limit.rough(UNWANTED_SIZE_RUNS));
+            request.sizes_remedies = false;
         }
         let plan =
             plan_capacity(&request, source).map_err(|error| with_free_settings(error, &advice))?;

@@ -5,13 +5,24 @@ use crate::analysis::error::AnalysisError;
 use crate::base::ordering::StableSort as _;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::LoadedScenario;
-use crate::sizing::capacity::Situation;
 use crate::sizing::capacity::candidates::Candidates;
+use crate::sizing::capacity::{ScreeningStandard, Situation};
 use crate::sizing::design::{DesignJudge, VoiceGuard};
 use crate::sizing::results::capacity::TargetResult;
 
+/// The answer that a design search looks for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Goal {
+    FreeSettings,
+    Sizes,
+    /// Sizes that nobody will buy, because a setting needs less. They may have a line or two to spare.
+    UnwantedSizes,
+}
+
 pub(super) struct SituationJudge<'a> {
     search: PlanSearch<'a>,
+    goal: Goal,
+    standard: ScreeningStandard,
     /// The progress message.
     purpose: &'a str,
     /// Set if the targets of the command leave out the voice calls.
@@ -23,10 +34,12 @@ pub(super) struct SituationJudge<'a> {
 }
 
 impl<'a> SituationJudge<'a> {
-    pub(super) fn new(search: PlanSearch<'a>, purpose: &'a str) -> Self {
+    pub(super) fn new(search: PlanSearch<'a>, goal: Goal, purpose: &'a str) -> Self {
+        let usual = ScreeningStandard::new(search.request.replications);
+        let standard = if goal == Goal::UnwantedSizes { usual.rough() } else { usual };
         let has_own_targets = !search.request.targets.is_empty();
         let voice = if has_own_targets { VoiceGuard::of(search.site) } else { None };
-        Self { search, purpose, voice, hardest: 0, contradicted: Vec::new() }
+        Self { search, goal, standard, purpose, voice, hardest: 0, contradicted: Vec::new() }
     }
 
     /// Returns the situations of `design` that have any checks, each with its index, the hardest first.
@@ -39,6 +52,22 @@ impl<'a> SituationJudge<'a> {
         situations.retain(|(_, situation)| situation.check_count() > 0);
         situations.stable_sort_by_key(|(index, _)| *index != self.hardest);
         Ok(situations)
+    }
+
+    /// Reacts to the `verdict` of full runs on a design that has passed the screening of the situation at `index`.
+    /// Sizes that were merely too near a limit get a wider margin, for which the short runs so far mostly suffice.
+    /// Anything else suggests that short runs cannot judge that situation. Returns whether the screening is now
+    /// stricter.
+    fn tighten_screening(&mut self, index: usize, verdict: TargetVerdict) -> bool {
+        if verdict == TargetVerdict::Undecided && self.goal != Goal::FreeSettings {
+            let Some(stricter) = self.standard.stricter() else { return false };
+            self.standard = stricter;
+        } else if self.contradicted.contains(&index) {
+            return false;
+        } else {
+            self.contradicted.push(index);
+        }
+        true
     }
 
     /// Returns the targets that full runs do not show to be met in `situation`.
@@ -57,8 +86,7 @@ impl DesignJudge for SituationJudge<'_> {
     fn screen(&mut self, design: &LoadedScenario) -> Result<Option<TargetResult>, AnalysisError> {
         let store = &mut self.search.runs();
         for (index, situation) in self.situations(design)? {
-            let mut unmet =
-                situation.screen(self.search.request.replications, store, self.purpose)?;
+            let mut unmet = situation.screen(self.standard, store, self.purpose)?;
             if unmet.is_empty() && self.contradicted.contains(&index) {
                 unmet = self.unconfirmed(&situation)?;
             }
@@ -88,13 +116,16 @@ impl DesignJudge for SituationJudge<'_> {
             // With a given number of runs, an inconclusive target need not be close to its limit.
             if result.verdict == TargetVerdict::Undecided && self.search.limit.is_fixed {
                 verdict = TargetVerdict::Undecided;
-            } else if self.contradicted.contains(&index) {
-                return Ok(Some(result.verdict));
             } else {
-                self.contradicted.push(index);
-                return Ok(None);
+                let is_tightened = self.tighten_screening(index, result.verdict);
+                return Ok((!is_tightened).then_some(result.verdict));
             }
         }
         Ok(Some(verdict))
+    }
+
+    fn is_budget_spent(&self) -> bool {
+        // An optional search ends instead.
+        self.search.budget.is_spent() && !self.search.is_optional
     }
 }

@@ -2,16 +2,18 @@
 //! three steps:
 //!
 //! 1. `present` judges the site as it is.
-//! 2. If that misses a target, `present` also tries the free settings, with the design search and its `judge`.
-//! 3. `capacity` sizes the lines or channels, and `parts` each part by itself where that is needed. With
-//!    `--choose`, `search` sizes one key instead, and `designs` several.
+//! 2. If that misses a target, `present` tries the free settings, with the design search and its `judge`: first
+//!    alone, and then with the lines or channels that they need.
+//! 3. `capacity` sizes the lines or channels without those settings, and `parts` each part by itself where that
+//!    is needed. With `--choose`, `designs` sizes the chosen keys instead, and `search` presents a single one.
 //!
-//! If the site needs a purchase, `alternatives` and `batches` then look for ways to need less.
+//! If the site needs a purchase, `alternatives` and `batches` then look for ways to need less. All steps share
+//! one `budget`.
 
-mod advice_runs;
 mod alternatives;
 mod answer;
 mod batches;
+mod budget;
 mod capacity;
 mod designs;
 mod errors;
@@ -24,11 +26,10 @@ mod search;
 mod tests;
 mod work_peaks;
 
-use std::cell::RefCell;
-
-use self::advice_runs::{BudgetedRuns, advice_budget};
 pub(crate) use self::answer::Answer;
 pub use self::answer::Plan;
+use self::budget::{BudgetedRuns, PlanBudget};
+use self::judge::Goal;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::store::study::{check_replications, restart_note};
@@ -43,7 +44,7 @@ use crate::sizing::capacity::candidates::Candidates;
 use crate::sizing::capacity::resource::SizedResource;
 use crate::sizing::capacity::{PlanRuns, RemedyRuns};
 use crate::sizing::cases::Requirements;
-use crate::sizing::cases::evaluation::{FaxBudget, RunLimit};
+use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::cases::situations;
 use crate::sizing::report::capacity::{format_capacity, parts as part_wording};
 use crate::sizing::report::failover::set_options;
@@ -170,11 +171,13 @@ impl Analysis {
             Vec::new()
         };
         let requirements = request.requirements(&work_peaks);
+        let searches = (1 + request.also.len()) * axes.len().max(1);
         let search = PlanSearch {
             work_peaks: &work_peaks,
             is_brief: false,
-            main_result: "",
-            budget: None,
+            main_result: "the site misses a target",
+            budget: &PlanBudget::new(&loaded.scenario, limit, searches),
+            is_optional: false,
             analysis: self,
             site: loaded,
             request,
@@ -183,11 +186,9 @@ impl Analysis {
             limit,
         };
         let has_outdated_folder = !self.open_run_log()?;
-        let mut plan = Plan { has_outdated_folder, ..search.find_answer()? };
-        match search.complete(&mut plan) {
-            Err(AnalysisError::Cancelled(progress)) => plan.cancellation = Some(progress),
-            result => result?,
-        }
+        let result = search.plan();
+        self.store.monitor.set_spent_budget(None);
+        let mut plan = Plan { has_outdated_folder, ..result? };
         plan.answer.add_changes(loaded);
         self.store.note_saved_runs();
         Ok(plan)
@@ -243,20 +244,35 @@ struct PlanSearch<'a> {
     /// Whether only the minimum is wanted.
     is_brief: bool,
     work_peaks: &'a [Time],
-    /// The answer for the user's site, which the searches for advice give as their progress.
+    /// What is known about the user's site when settings or advice are sought, for their progress messages.
     main_result: &'a str,
-    /// Set in the searches for advice.
-    budget: Option<&'a RefCell<FaxBudget>>,
+    budget: &'a PlanBudget,
+    /// Whether the search is for advice, and so ends with the budget.
+    is_optional: bool,
 }
 
 impl<'a> PlanSearch<'a> {
     const fn runs(&self) -> BudgetedRuns<'a> {
-        BudgetedRuns { store: &self.analysis.store, budget: self.budget }
+        BudgetedRuns {
+            store: &self.analysis.store,
+            budget: self.budget,
+            is_optional: self.is_optional,
+        }
     }
 
     fn candidates(&self, resource: Option<&'a SizedResource>) -> Candidates<'a> {
         let Self { site, axes, requirements, .. } = *self;
         Candidates { loaded: site, axes, requirements, resource }
+    }
+
+    /// Finds the answer and the advice. A cancellation keeps an answer that is finished.
+    fn plan(self) -> Result<Plan, AnalysisError> {
+        let mut plan = self.find_answer()?;
+        match self.complete(&mut plan) {
+            Err(AnalysisError::Cancelled(progress)) => plan.cancellation = Some(progress),
+            result => result?,
+        }
+        Ok(plan)
     }
 
     /// Answers a single `--choose` with the values that were tried, and any other request with its situations.
@@ -285,6 +301,7 @@ impl<'a> PlanSearch<'a> {
     /// Adds to a `plan` the sizes of single parts, and the ways to need less.
     fn complete(self, plan: &mut Plan) -> Result<(), AnalysisError> {
         self.add_sizes_by_part(plan)?;
+        self.drop_settings_without_gain(plan)?;
         if plan.advice.free_settings().is_some() {
             return Ok(());
         }
@@ -292,10 +309,10 @@ impl<'a> PlanSearch<'a> {
             || "no size was shown to be enough".to_owned(),
             |design| format!("the targets are met with {design}"),
         );
-        let budget = RefCell::new(advice_budget(&self.site.scenario));
-        let result = PlanSearch { main_result, budget: Some(&budget), ..self }.add_advice(plan);
+        self.budget.start_advice();
+        let result = PlanSearch { main_result, is_optional: true, ..self }.add_advice(plan);
         match result {
-            Err(AnalysisError::Incomplete(_)) if budget.borrow().is_spent() => {
+            Err(AnalysisError::Incomplete(_)) if self.budget.is_spent() => {
                 plan.advice.is_cut_short = true;
                 Ok(())
             }
@@ -307,8 +324,12 @@ impl<'a> PlanSearch<'a> {
     fn add_advice(&self, plan: &mut Plan) -> Result<(), AnalysisError> {
         let mut missed = plan.advice.present.clone();
         missed.take_if(|present| present.verdict() != TargetVerdict::No);
-        if let Some(present) = &missed {
-            plan.advice.settings = self.settings_with_purchase(plan, present)?;
+        if let Some(present) = &missed
+            && self.has_large_choice(plan)?
+        {
+            plan.advice.settings = self.settings_with_purchase(present)?;
+            plan.advice.follows_choice = true;
+            self.drop_settings_without_gain(plan)?;
         }
         plan.advice.batches = self.batch_advice(plan)?;
         if let (Some(present), None) = (&missed, &plan.advice.settings) {
@@ -319,8 +340,21 @@ impl<'a> PlanSearch<'a> {
 
     /// The values of `--choose` are the user's, so they are not sized again.
     fn add_sizes_by_part(&self, plan: &mut Plan) -> Result<(), AnalysisError> {
-        if let (Answer::Capacity(capacity), []) = (&mut plan.answer, self.axes) {
-            capacity.by_part = self.sizes_by_part(capacity)?;
+        let (Answer::Capacity(capacity), []) = (&mut plan.answer, self.axes) else { return Ok(()) };
+        if plan.advice.settings.is_none() {
+            capacity.by_part = self.sizes_by_part(capacity, Goal::Sizes)?;
+            return Ok(());
+        }
+        // A setting needs less, so these sizes are given only if few runs find them.
+        self.budget.start_unwanted_sizes();
+        let search = PlanSearch { is_optional: true, ..*self };
+        match search.sizes_by_part(capacity, Goal::UnwantedSizes) {
+            Ok(sizes) => {
+                capacity.by_part =
+                    sizes.filter(|sizes| sizes.design.verdict != TargetVerdict::Undecided);
+            }
+            Err(AnalysisError::Incomplete(_)) if self.budget.is_spent() => {}
+            Err(error) => return Err(error),
         }
         Ok(())
     }

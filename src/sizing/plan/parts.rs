@@ -1,7 +1,7 @@
 //! Sizes each server and trunk by itself, where one number cannot describe them or cannot be bought.
 
 use super::PlanSearch;
-use super::judge::SituationJudge;
+use super::judge::{Goal, SituationJudge};
 use crate::analysis::error::AnalysisError;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::capacity::assess;
@@ -18,6 +18,7 @@ impl PlanSearch<'_> {
     pub(super) fn sizes_by_part(
         &self,
         plan: &CapacityPlan,
+        goal: Goal,
     ) -> Result<Option<SizesByPart>, AnalysisError> {
         let scenario = &self.site.scenario;
         let required = plan.situations.iter().filter(|situation| {
@@ -35,7 +36,7 @@ impl PlanSearch<'_> {
         if !(is_only_answer || trunks_differ || servers_differ && !is_enough) {
             return Ok(None);
         }
-        let mut judge = SituationJudge::new(*self, PURPOSE);
+        let mut judge = SituationJudge::new(*self, goal, PURPOSE);
         let mut designer = PlanDesigner::new(self.site.clone(), &mut judge);
         let set = match (is_enough, scenario.trunks.is_empty()) {
             (false, _) => designer.larger_sizes()?,

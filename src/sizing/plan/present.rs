@@ -1,7 +1,7 @@
 //! The first two steps of every plan: it judges the site as it is, and tries the free settings if that misses.
 
 use super::PlanSearch;
-use super::judge::SituationJudge;
+use super::judge::{Goal, SituationJudge};
 use crate::analysis::error::AnalysisError;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::LoadedScenario;
@@ -12,9 +12,6 @@ use crate::sizing::results::capacity::SituationKind;
 use crate::sizing::results::plan_advice::{PlanAdvice, PresentSite};
 
 const PURPOSE: &str = "is the site enough as it is?";
-
-/// With fewer faxes in a run, the whole answer follows at once.
-const MIN_ANNOUNCED_FAXES: f64 = 1_000.0;
 
 impl PlanSearch<'_> {
     /// Takes both steps, given the `situations` of the site as it is. The search for sizes uses the same runs.
@@ -27,21 +24,26 @@ impl PlanSearch<'_> {
             return Ok(advice);
         }
         let present = self.judge_present(situations)?;
-        if self.site.scenario.simulated_faxes() >= MIN_ANNOUNCED_FAXES {
+        if !self.is_optional {
             let verdict = describe_present(&present);
             self.analysis.store.monitor.announce(&format!("{verdict} Searching for sizes..."));
         }
         if present.verdict() == TargetVerdict::No {
-            let purpose = "the site misses a target; trying free settings";
-            let mut judge = SituationJudge::new(*self, purpose);
+            let purpose = &format!("{}; trying free settings", self.main_result);
+            let mut judge = SituationJudge::new(*self, Goal::FreeSettings, purpose);
             advice.settings = self.designer(&mut judge, &present).free_settings()?;
+            // The values of `--choose` are the user's question, so they are searched first.
+            if advice.settings.is_none() && self.axes.is_empty() {
+                advice.settings = self.settings_with_purchase(&present)?;
+            }
         }
         Ok(PlanAdvice { present: Some(present), ..advice })
     }
 
     fn judge_present(&self, situations: &[Situation]) -> Result<PresentSite, AnalysisError> {
         let scenario = &self.site.scenario;
-        let store = &mut &self.analysis.store;
+        let store = &mut self.runs();
+        let purpose = if self.is_optional { self.main_result } else { PURPOSE };
         let mut present = PresentSite {
             equipment: scenario.equipment(),
             shortfall: None,
@@ -55,11 +57,11 @@ impl PlanSearch<'_> {
             // Nobody has asked for the targets to hold on a busy day.
             if matches!(kind, SituationKind::BusyDay(_))
                 || situation.check_count() == 0
-                || situation.is_harmless_further_time(self.request.replications, store, PURPOSE)?
+                || situation.is_harmless_further_time(self.request.replications, store, purpose)?
             {
                 continue;
             }
-            for result in situation.unmet_targets(self.limit, store, PURPOSE)? {
+            for result in situation.unmet_targets(self.limit, store, purpose)? {
                 if result.verdict.rank() < present.verdict().rank() {
                     present.shortfall = Some((kind.clone(), result));
                 }

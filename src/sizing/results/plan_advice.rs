@@ -12,6 +12,8 @@ pub(crate) struct PlanAdvice {
     /// `None` if the site cannot be judged as it is.
     pub(crate) present: Option<PresentSite>,
     pub(crate) settings: Option<SettingAdvice>,
+    /// Whether `settings` only follow the values of `--choose`, instead of leading the answer.
+    pub(crate) follows_choice: bool,
     pub(crate) without_faults: Option<SizeWithoutFaults>,
     pub(crate) batches: Option<BatchAdvice>,
     /// Whether the search for these changes reached its budget.

@@ -8,7 +8,22 @@ use crate::sizing::results::capacity::{CapacityPlan, Remedy, SituationKind};
 use crate::sizing::results::designs::Design;
 
 pub(super) fn of(Plan { answer, advice, .. }: &Plan) -> Result<(), Failure> {
-    let condition = if advice.settings.is_some() { " without the free change" } else { "" };
+    if advice.settings.is_none() {
+        return of_answer(answer, "");
+    }
+    match of_answer(answer, " without the free change") {
+        // A size is enough with the free change, and the sizes without it get few runs.
+        Err(failure)
+            if failure.exit == Exit::Undecided && matches!(answer, Answer::Capacity(_)) =>
+        {
+            Ok(())
+        }
+        status => status,
+    }
+}
+
+/// `condition` ends the message on a miss.
+fn of_answer(answer: &Answer, condition: &str) -> Result<(), Failure> {
     match answer {
         Answer::Capacity(plan) => match &plan.by_part {
             Some(sizes) if plan.has_unequal_servers => check_found(&sizes.design, condition),

@@ -6,7 +6,7 @@ use super::run_limit::RunLimit;
 use crate::analysis::experiment::run_source::{CaseRun, Extent, RunSource};
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
-use crate::sizing::cases::criteria::Criteria;
+use crate::sizing::cases::criteria::{Criteria, TargetCheck};
 use crate::sizing::cases::excerpts::CorrectedEstimate;
 use crate::sizing::results::capacity::{FailedParts, ServiceTarget, TargetResult};
 
@@ -109,17 +109,8 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
         first: u32,
         (source, purpose): Runs<'_, R, E>,
     ) -> Result<(), E> {
-        let first_checkpoint = self.judge.first_checkpoint();
-        let early = [first, 2 * first].into_iter().filter(|&count| count < first_checkpoint);
-        for (step, count) in early.chain(self.judge.checkpoints()).enumerate() {
-            self.extend(count, (source, purpose))?;
-            if step == 0 {
-                self.skip_quiet_checks();
-            }
-            self.settle_plain_checks();
-            if count >= first_checkpoint {
-                self.update_verdicts();
-            }
+        for count in self.judge.early_checkpoints(first) {
+            self.judge_early(count, (source, purpose))?;
             if self.cases().into_iter().all(|case| self.open_checks(case).next().is_none()) {
                 break;
             }
@@ -127,6 +118,64 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
         self.update_verdicts();
         self.skip_quiet_checks();
         Ok(())
+    }
+
+    /// Takes one step of [`Self::decide_early`]: gives `count` runs to each case that is still undecided.
+    pub(crate) fn judge_early<E>(&mut self, count: u32, runs: Runs<'_, R, E>) -> Result<(), E> {
+        let is_first_step = self.runs.iter().all(Vec::is_empty);
+        let mut cases = self.cases();
+        cases.retain(|&case| {
+            is_first_step || self.verdicts[case].contains(&TargetVerdict::Undecided)
+        });
+        self.extend_cases(&cases, count, runs)?;
+        if is_first_step {
+            self.skip_quiet_checks();
+        }
+        self.settle_plain_checks();
+        if count >= self.judge.first_checkpoint() {
+            self.update_verdicts();
+        }
+        Ok(())
+    }
+
+    /// Ends the steps of [`Self::judge_early`]. An undecided check counts as met if it has the `required` slack.
+    pub(crate) fn accept_slack(&mut self, required: f64) {
+        self.update_verdicts();
+        self.skip_quiet_checks();
+        for case in self.cases() {
+            for check in 0..self.criteria.checks.len() {
+                if self.verdicts[case][check] == TargetVerdict::Undecided
+                    && !self.evidence(case, check).lacks_slack(required)
+                {
+                    self.verdicts[case][check] = TargetVerdict::Yes;
+                }
+            }
+        }
+    }
+
+    /// Returns the checks that are worth further runs in a search that accepts an undecided value with the
+    /// `required` slack. There are none once a check is missed, or clearly lacks that slack.
+    pub(crate) fn doubtful_checks(&self, required: f64) -> Vec<TargetCheck> {
+        if self.verdict() == TargetVerdict::No {
+            return Vec::new();
+        }
+        let mut is_doubtful = vec![false; self.criteria.checks.len()];
+        for case in self.cases() {
+            for (check, verdict) in self.verdicts[case].iter().enumerate() {
+                if *verdict != TargetVerdict::Undecided {
+                    continue;
+                }
+                let evidence = self.evidence(case, check);
+                let lacks_slack = evidence.lacks_slack(required) && !evidence.is_only_noise();
+                let has_enough_runs = evidence.runs >= self.judge.first_checkpoint() as usize;
+                if lacks_slack && has_enough_runs && !evidence.may_reach(required) {
+                    return Vec::new();
+                }
+                is_doubtful[check] |= lacks_slack || self.judge.wants_runs(&evidence);
+            }
+        }
+        let checks = self.criteria.checks.iter().zip(is_doubtful);
+        checks.filter(|(_, is_doubtful)| *is_doubtful).map(|(check, _)| check.clone()).collect()
     }
 
     /// Leaves out the checks that show [only noise](Evidence::is_only_noise), for a search whose result other
@@ -277,8 +326,11 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
                 return false;
             }
             let evidence = self.evidence(case, check);
-            // After a miss, a value between half and twice the limit is not worth its many runs.
-            let is_costly = is_missed && (-1.0..0.5).contains(&evidence.slack());
+            // After a miss, a value between half and twice the limit is not worth its many runs, and no
+            // other value is worth more than the usual ones.
+            let is_costly = is_missed
+                && ((-1.0..0.5).contains(&evidence.slack())
+                    || evidence.full_runs >= self.judge.limit().usual as usize);
             !is_costly && self.judge.wants_runs(&evidence)
         })
     }

@@ -30,6 +30,11 @@ impl FaxBudget {
         self.remaining = self.remaining.min(faxes);
     }
 
+    /// Leaves exactly so many `faxes`. The runs that have been charged stay free.
+    pub(crate) const fn reset_to(&mut self, faxes: f64) {
+        self.remaining = faxes;
+    }
+
     pub(crate) fn charge(&mut self, runs: &[impl KeyedRun]) {
         for run in runs {
             let case = self.cases.entry(run.case_key()).or_insert_with(|| ChargedCase {
@@ -40,6 +45,10 @@ impl FaxBudget {
                 self.remaining -= case.faxes_per_run;
             }
         }
+    }
+
+    pub(crate) const fn remaining(&self) -> f64 {
+        self.remaining
     }
 
     pub(crate) fn is_spent(&self) -> bool {

@@ -39,6 +39,9 @@ const MAX_ROUGH_FAMILY: usize = 4;
 /// standard deviations to decide it. That happens in under 7 % of cases.
 const FUTILITY_DEVIATIONS: f64 = 1.5;
 
+/// A search allows for this many standard errors in the slack of a value.
+const SLACK_DEVIATIONS: f64 = 1.5;
+
 /// A value is near its limit if they differ by less than this part of what the limit allows.
 const NEAR: f64 = 0.2;
 
@@ -161,6 +164,23 @@ impl Evidence<'_> {
             && self.allowed_failures() >= Some(AMPLE_FAILURES)
     }
 
+    /// Returns the amount by which chance may well have changed the slack.
+    fn slack_error(&self) -> Option<f64> {
+        let error = self.tested_excess().standard_error()?;
+        Some(SLACK_DEVIATIONS * error / allowance(self.claim).max(1e-6))
+    }
+
+    /// Returns whether the value has less than the `required` slack, or less than chance explains.
+    pub(super) fn lacks_slack(&self, required: f64) -> bool {
+        self.estimate.value().is_some()
+            && self.slack() < self.slack_error().unwrap_or(0.0).clamp(required, PLAIN_SLACK)
+    }
+
+    /// Returns whether further runs may well raise the slack to the `required` one.
+    pub(super) fn may_reach(&self, required: f64) -> bool {
+        self.slack_error().is_none_or(|error| self.slack() + error >= required)
+    }
+
     /// Returns the distance from the limit on the passing side, relative to what the target allows,
     /// so that different targets can be compared.
     pub(super) fn slack(&self) -> f64 {
@@ -211,6 +231,12 @@ impl Judge {
         std::iter::successors(Some(self.first_checkpoint()), move |&runs| {
             (runs < most).then(|| (runs + runs / 2).min(if runs < usual { usual } else { most }))
         })
+    }
+
+    /// Like [`Self::checkpoints`], for a search that already looks after the `first` runs.
+    pub(crate) fn early_checkpoints(self, first: u32) -> impl Iterator<Item = u32> {
+        let early = [first, 2 * first].into_iter();
+        early.filter(move |&count| count < self.first_checkpoint()).chain(self.checkpoints())
     }
 
     /// Returns the checkpoint by which a check will be decided, or known to be near its limit.

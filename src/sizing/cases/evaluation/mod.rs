@@ -17,4 +17,4 @@ pub(crate) mod worst_time;
 pub(crate) use self::evaluator::Evaluator;
 pub(crate) use self::fax_budget::FaxBudget;
 pub(crate) use self::judge::Judge;
-pub(crate) use self::run_limit::{RunLimit, has_uneven_runs, is_large_site};
+pub(crate) use self::run_limit::{RUN_OVERHEAD, RunLimit, has_uneven_runs, is_large_site};

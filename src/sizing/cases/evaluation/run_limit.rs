@@ -9,7 +9,7 @@ use crate::scenario::Scenario;
 const FAX_BUDGET: f64 = 800_000.0;
 
 /// Setting up a run takes about as long as simulating this many faxes.
-pub(super) const RUN_OVERHEAD: f64 = 20.0;
+pub(crate) const RUN_OVERHEAD: f64 = 20.0;
 
 /// A rough answer gets the budget divided by this.
 const ROUGH_DIVISOR: u32 = 10;
@@ -62,8 +62,18 @@ impl RunLimit {
         let hours = (outage.length().as_secs_f64() / 3_600.0).max(1.0);
         let affordable =
             SCREENING_BUDGET / (scenario.expected_faxes_in(outage) / hours + RUN_OVERHEAD);
-        let least = if has_uneven_runs(scenario) { 60 } else { 20 };
+        let least = Self::least_screening_runs(scenario);
         (affordable as u32).min(chosen.map_or(u32::MAX, |runs| 4 * runs)).max(least)
+    }
+
+    /// Returns the runs that a search may spend on one case of a candidate, whatever they cost.
+    pub(crate) fn least_screening_runs(scenario: &Scenario) -> u32 {
+        if has_uneven_runs(scenario) { 60 } else { 20 }
+    }
+
+    /// Returns the faxes that a verdict near its limit may simulate in `scenario`, or the default if that is more.
+    pub(crate) fn faxes_per_verdict(self, scenario: &Scenario) -> f64 {
+        FAX_BUDGET.max(f64::from(self.most) * (scenario.simulated_faxes() + RUN_OVERHEAD))
     }
 
     /// Returns the limit for a rough answer, which usually gets at most `runs`.

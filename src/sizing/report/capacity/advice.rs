@@ -40,16 +40,21 @@ fn condition(PresentSite { shortfall, start, end, .. }: &PresentSite) -> String 
     }
 }
 
-/// Returns the sentences on the free settings, if there are any.
-fn describe_free_settings(advice: &PlanAdvice) -> Option<Vec<String>> {
-    let settings = advice.free_settings()?;
+/// Returns the sentences on the settings and their purchases, if those lead the answer.
+fn describe_settings(advice: &PlanAdvice) -> Option<Vec<String>> {
+    let settings = advice.settings.as_ref().filter(|_| !advice.follows_choice)?;
     let present = advice.present.as_ref()?;
-    let verdict = format!(
-        "The site misses a target{}, but a free change lets it meet all with its {}: `{}`.",
-        condition(present),
-        parts::name_equipment(present.equipment),
-        set_options(&settings.set)
-    );
+    let remedy = if settings.purchases.is_empty() {
+        let equipment = parts::name_equipment(present.equipment);
+        format!(", but a free change lets it meet all with its {equipment}")
+    } else {
+        format!(
+            ". With a free change, it is enough to grow to {}",
+            parts::name(&settings.purchases)
+        )
+    };
+    let options = set_options(&settings.set);
+    let verdict = format!("The site misses a target{}{remedy}: `{options}`.", condition(present));
     Some(vec![verdict, describe_changes(settings)])
 }
 
@@ -69,9 +74,9 @@ pub(crate) fn describe_changes(settings: &SettingAdvice) -> String {
     sentences.join(" ")
 }
 
-/// Puts the free settings before the sentences of an `answer`, and the alternatives after them.
+/// Puts the settings before the sentences of an `answer`, and the alternatives after them.
 pub(super) fn around(advice: &PlanAdvice, mut answer: Vec<String>) -> Vec<String> {
-    let mut sentences = describe_free_settings(advice).unwrap_or_default();
+    let mut sentences = describe_settings(advice).unwrap_or_default();
     if let (false, Some(first)) = (sentences.is_empty(), answer.first_mut()) {
         *first = format!("{WITHOUT_SETTINGS}, {}", lowercase_first(first));
     }
@@ -91,7 +96,7 @@ pub(super) fn around_choice(advice: &PlanAdvice, answer: Vec<String>) -> Vec<Str
 
 /// Returns the lines that precede the answer of a search along one key.
 pub(crate) fn opening_lines(advice: &PlanAdvice) -> String {
-    match (describe_free_settings(advice), &advice.present) {
+    match (describe_settings(advice), &advice.present) {
         (Some(sentences), _) => {
             format!("{BOLD}{}{BOLD:#}\n{WITHOUT_SETTINGS}:\n", sentences.join("\n"))
         }
@@ -103,7 +108,7 @@ pub(crate) fn opening_lines(advice: &PlanAdvice) -> String {
 /// Returns the sentences on the ways to need less than the answer says.
 pub(crate) fn alternatives(advice: &PlanAdvice) -> Vec<String> {
     let mut sentences = Vec::new();
-    if let Some(settings) = advice.settings.as_ref().filter(|own| !own.purchases.is_empty()) {
+    if let Some(settings) = advice.settings.as_ref().filter(|_| advice.follows_choice) {
         sentences.push(format!(
             "If a setting changes too, it is enough to grow to {}: `{}`.",
             parts::name(&settings.purchases),
@@ -120,9 +125,7 @@ pub(crate) fn alternatives(advice: &PlanAdvice) -> Vec<String> {
     }
     sentences.extend(batch_advice::sentences(advice.batches.as_ref()));
     if advice.is_cut_short {
-        sentences.push("The search for ways to need less reached its limit of runs. If the site has a batch, plan \
-             again with a higher `priority` number for it, and with `incoming-only` lines for callers."
-                .to_owned());
+        sentences.push("The search for ways to need less reached its limit of runs.".to_owned());
     }
     sentences
 }

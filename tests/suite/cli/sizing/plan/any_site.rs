@@ -224,3 +224,24 @@ fn only_a_real_difference_puts_an_outage_on_a_late_day() {
     let month_end = format!("{month}\n[[traffic]]\nat = '28 d'\nbatch = 80\ndeadline = '2 h'\n");
     assert!(last_start(&TestDir::new(&month_end)) >= 28.0 * DAY);
 }
+
+/// A batch takes all lines of its server, however many there are.
+#[test]
+fn lines_are_reserved_against_a_backlog_before_more_are_bought() {
+    let dir = TestDir::new(
+        "length = '4 h'\nservers.fax.lines = 3\n\
+         documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
+         traffic = [{ from = 'remote', rate = '60 /h' }, { rate = '30 /h' }, { at = '1 h', batch = 60 }]",
+    );
+    let answer = dir.faxsim("plan office.toml --json").json();
+    let set = answer["change_with_purchase"]["set"].as_array().expect("a change is advised");
+    let options: Vec<_> = set.iter().map(|option| option.as_str().unwrap()).collect();
+    let lines = options.iter().find_map(|option| option.strip_prefix("servers.fax.lines="));
+    assert!(lines.unwrap().parse::<u32>().unwrap() < 20, "{options:?}");
+    assert!(options.iter().any(|option| option.contains("incoming-only")), "{options:?}");
+
+    let text = dir.faxsim("plan office.toml").stdout;
+    assert!(text.starts_with("The site misses a target. With a free change"), "{text}");
+    let changed = dir.faxsim(&format!("plan office.toml --json --set {}", options.join(" --set ")));
+    assert_eq!(changed.json()["situations"][0]["verdict"], "met", "{changed:?}");
+}
