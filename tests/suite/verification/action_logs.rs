@@ -218,6 +218,9 @@ fn safety_violations_of_mutants_replay_identically() {
 /// A peer takes a job over, and then the peer's disk fails. The former owner learns of the takeover
 /// late, and has made a replica in the meantime. No running server owns the job, so that replica
 /// does not count as restoring the lost copy.
+///
+/// The log shows a limit of a single copy. The notice of a takeover (**z**) does not identify its
+/// handover, so the former owner cannot tell that it is stale, and has the replica discarded.
 #[test]
 fn ownerless_replica_does_not_restore_a_lost_copy() {
     let result = replay_log(include_str!("../../fixtures/late-word.log"));

@@ -7,7 +7,7 @@
 //!
 //! In the fuzzer's results, `broken` holds the violations, `invariant` names the violated invariant,
 //! `marks` holds the coverage counts, and `twice` counts the runs repeated to check determinism.
-//! `tests/fixtures/README.md` describes the stored logs that the regression tests replay.
+//! The regression tests replay logs in `tests/fixtures`.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -179,7 +179,7 @@ fn oversized_documents_do_not_starve_lower_priorities() {
 }
 
 /// A server takes over a job from a peer that it believes dead. During the call, it learns that the
-/// peer has already sent the fax.
+/// peer has already sent the fax. It must hang up before deleting the fax.
 #[test]
 fn server_hangs_up_on_learning_the_fax_was_already_sent() {
     let lines = action_lines(include_str!("../../fixtures/result-during-call.log"));
@@ -207,7 +207,8 @@ fn server_abandoned_by_its_client_displaces_no_replica() {
 /// The owner of a received fax (the server that deals with its client) holds no copy of it, and
 /// the server with the replica fails permanently. Meanwhile the client gets the fax from a third
 /// server. In the first log that server is a helper, which stored the fax for the owner. In the
-/// second log the fax has changed owners twice.
+/// second log the fax has changed owners twice. The owner must keep notifying the client, which then
+/// confirms that it has the fax.
 #[test]
 fn owner_learns_from_client_that_the_fax_was_delivered() {
     let helper_case = action_lines(include_str!("../../fixtures/helper-not-heeded.log"));
@@ -217,7 +218,8 @@ fn owner_learns_from_client_that_the_fax_was_delivered() {
 }
 
 /// A helper (a peer that has taken over a fax) sends the fax of a server that has died. The helper
-/// then dies too, before the client is notified.
+/// then dies too, before the client is notified. When the mirror asks over the PSTN who has the job,
+/// the helper must therefore reply with the result.
 #[test]
 fn result_survives_the_death_of_its_helper() {
     let lines = action_lines(include_str!("../../fixtures/result-with-one.log"));
