@@ -4,6 +4,7 @@ mod examples;
 mod findings;
 #[cfg(unix)]
 mod help;
+mod invariants;
 mod keys;
 mod layers;
 mod links;
@@ -11,4 +12,6 @@ mod links;
 mod readme;
 mod recipes;
 mod reports;
+#[cfg(unix)]
+mod snippets;
 mod studies;
