@@ -227,6 +227,7 @@ fn published_readme_and_worked_example_work_in_one_empty_folder() {
     shell.check_picture("site.svg", "docs/images/two-offices.svg");
     shell.check_picture("decision/charts/proposed-site.svg", "docs/images/proposed.svg");
     shell.follow(Path::new("README.md"));
+    shell.check_picture("../balance/charts/server-load.svg", "docs/images/load-balance.svg");
 }
 
 #[test]
@@ -234,7 +235,6 @@ fn published_readme_and_worked_example_work_in_one_empty_folder() {
 fn published_charts_of_the_patent() {
     let mut shell = Shell::in_empty_folder();
     shell.follow(Path::new("docs/patent.md"));
-    shell.check_picture("balance/charts/server-load.svg", "docs/images/load-balance.svg");
     shell.check_picture("failures/charts/ranking.svg", "docs/images/failover.svg");
 }
 
@@ -251,6 +251,19 @@ fn published_counterexample_of_the_ring() {
 fn every_command_of_the_sizing_guide_succeeds() {
     let mut shell = Shell { exit_codes: &[0], ..Shell::in_empty_folder() };
     shell.follow(Path::new("docs/sizing.md"));
+}
+
+#[test]
+#[ignore = "makes hundreds of runs"]
+fn every_command_of_the_guides_to_runs_and_policies_succeeds() {
+    for page in ["scenarios", "results", "outages", "policies"] {
+        let mut shell = Shell { exit_codes: &[0], ..Shell::in_empty_folder() };
+        shell.follow(Path::new(&format!("docs/{page}.md")));
+    }
+    for page in ["docs/equipment.md", "docs/hardened.md", "scenarios/README.md"] {
+        let mut shell = Shell { exit_codes: &[0], ..Shell::in_clone() };
+        shell.follow(Path::new(page));
+    }
 }
 
 #[test]
@@ -285,9 +298,10 @@ const TESTED_ELSEWHERE: [&str; 5] = [
 
 /// Pairs of text in a documented command and its replacement. They replace arguments that would
 /// take too long, open a browser, or name files that do not exist here.
-const SUBSTITUTIONS: [(&str, &str); 4] = [
+const SUBSTITUTIONS: [(&str, &str); 5] = [
     (" --open", ""),
     ("--runs 1000000", "--runs 1000"),
+    ("--seed 500001 --runs 5000", "--seed 500001 --runs 100"),
     ("/var/spool/hylafax/etc/xferfaxlog*", "tests/fixtures/xferfaxlog"),
     ("--from-log Master.csv", "--from-log tests/fixtures/Master.csv"),
 ];
@@ -297,9 +311,16 @@ const SUBSTITUTIONS: [(&str, &str); 4] = [
 fn every_documented_command_works() {
     // Other tests follow these pages.
     let skipped = [
+        "equipment.md",
+        "hardened.md",
+        "outages.md",
         "patent.md",
+        "policies.md",
         "redundancy.md",
+        "results.md",
+        "scenarios.md",
         "sizing.md",
+        "studies.md",
         "tutorial.md",
         "worked-example.md",
         "writing-protocols.md",

@@ -75,16 +75,30 @@ fn readme_and_its_folder() -> (String, TestDir) {
     (readme, dir)
 }
 
-#[test]
-fn published_readme_shows_what_a_terminal_gets() {
+/// Checks the README's excerpt of what its command `name` prints, which is the first `paragraphs`.
+/// The snapshot of `readme_commands_fit_one_screen` has the whole output.
+fn check_readme_excerpt(name: &str, paragraphs: usize) {
     let (readme, dir) = readme_and_its_folder();
     dir.faxsim("new departments.toml --example three-departments").expect_success();
-    for name in ["run", "compare"] {
-        let mut commands = readme.lines().filter_map(|line| line.strip_prefix("    faxsim "));
-        let command = commands.find(|command| command.starts_with(name)).unwrap();
-        let text = dir.on_terminal(command.trim_end_matches(" --open"));
-        doc_figures::check_section("README.md", name, &format!("```text\n{text}```\n"));
-    }
+    dir.faxsim("new centres.toml --example two-data-centres").expect_success();
+    let mut commands = readme.lines().filter_map(|line| line.strip_prefix("    faxsim "));
+    let command = commands.find(|command| command.starts_with(name)).unwrap();
+    // Standard error has only the progress of the search.
+    let text = dir.on_terminal(&format!("{} 2> /dev/null", command.trim_end_matches(" --open")));
+    let excerpt = text.split("\n\n").take(paragraphs).collect::<Vec<_>>().join("\n\n");
+    doc_figures::check_section("README.md", name, &format!("```text\n{excerpt}\n...\n```\n"));
+}
+
+#[test]
+fn published_readme_shows_what_a_terminal_gets() {
+    check_readme_excerpt("run", 2);
+    check_readme_excerpt("compare", 2);
+}
+
+#[test]
+#[ignore = "makes hundreds of runs"]
+fn published_readme_shows_the_answer_of_plan() {
+    check_readme_excerpt("plan", 2);
 }
 
 #[test]
