@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Recounts the accounts of outages from the JSON trace, on generated sites with overlapping outages.
 
-It follows the definitions in docs/outages.md, and shares no code with faxsim.
+It follows the definitions in docs/outages.md and the comments of src/record/outage_account.rs, and
+shares no code with faxsim.
 
 Usage: outage_recount.py FAXSIM FIRST_SEED SITES
 """

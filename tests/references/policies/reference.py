@@ -1,5 +1,6 @@
-"""A queueing model of faxsim's policies, written from docs/policies.md and docs/keys.md.
+"""A queueing model of faxsim's policies, written from their descriptions.
 
+These are in docs/policies.md, docs/keys.md and the module comments of src/protocol.
 The model covers outgoing faxes without failures, where messages and rendering take no time.
 It must stay independent of faxsim's code, so that the two do not share a bug.
 
