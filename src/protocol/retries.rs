@@ -1,5 +1,12 @@
 //! The retry policy for failed calls: how long to wait after each kind of failure, and when to give
 //! up.
+//!
+//! Attempts belong to the fax, so `dials` and `tries` limit the calls of all servers together. A
+//! call that the server's own modem drops does not count. A fax that two servers work on at once,
+//! after a restart or a pause, can exceed the limits.
+//!
+//! The further rules follow products: `dials-to-person` is from HylaFAX, the limits for one cause
+//! from `FileTime`, `resumes = false` from `NET SatisFAXtion`, and `retry-modem` from FusionPBX.
 
 use serde::{Deserialize, Serialize};
 

@@ -9,6 +9,13 @@
 //! - `job`: the state of each job.
 //! - `sending` and `inbound`: outgoing and incoming faxes.
 //! - `outages`: the handling of failures, repairs and drains.
+//!
+//! The dispatcher dials from the client's own server if that has an idle line. Otherwise it takes
+//! the first server in the file that has one, and prefers servers that the client can reach. It
+//! never splits a fax between disks. Its one queue holds the sum of the servers' `waiting-room`.
+//!
+//! The pool is not a bound on every metric: other policies can spread the load more evenly, or
+//! answer more callers by leaving a backlog unsent.
 
 mod inbound;
 mod job;

@@ -12,6 +12,15 @@
 //! sender learns of such a failure. If the peer crashes while holding the fax, the sender waits for
 //! the peer to restart. The sender's own full disk never causes forwarding, and while the [copies of
 //! forwarded faxes](super::forwarded_copies) take half of it, busy lines do not either.
+//!
+//! Under `ranked`, a server's cost is its expected wait plus its `call-cost`, and a peer also costs
+//! `hand-over-time`. The expected wait is zero if a line is idle. Otherwise it is `call-time` for
+//! each waiting fax and for the new fax, divided by the lines that can send. A tie goes to the
+//! server itself, and then to the first of its `peers`. If a peer rejects the fax, its report is
+//! forgotten and the other servers are ranked again. A fax that has joined a queue stays there.
+//!
+//! A restarted server forgets its handovers, and sends those faxes again. A peer behind a failed
+//! bridge or LAN is treated like one that is down.
 
 use super::PatentStep;
 use super::sharing::Fax;

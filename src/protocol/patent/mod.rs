@@ -7,6 +7,21 @@
 //! servers. Most are named after the patent's components, listed here with their reference
 //! numerals: `diagnosis` (17), `notice` (18), `reception` (19), `diagnosis_start` (20),
 //! `main_control` (59) and `lan_interface` (61).
+//!
+//! Where the patent leaves a step open, it is read as follows. `docs/patent.md` has the readings
+//! that decide a study's results.
+//!
+//! - The whole fax moves: first the pages so far, then the others as they arrive.
+//! - A server deletes its copy after **d** for a stored fax, and after **m** for a sent one.
+//! - **b** and **i** are both requests and replies. A reply goes only to the server that asked, and
+//!   starts no diagnosis.
+//! - The request to process a fax travels in the header of **a** or **k**.
+//! - A peer without a line for a transfer over the PSTN answers **i**. The server then asks the
+//!   next peer, or uses the LAN. A server that cannot call stays on the LAN.
+//! - An outgoing fax waits for space at the peer until it expires. A received fax waits without
+//!   limit.
+//! - Slow rendering is handled like a failed modem, except that the peer also renders. If no peer
+//!   helps, the fax joins the server's own renderer and stays there.
 
 mod diagnosis;
 mod diagnosis_start;

@@ -12,6 +12,15 @@
 //! The queue monitors the servers' heartbeats and reassigns the work of a silent server. The queue
 //! itself has no standby, so its jobs wait while it is down. The queue is addressed like a server,
 //! with an ID one higher than the last fax server's.
+//!
+//! The model is the Shared Services Module of `RightFax`, without its optional standby and routing
+//! rules: <https://atechnologies.com/blog/opentext-rightfax-shared-services-module-pt-1/>.
+//!
+//! All servers together place no more calls to a number than that number has lines. The queue holds
+//! the sum of the servers' `waiting-room`, and rejects a due fax that finds neither a line nor a
+//! place. A fax that a server returns unsent keeps its place. While the queue is down, servers hold
+//! new faxes, up to the store's free space. If its disk fails, queued faxes fail, and received
+//! faxes are lost without notice.
 
 mod history;
 mod index;

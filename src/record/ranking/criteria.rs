@@ -1,4 +1,13 @@
 //! Chooses the criteria that rank the alternatives of a study, and their thresholds.
+//!
+//! - A target is judged in the same peak hours as by `plan`, but scheduled outages are not judged
+//!   separately. Batch means have no peak hours.
+//! - Metrics that the user names have the thresholds of their kind, and no limits. Before a named
+//!   time, the fraction of the faxes that it covers is compared, so that delivering fewer faxes
+//!   never wins.
+//! - Load balance ranks only policies, because spare lines make a load less even.
+//! - Two default metrics rank only if they are named. `delivery_time.p95` includes the time until
+//!   somebody reads a fax, and `jain.carried` rewards equal traffic on unequal servers.
 
 use super::rule::{Criterion, HarmLimit, Threshold};
 use crate::record::alternatives::Dimension;

@@ -1,5 +1,10 @@
 //! Holds each alternative of a study against its baseline, for `compare --fail-if-worse`. Unlike in the
 //! ranking, every criterion counts, and no gain makes up for a setback.
+//!
+//! The gate fails if a setback matters and is significant at 99 %. For lost faxes and duplicates,
+//! significance is enough. It passes once every bound meets its target or is within the tolerated
+//! thresholds. Load balance can fail the gate, but never leaves it undecided. The times of a
+//! baseline that delivers fewer faxes are ignored.
 
 use super::contest::{Contrast, StudyContest};
 use super::criteria::{Aspect, StudyCriterion, tolerates_no_rise};

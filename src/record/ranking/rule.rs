@@ -4,6 +4,17 @@
 //! Every value is a *harm*, of which less is better. Two alternatives are compared by their means, one
 //! criterion after the other, and the first difference that matters is the *reason* for a win. The win is
 //! *sure* if it survives moving every difference to its unfavourable bound.
+//!
+//! 1. Each alternative stands above those that it beats. If neither of two beats the other, the
+//!    faster is listed first. A third alternative never swaps two others.
+//! 2. The unfavourable bound is Student's one-sided 95 % bound for the paired differences, or for
+//!    the setbacks alone if that is lower. A winner must pass every such test, so they need no
+//!    Bonferroni correction.
+//! 3. A study is undecided if an alternative that nobody significantly beats is beaten in its
+//!    means. Load balance leaves no study undecided.
+//!
+//! Significance decides no order, because with enough runs even a tiny difference is significant,
+//! and with few runs a large one is not. `criteria.rs` has the criteria and their thresholds.
 
 use std::cmp::Reverse;
 

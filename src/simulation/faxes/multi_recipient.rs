@@ -3,6 +3,9 @@
 //! The sender creates one job per recipient, as a HylaFAX client does. The jobs of a broadcast or
 //! bulletin board are submitted together and share one image. In a circulation, each recipient
 //! forwards the document to the next. The servers are unaware of these services.
+//!
+//! A circular is forwarded by its reader, or when it expires unread. Without `expires-after`, a
+//! lost copy ends the circulation.
 
 use super::jobs::{Circulation, Direction, ImageGroup, Outcome, ReadState, SubmissionState};
 use crate::base::ids::{ClientId, JobId, ServerId};

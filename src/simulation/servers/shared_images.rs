@@ -1,6 +1,9 @@
 //! Images shared by several jobs, as in a broadcast, where each recipient has its own job (a leg).
 //! A server that already has the image is sent only a leg's header, which is its metadata. The
 //! image is encoded in a format that all its recipients support.
+//!
+//! Handovers are simplified. Over the PSTN, the whole image is sent even if the peer already has
+//! it, and a peer reserves space for the whole image even if a header would do.
 
 use super::Servers;
 use crate::base::ids::{JobId, ServerId};

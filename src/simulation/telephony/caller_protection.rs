@@ -3,6 +3,10 @@
 //! A caller gives up after a few redials, while an outgoing fax can wait. Each server therefore estimates its incoming
 //! load from its own recent calls, and keeps outgoing faxes off that many lines and off its last idle one. It gives
 //! those lines up while an overdue fax waits for one. `docs/policies.md` has the measurements.
+//!
+//! Incoming calls in progress count against the kept lines, and one line is always left for
+//! sending. A server with a single line asks its peers before it dials, and lends that line only to
+//! an overdue fax.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,17 @@
-//! One line of the JSON trace. `docs/outages.md` lists the events.
+//! One line of the JSON trace. A received fax is `accepted` when it is stored, and `delivered` when
+//! it is opened.
+//!
+//! | Subject | Events | Further fields |
+//! |---|---|---|
+//! | Parts | `down`, `up`, `declared_dead`, `reachable`, `noticed`, `drain_started`, `drained`, `drain_ended`, `standby_active`, `standby_idle` | `part`; `by` for the first notice |
+//! | Submission | `offered`, `client_moved`, `accepted` | `direction` and `source` of an offer |
+//! | Copies | `stored`, `deleted`, `handed_over`, `returned`, `adopted`, `moved`, `transfer_dropped`, `reserved`, `released`, `no_peer_available` | |
+//! | Calls | `call_started`, `page_confirmed`, `call_dropped`, `call_failed`, `call_ended`, `not_answered`, `no_channel`, `caller_held`, `caller_released` | |
+//! | Outcomes | `delivered`, `rejected`, `failed`, `lost`, `unfinished`, `duplicated`, `in_doubt`, `expired` | |
+//! | Messages | `message`, `message_fault` | `from`, `to`, `letter`, `message`, `way` |
+//! | Other | `peer_call_started`, `peer_call_ended`, `probe`, `timer`, `warm_up_over` | |
+//!
+//! Without `--job`, the trace continues after the end of the run until each fax has its outcome.
 
 use serde::Serialize;
 

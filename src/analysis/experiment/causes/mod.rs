@@ -6,6 +6,9 @@
 //! 4. Other seeds give the `evidence` against chance, and `blame` assigns the causes to the harms.
 //!
 //! `plan` tests its bottlenecks with the same reliefs and search, but measures a target.
+//!
+//! When a rerun leaves out a batch, all other faxes keep their pages. Its counts can therefore
+//! differ from those of a run with `active = false` for that batch.
 
 mod blame;
 mod evidence;
