@@ -6,7 +6,7 @@ use std::num::NonZeroUsize;
 use std::path::{self, PathBuf};
 use std::time::{Duration, Instant};
 
-use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, value_parser};
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
@@ -93,9 +93,36 @@ pub(in crate::cli) struct Fuzz {
 }
 
 fn fault_class_parser() -> impl TypedValueParser<Value = FaultClass> {
-    PossibleValuesParser::new(FaultClass::NAMES.map(|(name, _)| name)).map(|text| {
+    let kinds = FaultClass::NAMES.map(|(name, kind)| PossibleValue::new(name).help(describe(kind)));
+    PossibleValuesParser::new(kinds).map(|text| {
         FaultClass::NAMES.iter().find(|(name, _)| *name == text).expect("it is a possible value").1
     })
+}
+
+const fn describe(kind: FaultClass) -> &'static str {
+    match kind {
+        FaultClass::Crash => "Any crash of a server, including the next two kinds",
+        FaultClass::PermanentCrash => "A server never restarts",
+        FaultClass::CrashWithinStep => "A server crashes between the outputs of a step",
+        FaultClass::Pause => "A server freezes, and then resumes",
+        FaultClass::Drain => "A server is drained",
+        FaultClass::Modem => "A modem fails",
+        FaultClass::Line => "A line fails",
+        FaultClass::Disk => "A disk fails",
+        FaultClass::Rendering => "A renderer fails",
+        FaultClass::SlowServer => "A server is slow to render, store or diagnose",
+        FaultClass::Lan => "A LAN or bridge fails",
+        FaultClass::Congestion => "A LAN has other traffic",
+        FaultClass::Partition => "Anything that stops all messages between servers",
+        FaultClass::MessageLoss => "A working LAN loses messages",
+        FaultClass::MessageDuplication => "A message arrives twice",
+        FaultClass::MessageDelay => "A message arrives late",
+        FaultClass::Trunk => "A trunk fails, or its calls do",
+        FaultClass::FaxMachine => "A remote fax machine fails, or its calls do",
+        FaultClass::Office => "A whole office fails",
+        FaultClass::ClockSkew => "A clock runs at 0.5 to 4 times the true rate",
+        FaultClass::AddedServer => "A standby is added to the scenario",
+    }
 }
 
 impl Fuzz {

@@ -1,4 +1,4 @@
-//! The kinds of fault that `fuzz` can leave out. `docs/protocol-testing.md` says what each covers.
+//! The kinds of fault that `fuzz` can leave out. `faxsim fuzz --help` says what each covers.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum FaultClass {

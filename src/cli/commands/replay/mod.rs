@@ -36,6 +36,36 @@ const EXAMPLES: &str = "  faxsim replay found/27.log
   faxsim replay found/27.log --tail 7 --steps 50
   faxsim replay live-run --format animation > live-run.svg";
 
+const LOG_HELP: &str = "\
+Log from `faxsim check --out DIR` or `faxsim fuzz`, which you may edit, or a folder from \
+`faxsim live --keep`.
+
+In a log of `check`, each of the `jobs` is `for` a client (incoming), `from` it (outgoing) or `to` \
+it (internal). The last two may be followed by `, priority 3`, `, deferred` and `, expires`, and an \
+outgoing job by `, the same document`. `none` is a placeholder. Below `---` is one action per line:
+
+  submit, arrive         An upload begins, ends
+  call, page, end, hang  An incoming call begins, has a page, ends, drops
+  give-up, read          A caller stops retrying; a client fetches a fax
+  deliver, lose, double  A message arrives, is lost, is repeated
+  begin, pass, carry     A transfer begins, relays a page, completes
+  break, learn-broken    A transfer is interrupted; its sender learns so
+  diagnose, code         A diagnosis ends; rendering ends
+  keep-lines             A peer keeps its lines for its own clients
+  dial                   A fax that waited for its number is dialled
+  confirm, call-ends     The last page is confirmed; the call ends
+  probe, elapse          A probe call ends; a timer fires
+  stop, restart, die     A server crashes, restarts, fails permanently
+  pause, resume          A server freezes, resumes
+  fail, repair           A part fails, is repaired
+  congest, clear         Congestion begins, ends
+  drain, use             A drain begins, ends
+  start-clock, wait      The log is timed; time passes to the next deadline
+
+`stop s1 before output 2` and `stop s1 before input` crash a server within the next action. After \
+an action, `(2 of 3)` selects among equal actions, and `(by chance: [0, 2])` gives random choices. \
+A first action `start` gives the choices with which the servers start.";
+
 /// Replay a log of `check` or `fuzz`, or the journals of `live`, and check every invariant
 ///
 /// Actions that are not possible are skipped and reported. If the log violates no invariant, all faults are
@@ -45,7 +75,7 @@ const EXAMPLES: &str = "  faxsim replay found/27.log
 pub(in crate::cli) struct Replay {
     /// Log from `faxsim check --out DIR` or `faxsim fuzz`, which you may edit, or a folder from `faxsim live
     /// --keep`
-    #[arg(value_name = "LOG")]
+    #[arg(value_name = "LOG", long_help = LOG_HELP)]
     log: PathBuf,
     /// Continue after the log with random actions, using this random seed
     #[arg(long, value_name = "SEED")]
