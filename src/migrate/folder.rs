@@ -1,5 +1,16 @@
 //! Output folders. Up to release 0.1.5, all files stood side by side, faxsim's bookkeeping among them. Such a
 //! *flat* folder keeps its runs in place until `--force` discards them.
+//!
+//! A folder up to model revision 6 has no `answers.json`, and neither has an unfinished one. They
+//! open as follows:
+//!
+//! | Folder | Command | What it shows |
+//! |---|---|---|
+//! | `compare` | the same command, or `merge` | The tables, from the journals |
+//! | `failover`, finished | the same command, or `merge` | The failures, remedies and proposal from `failover.json` |
+//! | `failover`, unfinished | `merge` | The mean of each case, with exit code 5 |
+//! | `plan --choose` with one key | `merge` | The results of each value, but no verdict |
+//! | Any other `plan` | none | Nothing. The folder stays untouched, and `plan` simulates again |
 
 use std::fs;
 use std::io::{self, ErrorKind};

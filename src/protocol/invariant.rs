@@ -38,6 +38,20 @@ pub(crate) enum PropertyKind {
 /// A condition on the nodes of protocol `P` that must hold [always](Self::new),
 /// [eventually](Self::eventually) or [sometimes](Self::sometimes). See
 /// [`Protocol::invariants`](super::Protocol::invariants).
+///
+/// ```
+/// use faxsim::protocol::{Invariant, NodeState};
+///
+/// struct Member {
+///     has_token: bool,
+/// }
+///
+/// let one_token =
+///     Invariant::new("at most one server has the token", |nodes: &[NodeState<'_, Member>]| {
+///         let holders = nodes.iter().filter(|state| state.is_up && state.node.has_token).count();
+///         if holders <= 1 { Ok(()) } else { Err(format!("{holders} servers have it")) }
+///     });
+/// ```
 pub struct Invariant<P> {
     kind: PropertyKind,
     name: &'static str,

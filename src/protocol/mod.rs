@@ -21,6 +21,105 @@
 //!
 //! Numbers such as "ref. 17" are the patent's reference numerals, and bold letters such as **m**
 //! are the one-letter codes of the [`Message`] types.
+//!
+//! # Writing a protocol
+//!
+//! Implement [`Protocol`]: `nodes` creates each server's state, `step` handles one input and emits
+//! outputs, and `view` counts the faxes held. A [`FaxSpooler`] does the ordinary fax handling, and
+//! [`Assumptions`] declares what the protocol needs from its driver. `examples/own-protocol.rs` is a
+//! complete protocol, and `docs/writing-protocols.md` is the guide.
+//!
+//! An output that names the wrong client, number, job or server stops the run with a panic. For a
+//! random number, call [`Outbox::choose`].
+//!
+//! ## Messages and timers
+//!
+//! Any type that JSON can hold can be a message or a timer:
+//!
+//! ```
+//! use faxsim::ids::ServerId;
+//! use faxsim::protocol::{CustomValue, Decoded, Input, Outbox, Output};
+//! use faxsim::units::Span;
+//! use serde::{Deserialize, Serialize};
+//!
+//! #[derive(Debug, Serialize, Deserialize)]
+//! enum Gossip {
+//!     Load { waiting: usize },
+//! }
+//! impl CustomValue for Gossip {}
+//!
+//! #[derive(Debug, Serialize, Deserialize)]
+//! enum Alarm {
+//!     Report,
+//! }
+//! impl CustomValue for Alarm {}
+//!
+//! struct Reporter {
+//!     peer: ServerId,
+//!     waiting: usize,
+//!     waiting_at_peer: usize,
+//! }
+//!
+//! impl Reporter {
+//!     fn step(&mut self, input: Input, out: &mut impl Outbox) {
+//!         match input.decode() {
+//!             Decoded::Message { value: Gossip::Load { waiting }, .. } => {
+//!                 self.waiting_at_peer = waiting;
+//!             }
+//!             Decoded::Timer { value: Alarm::Report, .. } | Decoded::Other(Input::Restarted) => {
+//!                 let load = Gossip::Load { waiting: self.waiting };
+//!                 out.put(Output::send_custom(self.peer, None, &load));
+//!                 out.put(Output::arm_custom(None, &Alarm::Report, Span::from_secs(30)));
+//!             }
+//!             _ => {}
+//!         }
+//!     }
+//! }
+//! ```
+//!
+//! For a message or timer about a fax, pass `Some(job)` in place of `None`. By default, two equal
+//! custom messages both arrive, whereas equal built-in messages count as one.
+//!
+//! ## Metrics
+//!
+//! | Metric | Under a custom protocol |
+//! |---|---|
+//! | `takeovers` | Counts [`Output::Gives`], which the spooler emits. It has no value if faxes move without that output |
+//! | `SERVER.unhelped` | Counts [`Output::Unhelped`]. It has no value in a run without that output |
+//! | `takeover_time` | Starts at a server's first message to a peer about the fax, and again after `Unhelped` |
+//!
+//! ## Crashes
+//!
+//! A server can lose power at any moment. It handles each input in this order:
+//!
+//! 1. A fax received over a LAN is written to disk.
+//! 2. The node processes the input. Pages that it emits with [`Output::Store`] are written to disk,
+//!    and then the journal.
+//! 3. The remaining outputs are executed in order.
+//!
+//! After a crash before the journal write, the node never saw the input: a received fax is deleted,
+//! and its sender resends it. After a later crash, the node has its new state, but some outputs may
+//! not have been executed. A protocol can rely on `Store`, `Discard` and records such as `InDoubt`.
+//! [`Input::TransferEnded`] with `whole` means that the receiver has journalled the fax.
+//!
+//! A caller whose last page was not confirmed resends the whole fax. A client that got no
+//! [`Output::Accept`] resubmits, possibly to another server. [`Input::Unheard`] reports a crash in
+//! the step that emitted `Accept`, and [`FaxSpooler`] then treats the fax as in doubt.
+//!
+//! ## Wrapping a built-in policy
+//!
+//! Wrap a [`Server`], whose settings are a [`Policy`], and pass it a `Vec<Output>` to inspect its
+//! outputs. `shared-queue` and `ideal-pool` cannot be wrapped.
+//!
+//! Forward [`Protocol::assumptions`], and change them if you change which peers are tried. Pass on
+//! invariants with [`Invariant::for_wrapper`]. Forward the optional methods too:
+//!
+//! - A search of a wrapped `hardened` needs them to finish. With two copies, it needs
+//!   [`Protocol::owns`] and [`Protocol::counts_on`] to detect lost faxes. The metric
+//!   `accepted_with_one_copy` needs `counts_on` too.
+//! - Without [`Protocol::heartbeat`], runs are slower, and simultaneous messages may be reordered.
+//! - Without [`Protocol::waits_for_line`], shared calls and `retry-changes-priority` do not reach
+//!   the wrapper's queue.
 
 mod contract;
 mod custom;

@@ -7,6 +7,8 @@
 //! The header line gives the revision of the simulation model, the build of the first runs and the
 //! names of the metrics. A line `build,HASH` precedes the runs that another build has added. All
 //! metrics of a run are stored, so that a study can later report on other metrics without new runs.
+//! The column `weight:METRIC` has the denominator of a pooled metric. `peak1:METRIC`, `peak2:METRIC`
+//! and so on are a target in the peak hours of that variation.
 
 #[cfg(not(windows))]
 use std::fs::TryLockError;

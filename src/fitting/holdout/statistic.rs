@@ -138,6 +138,17 @@ impl Statistic {
 
     /// Returns whether `simulated` is close enough to the value of `observed` to pass if the
     /// difference is significant, and to count as agreement if it is not.
+    ///
+    /// Even a good model differs significantly in about one figure in a hundred, so only a
+    /// difference that matters fails the test:
+    ///
+    /// | Figure | Passes within | Agrees within |
+    /// |---|---|---|
+    /// | Blocking | the effect of one line, or of 10 % of the lines | twice that |
+    /// | Peak concurrent calls | 2 calls or 25 % | the same |
+    /// | Lines | one line or 10 % | one line or 25 % |
+    /// | Another percentage | 2 points | 10 points |
+    /// | Any other | 10 % | 25 % |
     fn tolerates(self, observed: &SiteSummary, simulated: f64) -> [bool; 2] {
         let logged = self.value(observed);
         let limits = match (self, self.unit()) {

@@ -1,6 +1,9 @@
 //! The model checker's table of visited states, which maps state fingerprints (hashes) to state
 //! indices. It uses open addressing with linear probing in two flat arrays, takes 12 bytes per
 //! slot and is at most three quarters full. One thread inserts while others read.
+//!
+//! A fingerprint has 64 bits, so a collision could hide a state. Among ten million states, its
+//! probability is three in a million.
 
 use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize, Ordering};
 

@@ -2,7 +2,8 @@
 //! progress that stays possible must eventually happen. The run is sampled at fixed intervals. A
 //! violation is reported only if its condition holds at every sample throughout a grace period.
 //! Each grace period is long enough for the timeouts that could delay that progress in a generated
-//! run.
+//! run. Peers with very slow disks or skewed clocks are ignored, and time outside a fax's send window
+//! does not count.
 //!
 //! A job's owner is the server responsible for it, its mirror is the peer that stores its second
 //! copy, and a helper is a peer to which the owner has handed it over.

@@ -1,4 +1,9 @@
 //! Decides which of the user's columns apply to each file, since the files of a log may differ in theirs.
+//!
+//! - A heading applies to the files that have it.
+//! - A position applies to all files, unless its field was detected at that position in some of them.
+//!   It then applies only to those.
+//! - In the files of known systems, a heading is limited in the same way as a position.
 
 use super::binding;
 use super::layout::{Detector, TableLayout};
