@@ -181,7 +181,8 @@ impl Model {
     }
 }
 
-/// Asserts that at most one in ten of the sites with these `seeds` gets any parameter wrong.
+/// Asserts that at most one in ten of the sites with these `seeds` gets any parameter wrong, and
+/// that at least half of them get an estimate of their turnaround.
 fn assert_round_trips(seeds: Range<u64>) {
     let sites = seeds.end - seeds.start;
     let mut wrong_sites = 0;
@@ -195,7 +196,7 @@ fn assert_round_trips(seeds: Range<u64>) {
         assert_eq!(fit.code, 0, "{}", fit.stderr);
         let log = fs::read_to_string(dir.path("site/data/xferfaxlog")).unwrap();
         let model = Model(fs::read_to_string(dir.path("model.toml")).unwrap());
-        turnaround_estimates += u32::from(model.range("turnaround-before-dial").is_some());
+        turnaround_estimates += u64::from(model.range("turnaround-before-dial").is_some());
         let misses = site.misses(&log, &model);
         if !misses.is_empty() {
             wrong_sites += 1;
@@ -209,6 +210,8 @@ fn assert_round_trips(seeds: Range<u64>) {
         "{wrong_sites} of {sites} sites are wrong; {turnaround_estimates} have an estimated turnaround"
     );
     assert!(wrong_sites * 10 <= sites);
+    // A model that keeps the default turnaround for lack of data does not count as wrong.
+    assert!(turnaround_estimates * 2 >= sites);
 }
 
 #[test]
