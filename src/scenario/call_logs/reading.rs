@@ -78,13 +78,18 @@ impl Reading {
     }
 }
 
-/// What a log lacks about failed outgoing faxes, although it has columns for answers or results.
+/// The information about failed outgoing calls that is missing from a log.
+///
+/// A log can have a column for answers or results, and still not record every failure or its cause.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum FailureGap {
-    /// A call to a busy number looks like one that nobody answered.
+    /// The log does not say why a call failed, so busy and unanswered calls look the same.
     Causes,
-    /// The system has left out the unanswered calls of some or all faxes. The `reason` is a clause.
-    Calls { reason: String },
+    /// The system did not log the unanswered calls of some or all faxes.
+    Calls {
+        /// Explains why they are missing. Messages insert this text into a sentence.
+        reason: String,
+    },
 }
 
 /// The meaning given to a column.

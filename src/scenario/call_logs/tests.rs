@@ -80,15 +80,24 @@ fn read_named(
     texts: &[&[u8]],
     options: &ReadOptions,
 ) -> Result<CallLog, String> {
+    read_files(names, texts, options).map_err(|error| match error {
+        CallLogError::Unreadable(_, reason) => reason,
+        CallLogError::Content { location, message } => format!("{location}: {message}"),
+    })
+}
+
+/// Reads `texts` as one log whose files have these `names`.
+fn read_files(
+    names: &[impl AsRef<Path>],
+    texts: &[&[u8]],
+    options: &ReadOptions,
+) -> Result<CallLog, CallLogError> {
     let paths: Vec<_> = names.iter().map(|name| name.as_ref().to_owned()).collect();
     let load = |path: &Path| {
         let index = paths.iter().position(|it| it == path).expect("one of the paths");
         LogText::decode(texts[index].to_vec())
     };
-    CallLog::read(&paths, options, &load).map_err(|error| match error {
-        CallLogError::Unreadable(_, reason) => reason,
-        CallLogError::Content { location, message } => format!("{location}: {message}"),
-    })
+    CallLog::read(&paths, options, &load)
 }
 
 fn with_mapping(text: &str) -> ReadOptions {

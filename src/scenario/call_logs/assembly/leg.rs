@@ -231,10 +231,12 @@ impl<'l> LegParser<'l> {
         if layout.format.is_unknown() && layout.columns.iter().any(names_message) {
             return Ok(Some(Leg { is_message: true, ..self.blank_leg(row.line) }));
         }
-        let (mut leg, mut cells) = (self.blank_leg(row.line), CellValues::default());
+        let mut leg = self.blank_leg(row.line);
+        let mut cells = CellValues::default();
         for column in &layout.columns {
             self.parse_cell(
-                (&mut leg, &mut cells),
+                &mut leg,
+                &mut cells,
                 column,
                 &cell_text(row, column),
                 &mut texts.strings,
@@ -255,7 +257,9 @@ impl<'l> LegParser<'l> {
             *end = *end + crate::scenario::call_logs::DAY;
         }
         (leg.start, leg.utc_offset) = self.to_local_time(timestamp);
-        if let (Some((start, None)), Some(id_time)) = (cells.start, cells.id_time) {
+        if let Some((start, None)) = cells.start
+            && let Some(id_time) = cells.id_time
+        {
             leg.implied_utc_offset = dates::utc_offset_of(start, id_time);
         }
         leg.duration =
@@ -327,7 +331,8 @@ impl<'l> LegParser<'l> {
 
     /// Checks that the cells of `row` are where the layout expects them.
     fn check_shape(&self, row: &Row<'_>) -> Result<(), CellError> {
-        let (count, width) = (row.len(), self.layout.width);
+        let count = row.len();
+        let width = self.layout.width;
         if row.has_unclosed_quote {
             return Err(CellError {
                 index: count - 1,
@@ -406,7 +411,8 @@ impl<'l> LegParser<'l> {
     /// Parses the cell `text` of `column` into `leg` or `cells`.
     fn parse_cell(
         &self,
-        (leg, cells): (&mut Leg, &mut CellValues),
+        leg: &mut Leg,
+        cells: &mut CellValues,
         column: &Column,
         text: &str,
         interner: &mut StringInterner,
@@ -453,8 +459,8 @@ impl<'l> LegParser<'l> {
             CallField::Condition => match text {
                 "RC" | "AN" => cells.is_event = true,
                 "NA" => {
-                    (leg.status, cells.talk_time) =
-                        (Some(CallStatus::NotReached), Some(Span::ZERO));
+                    leg.status = Some(CallStatus::NotReached);
+                    cells.talk_time = Some(Span::ZERO);
                 }
                 _ => {}
             },
@@ -571,7 +577,8 @@ fn intern_if_number(text: &str, interner: &mut StringInterner) -> Option<StringI
 
 /// Returns the error for an invalid cell. `expected` describes what it should hold, such as "date".
 fn invalid_cell(column: &Column, text: &str, expected: &str) -> CellError {
-    let (field, text) = (column.field.name(), shorten(text));
+    let field = column.field.name();
+    let text = shorten(text);
     CellError {
         index: column.index,
         message: format!("the {field} `{text}` is not a valid {expected}"),

@@ -24,7 +24,8 @@ pub(crate) fn find_layouts(
     options: &ReadOptions,
 ) -> Result<Vec<TableLayout>, CallLogError> {
     let texts: Vec<_> = files.iter().map(|file| file.text.contents()).collect();
-    let (mut layouts, mut tables) = (Vec::<TableLayout>::new(), Vec::new());
+    let mut layouts = Vec::<TableLayout>::new();
+    let mut tables = Vec::new();
     let corrections =
         Corrections::new(if mapping.is_complete { &[] } else { &mapping.tables }, &texts);
     for (position, file) in files.iter().enumerate() {
@@ -42,7 +43,8 @@ pub(crate) fn find_layouts(
             let mut layout = Detector::new(&texts[position..], &given)
                 .detect(name)
                 .map_err(|error| log.blame_encoding(file, error))?;
-            (layout.entry, layout.legs) = (entry, given.legs.unwrap_or(layout.legs));
+            layout.entry = entry;
+            layout.legs = given.legs.unwrap_or(layout.legs);
             layout.columns.stable_sort_by_key(|column| column.field);
             let key = (layout.format.mapping, layout.column_specs());
             if let Some((_, first)) = tables.iter().find(|table| table.0 == key) {
@@ -98,7 +100,10 @@ pub(crate) fn find_layouts(
         layout.date_rules = days.rules(layout.date_rules.order, year);
     }
     // A mapping may have been saved for an earlier log, so its year is named too.
-    if let (None, Some(file), Some(first)) = (options.year, yearless_file, days.first_date(year)) {
+    if options.year.is_none()
+        && let Some(file) = yearless_file
+        && let Some(first) = days.first_date(year)
+    {
         let is_placeholder = is_inferred && options.written.is_none();
         let advice = if is_placeholder {
             "that year is only a placeholder with likely weekdays, so set `year`"
@@ -177,7 +182,8 @@ struct StartTimes {
 impl StartTimes {
     fn scan(&mut self, file: &TableFile, text: &str, layout: &TableLayout) {
         let column = layout.start_column();
-        let (mut reader, mut row) = (layout.rows(text), Row::default());
+        let mut reader = layout.rows(text);
+        let mut row = Row::default();
         while reader.read(&mut row) {
             let cell = column.text(|index| row.cell(index));
             let Some(timestamp) = Timestamp::parse(&cell) else { continue };
@@ -215,7 +221,8 @@ impl StartTimes {
             log.error_at(*file, *line, *column, &format!("`{text}` {doubt}"))
         })?;
         // Only the time of writing tells which reading of a single day is the likelier one.
-        if let ([(day, _)], None) = (&self.days[..], options.written)
+        if options.written.is_none()
+            && let [(day, _)] = &self.days[..]
             && day.resolve_by(DateRules::in_order(DateOrder::Year))
                 > day.resolve_by(DateRules::in_order(order))
             && day.may_start_with_year()
@@ -239,7 +246,8 @@ fn describe_ambiguity(days: &[DayCount], orders: [DateOrder; 2]) -> (usize, Stri
     };
     let index =
         (0..days.len()).find(|index| readings(*index)[0] != readings(*index)[1]).unwrap_or(0);
-    let ([first, second], [one, other]) = (readings(index), orders.map(DateOrder::name));
+    let [first, second] = readings(index);
+    let [one, other] = orders.map(DateOrder::name);
     let message = format!(
         "could be {first} or {second}, and no other date settles the order; set `date-order` to \
          `{one}` or `{other}`"

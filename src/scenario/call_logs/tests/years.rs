@@ -1,5 +1,7 @@
 //! Tests the year of logs whose dates have none, or only two digits.
 
+use std::assert_matches;
+
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
@@ -23,8 +25,9 @@ fn journal(starts: &[Date], style: &str) -> String {
     "Start;Duration;Callee\n".to_owned() + &rows.collect::<String>()
 }
 
-fn read_written_at(text: &str, written: Date) -> Result<CallLog, String> {
-    read_with(&[text.as_bytes()], &ReadOptions { written: Some(written), ..ReadOptions::default() })
+fn read_written_at(text: &str, written: Date) -> Result<CallLog, CallLogError> {
+    let options = ReadOptions { written: Some(written), ..ReadOptions::default() };
+    read_files(&["log"], &[text.as_bytes()], &options)
 }
 
 fn starts(log: &CallLog) -> Vec<Date> {
@@ -122,6 +125,9 @@ fn two_digit_years_are_judged_by_the_time_of_writing() {
     let one_day = journal(&daily_calls("2026-03-27", 1), "%d/%m/%y %H:%M");
     let log = read_written_at(&one_day, day("2027-01-08")).unwrap();
     assert_eq!((log.calls[0].start.format_day(), log.notes()), ("2026-03-27".to_owned(), vec![]));
-    assert!(read_written_at(&one_day, day("2027-04-01")).unwrap_err().contains("`date-order`"));
+    assert_matches!(
+        read_written_at(&one_day, day("2027-04-01")),
+        Err(CallLogError::Content { message, .. }) if message.contains("`date-order`")
+    );
     assert!(read(&one_day).notes()[0].contains("`year-first`"));
 }
