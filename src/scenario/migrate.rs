@@ -1,12 +1,14 @@
-//! Scenarios. Up to model revision 9, they had other defaults, the key `xferfaxlog` had its own call times, and
-//! `hardened` had the setting `ask-in-turn`.
+//! Scenarios. Up to model revision 9, they had other defaults, the key `xferfaxlog` had its own call times, a log
+//! without years got a year up to 2026, and `hardened` had the setting `ask-in-turn`.
 //!
 //! The earlier defaults apply only where stored runs belong to a scenario: in a study, a live run or a log
 //! of the fuzzer.
 
+use std::ops::RangeInclusive;
+
 use crate::migrate::words::{KEYS, LOG_KEY};
 use crate::scenario::Scenario;
-use crate::scenario::logs::cache::{LogCache, TrafficLog};
+use crate::scenario::logs::cache::{LogCache, SharedLogs, TrafficLog};
 use crate::scenario::sections::deadline::DEFAULT_EXPIRY;
 use crate::scenario::sections::defaults::apply_preset;
 use crate::scenario::sections::working_day::has_daily_rate;
@@ -26,6 +28,9 @@ const EARLIER_SITE: [(&str, &str); 4] = [
 /// A declared `remote` had the defaults of any other remote fax machine.
 const EARLIER_REMOTE: [(&str, &str); 4] =
     [("modem", r#""9600 V.29""#), ("ecm", "false"), ("coding", r#""MH""#), ("lines", "1")];
+
+/// A log whose dates had no year got one of these.
+const EARLIER_LOG_YEARS: RangeInclusive<i32> = 1998..=2026;
 
 const REMOVED_KEY: &str = "ask-in-turn";
 const REMOVED_PATH: &str = "settings.hardened.ask-in-turn";
@@ -48,6 +53,28 @@ pub(crate) fn state_defaults(root: &mut Table, revision: Option<u32>) {
     unmerge(root, "documents", "letter");
     for source in root.tables_mut("traffic") {
         spread_daily_rate_evenly(source);
+    }
+}
+
+/// States in `root` the year that a model `revision` assumed for each log whose dates have none.
+pub(in crate::scenario) fn state_log_years(
+    root: &mut Table,
+    shared_logs: &SharedLogs,
+    source: &ScenarioSource,
+    revision: Option<u32>,
+) {
+    if revision >= Some(REAL_SITE_REVISION) {
+        return;
+    }
+    // A separate cache keeps the note about the placeholder year out of the scenario's notes.
+    let logs = LogCache::new(shared_logs);
+    for traffic in root.tables_mut("traffic") {
+        if let Ok(Some((TrafficLog::Calls(log), _))) = logs.load_for(traffic, source)
+            && let Some(days) = &log.reading.placeholder_days
+            && let Some(year) = days.quietest_year(EARLIER_LOG_YEARS)
+        {
+            apply_preset(traffic, &[("year", &year.to_string())], &SourceLocation::Default);
+        }
     }
 }
 
@@ -149,6 +176,8 @@ fn find_in_value(node: &Node) -> Option<SourceLocation> {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use crate::record::events::Direction;
     use crate::scenario::{LoadedScenario, Overrides, parse};
     use crate::tests::repository;
@@ -200,6 +229,28 @@ mod tests {
             assert_eq!(earlier(&older), earlier(&computed));
         }
         assert_eq!(earlier(&replay("xferfaxlog", "logged-call-times = true")), earlier(&logged));
+    }
+
+    #[test]
+    fn log_without_years_has_its_earlier_year_only_in_an_earlier_scenario() {
+        let directory = tempfile::tempdir().unwrap();
+        let log = directory.path().join("journal.csv");
+        let replay = |further_keys: &str| {
+            load(&format!(
+                "start = 'Mon 00:00'\n[[traffic]]\nlog = '{}'\n{further_keys}",
+                log.display()
+            ))
+        };
+        let earlier = |loaded: &LoadedScenario| loaded.as_of(Some(9)).unwrap().scenario.log_hash();
+        // 16 May is a Saturday in 2026.
+        for (days, year) in [([13, 14], 2026), ([15, 16], 2025)] {
+            let rows = days.map(|day| format!("{day} May 09:00;60;55501{day}\n"));
+            fs::write(&log, format!("Start;Duration;Callee\n{}", rows.concat())).unwrap();
+            let yearless = replay("");
+            assert_eq!(earlier(&yearless), earlier(&replay(&format!("year = {year}"))));
+            assert_ne!(earlier(&yearless), yearless.scenario.log_hash());
+            assert_ne!(earlier(&yearless), earlier(&replay("year = 2022")));
+        }
     }
 
     #[test]

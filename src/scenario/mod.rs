@@ -280,6 +280,7 @@ fn read_tree(
     defaults::remove_clients_of_standbys(&mut root);
     // An override may have replaced a whole list of tables.
     names::assign_default_names(&mut root);
+    migrate::state_log_years(&mut root, &file.logs, &source, file.revision);
     let logs = LogCache::new(&file.logs);
     migrate::state_call_times(&mut root, &logs, &source, file.revision);
     logs.apply_defaults(&mut root, &source)?;

@@ -2,6 +2,7 @@
 
 use super::error::CallLogError;
 use super::input::words;
+use super::input::year::YearlessDays;
 use super::mapping::Mapping;
 use super::mapping::rule::{Origin, Rule};
 use super::{Ambiguity, Call, CallLog};
@@ -54,6 +55,8 @@ pub(crate) struct Reading {
     pub(crate) mapping: Mapping,
     pub(crate) ambiguity: Option<Ambiguity>,
     pub(crate) failure_gap: Option<FailureGap>,
+    /// The days without a year, if they were read in a placeholder year.
+    pub(crate) placeholder_days: Option<YearlessDays>,
     pub(super) inferred_kinds: Option<String>,
     /// Doubts about rows that were kept.
     pub(super) warnings: Vec<String>,

@@ -116,6 +116,7 @@ pub(crate) fn find_layouts(
             first.format("%A %Y-%m-%d")
         );
         log.reading_mut().warnings.push(note);
+        log.reading_mut().placeholder_days = is_placeholder.then_some(days);
     }
     Ok(layouts)
 }

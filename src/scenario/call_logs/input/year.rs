@@ -20,6 +20,7 @@ const MIN_DEVIATIONS: f64 = 3.0;
 const SATURDAY: u64 = 5;
 
 /// The days without a year in all tables of a log.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct YearlessDays {
     days: Vec<(DayCount, DateOrder)>,
     /// The month and day on which the log starts.
@@ -74,6 +75,13 @@ impl YearlessDays {
         }
         let quietest = fits.iter().map(YearFit::weekend_load).fold(f64::INFINITY, f64::min);
         fits.iter().find(|fit| fit.is_about_as_quiet_as(quietest)).map(|fit| fit.year)
+    }
+
+    /// Returns the latest of `years` among those in which the days fit the calendar best and have the
+    /// fewest rows on weekends. Returns `None` if there is no valid day.
+    pub(crate) fn quietest_year(&self, years: RangeInclusive<i32>) -> Option<i32> {
+        let fits = years.rev().filter_map(|year| self.fit(year));
+        fits.min_by_key(|fit| (fit.wrong_days, fit.weekend_rows as u64)).map(|fit| fit.year)
     }
 
     /// Returns the days that exist if the first is in `year`, each with its text and its rows.
