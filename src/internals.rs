@@ -29,7 +29,7 @@ pub mod record {
     }
 
     pub mod metrics {
-        pub use crate::record::metrics::all;
+        pub use crate::record::metrics::{Metric, all};
     }
 
     pub mod revision {
@@ -63,7 +63,7 @@ pub mod scenario {
     pub use crate::scenario::sections::faults::FaultSchedule;
     pub use crate::scenario::sections::policy_names::policy_names;
     pub use crate::scenario::sections::traffic::{Arrivals, Direction, LogRow};
-    pub use crate::scenario::syntax::keys::keys;
+    pub use crate::scenario::syntax::keys::{ScenarioKey, keys};
 
     pub mod limits {
         pub use crate::scenario::limits::{Limit, all};

@@ -146,8 +146,9 @@ section! {
         /// Weaknesses that `faxsim new --from-log` found in this model, such as a failed holdout
         /// test. `faxsim plan`, `run` and `compare` repeat them.
         pub(crate) fit_warnings: Option<Vec<String>> = one_or_many(text()), optional;
-        /// The targets of `faxsim plan`, `faxsim failover` and the what-if page, each an upper or
-        /// lower limit on a metric. `--target` replaces them. Default: the standard targets.
+        /// The limits on metrics that `faxsim plan`, `faxsim failover` and the what-if page check,
+        /// and by which `faxsim compare` ranks. Default: the standard targets. In `plan` and
+        /// `failover`, `--target` replaces them.
         pub(crate) targets: Option<Vec<String>> = one_or_many(TargetParser).at_least(0), optional;
         /// The reactions of the network and the clients to a failure.
         pub(crate) reactions: FailoverKeys = keys_of::<FailoverKeys>(), included;

@@ -28,8 +28,8 @@ section! {
         baseline: Option<&'static str> = PolicyNameParser, optional;
         /// The metrics to compare, as named by `faxsim metrics`.
         metrics: Option<Vec<String>> = one_or_many(MetricNameParser), optional;
-        /// Runs per variation and policy, with random seeds 1, 2, 3 and so on. Default: 20, or 1
-        /// with `batches`.
+        /// Runs per variation and policy, with random seeds 1, 2, 3 and so on. Default: 20, and up
+        /// to 200 while the result is undecided, or 1 with `batches`.
         replications: Option<u32> = integer(1, 10_000_000), optional;
         /// Splits the measured time of each run into this many equal batches, each counted as a run
         /// (batch means).

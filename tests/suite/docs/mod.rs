@@ -11,6 +11,7 @@ mod links;
 #[cfg(unix)]
 mod readme;
 mod recipes;
+mod reference;
 mod reports;
 #[cfg(unix)]
 mod snippets;
