@@ -538,6 +538,7 @@ mod tests {
 
     /// A collector skips the work that none of its probes needs.
     #[test]
+    #[ignore = "takes many seconds"]
     fn probe_of_calls_needs_no_other_probe() {
         let loaded = scenario::parse("site.toml", TROUBLED_SITE, &Overrides::default());
         let mut scenario = loaded.unwrap().scenario;

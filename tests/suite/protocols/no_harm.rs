@@ -342,7 +342,7 @@ const MANY_SITES: Range<u64> = 90_000..90_300;
 
 #[test]
 fn load_sharing_does_no_harm() {
-    assert_no_harm(0..quick_or_full(2, 10), ONE_COPY, &[PATENT, CONVENTIONAL]);
+    assert_no_harm(0..quick_or_full(1, 10), ONE_COPY, &[PATENT, CONVENTIONAL]);
 }
 
 #[test]

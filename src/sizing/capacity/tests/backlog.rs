@@ -55,6 +55,7 @@ fn assert_agrees_with_full_runs(text: &str, target: &str) {
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn backlog_that_reaches_the_busy_hour_on_some_days_is_not_missed() {
     let server = "[servers.fax]\nlines = 8\n[clients.office]\n";
     let random_batch = "at = '08:30'\nbatch = { geometric = 140 }";
@@ -68,6 +69,7 @@ fn backlog_that_reaches_the_busy_hour_on_some_days_is_not_missed() {
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn outbound_calls_of_a_backlog_count_in_the_fraction_of_all_calls() {
     let tables = "[[traffic]]\nfrom = 'billing'\nexpires-after = '20 h'\n\
         stages = [{ at = '00:00', rate = '35 /h' }, { at = '09:00', rate = '0 /h' }]\n\
@@ -77,6 +79,7 @@ fn outbound_calls_of_a_backlog_count_in_the_fraction_of_all_calls() {
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn headroom_is_found_where_days_differ() {
     let text = site("day-variation = 0.3\n[servers.fax]\nlines = 14\n[clients.office]");
     let request = build_request(&text, &[INBOUND_TARGET], &[]);

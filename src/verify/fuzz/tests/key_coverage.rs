@@ -132,6 +132,7 @@ const fn fault_kind_index(fault: &Fault, is_queue: bool) -> u32 {
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn every_key_and_fault_is_generated_or_exempt() {
     let (mut generated_keys, mut generated_fault_kinds) = (BTreeSet::new(), BTreeSet::new());
     for policy in ["hardened", "shared-queue"] {

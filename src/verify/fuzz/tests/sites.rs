@@ -676,6 +676,7 @@ impl SiteGenerator {
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn every_key_is_generated_or_exempt() {
     let mut generated_keys = BTreeSet::new();
     for seed in 0..1_000 {

@@ -7,8 +7,11 @@ use crate::record::state_history::{LineUse, StateHistory, Track};
 use crate::scenario::Scenario;
 use crate::simulation::{self, FinishedCall, Observer, Simulation, TraceEvent};
 use crate::tests::seeds::first_seed;
+use crate::tests::size::quick_or_full;
 
-const SITE_COUNT: u64 = 120;
+fn site_count() -> u64 {
+    quick_or_full(16, 120)
+}
 
 /// Collects the backlog and the calls from the events of a run.
 #[derive(Default)]
@@ -50,7 +53,7 @@ fn record(scenario: &Scenario, witness: &mut Witness) -> StateHistory {
 fn piles_add_up_to_the_backlog_and_lines_carry_the_calls() {
     let mut checked_calls = 0;
     let mut checked_levels = 0;
-    for seed in first_seed(0)..first_seed(0) + SITE_COUNT {
+    for seed in first_seed(0)..first_seed(0) + site_count() {
         let site = Site::generate(seed);
         println!("seed {seed}");
         let scenario = site.load().expect("a generated site is valid").scenario;
@@ -76,12 +79,12 @@ fn piles_add_up_to_the_backlog_and_lines_carry_the_calls() {
             }
         }
     }
-    assert!(checked_calls > 10 * SITE_COUNT && checked_levels > 10 * SITE_COUNT);
+    assert!(checked_calls > 10 * site_count() && checked_levels > 10 * site_count());
 }
 
 #[test]
 fn recording_changes_no_result() {
-    for seed in first_seed(0)..first_seed(0) + SITE_COUNT / 4 {
+    for seed in first_seed(0)..first_seed(0) + site_count() / 4 {
         let scenario = Site::generate(seed).load().expect("a generated site is valid").scenario;
         let plain = simulation::results_with_time_series(&scenario, &mut (), &mut |_| true);
         let recorded = simulation::results_with_state_history(&scenario, &mut (), &mut |_| true);

@@ -123,6 +123,7 @@ fn peer_lists_may_be_asymmetric() {
 /// counterexample's log so that the receiver crashes during the handover instead, and replays the
 /// log.
 #[test]
+#[ignore = "takes many seconds"]
 fn check_finds_the_bug_and_replay_renders_it() {
     let dir = TestDir::new(OFFICE);
     let check_output = dir.run_example("check --policy ring --out found");

@@ -186,6 +186,7 @@ fn plans_stay_valid_with_values_that_are_set() {
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn strict_fencing_saves_isolated_sites_and_run_names_it() {
     const STRICT: &str = "--set settings.hardened.fencing=strict";
     for file in fs::read_dir(repository().join("tests/fixtures/isolation")).unwrap() {

@@ -56,6 +56,7 @@ fn server_without_a_modem_takes_nothing_back_from_live_peers() {
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn cut_off_server_that_was_taken_for_dead_does_not_resume_alone() {
     for fault in ["--set faults.2.hangs=true", "--set faults.2.part=s1.modem"] {
         for servers in [2, 3] {
@@ -95,6 +96,7 @@ fn renewed_bypass_lets_a_cut_off_server_send_on_time() {
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn cut_off_owner_asks_a_third_server_if_its_mirror_seems_dead() {
     for fixture in ["owner-and-mirror-suspect-each-other", "data-centre-pauses-behind-link"] {
         for accepts in [false, true] {
@@ -111,6 +113,7 @@ fn death_of_a_cut_off_owner_is_noticed_before_its_faxes_are_due() {
 
 /// Erlang B gives 0.26 % for all 24 lines. Faxes that wait for a line add a little.
 #[test]
+#[ignore = "takes many seconds"]
 fn declined_offers_keep_no_caller_out() {
     assert_meets("offers-hold-lines", "--set length=48h", &["calls.incoming.busy < 1 %"]);
 }

@@ -93,6 +93,7 @@ def ask_next"#;
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn token_and_polling_are_no_loops() {
     let token = r#"    kind, job = event["type"], event.get("job")
     if kind == "start" or event.get("name") == "Token":

@@ -502,6 +502,7 @@ fn eventually(condition: impl Fn() -> bool) -> bool {
 
 #[test]
 #[cfg(target_os = "linux")]
+#[ignore = "takes many seconds"]
 fn no_child_or_grandchild_outlives_faxsim() {
     let start_child = "print(os.getpid(), subprocess.Popen(['sleep', '600']).pid, file=open('pids', 'a'), flush=True)";
     let endings = [

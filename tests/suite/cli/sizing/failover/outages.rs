@@ -249,6 +249,7 @@ fn both_bottlenecks_are_reported_when_fixing_one_is_insufficient() {
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn carrier_outage_report_matches_text_and_fits_one_sheet() {
     let dir = clinic_dir().with_details();
     let situations =

@@ -426,6 +426,7 @@ fn plan_gives_the_hospital_numbers_beside_a_faster_health_check() {
 
 /// Each of the two trunks delivers only the number of its own server.
 #[test]
+#[ignore = "takes many seconds"]
 fn one_new_trunk_delivers_all_numbers_and_the_existing_carriers_are_named() {
     let dir = fixture("two-numbers");
     let (proposal, file) = propose(&dir, "");

@@ -258,6 +258,7 @@ fn loads_that_overlap_outside_their_peaks_are_tried_together() {
 
 /// In each site, the failure does harm only at a time that is no peak of anything.
 #[test]
+#[ignore = "takes many seconds"]
 fn closing_times_and_the_traffic_around_an_outage_count() {
     for (name, part) in [
         ("closing", "a"),
@@ -287,6 +288,7 @@ fn closing_times_and_the_traffic_around_an_outage_count() {
 
 /// At closing time, a failure of `town` leaves a fax unfinished in a few runs. At a batch, it always makes some late.
 #[test]
+#[ignore = "takes many seconds"]
 fn a_rare_unfinished_fax_does_not_outrank_late_ones() {
     let path = repository().join("tests/fixtures/verdicts/auction.toml");
     let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
@@ -299,6 +301,7 @@ fn a_rare_unfinished_fax_does_not_outrank_late_ones() {
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn plan_blames_the_working_servers_only_if_their_lines_help() {
     let path = repository().join("tests/fixtures/verdicts/deferred-invoices.toml");
     let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());

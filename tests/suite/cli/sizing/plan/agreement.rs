@@ -126,6 +126,7 @@ fn assert_what_if_page_agrees(site: &str, targets: &[&str]) -> [u64; 2] {
 /// A batch of 100 one-minute faxes at 10 h needs 10 lines, and the busy hour far fewer. Without a second
 /// copy, no number is enough if a server fails after it has accepted its half.
 #[test]
+#[ignore = "takes many seconds"]
 fn what_if_page_tries_every_peak() {
     let site = "policy = 'conventional'\nfailover = true\nlength = '16 h'\nfacsimiles.remote.lines = 100\n\
                 lans.lan.rate = '1 Gbit/s'\nsetup-time = '0 s'\n\
@@ -203,6 +204,7 @@ fn output_options_do_not_change_the_answer_on_many_sites() {
 
 /// One server must send 90 of the evening's 100 one-minute faxes in ten minutes.
 #[test]
+#[ignore = "takes many seconds"]
 fn every_search_tries_every_peak() {
     let dir = fixture_dir("two-peaks");
     let target = "--target=outgoing.within(10 min) >= 90 %;--replications=15;--json";

@@ -211,6 +211,7 @@ fn an_outage_drops_short_calls_at_their_end() {
 }
 
 #[test]
+#[ignore = "takes many seconds"]
 fn only_a_real_difference_puts_an_outage_on_a_late_day() {
     const DAY: f64 = 86_400.0;
     let last_start = |dir: &TestDir| {

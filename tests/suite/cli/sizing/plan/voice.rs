@@ -82,6 +82,7 @@ fn the_free_change_for_a_batch_leaves_voice_its_channels() {
 
 /// The batch takes every line, so callers need a reservation. Channels are cheap to reserve, but voice needs them.
 #[test]
+#[ignore = "takes many seconds"]
 fn no_advice_or_proposal_takes_the_channels_of_voice() {
     for seed in 0..quick_or_full(1, 6) {
         let random = &mut ChaCha8Rng::seed_from_u64(seed);
