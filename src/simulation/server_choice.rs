@@ -1,4 +1,14 @@
 //! The choice of a server by a client: the one to submit a fax to, and the one to fetch a fax from.
+//!
+//! - A client uses the first healthy server of its list. With `failover`, a random peer comes after the list.
+//! - It leaves a drained server at once, and a failed one after `failover-time`. A load balancer and a standby
+//!   have their own delays, to which that does not add.
+//! - An upload that is cut off starts again at the other server. A fax that the first server has received in full
+//!   stays there, so the client causes no duplicate.
+//! - A client that reaches no server waits for its own, and chooses again when the network returns. If no server
+//!   is healthy, it chooses as it would without the check.
+//! - A client that polls for received faxes also polls the servers that got its faxes by failover. Under
+//!   `shared-queue`, it reads through any server that it reaches.
 
 use std::cmp::Reverse;
 

@@ -2,6 +2,9 @@
 //!
 //! Their faxes are still generated, because the random numbers of a fax follow from its ID. All other
 //! traffic therefore stays the same.
+//!
+//! Faxes from a rate or a log are not offered. Those that are scheduled with `at`, or come from a finite number of
+//! `sources`, are submitted together at the repair and timed from then. An interrupted upload starts again.
 
 use super::jobs::{Circulation, Direction, SubmissionState};
 use super::multi_recipient::due_and_expiry;

@@ -2,6 +2,13 @@
 //!
 //! An idle standby runs, but is drained, so that neither clients, callers nor peers give it work.
 //! After a failback it is drained again, and finishes or hands over what it has.
+//!
+//! The switchover starts when the primary crashes, hangs, is drained, or loses its modem or disk, and when none of
+//! its clients can reach it but some can reach the standby. If the standby fails too, the switchover starts again
+//! after its repair, and a primary that is up meanwhile takes the work back at once. A second primary waits until
+//! the standby is free, and then for a whole switchover. Several standbys are used in file order.
+//!
+//! `failback-delay` and `failback = false` are keepalived's `preempt_delay` and `nopreempt`.
 
 use super::Servers;
 use crate::base::ids::{Part, ServerId};

@@ -10,6 +10,9 @@
 //! - the [measured moments](super::work_peaks) at which a part holds most work, or a backlog goes out.
 //!
 //! Runs [choose among them](crate::sizing::cases::evaluation::worst_time).
+//!
+//! A time of day that the user gives falls on the day of the busy hour if the run includes that moment, and
+//! otherwise on the first day that has it.
 
 use super::error::{CaseError, RunExtent};
 use crate::analysis::experiment::busy_hour::busy_hour;

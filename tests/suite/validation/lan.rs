@@ -134,5 +134,5 @@ fn published_transfers_on_a_loaded_lan() {
             recording.median_seconds(case, QueuePlace::Router)
         );
     }
-    doc_figures::check_section("docs/accuracy.md", "loaded-lan", &table);
+    doc_figures::check_section("tests/references/lan/README.md", "loaded-lan", &table);
 }

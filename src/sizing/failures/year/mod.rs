@@ -3,7 +3,7 @@
 //! The random faults of a scenario form a Markov chain (`chain`). Its stationary probabilities give
 //! the downtime (`downtime`), apart from effects of the order of events (`takeovers`). Missed faxes
 //! depend on retries, queues and policies, so a sample of outages (`outages`) is simulated in full
-//! (`missed`).
+//! (`missed`). Parts that stop the service only together share that downtime equally.
 
 mod chain;
 mod downtime;

@@ -6,7 +6,7 @@ use std::fs;
 
 use super::comparison::Pair;
 use super::experiment::Preset;
-use super::published::{PAGE, delivered, link, seconds_and_error};
+use super::published::{delivered, link, seconds_and_error};
 use super::{RecordedRun, VALIDATION, crashes, failover, sharing};
 use crate::support::{doc_figures, repository};
 
@@ -70,5 +70,7 @@ fn published_hylafax_defaults() {
         let run = link(&entry.unwrap().path());
         assert!(table.contains(&run), "the table lacks {run}");
     }
-    doc_figures::check_section(PAGE, "defaults-validation", &table);
+    // The links start in `docs`.
+    let table = table.replace("../tests/references/hylafax/", "");
+    doc_figures::check_section("tests/references/hylafax/README.md", "defaults-validation", &table);
 }
