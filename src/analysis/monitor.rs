@@ -28,9 +28,11 @@ pub(crate) trait Monitor: Send + Sync {
     /// Brackets the search for a design, which has many batches, and a result even if it is cancelled.
     fn set_searching(&self, _is_searching: bool) {}
 
-    /// Shows the fraction of its budget that a search has spent, instead of the progress of single batches.
-    /// `None` ends that search.
-    fn set_spent_budget(&self, _fraction: Option<f64>) {}
+    /// Shows the `spent` fraction of a search's budget and its `status`, instead of the progress of single
+    /// batches.
+    fn show_budget(&self, _spent: f64, _status: &str) {}
+
+    fn end_budget(&self) {}
 
     /// Returns a value that keeps the process from being ended for as long as it exists.
     fn defer_exit(&self) -> Box<dyn Any> {

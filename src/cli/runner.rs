@@ -227,7 +227,7 @@ impl CountProgress {
     /// Creates a hidden bar for the budget of a search.
     pub(super) fn of_budget() -> Self {
         let progress = Self { kind: CountKind::Budget, ..Self::new(100, "") };
-        let style = ProgressStyle::with_template("{bar:20} {pos} % of the budget, {wide_msg}");
+        let style = ProgressStyle::with_template("{spinner} {pos} % of the budget: {wide_msg}");
         progress.bar.set_style(style.expect("the template is valid"));
         progress
     }
@@ -262,7 +262,7 @@ impl CountProgress {
                 format!("{position} of {} {label}", self.bar.length().unwrap_or(position))
             }
             CountKind::OpenEnded(task) => format!("{task}: {position} {label}"),
-            CountKind::Budget => format!("{position} % of the budget, {label}"),
+            CountKind::Budget => format!("{position} % of the budget: {label}"),
         }
     }
 

@@ -64,7 +64,10 @@ impl Monitor for Console {
     }
 
     fn begin_batch(&self, count: usize, label: &str) {
-        self.display().bar.get_or_insert_with(|| CountProgress::new(count, label)).set_stage(label);
+        let Display { bar, scope, .. } = &mut *self.display();
+        if *scope != BarScope::Budget {
+            bar.get_or_insert_with(|| CountProgress::new(count, label)).set_stage(label);
+        }
     }
 
     fn finish_run(&self) {
@@ -88,14 +91,17 @@ impl Monitor for Console {
         }
     }
 
-    fn set_spent_budget(&self, fraction: Option<f64>) {
-        self.display().scope = if fraction.is_some() { BarScope::Budget } else { BarScope::Batch };
-        match fraction {
-            Some(fraction) => {
-                self.display().bar.get_or_insert_with(CountProgress::of_budget).set_spent(fraction);
-            }
-            None => self.end_batch(),
-        }
+    fn show_budget(&self, spent: f64, status: &str) {
+        let Display { bar, scope, .. } = &mut *self.display();
+        *scope = BarScope::Budget;
+        let bar = bar.get_or_insert_with(CountProgress::of_budget);
+        bar.set_spent(spent);
+        bar.set_stage(status);
+    }
+
+    fn end_budget(&self) {
+        self.display().scope = BarScope::Batch;
+        self.end_batch();
     }
 
     fn defer_exit(&self) -> Box<dyn Any> {

@@ -258,6 +258,17 @@ impl Situation {
         Ok(results)
     }
 
+    /// Like [`Self::unmet_targets`], but also decides the other targets, with the runs that a plan reports.
+    pub(crate) fn reported_targets<E>(
+        &self,
+        limit: RunLimit,
+        source: PlanRuns<'_, E>,
+        purpose: &str,
+    ) -> Result<Vec<TargetResult>, E> {
+        let mut trial = Trial::new(self, self.judge(limit), &|_| {});
+        Ok(trial.run_and_assess(source, purpose)?.targets)
+    }
+
     /// Returns the values of two `metrics` in each of so many `runs` of the first case.
     pub(crate) fn sample<E>(
         &self,

@@ -87,7 +87,7 @@ impl<R: KeyedRun> RunSource<R, R::Output, AnalysisError> for BudgetedRuns<'_> {
         if self.is_optional && self.budget.is_spent() {
             return Err(AnalysisError::incomplete("the advice has reached its limit of runs"));
         }
-        self.store.monitor.set_spent_budget(Some(self.budget.spent_fraction()));
+        self.store.monitor.show_budget(self.budget.spent_fraction(), purpose);
         self.budget.stage.borrow_mut().charge(runs);
         self.store.fetch(purpose, runs)
     }

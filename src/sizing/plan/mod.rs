@@ -187,7 +187,7 @@ impl Analysis {
         };
         let has_outdated_folder = !self.open_run_log()?;
         let result = search.plan();
-        self.store.monitor.set_spent_budget(None);
+        self.store.monitor.end_budget();
         let mut plan = Plan { has_outdated_folder, ..result? };
         plan.answer.add_changes(loaded);
         self.store.note_saved_runs();

@@ -5,13 +5,22 @@ use super::judge::{Goal, SituationJudge};
 use crate::analysis::error::AnalysisError;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::LoadedScenario;
-use crate::sizing::capacity::Situation;
+use crate::sizing::capacity::{PlanRuns, Situation};
+use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::design::PlanDesigner;
 use crate::sizing::report::capacity::advice::describe_present;
-use crate::sizing::results::capacity::SituationKind;
+use crate::sizing::results::capacity::{SituationKind, TargetResult};
 use crate::sizing::results::plan_advice::{PlanAdvice, PresentSite};
 
 const PURPOSE: &str = "is the site enough as it is?";
+
+/// Returns results of the targets in a situation, given a limit, the runs and a progress message.
+type JudgeTargets = fn(
+    &Situation,
+    RunLimit,
+    PlanRuns<'_, AnalysisError>,
+    &str,
+) -> Result<Vec<TargetResult>, AnalysisError>;
 
 impl PlanSearch<'_> {
     /// Takes both steps, given the `situations` of the site as it is. The search for sizes uses the same runs.
@@ -23,10 +32,13 @@ impl PlanSearch<'_> {
         if self.is_brief || situations.iter().all(|own| own.check_count() == 0) {
             return Ok(advice);
         }
-        let present = self.judge_present(situations)?;
+        let mut present = self.judge_present(situations, Situation::unmet_targets)?;
         if !self.is_optional {
-            let verdict = describe_present(&present);
-            self.analysis.store.monitor.announce(&format!("{verdict} Searching for sizes..."));
+            self.announce(&present);
+        }
+        // Only the answer to `--choose` quotes the result of the present site.
+        if !self.axes.is_empty() {
+            present = self.judge_present(situations, Situation::reported_targets)?;
         }
         if present.verdict() == TargetVerdict::No {
             let purpose = &format!("{}; trying free settings", self.main_result);
@@ -40,7 +52,21 @@ impl PlanSearch<'_> {
         Ok(PlanAdvice { present: Some(present), ..advice })
     }
 
-    fn judge_present(&self, situations: &[Situation]) -> Result<PresentSite, AnalysisError> {
+    /// Shows the first finding. It has no figure, which further runs would change.
+    fn announce(&self, present: &PresentSite) {
+        let mut present = present.clone();
+        if let Some((_, result)) = &mut present.shortfall {
+            result.mean = None;
+        }
+        let verdict = describe_present(&present);
+        self.analysis.store.monitor.announce(&format!("{verdict} Searching for sizes..."));
+    }
+
+    fn judge_present(
+        &self,
+        situations: &[Situation],
+        judge: JudgeTargets,
+    ) -> Result<PresentSite, AnalysisError> {
         let scenario = &self.site.scenario;
         let store = &mut self.runs();
         let purpose = if self.is_optional { self.main_result } else { PURPOSE };
@@ -61,8 +87,8 @@ impl PlanSearch<'_> {
             {
                 continue;
             }
-            for result in situation.unmet_targets(self.limit, store, purpose)? {
-                if result.verdict.rank() < present.verdict().rank() {
+            for result in judge(situation, self.limit, store, purpose)? {
+                if result.applies && result.verdict.rank() < present.verdict().rank() {
                     present.shortfall = Some((kind.clone(), result));
                 }
             }

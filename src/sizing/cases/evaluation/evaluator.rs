@@ -321,11 +321,16 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
     fn open_checks(&self, case: usize) -> impl Iterator<Item = usize> {
         let is_missed = self.verdict() == TargetVerdict::No || !self.missed_elsewhere.is_empty();
         (0..self.criteria.checks.len()).filter(move |&check| {
-            let is_moot = is_missed && !self.settles_each_target || self.is_target_missed(check);
-            if is_moot || self.verdicts[case][check] != TargetVerdict::Undecided {
+            if self.is_target_missed(check)
+                || self.verdicts[case][check] != TargetVerdict::Undecided
+            {
                 return false;
             }
             let evidence = self.evidence(case, check);
+            // A value that fails alike in all runs needs only a few more, and must not be shown as in doubt.
+            if is_missed && !self.settles_each_target && !evidence.is_constant_miss() {
+                return false;
+            }
             // After a miss, a value between half and twice the limit is not worth its many runs, and no
             // other value is worth more than the usual ones.
             let is_costly = is_missed

@@ -164,6 +164,11 @@ impl Evidence<'_> {
             && self.allowed_failures() >= Some(AMPLE_FAILURES)
     }
 
+    /// Returns whether all runs have the same value, which is beyond the limit.
+    pub(super) fn is_constant_miss(&self) -> bool {
+        self.slack() < 0.0 && self.estimate.moments.variance() == Some(0.0)
+    }
+
     /// Returns the amount by which chance may well have changed the slack.
     fn slack_error(&self) -> Option<f64> {
         let error = self.tested_excess().standard_error()?;

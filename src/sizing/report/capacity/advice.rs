@@ -49,7 +49,7 @@ fn describe_settings(advice: &PlanAdvice) -> Option<Vec<String>> {
         format!(", but a free change lets it meet all with its {equipment}")
     } else {
         format!(
-            ". With a free change, it is enough to grow to {}",
+            ". It meets all if it makes a free change and grows to {}",
             parts::name(&settings.purchases)
         )
     };

@@ -242,7 +242,39 @@ fn lines_are_reserved_against_a_backlog_before_more_are_bought() {
     assert!(options.iter().any(|option| option.contains("incoming-only")), "{options:?}");
 
     let text = dir.faxsim("plan office.toml").stdout;
-    assert!(text.starts_with("The site misses a target. With a free change"), "{text}");
+    assert!(
+        text.starts_with("The site misses a target. It meets all if it makes a free"),
+        "{text}"
+    );
     let changed = dir.faxsim(&format!("plan office.toml --json --set {}", options.join(" --set ")));
     assert_eq!(changed.json()["situations"][0]["verdict"], "met", "{changed:?}");
+}
+
+/// Only the annex has a batch, and it has a fifth of the callers.
+#[test]
+#[ignore = "takes many seconds"]
+fn each_server_reserves_only_the_lines_that_its_callers_need() {
+    let dir = TestDir::new(
+        "length = '4 h'\nservers = { main.lines = 8, annex.lines = 2 }\n\
+         documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
+         traffic = [{ from = 'remote', to = 'main', rate = '120 /h' }, \
+         { from = 'remote', to = 'annex', rate = '30 /h' }, { from = 'annex', at = '1 h', batch = 60, deadline = '1 h' }]\n\
+         design.keep = ['number']",
+    );
+    let answer = dir.faxsim("plan office.toml --json").json();
+    let set = answer["change_with_purchase"]["set"].to_string();
+    // By Erlang B, 4 lines block 0.2 % of the annex's 0.5 erlangs, and the whole site's callers need 9.
+    let is_reserved = |count: u32| set.contains(&format!("annex.incoming-only={count}\""));
+    assert!((2..=5).any(is_reserved) && !set.contains("main.lines"), "{answer}");
+}
+
+#[test]
+fn a_target_that_fails_in_every_run_is_not_in_doubt() {
+    let dir = TestDir::new(
+        "length = '4 h'\nservers.fax.lines = 4\n\
+         traffic = [{ from = 'remote', rate = '30 /h' }, { rate = '30 /h' }]\n\
+         faults = [{ part = 'fax', at = '1 h', repair-after = '20 min' }]",
+    );
+    let text = dir.faxsim("plan office.toml --choose fax.lines=4..5").stdout;
+    assert!(text.contains("missed: 0 %") && text.contains("the result is 0 %"), "{text}");
 }

@@ -1,8 +1,9 @@
 //! The loop of the design search for `faxsim plan`, which adds no parts. It finds free settings, and the
 //! sizes of parts that differ. The situations of the plan take the place of failures.
 
+mod purchase;
+
 use std::rc::Rc;
-use std::slice;
 
 use super::actions::{self, Action, without};
 use super::candidate::{Candidate, Site, SizeGroup, Structure, sized_parts};
@@ -33,9 +34,6 @@ pub(crate) trait DesignJudge {
 
 /// Sizes do as well as ample ones if their slack is less by at most this.
 const SLACK_TOLERANCE: f64 = 0.03;
-
-/// The lines or channels that are added in turn to a design that full runs do not confirm.
-const MARGINS: [u32; 3] = [1, 2, 4];
 
 /// The sizes that a search has found.
 struct SizedDesign {
@@ -102,58 +100,6 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
         Ok(None)
     }
 
-    /// Returns settings against backlogs, together with the lines or channels that they need.
-    pub(crate) fn settings_with_purchase(&mut self) -> Result<Option<SettingAdvice>, J::Error> {
-        let settings = self.plain_settings();
-        let mut alternatives = reservations::alternatives(&self.site.loaded.scenario);
-        if settings.iter().any(|action| matches!(action, Action::LowerPriority(..))) {
-            alternatives.insert(0, Vec::new());
-        }
-        let mut designs = Vec::new();
-        for reservation in &alternatives {
-            let structure = Structure::new(&self.site, [&settings[..], reservation].concat());
-            let sized = self.size(&structure, &structure.groups)?;
-            if sized.outlook != Outlook::BeyondLimit {
-                designs.push(sized.design);
-            }
-        }
-        designs.stable_sort_by(|a, b| a.cost(&self.prices).total_cmp(&b.cost(&self.prices)));
-        let Some(cheapest) = designs.first() else { return Ok(None) };
-        let simplest = self.without_needless_settings(cheapest.clone())?;
-        // Short runs overlook the few callers of a quiet hour, and the least sizes that pass are near a limit.
-        let safest = designs.iter().rev().max_by_key(|design| reservation_count(design));
-        let safest = safest.unwrap_or(cheapest);
-        let mut attempts = vec![simplest];
-        if reservation_count(&attempts[0]) < reservation_count(safest) {
-            attempts.push(safest.clone());
-        }
-        attempts.extend(MARGINS.map(|margin| self.with_margin(safest, margin)));
-        for design in attempts {
-            if self.final_verdict(&design)? == TargetVerdict::Yes {
-                return self.advice(&design);
-            }
-            if self.judge.is_budget_spent() {
-                break;
-            }
-        }
-        Ok(None)
-    }
-
-    /// Returns `design` with `margin` more lines or channels on each part, and as many more in each reservation.
-    fn with_margin(&self, design: &Candidate, margin: u32) -> Candidate {
-        let mut actions = design.structure.applied();
-        for action in &mut actions {
-            if let Action::Reserve(_, count) = action {
-                *count += margin;
-            }
-        }
-        let mut grown = design.clone();
-        for group in &design.structure.groups {
-            grown = grown.resized(slice::from_ref(group), design.size_of(group) + margin);
-        }
-        grown.with_structure(&Structure::new(&self.site, actions))
-    }
-
     /// Returns the options that enlarge the site until it meets its targets, or until more does not help.
     pub(crate) fn larger_sizes(&mut self) -> Result<Vec<String>, J::Error> {
         let structure = Structure::new(&self.site, Vec::new());
@@ -210,16 +156,6 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
                 let grown = self.grow(&present, groups, least_slack)?;
                 let design = self.shrink(grown, groups, least_slack)?;
                 Ok(SizedDesign { design, outlook: Outlook::NearLimit })
-            }
-        }
-    }
-
-    /// Returns the verdict of full runs on `design`, even if that contradicts the screening.
-    fn final_verdict(&mut self, design: &Candidate) -> Result<TargetVerdict, J::Error> {
-        let loaded = self.load(design)?;
-        loop {
-            if let Some(verdict) = self.judge.confirm(&loaded)? {
-                return Ok(verdict);
             }
         }
     }
@@ -408,11 +344,6 @@ impl<'j, J: DesignJudge> PlanDesigner<'j, J> {
             set: options(design),
         }))
     }
-}
-
-fn reservation_count(design: &Candidate) -> usize {
-    let actions = design.structure.applied();
-    actions.iter().filter(|action| matches!(action, Action::Reserve(..))).count()
 }
 
 fn sorted(mut actions: Vec<Action>) -> Vec<Action> {

@@ -1,0 +1,159 @@
+//! Finds settings against backlogs, together with the lines or channels that they need.
+
+use std::slice;
+
+use super::{DesignJudge, Outlook, PlanDesigner, options};
+use crate::base::ordering::StableSort as _;
+use crate::record::sizing::TargetVerdict;
+use crate::sizing::capacity::search::Search;
+use crate::sizing::design::actions::Action;
+use crate::sizing::design::candidate::{Candidate, SizeGroup, Structure};
+use crate::sizing::design::reservations;
+use crate::sizing::design::sizer::Fit;
+use crate::sizing::results::plan_advice::SettingAdvice;
+use crate::sizing::results::proposal::ChangeKind;
+
+/// The lines or channels that are added in turn to the safest design, if full runs do not confirm it.
+const MARGINS: [u32; 3] = [1, 2, 4];
+
+impl<J: DesignJudge> PlanDesigner<'_, J> {
+    /// Returns the cheapest settings and purchases that full runs confirm, unless the settings are needless.
+    pub(crate) fn settings_with_purchase(&mut self) -> Result<Option<SettingAdvice>, J::Error> {
+        let designs = self.sized_alternatives()?;
+        let Some(cheapest) = designs.first() else { return Ok(None) };
+        let trimmed = self.with_smaller_reservations(cheapest)?;
+        let simplest = self.without_needless_settings(trimmed)?;
+        // Short runs overlook the few callers of a quiet hour, and the least sizes that pass are near a limit.
+        let safest = designs.iter().rev().max_by_key(|design| reservation_count(design));
+        let safest = safest.unwrap_or(cheapest);
+        let mut attempts = vec![simplest.clone()];
+        if reservation_count(&simplest) >= reservation_count(safest) {
+            attempts.push(self.with_margin(&simplest, MARGINS[0]));
+        } else {
+            attempts.push(safest.clone());
+        }
+        attempts.extend(MARGINS.map(|margin| self.with_margin(safest, margin)));
+        attempts.dedup_by_key(|design| options(design));
+        for design in attempts {
+            if self.final_verdict(&design)? == TargetVerdict::Yes {
+                return self.advice(&design);
+            }
+            if self.judge.is_budget_spent() {
+                break;
+            }
+        }
+        Ok(None)
+    }
+
+    /// Sizes the site with each kind of reservation. Returns the designs that may be enough, the cheapest first.
+    fn sized_alternatives(&mut self) -> Result<Vec<Candidate>, J::Error> {
+        let settings = self.plain_settings();
+        let mut alternatives = reservations::alternatives(&self.site.loaded.scenario);
+        if settings.iter().any(|action| matches!(action, Action::LowerPriority(..))) {
+            alternatives.insert(0, Vec::new());
+        }
+        let mut designs = Vec::new();
+        for reservation in &alternatives {
+            let structure = Structure::new(&self.site, [&settings[..], reservation].concat());
+            let sized = self.size(&structure, &structure.groups)?;
+            if sized.outlook != Outlook::BeyondLimit {
+                designs.push(sized.design);
+            }
+        }
+        designs.stable_sort_by(|a, b| a.cost(&self.prices).total_cmp(&b.cost(&self.prices)));
+        Ok(designs)
+    }
+
+    /// Buys fewer lines or channels for each group by reserving fewer. A reservation starts large enough for
+    /// the callers of other parts too.
+    fn with_smaller_reservations(&mut self, design: &Candidate) -> Result<Candidate, J::Error> {
+        let mut current = design.clone();
+        for group in design.structure.groups.iter().filter(|group| group.listed.is_empty()) {
+            let bought = current.size_of(group) - group.owned;
+            let most = bought.min(reserved_on(&current, group));
+            let mut is_enough = |kept: usize| {
+                if self.judge.is_budget_spent() {
+                    return Ok(false);
+                }
+                let lowered = self.lowered(&current, group, most - kept as u32);
+                Ok::<_, J::Error>(self.fit(&lowered)? == Fit::Enough)
+            };
+            let kept = Search::least_size(0..most as usize, None, &mut is_enough)? as u32;
+            if kept < most {
+                current = self.lowered(&current, group, most - kept);
+            }
+        }
+        Ok(current)
+    }
+
+    /// Returns `design` with the size and the reservation of `group` both lower by `cut`.
+    fn lowered(&self, design: &Candidate, group: &SizeGroup, cut: u32) -> Candidate {
+        let mut actions = Vec::new();
+        for (action, edit) in &design.structure.edits {
+            match &edit.kind {
+                ChangeKind::Reserved { item, parts, count } if *item == group.item => {
+                    let (own, others): (Vec<_>, Vec<_>) =
+                        parts.iter().cloned().partition(|part| group.parts.contains(part));
+                    actions.push(Action::ReserveOn(*item, count.saturating_sub(cut), own));
+                    actions.push(Action::ReserveOn(*item, *count, others));
+                }
+                _ => actions.push(action.clone()),
+            }
+        }
+        let shrinkable = SizeGroup { least: group.owned, ..group.clone() };
+        design
+            .with_structure(&Structure::new(&self.site, actions))
+            .resized(&[shrinkable], design.size_of(group) - cut)
+    }
+
+    /// Returns `design` with `margin` more lines or channels on each part, and as many more in each reservation.
+    fn with_margin(&self, design: &Candidate, margin: u32) -> Candidate {
+        let mut actions = design.structure.applied();
+        for action in &mut actions {
+            if let Action::Reserve(_, count) | Action::ReserveOn(_, count, _) = action {
+                *count += margin;
+            }
+        }
+        let mut grown = design.clone();
+        for group in &design.structure.groups {
+            grown = grown.resized(slice::from_ref(group), design.size_of(group) + margin);
+        }
+        grown.with_structure(&Structure::new(&self.site, actions))
+    }
+
+    /// Returns the verdict of full runs on `design`, even if that contradicts the screening.
+    fn final_verdict(&mut self, design: &Candidate) -> Result<TargetVerdict, J::Error> {
+        let loaded = self.load(design)?;
+        loop {
+            if let Some(verdict) = self.judge.confirm(&loaded)? {
+                return Ok(verdict);
+            }
+        }
+    }
+}
+
+/// Returns the lines or channels that `design` newly reserves on the parts of `group`.
+fn reserved_on(design: &Candidate, group: &SizeGroup) -> u32 {
+    for (_, edit) in &design.structure.edits {
+        if let ChangeKind::Reserved { item, parts, count } = &edit.kind
+            && *item == group.item
+            && parts.contains(&group.parts[0])
+        {
+            return *count;
+        }
+    }
+    0
+}
+
+/// Returns whether `design` reserves neither lines nor channels (0), one of them (1), or both (2).
+fn reservation_count(design: &Candidate) -> usize {
+    let mut items = Vec::new();
+    for (_, edit) in &design.structure.edits {
+        if let ChangeKind::Reserved { item, .. } = edit.kind
+            && !items.contains(&item)
+        {
+            items.push(item);
+        }
+    }
+    items.len()
+}
