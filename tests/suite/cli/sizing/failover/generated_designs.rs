@@ -269,8 +269,7 @@ fn search_that_spends_its_budget_still_confirms_its_design() {
 #[test]
 #[ignore = "takes seconds"]
 fn advice_of_plan_ends_at_the_same_run_when_it_is_resumed() {
-    let site =
-        fs::read_to_string(repository().join("benches/speed/mailing-and-fault.toml")).unwrap();
+    let site = fs::read_to_string(repository().join("benches/speed/evening-mailing.toml")).unwrap();
     let dir = TestDir::new(&site);
     let first = dir.faxsim("plan office.toml --json --out runs --jobs 2").json();
     assert_eq!(first["advice_cut_short"], true, "{first}");
