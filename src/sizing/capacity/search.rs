@@ -99,10 +99,6 @@ impl Search {
             let is_first_try = self.lower_bound == 0 && self.undecided.is_none();
             return is_first_try.then(|| self.count - 1);
         }
-        // A value that stays near its limit may do so at any size, which the last candidate shows.
-        if self.upper_bound == self.count && lowest != highest {
-            return Some(self.count - 1);
-        }
         let remaining = [above, below].into_iter().find(|remaining| !remaining.is_empty())?;
         Some(match &self.expected {
             Some(expected) => self.next_near(expected, &remaining),

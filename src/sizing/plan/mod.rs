@@ -305,10 +305,13 @@ impl<'a> PlanSearch<'a> {
         if plan.advice.free_settings().is_some() {
             return Ok(());
         }
-        let main_result = &self.name_minimum(plan).map_or_else(
-            || "no size was shown to be enough".to_owned(),
-            |design| format!("the targets are met with {design}"),
-        );
+        let main_result = &match (&plan.advice.settings, self.name_minimum(plan)) {
+            (Some(settings), _) => {
+                format!("the targets are met with `{}`", set_options(&settings.set))
+            }
+            (None, Some(design)) => format!("the targets are met with {design}"),
+            (None, None) => "no size was shown to be enough".to_owned(),
+        };
         self.budget.start_advice();
         let result = PlanSearch { main_result, is_optional: true, ..self }.add_advice(plan);
         match result {
@@ -408,9 +411,15 @@ impl<'a> PlanSearch<'a> {
     }
 }
 
-/// Adds the free settings of `advice` to a cancellation, since they answer the question already.
+/// Adds the settings of `advice` to a cancellation, since they answer the question already.
 fn with_free_settings(error: AnalysisError, advice: &PlanAdvice) -> AnalysisError {
-    match (error, advice.free_settings()) {
+    match (error, &advice.settings) {
+        (AnalysisError::Cancelled(progress), Some(settings)) if !settings.purchases.is_empty() => {
+            let options = set_options(&settings.set);
+            AnalysisError::Cancelled(format!(
+                "the targets are met with `{options}`; without that: {progress}"
+            ))
+        }
         (AnalysisError::Cancelled(progress), Some(settings)) => AnalysisError::Cancelled(format!(
             "the present size is enough with `{}`; without that: {progress}",
             set_options(&settings.set)
