@@ -47,6 +47,10 @@ impl Core<'_, '_> {
     /// call.
     pub(crate) fn try_stick_line(&mut self, server: ServerId, line: u32, call: u32) -> bool {
         let site = &mut self.servers[server];
+        // A hung line has answered no call, and is out of service already.
+        if site.lines.is_ringing_unanswered(line) {
+            return false;
+        }
         let Some(index) = site.pending_stuck_lines.pop_front() else { return false };
         site.lines.stick(self.context.now, line, call);
         self.emit(&TraceEvent::FaultBegins { part: Part::Hook(server), line: Some(line) });
