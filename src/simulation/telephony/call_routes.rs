@@ -175,6 +175,12 @@ impl<'s> Core<'s, '_> {
             let members = self.member_states(index);
             let Some(balancers) = &mut self.telephony.balancers else { return };
             balancers[index].check_health(now, spec, &members);
+            // A balancer that gets no calls does not notice an outage for anyone.
+            let scenario = self.context.scenario;
+            let mut clients = 0..scenario.clients.len();
+            if !clients.any(|client| scenario.balancer_of_client(client.into()) == Some(index)) {
+                continue;
+            }
             for (server, verdict_at) in balancers[index].failures(now, &members) {
                 if verdict_at > now {
                     self.context.queue.push(verdict_at, SimEvent::HealthVerdictDue);
