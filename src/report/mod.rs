@@ -33,6 +33,7 @@ pub(crate) mod screen;
 pub(crate) mod sequence;
 pub(crate) mod sequence_mermaid;
 pub(crate) mod sequence_svg;
+pub(crate) mod shown;
 pub(crate) mod story;
 mod study_causes;
 pub(crate) mod study_csv;

@@ -15,8 +15,8 @@ use crate::record::metrics;
 use crate::record::ranking::RankedStudy;
 use crate::record::study::{Finding, StudyPlan};
 use crate::record::study_context::StudyContext;
-use crate::report::figure::study::shown_members;
 use crate::report::screen::Summary;
+use crate::report::shown::shown_members;
 use crate::report::{comparison, json};
 
 const EXACT_RESULTS: &str = "Chance plays no part in these runs, so their results are exact, but only for this very traffic.\n";

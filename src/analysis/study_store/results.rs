@@ -16,12 +16,13 @@ use crate::record::run_details::{FirstRun, RunDetails};
 use crate::report::chart::palette;
 use crate::report::diagram::Diagram;
 use crate::report::figure::Size;
-use crate::report::figure::study::{Placement, StudyCharts, shown_members};
+use crate::report::figure::study::{Placement, StudyCharts};
 use crate::report::file_names::{OUTAGE_CHART, OUTAGES_FILE};
 use crate::report::file_names::{
     RUNS_FILE, SERVERS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, TIMELINE_FILE,
 };
 use crate::report::page::{FILE, study as page};
+use crate::report::shown::shown_members;
 use crate::report::study_csv::{self, RunTable};
 
 /// Stages the result tables and the `summary` in JSON. `journal` holds the values of the finished runs, and

@@ -19,10 +19,10 @@ use crate::cli::interrupts;
 use crate::cli::output::scenario_notes;
 use crate::record::ranking::RankedStudy;
 use crate::record::revision::REVISION;
-use crate::report::figure::study::shown_members;
 use crate::report::file_names::RUNS_FILE;
 use crate::report::json;
 use crate::report::page;
+use crate::report::shown::shown_members;
 use crate::sizing::report::failover::render_warnings;
 
 /// What a study's page needs, besides its results.

@@ -28,13 +28,11 @@ use crate::report::file_names::{
 };
 use crate::report::format::short_percentage;
 use crate::report::metric_labels::{DisplayUnit, metric_heading};
+use crate::report::shown::{MAX_SHOWN, shown_in_order, shown_members};
 
 /// Bars would look alike if the shortest had this fraction of the longest. Such means are drawn as dots,
 /// whose axis need not start at zero.
 const SIMILAR_BARS: f64 = 0.9;
-
-/// The most conditions, and the most alternatives in each, that a chart shows.
-pub(in crate::report) const MAX_SHOWN: usize = 12;
 
 /// A chart, as one SVG document for each part.
 pub(crate) struct Chart {
@@ -58,25 +56,6 @@ impl Chart {
             values: data_file,
         })
     }
-}
-
-/// Returns the alternatives to show, from the best down: the baseline, the best and the worst.
-fn shown_in_order(study: &RankedStudy<'_>, ranking: &Ranking) -> Vec<Alternative> {
-    let mut members = ranking.order(study.table);
-    if members.len() > MAX_SHOWN && ranking.group.dimension == Dimension::Variation {
-        let mut others = members.clone();
-        others.retain(|member| *member != ranking.group.baseline);
-        let hidden = &others[MAX_SHOWN / 2..others.len() + 1 - MAX_SHOWN / 2];
-        members.retain(|member| !hidden.contains(member));
-    }
-    members
-}
-
-/// Returns the alternatives to show, in the study's order.
-pub(crate) fn shown_members(study: &RankedStudy<'_>, ranking: &Ranking) -> Vec<Alternative> {
-    let mut members = shown_in_order(study, ranking);
-    members.stable_sort();
-    members
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

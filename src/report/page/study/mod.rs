@@ -24,13 +24,14 @@ use crate::record::run_details::RunDetails;
 use crate::record::study::StudyMetric;
 use crate::report::comparison::partial_values_warning;
 use crate::report::diagram::Diagram;
-use crate::report::figure::study::{MAX_SHOWN, Placement, StudyCharts, shown_members};
+use crate::report::figure::study::{Placement, StudyCharts};
 use crate::report::figure::{Figure, Size};
 use crate::report::file_names::{RUNS_FILE, SERVERS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE};
 use crate::report::format::per_run_note;
 use crate::report::metric_labels::{direction_hint, metric_heading};
 use crate::report::outage::picture::OutagePicture;
 use crate::report::scoreboard::{BoardBuilder, BoardSize, MAX_COLUMNS, Scoreboard};
+use crate::report::shown::{MAX_SHOWN, shown_members};
 
 /// The origin of a study, as stated on its page.
 #[derive(Clone, Debug)]
