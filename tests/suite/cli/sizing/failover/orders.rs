@@ -498,7 +498,11 @@ fn an_interrupted_plan_names_no_size_of_a_changed_site() {
         limit.fetch_add(10, Ordering::Relaxed);
         match site.plan(&PlanRequest::default().replications(20)) {
             Err(AnalysisError::Cancelled(status)) => {
-                let others = status.replace("are 4 lines enough?", "");
+                // A size may be named together with the reservation that it needs.
+                let mut parts: Vec<_> = status.split('`').collect();
+                parts
+                    .retain(|part| !(part.starts_with("--set ") && part.contains("incoming-only")));
+                let others = parts.concat().replace("are 4 lines enough?", "");
                 assert!(!others.contains(|letter: char| letter.is_ascii_digit()), "{status}");
                 interruptions += 1;
             }

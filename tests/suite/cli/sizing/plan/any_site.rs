@@ -271,10 +271,11 @@ fn each_server_reserves_only_the_lines_that_its_callers_need() {
 #[test]
 fn a_target_that_fails_in_every_run_is_not_in_doubt() {
     let dir = TestDir::new(
-        "length = '4 h'\nservers.fax.lines = 4\n\
-         traffic = [{ from = 'remote', rate = '30 /h' }, { rate = '30 /h' }]\n\
-         faults = [{ part = 'fax', at = '1 h', repair-after = '20 min' }]",
+        "servers.fax.lines = 4\nclients.desks.server = 'fax'\nfacsimiles.remote.busy = 0.05\n\
+         traffic = [{ name = 'sent', from = 'desks', rate = '300/day' }, \
+         { name = 'received', from = 'remote', rate = '250/day' }]\n\
+         faults = [{ name = 'patching', part = 'fax', at = '12:00', repair-after = '20 min' }]",
     );
-    let text = dir.faxsim("plan office.toml --choose fax.lines=4..5").stdout;
+    let text = dir.faxsim("plan office.toml --choose fax.lines=1..12").stdout;
     assert!(text.contains("missed: 0 %") && text.contains("the result is 0 %"), "{text}");
 }
