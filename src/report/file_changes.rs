@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::format::abbreviate;
 use crate::base::ordering::CompactSet;
@@ -106,7 +106,7 @@ impl FileChanges {
         text + "\n"
     }
 
-    pub(crate) fn to_html(&self) -> Markup {
+    pub(crate) fn to_html(&self) -> Html {
         html! { section {
             h2 { (self.heading()) }
             @if !self.keys.is_empty() { div.wide { table {

@@ -6,7 +6,7 @@
 
 use std::fmt::{Display, Write as _};
 
-use maud::{PreEscaped, html};
+use maud::{Html, html};
 
 use super::map::{MapLayout, Point};
 use super::pacing::Pacing;
@@ -229,8 +229,11 @@ pub(crate) fn render_animated_svg(recording: &Recording<'_>) -> Option<String> {
             animate attributeName="width" values={ "0;" (width) } dur={ (animator.pacing.duration()) "ms" } repeatCount="indefinite" {}
         }
     };
-    let body = PreEscaped(
-        render_map(&recording.network, &map, &animator) + &tokens + &captions + &progress_bar.0,
+    let body = Html::from_already_escaped(
+        render_map(&recording.network, &map, &animator)
+            + &tokens
+            + &captions
+            + &progress_bar.into_string(),
     );
     Some(standalone_svg(
         recording.title,

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::svg::{LegendEntry, css_percent, label_row, stretch_to_width};
 
@@ -33,7 +33,7 @@ impl Stroke {
     pub(crate) const LIMIT: Self = Self { colour: "bad", dashes: "3 3" };
     pub(crate) const REFERENCE: Self = Self { colour: "rest", dashes: "none" };
 
-    fn render(self, path: &str) -> Markup {
+    fn render(self, path: &str) -> Html {
         html! { path.l.n.(self.colour) stroke-width="2.2" stroke-dasharray=(self.dashes) d=(path) {} }
     }
 }
@@ -75,7 +75,7 @@ impl LineChart {
     }
 
     /// Renders the SVG elements of the chart.
-    pub(crate) fn body(&self) -> Markup {
+    pub(crate) fn body(&self) -> Html {
         let paths =
             html! { @for line in self.lines.iter().rev() { (line.stroke.render(&line.path())) } };
         html! {

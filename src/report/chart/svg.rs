@@ -14,7 +14,7 @@
 
 use std::sync::LazyLock;
 
-use maud::{Markup, PreEscaped, Render, html};
+use maud::{Html, ToHtml, html};
 
 use super::palette;
 use crate::base::user_files::layout::chart_file;
@@ -52,7 +52,7 @@ pub(crate) struct SvgChart {
     /// The height in pixels.
     pub(crate) height: i32,
     /// The SVG elements of the chart itself.
-    pub(crate) body: Markup,
+    pub(crate) body: Html,
     /// The name of the file that holds the plotted data.
     pub(crate) data_file: &'static str,
 }
@@ -60,7 +60,7 @@ pub(crate) struct SvgChart {
 /// A colour or symbol in a legend, with its label.
 #[derive(Clone, Debug)]
 pub(crate) struct LegendEntry {
-    symbol: Markup,
+    symbol: Html,
     label: String,
 }
 
@@ -77,7 +77,7 @@ impl LegendEntry {
 
     /// A cross, which marks a failed fax or a caller who gave up.
     pub(crate) fn cross(label: &str) -> Self {
-        Self::centred(&PreEscaped(CROSS), label)
+        Self::centred(&Html::from_already_escaped_const(CROSS), label)
     }
 
     /// Short vertical marks, which stand for instantaneous events.
@@ -86,13 +86,13 @@ impl LegendEntry {
     }
 
     /// Creates an entry whose `symbol` is drawn in a box of 14 by 9 pixels.
-    pub(crate) fn new(symbol: Markup, label: &str) -> Self {
+    pub(crate) fn new(symbol: Html, label: &str) -> Self {
         Self { symbol, label: label.to_owned() }
     }
 
     /// Creates an entry from a `symbol` drawn around the origin, moving it to the centre of the
     /// box.
-    pub(crate) fn centred(symbol: &impl Render, label: &str) -> Self {
+    pub(crate) fn centred(symbol: &impl ToHtml, label: &str) -> Self {
         Self::new(html! { g transform="translate(7 4.5)" { (symbol) } }, label)
     }
 }
@@ -100,7 +100,7 @@ impl LegendEntry {
 const CROSS: &str = "<path class=\"l bad\" stroke-width=\"2\" d=\"M-3-3l6 6M3-3l-6 6\"/>";
 
 /// Renders the HTML legend that a page shows above its charts.
-pub(crate) fn render_legend(entries: &[LegendEntry]) -> Markup {
+pub(crate) fn render_legend(entries: &[LegendEntry]) -> Html {
     html! {
         @if !entries.is_empty() { ul.legend { @for LegendEntry { symbol, label } in entries {
             li { svg viewBox="0 0 14 9" aria-hidden="true" { (symbol) } (label) }
@@ -116,7 +116,7 @@ impl SvgChart {
     }
 
     /// Renders the chart for embedding in a page, with download links.
-    pub(crate) fn to_html(&self) -> Markup {
+    pub(crate) fn to_html(&self) -> Html {
         html! { (inline_svg(&self.to_svg())) (download_links(self.name, self.data_file)) }
     }
 }
@@ -131,7 +131,7 @@ pub(crate) fn standalone_svg(
     legend: &[LegendEntry],
     size: [i32; 2],
     has_view_box: bool,
-    body: &Markup,
+    body: &Html,
 ) -> String {
     let [width, height] = size;
     let (mut x, mut row) = (0, 0);
@@ -151,8 +151,8 @@ pub(crate) fn standalone_svg(
     let view_box = has_view_box.then(|| format!("0 0 {width} {height}"));
     let document = html! {
         svg xmlns="http://www.w3.org/2000/svg" viewBox=(outer_view_box) width=(outer_size[0]) height=(outer_size[1]) {
-            style { (PreEscaped(STYLE.as_str())) "svg{background:var(--bg)}" }
-            (PreEscaped(HATCHING))
+            style { (Html::from_already_escaped_const(STYLE.as_str())) "svg{background:var(--bg)}" }
+            (Html::from_already_escaped_const(HATCHING))
             svg.p width=(width) height=(height) viewBox=[view_box] role="img" {
                 title { (alt_text) }
                 g.head data-above=(header_height) {
@@ -165,21 +165,20 @@ pub(crate) fn standalone_svg(
             }
         }
     };
-    format::sanitise_xml(&document.0) + "\n"
+    format::sanitise_xml(&document.into_string()) + "\n"
 }
 
 /// Extracts the part of a standalone SVG `document` to embed in a page. The page already has the
 /// style sheet and the hatching pattern.
-pub(crate) fn inline_svg(document: &str) -> PreEscaped<&str> {
+pub(crate) fn inline_svg(document: &str) -> Html {
     let parts = document.split_once(HATCHING);
-    PreEscaped(
-        parts.and_then(|(_, chart)| chart.trim_end().strip_suffix("</svg>")).unwrap_or(document),
-    )
+    let chart = parts.and_then(|(_, chart)| chart.trim_end().strip_suffix("</svg>"));
+    Html::from_already_escaped(chart.unwrap_or(document).to_owned())
 }
 
 /// Renders links to a chart's data and, if it has a file of this `name`, to its SVG and PNG versions. The PNG
 /// link also points to the SVG file, which the page's script converts.
-pub(crate) fn download_links(name: Option<&str>, data_file: &str) -> Markup {
+pub(crate) fn download_links(name: Option<&str>, data_file: &str) -> Html {
     html! { div.get {
         a href=(data_file) { "data" }
         @if let Some(file) = name.map(chart_file) { a href=(file) { "SVG" } a.png href=(file) { "PNG" } }
@@ -201,7 +200,7 @@ pub(crate) fn label_row<'a>(
     y: i32,
     is_centred: bool,
     labels: impl IntoIterator<Item = (f64, &'a str)>,
-) -> Markup {
+) -> Html {
     let mut out = String::new();
     // The right edge of the previous label at each breakpoint, in pixels.
     let mut occupied_until = [f64::NEG_INFINITY; 2];
@@ -238,9 +237,10 @@ pub(crate) fn label_row<'a>(
         } else {
             ""
         };
-        out += &html! { text.{ (class) (anchor_class) } x=(css_percent(at)) y=(y) { (label) } }.0;
+        out += &html! { text.{ (class) (anchor_class) } x=(css_percent(at)) y=(y) { (label) } }
+            .into_string();
     }
-    PreEscaped(out)
+    Html::from_already_escaped(out)
 }
 
 /// Formats `fraction` as a CSS percentage.
@@ -250,18 +250,13 @@ pub(crate) fn css_percent(fraction: f64) -> String {
 }
 
 /// Renders a cross at the horizontal position `at` and height `y`.
-pub(crate) fn cross_at(at: f64, y: i32) -> Markup {
-    html! { svg x=(css_percent(at)) y=(y) overflow="visible" { (PreEscaped(CROSS)) } }
+pub(crate) fn cross_at(at: f64, y: i32) -> Html {
+    html! { svg x=(css_percent(at)) y=(y) overflow="visible" { (Html::from_already_escaped_const(CROSS)) } }
 }
 
 /// Wraps `content`, whose x coordinates run from 0 to `content_width`, in a nested SVG element that
 /// stretches to the chart's full width.
-pub(crate) fn stretch_to_width(
-    y: i32,
-    height: i32,
-    content_width: usize,
-    content: &Markup,
-) -> Markup {
+pub(crate) fn stretch_to_width(y: i32, height: i32, content_width: usize, content: &Html) -> Html {
     let view_box = format!("0 0 {content_width} {height}");
     html! { svg y=(y) width="100%" height=(height) viewBox=(view_box) preserveAspectRatio="none" { (content) } }
 }

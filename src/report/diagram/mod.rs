@@ -13,7 +13,7 @@ mod tests;
 pub(super) mod utilisation;
 mod wiring;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use self::groups::Groups;
 use self::layout::{Dimensions, Layout};
@@ -78,7 +78,7 @@ impl Diagram {
     }
 
     /// Renders the legend and both sizes. The page's style sheet shows the one that fits.
-    pub(crate) fn to_html(&self) -> Markup {
+    pub(crate) fn to_html(&self) -> Html {
         html! {
             (svg::render_legend(&self.legend))
             div.diagram { (svg::inline_svg(&self.svg)) (svg::inline_svg(&self.narrow_svg)) }

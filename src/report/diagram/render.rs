@@ -1,6 +1,6 @@
 //! Draws a laid-out diagram as SVG. The abbreviated CSS classes are explained in `chart::svg`.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::Mark;
 use super::cards::TextStyle;
@@ -52,12 +52,12 @@ pub(super) fn document(layout: &Layout<'_>, title: &str, legend: &[LegendEntry])
     standalone_svg(&format!("{ALT_TEXT}: {heading}"), &heading, legend, *size, true, &body)
 }
 
-fn rectangle(class: &str, area: Rectangle, style: Option<String>) -> Markup {
+fn rectangle(class: &str, area: Rectangle, style: Option<String>) -> Html {
     let Rectangle { left, top, right, bottom } = area;
     html! { rect class=(class) x=(left) y=(top) width=(right - left) height=(bottom - top) rx="4" style=[style] {} }
 }
 
-fn wire(layout: &Layout<'_>, from: usize, to: usize) -> Markup {
+fn wire(layout: &Layout<'_>, from: usize, to: usize) -> Html {
     let kind = layout.groups.all[from].kind;
     let (start, end) = (layout.cards[from].area, layout.cards[to].area);
     let path = if start.left == end.left {
@@ -75,7 +75,7 @@ fn wire(layout: &Layout<'_>, from: usize, to: usize) -> Markup {
     html! { path class=(wire_class(kind)) d=(path) {} }
 }
 
-fn frame(card: &Card, dimensions: Dimensions) -> Markup {
+fn frame(card: &Card, dimensions: Dimensions) -> Html {
     let strip = Rectangle { bottom: card.area.top + dimensions.strip_height(), ..card.area };
     html! { g {
         (rectangle("domain", card.area, None))
@@ -84,7 +84,7 @@ fn frame(card: &Card, dimensions: Dimensions) -> Markup {
     } }
 }
 
-fn boxed(card: &Card, kind: Kind, dimensions: Dimensions) -> Markup {
+fn boxed(card: &Card, kind: Kind, dimensions: Dimensions) -> Html {
     let class = match kind {
         Kind::Lan | Kind::Bridge => "card network",
         Kind::Server | Kind::Queue => "card server",
@@ -114,7 +114,7 @@ fn boxed(card: &Card, kind: Kind, dimensions: Dimensions) -> Markup {
     } }
 }
 
-fn mark_row(mark: &Mark, area: Rectangle, dimensions: Dimensions) -> Markup {
+fn mark_row(mark: &Mark, area: Rectangle, dimensions: Dimensions) -> Html {
     let content = html! {
         @if let Some(tooltip) = &mark.tooltip { title { (tooltip) } }
         @match mark.shade {

@@ -1,6 +1,6 @@
 //! A step plot of the empirical distribution functions of durations, on a logarithmic time axis.
 
-use maud::Markup;
+use maud::Html;
 
 use crate::report::chart::lines::{Line, LineChart, Stroke};
 use crate::report::chart::svg::LegendEntry;
@@ -14,9 +14,7 @@ pub(in crate::report) const TIME_TICKS: [f64; 19] = [
 
 /// Renders named distribution functions and returns the plot and its legend. Each point is a
 /// duration in seconds and the fraction of faxes that took no longer.
-pub(in crate::report) fn render_cdfs(
-    curves: &[(&str, &[(f64, f64)])],
-) -> (Markup, Vec<LegendEntry>) {
+pub(in crate::report) fn render_cdfs(curves: &[(&str, &[(f64, f64)])]) -> (Html, Vec<LegendEntry>) {
     let durations =
         || curves.iter().flat_map(|(_, points)| points.iter().map(|(seconds, _)| *seconds));
     let (low, high) = (durations().fold(f64::INFINITY, f64::min), durations().fold(0.0, f64::max));

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use crate::base::units::Span;
 use crate::report::chart::svg::{
@@ -47,13 +47,20 @@ pub(crate) fn draw(title: &str, axis: TimeAxis, panels: &[Panel<'_>]) -> String 
     let mut body = String::new();
     for (index, panel) in panels.iter().enumerate() {
         // Each panel takes 84 pixels, including its title and the gap below it.
-        body += &render_panel(axis, panel, index as i32 * 84).0;
+        body += &render_panel(axis, panel, index as i32 * 84).into_string();
     }
     let bottom = panels.len() as i32 * 84;
     let ticks = time_ticks(axis, 12.0);
     let labels = ticks.iter().map(|(at, label)| (position(axis, *at), label.as_str()));
-    body += &label_row(bottom + 6, true, labels).0;
-    standalone_svg(title, title, &[], [FILE_WIDTH, bottom + 10], false, &PreEscaped(body))
+    body += &label_row(bottom + 6, true, labels).into_string();
+    standalone_svg(
+        title,
+        title,
+        &[],
+        [FILE_WIDTH, bottom + 10],
+        false,
+        &Html::from_already_escaped(body),
+    )
 }
 
 /// Returns the position of the time `at` along `axis`, from 0 to 1.
@@ -63,7 +70,7 @@ fn position(axis: TimeAxis, at: f64) -> f64 {
 
 /// Renders `panel` with its upper edge at `panel_y`, in pixels. The CSS classes are explained in
 /// `chart::svg`.
-fn render_panel(axis: TimeAxis, panel: &Panel<'_>, panel_y: i32) -> Markup {
+fn render_panel(axis: TimeAxis, panel: &Panel<'_>, panel_y: i32) -> Html {
     let height = f64::from(PANEL_HEIGHT);
     let y = |value: f64| height * (1.0 - (value / panel.top.max(f64::MIN_POSITIVE)).min(1.0));
     let step_path =

@@ -12,7 +12,7 @@
 
 mod script_data;
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use super::animation::Recording;
 use crate::record::state_history::StateHistory;
@@ -44,9 +44,9 @@ pub(crate) struct FilmRun<'a> {
 
 /// Renders the player of `runs`, whose slider starts at `from_ms`, and which opens within any `opening`.
 /// It stays hidden without scripts. Otherwise it hides the page's elements of the class `film-fallback`.
-pub(super) fn render(runs: &[FilmRun<'_>], from_ms: u64, opening: Option<Window>) -> Markup {
+pub(super) fn render(runs: &[FilmRun<'_>], from_ms: u64, opening: Option<Window>) -> Html {
     html! {
-        style { (PreEscaped(STYLE)) }
+        style { (Html::from_already_escaped_const(STYLE)) }
         div #film hidden {
             div.frames { @for run in runs { div.frame {
                 h3 { (run.name) " " span { (run.summary) } }
@@ -67,7 +67,7 @@ pub(super) fn render(runs: &[FilmRun<'_>], from_ms: u64, opening: Option<Window>
                 }
             }
         }
-        script #film-data type="application/json" { (PreEscaped(script_data::to_json(runs, from_ms, opening))) }
-        script { (PreEscaped(format!("'use strict';\n{{\n{SCRIPT}}}\n"))) }
+        script #film-data type="application/json" { (Html::from_already_escaped(script_data::to_json(runs, from_ms, opening))) }
+        script { (Html::from_already_escaped(format!("'use strict';\n{{\n{SCRIPT}}}\n"))) }
     }
 }

@@ -1,6 +1,6 @@
 //! Words the accounts of a run's outages, for the terminal and the page.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::duration;
 use crate::base::units::{Span, Time};
@@ -73,7 +73,7 @@ impl<'a> AccountText<'a> {
     }
 
     /// Renders the account without its [title](Self::title).
-    pub(crate) fn to_html(&self) -> Markup {
+    pub(crate) fn to_html(&self) -> Html {
         html! { div.account {
             dl { @for Milestone { label, at, text } in self.milestones() {
                 dt { (label) }

@@ -1,6 +1,6 @@
 //! Sets the outage accounts of several alternatives side by side, as means with intervals.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::format_seconds;
 use crate::record::outage_means::{OutageFigure, OutageMeans};
@@ -60,7 +60,7 @@ impl OutageComparison<'_> {
         render_table(self.headings(), |column| column > 0, rows, None) + "\n"
     }
 
-    pub(crate) fn to_html(&self) -> Markup {
+    pub(crate) fn to_html(&self) -> Html {
         html! {
             (numeric_table(&self.headings(), self.rows()))
             p.pale.notes { "Means of all runs: " (self.note()) "." }

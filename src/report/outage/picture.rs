@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::duration;
 use crate::base::units::{Span, Time};
@@ -193,7 +193,7 @@ impl<'a> OutagePicture<'a> {
     }
 
     /// Draws the name and the `curve` of a lane, whose scale ends at `top`.
-    fn draw_backlog(&self, lane: &Lane<'_>, curve: &[f64], top: f64) -> Markup {
+    fn draw_backlog(&self, lane: &Lane<'_>, curve: &[f64], top: f64) -> Html {
         let mut path = format!("M0 {CURVE_HEIGHT}");
         for (column, mean) in (1..).zip(curve) {
             let _ = write!(path, "V{:.1}H{column}", f64::from(CURVE_HEIGHT) * (1.0 - mean / top));
@@ -215,7 +215,7 @@ impl<'a> OutagePicture<'a> {
         }
     }
 
-    fn draw_bar(&self, account: &OutageAccount) -> Markup {
+    fn draw_bar(&self, account: &OutageAccount) -> Html {
         /// Keeps a short interruption visible.
         const MIN_WIDTH: f64 = 0.003;
         let from = self.position(account.down_at);
@@ -232,7 +232,7 @@ impl<'a> OutagePicture<'a> {
     }
 
     /// Draws the marks on the bar. Moments may be seconds apart, so each label has a fixed place and a leader line.
-    fn draw_marks(&self, account: &OutageAccount, animation: Option<&str>) -> Markup {
+    fn draw_marks(&self, account: &OutageAccount, animation: Option<&str>) -> Html {
         html! { @for mark in marks(account) {
             @let x = css_percent(mark.place);
             @let is_at_right = mark.place > 0.5;
@@ -248,7 +248,7 @@ impl<'a> OutagePicture<'a> {
         } }
     }
 
-    fn draw_failure_and_repair(&self, animation: Option<&str>) -> Markup {
+    fn draw_failure_and_repair(&self, animation: Option<&str>) -> Html {
         let down_at = self.worst.down_at;
         let failure = self.position(down_at);
         html! {
@@ -297,7 +297,7 @@ fn marks(account: &OutageAccount) -> Vec<Mark> {
 }
 
 /// Lets `content` open the `animation` at its moment, if there are both.
-fn link(animation: Option<&str>, at: Option<Time>, content: &Markup) -> Markup {
+fn link(animation: Option<&str>, at: Option<Time>, content: &Html) -> Html {
     html! {
         @if let Some((page, at)) = animation.zip(at) {
             a href={ (page) "#" (at.ceil_millis() as f64 / 1e3) } { (content) }

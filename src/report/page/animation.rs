@@ -1,6 +1,6 @@
 //! The HTML page that plays a run. The script, styles and data are all embedded.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{page_header, render_page};
 use crate::report::chart::svg;
@@ -16,7 +16,7 @@ pub(crate) const FILE: &str = "film.html";
 const FALLBACK_INTERVALS: usize = 240;
 
 /// Renders a link to the animation, if its page is among `files`.
-pub(super) fn link(files: &[&str]) -> Markup {
+pub(super) fn link(files: &[&str]) -> Html {
     html! {
         @if files.contains(&FILE) { a href=(FILE) { "Watch the animation" } }
     }

@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use maud::{PreEscaped, html};
+use maud::{Html, html};
 
 use crate::base::words::format_thousands;
 use crate::record::findings::RunFindings;
@@ -66,17 +66,17 @@ pub(super) fn chart(findings: &RunFindings) -> Option<SvgChart> {
     for bar in &bars {
         for line in wrap(&bar.label, LABEL_WIDTH) {
             y += 14;
-            body += &html! { text class=[bar.helps.then_some("b")] y=(y) { (line) } }.0;
+            body += &html! { text class=[bar.helps.then_some("b")] y=(y) { (line) } }.into_string();
         }
         body += &html! {
             text.e x="100%" y=(y) { (format_thousands(bar.faxes.iter().sum())) }
             rect.lane y=(y + 5) width="100%" height="10" {}
         }
-        .0;
+        .into_string();
         let mut x = 0.0;
         for (count, colour) in bar.faxes.into_iter().zip(COLOURS).filter(|(count, _)| *count > 0) {
             let width = count as f64 / longest;
-            body += &html! { rect.f.(colour) x=(css_percent(x)) y=(y + 5) width=(css_percent(width)) height="10" {} }.0;
+            body += &html! { rect.f.(colour) x=(css_percent(x)) y=(y + 5) width=(css_percent(width)) height="10" {} }.into_string();
             x += width;
         }
         y += 20;
@@ -94,7 +94,7 @@ pub(super) fn chart(findings: &RunFindings) -> Option<SvgChart> {
             .to_owned(),
         legend,
         height: y,
-        body: PreEscaped(body),
+        body: Html::from_already_escaped(body),
         data_file: RERUNS_FILE,
     })
 }

@@ -1,7 +1,7 @@
 //! Embeds the charts that `plotters` draws. Their text shrinks with them, so a page has a second version
 //! of each for narrow windows.
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use crate::base::user_files::layout::chart_file;
 use crate::report::figure::study::Chart;
@@ -20,7 +20,7 @@ pub(crate) fn render_responsive(
     draw: &dyn Fn(Size) -> Option<Chart>,
     width: Width,
     figures: &[Figure],
-) -> Markup {
+) -> Html {
     let (size, class) = match width {
         Width::Half => (Size::HALF_PAGE, "half-width"),
         Width::Full => (Size::FULL_PAGE, "full-width"),
@@ -30,27 +30,27 @@ pub(crate) fn render_responsive(
             h2 { (large.title) }
             @let caption = large.finding.as_deref().unwrap_or(large.caption);
             @if !caption.is_empty() { p { (caption) } }
-            div.large { (PreEscaped(large.parts.concat())) }
-            div.small { (PreEscaped(small.parts.concat())) }
+            div.large { (Html::from_already_escaped(large.parts.concat())) }
+            div.small { (Html::from_already_escaped(small.parts.concat())) }
             (render_links(&large, figures))
         }
     } }
 }
 
 /// Renders `charts` of the size for phones side by side.
-pub(super) fn render_small(charts: &[Chart], figures: &[Figure]) -> Markup {
+pub(super) fn render_small(charts: &[Chart], figures: &[Figure]) -> Html {
     html! { @if !charts.is_empty() { div.grid.charts { @for chart in charts {
         figure id=(chart.name) {
             h2 { (chart.title) }
             p { (chart.caption) }
-            (PreEscaped(chart.parts.concat()))
+            (Html::from_already_escaped(chart.parts.concat()))
             (render_links(chart, figures))
         }
     } } } }
 }
 
 /// Renders the links to the data of `chart`, and to its files among `figures`.
-fn render_links(chart: &Chart, figures: &[Figure]) -> Markup {
+fn render_links(chart: &Chart, figures: &[Figure]) -> Html {
     let file = chart_file(&chart.name);
     let prefix = format!("{}{PART_SUFFIX}", chart.name);
     let has_file = figures.iter().any(|figure| figure.name == chart.name);

@@ -3,7 +3,7 @@
 
 use std::io::Write;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{
     collapsible, page_header, provenance, render_figure, render_page, sequence_chart, status_icon,
@@ -155,7 +155,7 @@ fn summarise(total: usize, not_passed: &[&CheckRecord]) -> [String; 2] {
 }
 
 /// Renders the details of a check that did not pass, with its sequence chart if there is one.
-fn render_failure(check: &CheckRecord, chart: Option<&FailureChart>) -> Markup {
+fn render_failure(check: &CheckRecord, chart: Option<&FailureChart>) -> Html {
     let line_suffix = check.line.map_or_else(String::new, |line| format!(":{line}"));
     let caption = format!("{}{line_suffix}. Observed: {}.", check.file, check.seen);
     let heading = format!("{} {}", check.verdict.word(), check.name);
@@ -169,7 +169,7 @@ fn render_failure(check: &CheckRecord, chart: Option<&FailureChart>) -> Markup {
 }
 
 /// Renders the table of one scenario's checks.
-fn render_scenario_checks(checks: &[CheckRecord]) -> Markup {
+fn render_scenario_checks(checks: &[CheckRecord]) -> Html {
     let passed = checks.iter().filter(|check| check.verdict == CheckVerdict::Passed).count();
     html! {
         details {

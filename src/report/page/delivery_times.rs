@@ -1,7 +1,7 @@
 //! Two charts of a run's delivery times: their distribution, and their breakdown by cause. In every
 //! function, `histograms` holds the delivery times as `[outgoing, incoming]`.
 
-use maud::{PreEscaped, html};
+use maud::{Html, html};
 
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
@@ -78,7 +78,7 @@ pub(super) fn breakdown_chart(
             text class=[is_overall_mean.then_some("b")] y=(y + 11) { (name) }
             text.e x="100%" y=(y + 11) { (span(mean.unwrap_or_else(|| groups.iter().sum()))) }
         }
-        .0;
+        .into_string();
         let mut segment_x = 0.0;
         for (seconds, (colour, ..)) in groups.iter().zip(CAUSE_GROUPS) {
             let width = seconds / longest;
@@ -86,7 +86,7 @@ pub(super) fn breakdown_chart(
             if width > 0.002 {
                 body += &html! {
                     rect.(class) x=(css_percent(segment_x)) y=(y + 17) width=(css_percent(width)) height="16" stroke="var(--bg)" {}
-                }.0;
+                }.into_string();
             }
             segment_x += width;
         }
@@ -105,7 +105,7 @@ pub(super) fn breakdown_chart(
             .to_owned(),
         legend: legend.collect(),
         height: y,
-        body: PreEscaped(body),
+        body: Html::from_already_escaped(body),
         data_file: METRICS_FILE,
     };
     Some((chart, headline::main_delay_heading(findings)))

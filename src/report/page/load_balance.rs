@@ -1,7 +1,7 @@
 //! The chart of load balance: the line utilisation and the faxes of each server in a run. The
 //! abbreviated CSS classes are explained in `chart::svg`.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::base::ordering::StableSort as _;
 use crate::record::load_balance::ServerLoad;
@@ -69,7 +69,7 @@ pub(super) fn chart(servers: &[ServerLoad], data_file: &'static str) -> SvgChart
 }
 
 /// Renders a bar that starts at `left`, and has this `fraction` of the longest bar's length.
-fn bar([left, fraction]: [f64; 2], y: i32, label: &str) -> Markup {
+fn bar([left, fraction]: [f64; 2], y: i32, label: &str) -> Html {
     let length = LONGEST_BAR * fraction;
     html! {
         rect.f.work x=(css_percent(left)) y=(y) width=(css_percent(length)) height="10" {}

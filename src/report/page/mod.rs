@@ -25,7 +25,7 @@ pub(crate) mod study;
 mod timeline;
 pub(crate) mod violation;
 
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 use super::chart::svg::{self, LegendEntry, SvgChart};
 use super::diagram::Diagram;
@@ -50,20 +50,24 @@ const STYLE: &str = include_str!("page.css");
 pub(crate) const PNG_EXPORT_SCRIPT: &str = include_str!("png.js");
 
 /// Wraps `body` in an HTML document, adding the PNG export script if `body` has a PNG link.
-fn render_page(title: &str, body: &Markup) -> String {
+fn render_page(title: &str, body: &Html) -> String {
     render_page_with_head(title, &html! {}, &with_png_export(body))
 }
 
 /// Appends the script for the links that save a chart as PNG, if `body` has any.
-fn with_png_export(body: &Markup) -> Markup {
+fn with_png_export(body: &Html) -> Html {
     html! {
         (body)
-        @if body.0.contains("class=\"png\"") { script { (PreEscaped(PNG_EXPORT_SCRIPT)) } }
+        @if has_class(body, "png") { script { (Html::from_already_escaped_const(PNG_EXPORT_SCRIPT)) } }
     }
 }
 
+fn has_class(body: &Html, class: &str) -> bool {
+    body.clone().into_string().contains(&format!("class=\"{class}\""))
+}
+
 /// Wraps `body` in an HTML document, appending `head` to its `<head>` element.
-pub(crate) fn render_page_with_head(title: &str, head: &Markup, body: &Markup) -> String {
+pub(crate) fn render_page_with_head(title: &str, head: &Html, body: &Html) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -73,31 +77,31 @@ pub(crate) fn render_page_with_head(title: &str, head: &Markup, body: &Markup) -
                 meta name="generator" content="faxsim";
                 link rel="icon" href="data:,";
                 title { (title) }
-                style { (PreEscaped(svg::STYLE.as_str())) }
-                style { (PreEscaped(STYLE)) }
+                style { (Html::from_already_escaped_const(svg::STYLE.as_str())) }
+                style { (Html::from_already_escaped_const(STYLE)) }
                 (head)
             }
             body {
                 // Include the hatching pattern only if a chart shows an outage (CSS class `out`).
-                @if body.0.contains("class=\"out\"") {
-                    svg width="0" height="0" style="position:absolute" aria-hidden="true" { (PreEscaped(svg::HATCHING)) }
+                @if has_class(body, "out") {
+                    svg width="0" height="0" style="position:absolute" aria-hidden="true" { (Html::from_already_escaped_const(svg::HATCHING)) }
                 }
                 (body)
             }
         }
     };
-    format::sanitise_xml(&page.0) + "\n"
+    format::sanitise_xml(&page.into_string()) + "\n"
 }
 
 /// Renders a page's header. From top to bottom, it shows `context_line` (what the page is about,
 /// such as the scenario's title and the policy), the `headline`, the `lead` paragraph, and up to
 /// four key figures. Each key figure is a value and a label.
 pub(crate) fn page_header(
-    context_line: &Markup,
+    context_line: &Html,
     headline: &str,
     lead: &str,
-    key_figures: &[(Markup, String)],
-) -> Markup {
+    key_figures: &[(Html, String)],
+) -> Html {
     html! {
         header {
             div.top { (context_line) }
@@ -123,7 +127,7 @@ fn bind_numbers_to_units(text: &str) -> String {
 }
 
 /// Renders a sentence in which keys and options stand in backticks.
-pub(crate) fn prose(text: &str) -> Markup {
+pub(crate) fn prose(text: &str) -> Html {
     let parts: Vec<_> = text.split('`').collect();
     if parts.len().is_multiple_of(2) {
         return html! { (text) };
@@ -133,17 +137,17 @@ pub(crate) fn prose(text: &str) -> Markup {
     } }
 }
 
-pub(crate) fn render_warning(caveat: &str) -> Markup {
+pub(crate) fn render_warning(caveat: &str) -> Html {
     html! { p.harm { (prose(&warning(caveat))) } }
 }
 
 /// Renders a link from the top of a page to its warnings, which stand below the first charts.
-pub(crate) fn warnings_link(count: usize) -> Markup {
+pub(crate) fn warnings_link(count: usize) -> Html {
     html! { @if count > 0 { span { a href="#warnings" { (pluralise(count as u64, "warning", "warnings")) } } } }
 }
 
 /// Renders the `diagram` of the site under a heading.
-pub(crate) fn site_figure(diagram: &Diagram, caption: &str) -> Markup {
+pub(crate) fn site_figure(diagram: &Diagram, caption: &str) -> Html {
     html! { figure #site {
         h2 { "The site" }
         @if !caption.is_empty() { p { (caption) } }
@@ -153,24 +157,19 @@ pub(crate) fn site_figure(diagram: &Diagram, caption: &str) -> Markup {
 }
 
 /// Renders the diagrams of several sites side by side, each under its name.
-pub(crate) fn site_figures(sites: &[(String, Diagram)]) -> Markup {
+pub(crate) fn site_figures(sites: &[(String, Diagram)]) -> Html {
     html! { div.grid.sites { @for (name, diagram) in sites { figure { h2 { (name) } (diagram.to_html()) } } } }
 }
 
 /// Renders a check mark or a cross.
-pub(crate) fn status_icon(is_good: bool) -> Markup {
+pub(crate) fn status_icon(is_good: bool) -> Html {
     let (colour, symbol, label) =
         if is_good { ("good", "✓", "OK") } else { ("bad", "✕", "problem") };
     html! { span.sign.(colour) role="img" aria-label=(label) { (symbol) } }
 }
 
 /// Renders `chart` with a `heading`, `caption` and `legend`. Any of these three may be empty.
-fn captioned_chart(
-    chart: &SvgChart,
-    heading: &str,
-    caption: &str,
-    legend: &[LegendEntry],
-) -> Markup {
+fn captioned_chart(chart: &SvgChart, heading: &str, caption: &str, legend: &[LegendEntry]) -> Html {
     html! {
         figure {
             @if !heading.is_empty() { h2 { (heading) } }
@@ -182,23 +181,23 @@ fn captioned_chart(
 }
 
 /// Renders a link to the what-if page, if that page is among `files`.
-pub(crate) fn what_if_link(files: &[&str]) -> Markup {
+pub(crate) fn what_if_link(files: &[&str]) -> Html {
     html! { @if files.contains(&WHAT_IF_FILE) { a href=(WHAT_IF_FILE) { "Try other values" } } }
 }
 
 /// Renders `body` in a `<details>` element that is initially collapsed. `hint` is secondary text
 /// after the `summary`.
-pub(crate) fn collapsible(summary: &str, hint: &str, body: &Markup) -> Markup {
+pub(crate) fn collapsible(summary: &str, hint: &str, body: &Html) -> Html {
     html! { details { summary { (summary) " " span { (hint) } } div { (body) } } }
 }
 
 /// Renders `figure` with its heading, caption and download links.
-fn render_figure(figure: &Figure) -> Markup {
+fn render_figure(figure: &Figure) -> Html {
     render_figure_with_file(figure, Some(&figure.name))
 }
 
 /// Like [`render_figure`]. Without a `file_name`, the figure is only in the page.
-fn render_figure_with_file(figure: &Figure, file_name: Option<&str>) -> Markup {
+fn render_figure_with_file(figure: &Figure, file_name: Option<&str>) -> Html {
     html! {
         figure id=(figure.name) {
             h2 { (figure.title) }
@@ -210,7 +209,7 @@ fn render_figure_with_file(figure: &Figure, file_name: Option<&str>) -> Markup {
 }
 
 /// Renders a sequence chart with its `heading`, `caption` and links to `files`.
-fn sequence_chart(svg: &str, heading: &str, caption: &str, files: &[&str]) -> Markup {
+fn sequence_chart(svg: &str, heading: &str, caption: &str, files: &[&str]) -> Html {
     let link_text = |file: &str| match file.rsplit('.').next() {
         Some("svg") => "SVG",
         Some("csv") => "messages",
@@ -236,7 +235,7 @@ fn sequence_chart(svg: &str, heading: &str, caption: &str, files: &[&str]) -> Ma
 pub(crate) fn numeric_table(
     headings: &[&str],
     rows: impl IntoIterator<Item = Vec<String>>,
-) -> Markup {
+) -> Html {
     html! {
         div.wide {
             table {
@@ -253,7 +252,7 @@ pub(crate) fn numeric_table(
 
 /// Renders a description of how a page was produced: the command line, the version, the input's
 /// hash, any further `notes`, and links to `files`.
-pub(crate) fn provenance(command: &Command, files: &[&str], notes: &Markup) -> Markup {
+pub(crate) fn provenance(command: &Command, files: &[&str], notes: &Html) -> Html {
     html! {
         pre { (command.line()) " --report DIR" }
         p.pale {

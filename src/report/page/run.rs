@@ -1,7 +1,7 @@
 //! The report of a single run: its results, charts over time, takeovers (faxes that a server
 //! handled for a peer), and notable jobs (faxes that were slow or not delivered).
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{
     animation, captioned_chart, causes, collapsible, delivery_times, load_balance, numeric_table,
@@ -326,7 +326,7 @@ impl RunReport<'_> {
     }
 
     /// Renders the picture and the account of the worst outage, if it had any effect.
-    fn render_worst_outage(&self, files: &[&str]) -> Markup {
+    fn render_worst_outage(&self, files: &[&str]) -> Html {
         let Some(picture) = self.outage else { return html! {} };
         let chart = picture.draw(files.contains(&animation::FILE).then_some(animation::FILE));
         html! { @for account in AccountText::of_worst(self.run.record, 1) { section #outage {
@@ -336,7 +336,7 @@ impl RunReport<'_> {
     }
 
     /// Returns up to four key figures for the page's header, each a value and a label.
-    fn key_figures(&self) -> Vec<(Markup, String)> {
+    fn key_figures(&self) -> Vec<(Html, String)> {
         let record = self.run.record;
         // `within` counts the faxes delivered within each of several time limits. Use the 5-minute
         // one.
@@ -368,7 +368,7 @@ impl RunReport<'_> {
 
 /// Renders the header's context line: the title, simulated period, policy and links to related
 /// pages.
-fn run_context(record: &Record, files: &[&str]) -> Markup {
+fn run_context(record: &Record, files: &[&str]) -> Html {
     let [length, warm_up] = [record.length, record.warm_up].map(Span::as_secs_f64);
     html! {
         b { @if record.title.is_empty() { "Simulation run" } @else { (record.title) } }
@@ -386,7 +386,7 @@ fn run_context(record: &Record, files: &[&str]) -> Markup {
     }
 }
 
-fn expectations_table(expectations: &[ExpectationResult]) -> Markup {
+fn expectations_table(expectations: &[ExpectationResult]) -> Html {
     let row = |it: &ExpectationResult| {
         vec![it.claim.clone(), it.seen.clone(), it.verdict.word().to_owned()]
     };
@@ -396,7 +396,7 @@ fn expectations_table(expectations: &[ExpectationResult]) -> Markup {
 /// Renders a table with a row for each server that has lines: how often all its lines were busy,
 /// its peak disk use, and the utilisation of its image processing. If there are too many servers,
 /// only the busiest are shown.
-fn utilisation_table(record: &Record) -> Markup {
+fn utilisation_table(record: &Record) -> Html {
     let all_busy_fraction = |it: &ServerRecord| it.lines_all_busy;
     let peak_disk_use =
         |it: &ServerRecord| it.disk_max.get() as f64 / (it.disk.get() as f64).max(1.0);
@@ -437,7 +437,7 @@ const MAX_LIST_ROWS: usize = 40;
 /// Renders a matrix of takeovers, followed by a table by reason and medium (LAN or PSTN). The rows
 /// of the matrix are the requesters, which handed faxes over. Its columns are the helpers, which
 /// took them over.
-fn takeover_tables(takeovers: &[TakeoverCount]) -> Markup {
+fn takeover_tables(takeovers: &[TakeoverCount]) -> Html {
     let mut by_requester_and_helper: CompactMap<(&str, &str), u64> = CompactMap::new();
     let mut by_cause_and_medium: CompactMap<(&str, &str), u64> = CompactMap::new();
     for entry in takeovers {
@@ -504,7 +504,7 @@ fn rows_by_cause(counts: &CompactMap<(&str, &str), u64>) -> Vec<Vec<String>> {
 
 /// Renders each job with its event log. `start` is the run's start as an offset from Monday 00:00,
 /// if known.
-fn notable_jobs(jobs: &[NotableJob], start: Option<Span>) -> Markup {
+fn notable_jobs(jobs: &[NotableJob], start: Option<Span>) -> Html {
     html! {
         p.pale { "The first faxes with each outcome other than delivery, and the slowest delivered faxes." }
         @for job in jobs {

@@ -14,7 +14,7 @@
 
 use std::fmt::Write as _;
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use crate::base::ordering::StableSort as _;
 use crate::base::units::{Span, Time};
@@ -159,7 +159,7 @@ impl TimelineBuilder<'_> {
         }
     }
 
-    fn append(&mut self, markup: Markup) {
+    fn append(&mut self, markup: Html) {
         self.body += &markup.into_string();
     }
 
@@ -238,7 +238,8 @@ impl TimelineBuilder<'_> {
             let failed = column[DeliveryClass::Failed as usize];
             if failed > 0 {
                 self.legend_needed[LEGEND_UNDELIVERED] = true;
-                crosses += &cross_at(column_left + column_width / 2.0, top + y as i32 - 6).0;
+                crosses +=
+                    &cross_at(column_left + column_width / 2.0, top + y as i32 - 6).into_string();
             }
             let from =
                 self.series.from + self.series.stretch * (index * intervals_per_column) as f64;
@@ -250,7 +251,7 @@ impl TimelineBuilder<'_> {
                 rect.hit x=(css_percent(column_left)) y=(top) width=(css_percent(column_width)) height=(plot_height) {
                     title { "from " (self.format_time(from)) ": " (total_text) @for (count, suffix) in details { ", " (count) (suffix) } }
                 }
-            }.0;
+            }.into_string();
         }
         // One colour for each delivery class. Faxes in flight are drawn translucent.
         let colours = ["rest", "slow", "bad", "rest"];
@@ -546,7 +547,7 @@ impl TimelineBuilder<'_> {
             ),
             legend,
             height: bottom + 18,
-            body: html! { (grid) (PreEscaped(self.body)) (axis) },
+            body: html! { (grid) (Html::from_already_escaped(self.body)) (axis) },
             data_file: TIMELINE_FILE,
         }
     }

@@ -1,7 +1,7 @@
 //! The page section for invariant violations: what each violation means for users, the
 //! counterexample that demonstrates it, and links to the counterexample's files.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{collapsible, sequence_chart};
 use crate::base::ordering::StableSort as _;
@@ -76,14 +76,14 @@ pub(super) fn summarise(violations: &[ViolationReport], no_violation_text: &str)
 }
 
 /// Renders a page that has violations. A chart ends at its violation, so it is shown at full height.
-pub(super) fn render_page(title: &str, body: &Markup) -> String {
+pub(super) fn render_page(title: &str, body: &Html) -> String {
     // The repeated class outranks the rule that lets tall charts scroll.
     let style = html! { style { "section .counterexample .wide.wide.wide{max-height:none}" } };
     super::render_page_with_head(title, &style, &super::with_png_export(body))
 }
 
 /// Renders the most severe violation in full, and the others collapsed.
-pub(super) fn render_violations(violations: &[ViolationReport]) -> Markup {
+pub(super) fn render_violations(violations: &[ViolationReport]) -> Html {
     let sorted = by_severity(violations);
     html! {
         @if let [first, ..] = sorted[..] { section { (render_counterexample(first)) } }
@@ -95,7 +95,7 @@ pub(super) fn render_violations(violations: &[ViolationReport]) -> Markup {
 }
 
 /// Renders the sequence chart, the steps and the event log that lead to `violation`.
-fn render_counterexample(violation: &ViolationReport) -> Markup {
+fn render_counterexample(violation: &ViolationReport) -> Html {
     let files: Vec<_> = violation.files.iter().map(|(file, _)| file.as_str()).collect();
     let notes: Vec<_> = violation.told.iter().map(|line| capitalise(line)).collect();
     let caption = format!("Violated: {}. {}.", violation.invariant, notes.join(". "));

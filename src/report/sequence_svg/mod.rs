@@ -9,7 +9,7 @@ mod axis;
 mod labels;
 mod rows;
 
-use maud::{PreEscaped, html};
+use maud::{Html, html};
 
 pub(crate) use self::labels::{ArrowLabel, CallBar, ChartLabels, Note, NoteTone, Tint};
 use super::chart::svg::{self, standalone_svg};
@@ -252,7 +252,14 @@ pub(crate) fn draw_labelled(chart: &SequenceChart<'_>, labels: &ChartLabels) -> 
     labels.draw_notes_and_paragraphs(&mut svg, chart.rows, &layout);
     let alt_text = format!("{}: sequence chart", chart.title);
     let size = [layout.width, layout.bottom + LIFELINE_TAIL].map(|length| length as i32);
-    standalone_svg(&alt_text, chart.title, &legend(&svg), size, true, &PreEscaped(svg))
+    standalone_svg(
+        &alt_text,
+        chart.title,
+        &legend(&svg),
+        size,
+        true,
+        &Html::from_already_escaped(svg),
+    )
 }
 
 /// Returns whether a page must shrink `chart`, a document from [`draw_labelled`].

@@ -1,6 +1,6 @@
 //! The first run of a study: the animation of two alternatives, and the chart of all backlogs.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::record::ranking::RankedStudy;
 use crate::record::run_details::FirstRun;
@@ -13,9 +13,9 @@ use crate::report::film::{self, FilmRun};
 pub(super) fn render_animated(
     study: &RankedStudy<'_>,
     first_runs: &[FirstRun],
-    chart: &Markup,
+    chart: &Html,
     outage: Option<Window>,
-) -> Option<Markup> {
+) -> Option<Html> {
     let ranking = study.detailed(study.subject);
     let mut runs = Vec::new();
     let mut from_ms = u64::MAX;

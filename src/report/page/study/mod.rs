@@ -5,7 +5,7 @@ mod opening;
 mod overview;
 mod scoreboard;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use self::opening::{Duel, Summary};
 use self::overview::Topic;
@@ -86,11 +86,7 @@ impl StudyPage<'_> {
     }
 
     /// Renders the `picture` and the means of the outages. `animation` is the address to which the marks link.
-    fn render_outages(
-        &self,
-        picture: Option<&OutagePicture<'_>>,
-        animation: Option<&str>,
-    ) -> Markup {
+    fn render_outages(&self, picture: Option<&OutagePicture<'_>>, animation: Option<&str>) -> Html {
         let caption = match animation {
             Some(_) => {
                 "The worst outage in the first run. Select a mark to see its moment in the animation."
@@ -105,7 +101,7 @@ impl StudyPage<'_> {
     }
 
     /// `outages` and `first_run` are the contents of those topics.
-    fn render_with(&self, outages: &Markup, first_run: &Markup) -> String {
+    fn render_with(&self, outages: &Html, first_run: &Html) -> String {
         let render_topic = |&(topic, width): &(Topic, Width)| match topic {
             Topic::Outages => outages.clone(),
             Topic::FirstRun => first_run.clone(),
@@ -180,7 +176,7 @@ impl StudyPage<'_> {
         marked.any(|metric| !table.is_superseded(metric) || table.delivery_time() == Some(metric))
     }
 
-    fn context_line(&self, title: &str, warnings: usize) -> Markup {
+    fn context_line(&self, title: &str, warnings: usize) -> Html {
         let plan = self.study.table.plan;
         html! {
             b { (title) }
@@ -195,12 +191,12 @@ impl StudyPage<'_> {
         StudyCharts { study: self.study, details: self.details, size, placement: Placement::Page }
     }
 
-    fn chart(&self, topic: Topic, width: Width) -> Markup {
+    fn chart(&self, topic: Topic, width: Width) -> Html {
         render_responsive(&|size| topic.draw(&self.charts(size)), width, self.figures)
     }
 
     /// Renders the tables of means, and the charts of metrics that are not among those `shown`.
-    fn all_metrics(&self, shown: &[Topic]) -> Markup {
+    fn all_metrics(&self, shown: &[Topic]) -> Html {
         let study = self.study;
         let charts = self.charts(Size::PHONE);
         let metrics = charts.varying_metrics();
@@ -224,7 +220,7 @@ impl StudyPage<'_> {
     }
 
     /// Renders the diagrams, the differences between files, and the load unless it is among those `shown`.
-    fn site(&self, shown: &[Topic]) -> Markup {
+    fn site(&self, shown: &[Topic]) -> Html {
         let has_load = !self.details.loads.is_empty() && !shown.contains(&Topic::Load);
         let body = html! {
             @for changes in self.changes { (changes.to_html()) }
@@ -238,10 +234,10 @@ impl StudyPage<'_> {
         };
         let summary = if self.changes.is_empty() { "The site" } else { "How the files differ" };
         let hint = if has_load { "and the load of each server" } else { "" };
-        html! { @if !body.0.is_empty() { (collapsible(summary, hint, &body)) } }
+        html! { @if !body.clone().into_string().is_empty() { (collapsible(summary, hint, &body)) } }
     }
 
-    fn means_table(&self, ranking: &Ranking, metrics: &[usize]) -> Markup {
+    fn means_table(&self, ranking: &Ranking, metrics: &[usize]) -> Html {
         let (study, group) = (self.study, &ranking.group);
         let members = shown_members(study, ranking);
         html! { @if !metrics.is_empty() { section {
@@ -264,7 +260,7 @@ impl StudyPage<'_> {
         } } }
     }
 
-    fn mean_cell(&self, ranking: &Ranking, member: Alternative, metric: usize) -> Markup {
+    fn mean_cell(&self, ranking: &Ranking, member: Alternative, metric: usize) -> Html {
         let (study, unit) = (self.study, self.study.display_unit(metric));
         let Some(mean) = study.table.get(member.at(metric)).mean else { return html! { "-" } };
         let interval = mean.interval.filter(|interval| interval.low < interval.high);
@@ -281,7 +277,7 @@ impl StudyPage<'_> {
         }
     }
 
-    fn constant_metrics(&self) -> Markup {
+    fn constant_metrics(&self) -> Html {
         let study = self.study;
         html! { @for (index, metric) in study.table.plan.metrics.iter().enumerate() {
             @if let Some(value) = constant_value(&study.table.for_metric(index).collect::<Vec<_>>()) {
@@ -290,7 +286,7 @@ impl StudyPage<'_> {
         } }
     }
 
-    fn notes(&self) -> Markup {
+    fn notes(&self) -> Html {
         let table = self.study.table;
         html! { p.pale.notes.full-width {
             @if !table.has_default_metrics() { (self.constant_metrics()) }
@@ -303,7 +299,7 @@ impl StudyPage<'_> {
         } }
     }
 
-    fn method(&self) -> Markup {
+    fn method(&self) -> Html {
         let provenance = self.provenance;
         let files = [RUNS_FILE, SERVERS_FILE, SUMMARY_JSON_FILE, &provenance.scenario];
         html! {

@@ -1,6 +1,6 @@
 //! The top of a study's page: a headline of one short sentence, its reasons, and the key figures.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::overview::{main_metrics, sweep_metrics};
 use crate::base::statistics::significance::PairedVerdict;
@@ -170,7 +170,7 @@ impl<'a> Duel<'a> {
     }
 
     /// Renders the main metrics of the baseline and of the other alternative.
-    pub(super) fn tiles(&self) -> Markup {
+    pub(super) fn tiles(&self) -> Html {
         let baseline = self.group.baseline;
         let rival = self.group.members[usize::from(self.group.members[0] == baseline)];
         let mut metrics =
@@ -212,7 +212,7 @@ impl<'a> Duel<'a> {
         }
     }
 
-    fn describe_difference(&self, member: Alternative, metric: usize) -> Markup {
+    fn describe_difference(&self, member: Alternative, metric: usize) -> Html {
         html! { @if let Some(gap) = self.ranking.from_baseline.get(&(member, metric)) {
             @if gap.is_clear() {
                 " " span.margin { "(" (self.study.display_unit(metric).format_difference(gap.difference, "+").replace('-', "−")) ")" }

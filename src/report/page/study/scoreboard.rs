@@ -1,6 +1,6 @@
 //! Lays out a scoreboard as a table. On a phone, each alternative takes two lines, and has no bars.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::base::words::capitalise;
 use crate::report::chart::svg::css_percent;
@@ -11,7 +11,7 @@ use crate::report::scoreboard::{Column, MISS_MARK, Row, Score, Scoreboard};
 const MAX_BARS: usize = 2;
 
 /// `has_title` is set if the page has several scoreboards.
-pub(super) fn render(board: &Scoreboard, has_title: bool) -> Markup {
+pub(super) fn render(board: &Scoreboard, has_title: bool) -> Html {
     let mut scales = Vec::new();
     for (index, column) in board.columns.iter().enumerate() {
         let means: Vec<_> =
@@ -38,7 +38,7 @@ pub(super) fn render(board: &Scoreboard, has_title: bool) -> Markup {
     } }
 }
 
-fn render_heading(column: &Column, has_bars: bool) -> Markup {
+fn render_heading(column: &Column, has_bars: bool) -> Html {
     let target = column.target.iter().map(|limit| format!("target {limit}"));
     let hints: Vec<_> =
         target.chain((!column.hint.is_empty()).then(|| column.hint.to_owned())).collect();
@@ -47,7 +47,7 @@ fn render_heading(column: &Column, has_bars: bool) -> Markup {
     } }
 }
 
-fn render_row(row: &Row, scales: &[Option<f64>]) -> Markup {
+fn render_row(row: &Row, scales: &[Option<f64>]) -> Html {
     html! { tr.winner[row.is_winner].reference[row.is_reference] {
         th.who scope="row" {
             span.place { (row.place) } " "
@@ -60,7 +60,7 @@ fn render_row(row: &Row, scales: &[Option<f64>]) -> Markup {
 }
 
 /// `scale` is the value at the end of the column's bars, if it has any.
-fn render_score(score: &Score, scale: Option<f64>) -> Markup {
+fn render_score(score: &Score, scale: Option<f64>) -> Html {
     let text = score.text.replace(' ', "\u{a0}");
     html! { td.miss[score.misses_target] { div {
         span.value {

@@ -11,7 +11,7 @@
 
 use std::fmt::Write as _;
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use super::capacity_charts::{hourly_usage_chart, other_target_chart, target_chart};
 use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
@@ -103,7 +103,7 @@ pub(crate) fn html(
         }
         section.wiring { (site_figure(&source.diagram, "")) }
     };
-    let head = html! { style { (PreEscaped(STYLE)) } };
+    let head = html! { style { (Html::from_already_escaped_const(STYLE)) } };
     let current = plan.current;
     let scope = capacity_scope(plan);
     render_page_with_head(&format!("Are {current} {resource}{scope} enough? {title}"), &head, &body)
@@ -116,7 +116,7 @@ fn sampled_runs(plan: &CapacityPlan) -> Option<u32> {
 }
 
 /// Renders the first of `sentences` as the headline, and the others below it.
-pub(super) fn render_header(context_line: &Markup, mut sentences: Vec<String>) -> Markup {
+pub(super) fn render_header(context_line: &Html, mut sentences: Vec<String>) -> Html {
     let mut first = if sentences.is_empty() { String::new() } else { sentences.remove(0) };
     if let Some((verdict, reason)) =
         first.split_once(": ").filter(|_| first.len() > LONG_HEADLINE_BYTES)
@@ -143,7 +143,7 @@ pub(super) fn data_url(text: &str) -> String {
 
 /// Renders the main table: for each situation, the required capacity and the result for each
 /// target.
-fn situations_table(plan: &CapacityPlan) -> Markup {
+fn situations_table(plan: &CapacityPlan) -> Html {
     let resource = plan.resource;
     let conclusive = plan
         .situations
@@ -192,7 +192,7 @@ fn situations_table(plan: &CapacityPlan) -> Markup {
 }
 
 /// Renders how far each input of the baseline can change before a target is missed.
-fn headroom_table(plan: &CapacityPlan) -> Markup {
+fn headroom_table(plan: &CapacityPlan) -> Html {
     html! {
         h2 { "Headroom in the baseline" }
         table.list {
@@ -205,12 +205,12 @@ fn headroom_table(plan: &CapacityPlan) -> Markup {
     }
 }
 
-fn legend_swatch(class: &str) -> Markup {
+fn legend_swatch(class: &str) -> Html {
     html! { svg.swatch viewBox="0 0 11 18" aria-hidden="true" { path class=(class) d="M1 1h9v16h-9z" {} } }
 }
 
 /// Renders the measured value for a target, with its verdict as an icon and as text.
-pub(crate) fn render_target_result(result: &TargetResult) -> Markup {
+pub(crate) fn render_target_result(result: &TargetResult) -> Html {
     let labels = TargetLabels::new(&result.target);
     let mean = result
         .mean
@@ -231,7 +231,7 @@ pub(crate) fn render_target_result(result: &TargetResult) -> Markup {
 /// Renders a box for each line or channel, in groups of ten, coloured as needed, spare or missing.
 /// `max_capacity` is the largest number that any row shows. If it is too large for boxes, a
 /// continuous bar is drawn instead.
-fn capacity_boxes(current: u32, situation: &SituationResult, max_capacity: u32) -> Markup {
+fn capacity_boxes(current: u32, situation: &SituationResult, max_capacity: u32) -> Html {
     const MAX_BOXES: u32 = 60;
     let Some(needed) = situation.needed.min_sufficient else { return html! {} };
     // If the result is inconclusive, the current capacity may be enough, so show none as missing.
@@ -286,7 +286,7 @@ pub(crate) fn concat_paths<T>(
 }
 
 /// Renders the costs of the capacities near the cheapest one.
-fn costs_table(plan: &CapacityPlan, costs: &CostAnalysis) -> Markup {
+fn costs_table(plan: &CapacityPlan, costs: &CostAnalysis) -> Html {
     let may_be_cheapest =
         |capacity| Some(capacity) == costs.cheapest || costs.undecided.contains(&capacity);
     html! {
@@ -303,7 +303,7 @@ fn costs_table(plan: &CapacityPlan, costs: &CostAnalysis) -> Markup {
 
 /// Renders the causes of delay for outgoing faxes in each situation. Returns `None` if the baseline
 /// has no outgoing faxes.
-pub(crate) fn waits_table(plan: &CapacityPlan) -> Option<Markup> {
+pub(crate) fn waits_table(plan: &CapacityPlan) -> Option<Html> {
     let baseline = &plan.situations[0];
     let heading = describe_main_wait(baseline)?;
     let heading = if plan.situations.len() > 1 { "What outgoing faxes wait for" } else { &heading };

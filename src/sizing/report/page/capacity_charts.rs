@@ -1,6 +1,6 @@
 //! The charts of the capacity planning page: a target against the capacity, and the use over the day.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::base::words::capitalise;
 use crate::record::sizing::TargetVerdict;
@@ -21,12 +21,12 @@ const LABEL_MARGIN: f64 = 0.1;
 /// Renders a chart of one metric against the number of lines or channels. The metric is that of the
 /// baseline's limiting target, which is the target that rules out a smaller capacity. Other
 /// situations with the same limiting target get a curve too.
-pub(crate) fn target_chart(plan: &CapacityPlan) -> Markup {
+pub(crate) fn target_chart(plan: &CapacityPlan) -> Html {
     chart_of_target(plan, &plan.situations[0])
 }
 
 /// Renders the chart of the first situation that misses a target which [`target_chart`] does not show.
-pub(super) fn other_target_chart(plan: &CapacityPlan) -> Option<Markup> {
+pub(super) fn other_target_chart(plan: &CapacityPlan) -> Option<Html> {
     let shown = &limiting_target(&plan.situations[0]).target;
     let missed = plan.situations.iter().find(|situation| {
         situation.at_current_capacity.verdict == TargetVerdict::No
@@ -69,7 +69,7 @@ impl Scales {
 }
 
 /// Like [`target_chart`], for the limiting target of the situation `first`.
-fn chart_of_target(plan: &CapacityPlan, first: &SituationResult) -> Markup {
+fn chart_of_target(plan: &CapacityPlan, first: &SituationResult) -> Html {
     let target = &limiting_target(first).target;
     let labels = TargetLabels::new(target);
     let limit = labels.curve_value(target.limit);
@@ -152,7 +152,7 @@ const fn has_several_parts(plan: &CapacityPlan) -> bool {
 
 /// Renders the mean and peak number of lines or channels in use in each hour of the baseline.
 /// Returns `None` if the period from the first to the last hour of use is shorter than three hours.
-pub(crate) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
+pub(crate) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Html> {
     const SECS_PER_HOUR: f64 = 3_600.0;
     let baseline = &plan.situations[0].at_current_capacity;
     let is_used = |[_, peak]: &[f64; 2]| *peak >= 0.05;
@@ -192,7 +192,7 @@ pub(crate) fn hourly_usage_chart(plan: &CapacityPlan) -> Option<Markup> {
     Some(render(&describe_peak_hours(plan).unwrap_or_else(|| title.clone()), &title, &chart))
 }
 
-fn render(heading: &str, alt_text: &str, chart: &LineChart) -> Markup {
+fn render(heading: &str, alt_text: &str, chart: &LineChart) -> Html {
     let mut legend = chart.legend();
     if !chart.dots.is_empty() {
         legend.push(LegendEntry::centred(&html! { circle.f.work r="4.5" {} }, "needed"));

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use super::capacity::{STYLE, ScenarioSource, data_url, render_header, render_target_result};
 use crate::base::ordering::StableSort as _;
@@ -79,7 +79,7 @@ pub(crate) fn html(
             }
         }
     };
-    let head = html! { style { (PreEscaped(STYLE)) (PreEscaped(TABLE_STYLE)) } };
+    let head = html! { style { (Html::from_already_escaped_const(STYLE)) (Html::from_already_escaped_const(TABLE_STYLE)) } };
     render_page_with_head(&format!("Which design? {title}"), &head, &body)
 }
 
@@ -90,7 +90,7 @@ fn size(design: &Design) -> f64 {
 
 /// Renders a map of the simulated designs that are nearest to the answer in [`size`]. It has a column for
 /// each value of the last key.
-fn nearest_designs(plan: &DesignPlan) -> Markup {
+fn nearest_designs(plan: &DesignPlan) -> Html {
     let answer = plan.assessed();
     let distance = |design: &Design| (size(design) - size(answer)).abs();
     let mut shown = vec![answer];
@@ -129,7 +129,7 @@ fn distinct_values<'a>(designs: &[&'a Design], keys: Range<usize>) -> Vec<&'a [S
     combinations
 }
 
-fn design_cell(plan: &DesignPlan, values: &[String]) -> Markup {
+fn design_cell(plan: &DesignPlan, values: &[String]) -> Html {
     let mut known = plan.sufficient.iter().chain(plan.tried.iter().rev());
     let Some(design) = known.find(|design| design.values == values) else {
         return html! { td.cell {} };

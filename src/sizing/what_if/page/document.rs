@@ -1,7 +1,7 @@
 //! The static HTML of the what-if page, on which readers try other input values. It embeds a site
 //! (a scenario) and the simulator. The parent module renders the parts that change.
 
-use maud::{PreEscaped, html};
+use maud::{Html, html};
 
 use crate::report::page::render_page_with_head;
 use crate::sizing::report::page::capacity::STYLE as CAPACITY_STYLE;
@@ -67,14 +67,14 @@ pub(crate) fn page(site_json: &str, title: &str, logged_faxes: usize, wasm: &[u8
                 "The page works offline and sends no data. Your settings are kept in its URL."
             }
         }
-        script id="site" type="application/json" { (PreEscaped(site_json.replace('<', "\\u003c"))) }
-        script id="worker" type="text/plain" { (PreEscaped(WORKER)) }
-        script id="module" type="text/plain" data-length=(wasm.len()) { (PreEscaped(encode_base85(wasm))) }
-        script { (PreEscaped(SCRIPT)) }
+        script id="site" type="application/json" { (Html::from_already_escaped(site_json.replace('<', "\\u003c"))) }
+        script id="worker" type="text/plain" { (Html::from_already_escaped_const(WORKER)) }
+        script id="module" type="text/plain" data-length=(wasm.len()) { (Html::from_already_escaped(encode_base85(wasm))) }
+        script { (Html::from_already_escaped_const(SCRIPT)) }
     };
     let head = html! {
         meta http-equiv="Content-Security-Policy" content=(CONTENT_SECURITY_POLICY);
-        style { (PreEscaped(CAPACITY_STYLE)) (PreEscaped(STYLE)) }
+        style { (Html::from_already_escaped_const(CAPACITY_STYLE)) (Html::from_already_escaped_const(STYLE)) }
     };
     render_page_with_head(&format!("What if? {title}"), &head, &body)
 }

@@ -10,7 +10,7 @@ mod document;
 
 use std::collections::BTreeMap;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::record::sizing::TargetVerdict;
 use crate::report;
@@ -124,7 +124,7 @@ pub(crate) fn render_controls(controls: &[Control]) -> String {
     let is_capacity = |control: &&Control| control.kind == ControlKind::CapacitySlider;
     let (capacity_sliders, others) =
         rendered.split_at(controls.iter().take_while(is_capacity).count());
-    html! { @for control in capacity_sliders { (control) } div.two { @for control in others { (control) } } }.0
+    html! { @for control in capacity_sliders { (control) } div.two { @for control in others { (control) } } }.into_string()
 }
 
 /// Returns the display text of a drop-down option. The page's URL uses the raw `value`.
@@ -139,7 +139,7 @@ fn option_label<'v>(control: &Control, value: &'v str) -> &'v str {
 pub(crate) fn render_outputs(view: &WhatIfView<'_>) -> BTreeMap<String, String> {
     let WhatIfView { plan, is_complete, .. } = *view;
     let mut outputs = BTreeMap::new();
-    let mut add = |id: &str, content: Markup| outputs.insert(id.to_owned(), content.0);
+    let mut add = |id: &str, content: Html| outputs.insert(id.to_owned(), content.into_string());
     add("asked", html! { (format_questions(plan)) });
     add("say", html! { (verdict::what_if_verdict(plan, is_complete)) });
     for (index, (control, &choice)) in view.controls.iter().zip(view.choices).enumerate() {
@@ -157,7 +157,7 @@ pub(crate) fn render_outputs(view: &WhatIfView<'_>) -> BTreeMap<String, String> 
 }
 
 /// Renders the selected `value` of a capacity slider, and the number needed.
-fn render_capacity(value: &str, result: &SliderResult) -> Markup {
+fn render_capacity(value: &str, result: &SliderResult) -> Html {
     let [needed_text, spare_text] = match result {
         SliderResult::Unused => ["not in use during the outage".to_owned(), String::new()],
         SliderResult::Pending => Default::default(),
@@ -167,7 +167,7 @@ fn render_capacity(value: &str, result: &SliderResult) -> Markup {
 }
 
 /// Renders the selected `value` of any other control.
-fn render_setting(plan: &CapacityPlan, control: &Control, value: &str) -> Markup {
+fn render_setting(plan: &CapacityPlan, control: &Control, value: &str) -> Html {
     let situation = &plan.situations[0];
     match (control.kind, &*control.name) {
         (ControlKind::Slider, "faxes") => {
@@ -190,7 +190,7 @@ fn render_setting(plan: &CapacityPlan, control: &Control, value: &str) -> Markup
 }
 
 /// Renders a box for each line or channel, coloured as needed, spare or missing.
-fn capacity_boxes(control: &Control, value: &str, result: &SliderResult) -> Markup {
+fn capacity_boxes(control: &Control, value: &str, result: &SliderResult) -> Html {
     let current: u32 = value.parse().unwrap_or(0);
     let box_count = control.values.last().and_then(|it| it.parse().ok()).unwrap_or(current);
     // Without a conclusive result, show no box as spare or missing.
@@ -224,7 +224,7 @@ fn capacity_boxes(control: &Control, value: &str, result: &SliderResult) -> Mark
 }
 
 /// Renders the measured value and verdict for each target.
-fn target_results(view: &WhatIfView<'_>) -> Markup {
+fn target_results(view: &WhatIfView<'_>) -> Html {
     let current_assessment = &view.plan.situations[0].at_current_capacity;
     html! { @for result in current_assessment.targets.iter().filter(|result| result.applies) {
         @let labels = TargetLabels::new(&result.target);
@@ -241,7 +241,7 @@ fn target_results(view: &WhatIfView<'_>) -> Markup {
 }
 
 /// Renders the warnings, the target curves, the causes of delay and the hourly usage.
-fn detail_sections(view: &WhatIfView<'_>) -> Markup {
+fn detail_sections(view: &WhatIfView<'_>) -> Html {
     let plan = view.plan;
     let curves = view.curves.iter().enumerate().filter(|(_, curve)| curve.len() > 1);
     let charts = curves.map(|(target_index, points)| {

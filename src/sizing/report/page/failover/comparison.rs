@@ -1,6 +1,6 @@
 //! The view that compares policies or files in each failure.
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use super::{STYLE, table};
 use crate::report::diagram::Diagram;
@@ -34,7 +34,7 @@ impl<'a> ComparisonView<'a> {
     }
 
     /// Renders the headline, the charts and the warnings, and then the folded table and the `further` folds.
-    pub(super) fn render(&self, title: &str, further: &Markup) -> Markup {
+    pub(super) fn render(&self, title: &str, further: &Html) -> Html {
         let comparison = self.comparison;
         let findings = comparison.last_findings();
         let context = html! {
@@ -82,8 +82,11 @@ impl<'a> ComparisonView<'a> {
             (collapsible("How the files differ", "", &differences))
             (collapsible("How this page was made", "", &provenance(command, &data_files, &html! {})))
         };
-        let body =
-            html! { (self.render(TITLE, &further)) script { (PreEscaped(PNG_EXPORT_SCRIPT)) } };
-        render_page_with_head(TITLE, &html! { style { (PreEscaped(STYLE)) } }, &body)
+        let body = html! { (self.render(TITLE, &further)) script { (Html::from_already_escaped_const(PNG_EXPORT_SCRIPT)) } };
+        render_page_with_head(
+            TITLE,
+            &html! { style { (Html::from_already_escaped_const(STYLE)) } },
+            &body,
+        )
     }
 }

@@ -7,7 +7,7 @@ mod map;
 mod summary;
 mod targets;
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 pub(crate) use self::comparison::ComparisonView;
 use crate::base::user_files::layout::chart_file;
@@ -118,9 +118,9 @@ pub(crate) fn files(
             (accounts)
             div.further { (details) (origin) }
         }
-        script { (PreEscaped(PNG_EXPORT_SCRIPT)) }
+        script { (Html::from_already_escaped_const(PNG_EXPORT_SCRIPT)) }
     };
-    let head = html! { style { (PreEscaped(STYLE)) } };
+    let head = html! { style { (Html::from_already_escaped_const(STYLE)) } };
     let page = render_page_with_head(&format!("{title}: failure analysis"), &head, &body);
     let mut files = vec![(chart_file(SITE_CHART), map.svg), (FILE.to_owned(), page)];
     files.extend(proposed_map.map(|map| (chart_file(PROPOSED_SITE_CHART), map.svg)));
@@ -133,7 +133,7 @@ fn anchor(rank: usize) -> String {
 }
 
 /// Renders `table`. `first_cell` renders a row's name, given the row's index.
-fn table(table: &TextTable, first_cell: &dyn Fn(usize, &str) -> Markup) -> Markup {
+fn table(table: &TextTable, first_cell: &dyn Fn(usize, &str) -> Html) -> Html {
     html! { div.wide { table.full.impacts {
         thead { tr { @for (column, heading) in table.headings.iter().enumerate() {
             th class=[(column > 0).then_some("n")] { (heading) }
@@ -145,7 +145,7 @@ fn table(table: &TextTable, first_cell: &dyn Fn(usize, &str) -> Markup) -> Marku
     } } }
 }
 
-fn ranking(findings: &FailoverFindings) -> Markup {
+fn ranking(findings: &FailoverFindings) -> Html {
     let failures = &findings.main().failures;
     let most_missed =
         failures.iter().map(|failure| failure.impact.faxes.missed.value).fold(0.0, f64::max);
@@ -166,7 +166,7 @@ fn remedies(
     findings: &FailoverFindings,
     failure: &FailureFinding,
     decision: Option<&Decision>,
-) -> Markup {
+) -> Html {
     let Some(remedies) = failure.remedies.as_ref().filter(|it| !it.is_empty()) else {
         return html! {};
     };
@@ -188,7 +188,7 @@ fn remedies(
     } }
 }
 
-fn failure_card(rank: usize, failure: &FailureFinding, chart: &SvgChart, file: &str) -> Markup {
+fn failure_card(rank: usize, failure: &FailureFinding, chart: &SvgChart, file: &str) -> Html {
     let identical: Vec<_> = failure.all_names().skip(1).collect();
     html! { figure id=(anchor(rank)) {
         h2 { (rank + 1) ". " (failure.name()) " " span.kind { (failure.kind) } }

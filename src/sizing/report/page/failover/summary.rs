@@ -1,6 +1,6 @@
 //! The changes to make, the worst failures, and the assumptions.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{anchor, targets};
 use crate::base::ordering::StableSort as _;
@@ -20,7 +20,7 @@ use crate::sizing::results::proposal::{Change, ChangeKind, Proposal};
 /// The number of failures that matter most.
 const MAX_ROWS: usize = 10;
 
-pub(super) fn capacity(findings: &FailoverFindings) -> Markup {
+pub(super) fn capacity(findings: &FailoverFindings) -> Html {
     html! { section { h2 { "Capacity" } p.statement { (prose(&decision::describe_capacity(findings))) } } }
 }
 
@@ -29,7 +29,7 @@ pub(super) fn changes(
     findings: &FailoverFindings,
     decision: Option<&Decision>,
     sites: [&Scenario; 2],
-) -> Markup {
+) -> Html {
     let Some(decision @ Decision { proposal, file, .. }) = decision else {
         return html! { section { (targets::table(findings.main(), None)) } };
     };
@@ -57,11 +57,11 @@ pub(super) fn changes(
                 @for harm in proposal::added_harms(findings, proposal) { p.harm { (harm) } }
             } }
         }
-        @if !details.0.is_empty() { (collapsible("Details, reasons and remaining risks", "", &details)) }
+        @if !details.clone().into_string().is_empty() { (collapsible("Details, reasons and remaining risks", "", &details)) }
     } }
 }
 
-fn price_list(proposal: &Proposal) -> Markup {
+fn price_list(proposal: &Proposal) -> Html {
     let price = |change: &Change| match change.kind {
         ChangeKind::Redundant { .. } => "not included".to_owned(),
         _ => proposal::amount(change.cost),
@@ -78,7 +78,7 @@ fn price_list(proposal: &Proposal) -> Markup {
 }
 
 /// Renders the failures that stop service or miss a target, and then the most harmful others.
-pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Decision>) -> Markup {
+pub(super) fn worst_failures(findings: &FailoverFindings, decision: Option<&Decision>) -> Html {
     let changed = decision.and_then(|decision| decision.proposal.changed_outcome());
     let assumed = decision.map_or_default(|decision| decision.proposal.assumed_redundant());
     let has_partner =
@@ -139,14 +139,14 @@ fn worst_of<'c>(failure: &FailureFinding, changed: &'c PolicyFindings) -> Option
 }
 
 /// Mentions the faxes that stay undelivered although no target is missed.
-fn remaining_loss(impact: &Impact) -> Markup {
+fn remaining_loss(impact: &Impact) -> Html {
     let undelivered = &impact.faxes.missed;
     html! { @if impact.verdict().is_some_and(|it| it != TargetVerdict::No) && is_above_zero(undelivered) {
         span.remaining { (format::number(undelivered.value)) " still undelivered" }
     } }
 }
 
-fn verdict(impact: &Impact) -> Markup {
+fn verdict(impact: &Impact) -> Html {
     let is_met = impact
         .verdict()
         .filter(|it| *it != TargetVerdict::Undecided)
@@ -167,7 +167,7 @@ pub(super) fn assumptions(
     findings: &FailoverFindings,
     changed: Option<&PolicyFindings>,
     scenario: &Scenario,
-) -> Markup {
+) -> Html {
     html! { section #assumptions {
         h2 { "Assumptions" }
         dl.assumptions { @for (subject, text) in decision::assumptions(findings, changed, scenario) {

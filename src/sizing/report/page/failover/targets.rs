@@ -1,6 +1,6 @@
 //! The table of each target as it is required, and as the site meets it before and after the changes.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::record::sizing::TargetVerdict;
 use crate::report::chart::svg;
@@ -8,7 +8,7 @@ use crate::report::page::status_icon;
 use crate::sizing::report::capacity::TargetLabels;
 use crate::sizing::results::failover::PolicyFindings;
 
-pub(super) fn table(now: &PolicyFindings, changed: Option<&PolicyFindings>) -> Markup {
+pub(super) fn table(now: &PolicyFindings, changed: Option<&PolicyFindings>) -> Html {
     let designs: Vec<_> = [now].into_iter().chain(changed).collect();
     html! { figure.targets { table.full {
         thead { tr { th { "Worst case" } th { "required" } th { "now" } @if changed.is_some() { th { "after" } } } }
@@ -28,7 +28,7 @@ pub(super) fn table(now: &PolicyFindings, changed: Option<&PolicyFindings>) -> M
     } } }
 }
 
-fn worst_result(design: &PolicyFindings, target: usize) -> Markup {
+fn worst_result(design: &PolicyFindings, target: usize) -> Html {
     let (failure, result) = design.worst_result(target);
     let labels = TargetLabels::new(&result.target);
     html! {
@@ -52,7 +52,7 @@ fn worst_result(design: &PolicyFindings, target: usize) -> Markup {
 }
 
 /// Renders the number of single failures in which all targets are met. No change is sought for pairs.
-fn withstood_failures(design: &PolicyFindings) -> Markup {
+fn withstood_failures(design: &PolicyFindings) -> Html {
     let mut met = 0;
     let mut inconclusive = 0;
     let mut total = 0;
