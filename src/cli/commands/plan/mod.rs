@@ -118,7 +118,7 @@ impl Plan {
             screen::print(&self.render(&plan, None))?;
             return Err(AnalysisError::Cancelled(progress.clone()).into());
         }
-        let status = status::of(&plan);
+        let status = status::of(&plan, &self.choose);
         if !plan.has_outdated_folder {
             saved.save(&|| [plan.to_text(), plan.render_json()], &status)?;
         }

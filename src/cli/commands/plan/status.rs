@@ -7,29 +7,18 @@ use crate::sizing::report::capacity;
 use crate::sizing::results::capacity::{CapacityPlan, Remedy, SituationKind};
 use crate::sizing::results::designs::Design;
 
-pub(super) fn of(Plan { answer, advice, .. }: &Plan) -> Result<(), Failure> {
-    if advice.settings.is_none() {
-        return of_answer(answer, "");
+/// Returns the status of a plan for the `choices` of `--choose`, if any.
+pub(super) fn of(Plan { answer, advice, .. }: &Plan, choices: &[String]) -> Result<(), Failure> {
+    // The design with the free change is the answer, unless the user has asked about certain values.
+    if advice.settings.is_some() && choices.is_empty() {
+        return Ok(());
     }
-    match of_answer(answer, " without the free change") {
-        // A size is enough with the free change, and the sizes without it get few runs.
-        Err(failure)
-            if failure.exit == Exit::Undecided && matches!(answer, Answer::Capacity(_)) =>
-        {
-            Ok(())
-        }
-        status => status,
-    }
-}
-
-/// `condition` ends the message on a miss.
-fn of_answer(answer: &Answer, condition: &str) -> Result<(), Failure> {
     match answer {
         Answer::Capacity(plan) => match &plan.by_part {
-            Some(sizes) if plan.has_unequal_servers => check_found(&sizes.design, condition),
-            _ => check_conclusive(plan, condition),
+            Some(sizes) if plan.has_unequal_servers => check_found(&sizes.design),
+            _ => check_conclusive(plan),
         },
-        Answer::Designs(plan) => check_found(plan.assessed(), condition),
+        Answer::Designs(plan) => check_found(plan.assessed()),
         Answer::KeySearch(search) if search.sizing.answer.is_some() => Ok(()),
         Answer::KeySearch(search) => Err(no_answer(search.largest_verdict)),
     }
@@ -38,7 +27,7 @@ fn of_answer(answer: &Answer, condition: &str) -> Result<(), Failure> {
 /// Succeeds if the required capacity was found for every situation that has traffic. As with a
 /// `--choose` search, it does not matter whether the current capacity is sufficient. The busy day
 /// does not count, because the user did not ask for the targets to hold on it.
-fn check_conclusive(answer: &CapacityPlan, condition: &str) -> Result<(), Failure> {
+fn check_conclusive(answer: &CapacityPlan) -> Result<(), Failure> {
     let situations_with_traffic = answer.situations.iter().filter(|situation| {
         !situation.at_current_capacity.is_vacuous()
             && !matches!(situation.kind, SituationKind::BusyDay(_))
@@ -54,11 +43,8 @@ fn check_conclusive(answer: &CapacityPlan, condition: &str) -> Result<(), Failur
     if let Some(needed) = unresolved.clone().find(|needed| needed.is_out_of_reach()) {
         let scope = capacity::capacity_scope(answer);
         let message = match answer.by_part {
-            Some(_) => format!("more {noun} alone do not meet the targets{condition}"),
-            None => format!(
-                "a target is missed even with {} {noun}{scope}{condition}",
-                needed.max_tried
-            ),
+            Some(_) => format!("more {noun} alone do not meet the targets"),
+            None => format!("a target is missed even with {} {noun}{scope}", needed.max_tried),
         };
         return Err(Failure::result(Exit::CheckFailed, message));
     }
@@ -72,13 +58,12 @@ fn check_conclusive(answer: &CapacityPlan, condition: &str) -> Result<(), Failur
 }
 
 /// Succeeds if `design`, the best that was found or else the largest, is known to meet the targets.
-/// `condition` ends the message on a miss.
-fn check_found(design: &Design, condition: &str) -> Result<(), Failure> {
+fn check_found(design: &Design) -> Result<(), Failure> {
     match design.verdict {
         TargetVerdict::Yes => Ok(()),
         TargetVerdict::No => Err(Failure::result(
             Exit::CheckFailed,
-            format_args!("a target is missed even with the largest design{condition}"),
+            "a target is missed even with the largest design",
         )),
         TargetVerdict::Undecided => Err(Failure::result(
             Exit::Undecided,
