@@ -22,7 +22,7 @@ struct Display {
     announcement: Option<String>,
 }
 
-/// What the progress bar measures.
+/// The work that the progress bar measures.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 enum BarScope {
     /// The runs of one batch.

@@ -26,7 +26,7 @@ const SECOND_LOOK: u32 = 3;
 /// The faxes after which a case gets no further runs, once it has the fewest that screening needs.
 const MAX_FAXES: f64 = 50_000.0;
 
-/// What a design must show in its short runs, and how many it gets.
+/// The margin that a design must show in its short runs, and the number of those runs.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ScreeningStandard {
     /// The user's number of runs.

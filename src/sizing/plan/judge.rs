@@ -15,7 +15,7 @@ use crate::sizing::results::capacity::TargetResult;
 pub(super) enum Goal {
     FreeSettings,
     Sizes,
-    /// Sizes that nobody will buy, because a setting needs less. They may have a line or two to spare.
+    /// Sizes that nobody will buy, because a setting needs less. They may be well above the minimum.
     UnwantedSizes,
 }
 

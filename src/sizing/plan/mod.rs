@@ -244,7 +244,7 @@ struct PlanSearch<'a> {
     /// Whether only the minimum is wanted.
     is_brief: bool,
     work_peaks: &'a [Time],
-    /// What is known about the user's site when settings or advice are sought, for their progress messages.
+    /// The finding on the user's site that the progress messages of settings and advice repeat.
     main_result: &'a str,
     budget: &'a PlanBudget,
     /// Whether the search is for advice, and so ends with the budget.

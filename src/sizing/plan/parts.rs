@@ -47,6 +47,7 @@ impl PlanSearch<'_> {
         if is_enough && sizes.design.verdict != TargetVerdict::Yes {
             sizes = self.assess_sizes(Vec::new(), are_listed, plan.resource)?;
         }
+        sizes.is_rough = goal == Goal::UnwantedSizes;
         // Where no sizes are enough, the remedies of the situations say more.
         Ok((is_only_answer || sizes.design.verdict == TargetVerdict::Yes).then_some(sizes))
     }
@@ -84,6 +85,7 @@ impl PlanSearch<'_> {
         });
         Ok(SizesByPart {
             is_least_for_sale,
+            is_rough: false,
             parts,
             changed: sized.scenario.sizes_that_differ(&self.site.scenario),
             set,

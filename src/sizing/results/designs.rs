@@ -108,4 +108,6 @@ pub(crate) struct SizesByPart {
     pub(crate) are_listed: bool,
     /// Whether it lists none below those of the parts being sized.
     pub(crate) is_least_for_sale: bool,
+    /// Whether the search had so few runs that smaller sizes may well be enough.
+    pub(crate) is_rough: bool,
 }

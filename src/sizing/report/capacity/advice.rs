@@ -42,7 +42,10 @@ fn condition(PresentSite { shortfall, start, end, .. }: &PresentSite) -> String 
 
 /// Returns the sentences on the settings and their purchases, if those lead the answer.
 fn describe_settings(advice: &PlanAdvice) -> Option<Vec<String>> {
-    let settings = advice.settings.as_ref().filter(|_| !advice.follows_choice)?;
+    if advice.follows_choice {
+        return None;
+    }
+    let settings = advice.settings.as_ref()?;
     let present = advice.present.as_ref()?;
     let remedy = if settings.purchases.is_empty() {
         let equipment = parts::name_equipment(present.equipment);
@@ -108,7 +111,9 @@ pub(crate) fn opening_lines(advice: &PlanAdvice) -> String {
 /// Returns the sentences on the ways to need less than the answer says.
 pub(crate) fn alternatives(advice: &PlanAdvice) -> Vec<String> {
     let mut sentences = Vec::new();
-    if let Some(settings) = advice.settings.as_ref().filter(|_| advice.follows_choice) {
+    if advice.follows_choice
+        && let Some(settings) = &advice.settings
+    {
         sentences.push(format!(
             "If a setting changes too, it is enough to grow to {}: `{}`.",
             parts::name(&settings.purchases),

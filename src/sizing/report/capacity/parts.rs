@@ -65,7 +65,9 @@ pub(super) fn sentences(plan: &CapacityPlan, sizes: &SizesByPart) -> Vec<String>
                     format_cost(old)
                 )
             });
-            format!("{} enough{too}{cost}: `{}`.", name_with_verb(changed), set_options(set))
+            let doubt = if sizes.is_rough { " That search was brief, so less may do." } else { "" };
+            let options = set_options(set);
+            format!("{} enough{too}{cost}: `{options}`.{doubt}", name_with_verb(changed))
         }
         TargetVerdict::Undecided if !changed.is_empty() => format!(
             "It is inconclusive whether {} enough; increase --replications.",
