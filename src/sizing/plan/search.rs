@@ -15,7 +15,7 @@ use crate::sizing::capacity::candidates::{Assessments, CandidateError, Candidate
 use crate::sizing::capacity::designs::{DesignRequest, FoundDesigns, ValueBounds};
 use crate::sizing::capacity::formula::comparison;
 use crate::sizing::capacity::resource::SizedResource;
-use crate::sizing::capacity::{outage_notes, plan_capacity};
+use crate::sizing::capacity::{Situation, outage_notes, plan_capacity};
 use crate::sizing::cases::CaseError;
 use crate::sizing::cases::evaluation::RunLimit;
 use crate::sizing::design::change_for;
@@ -86,7 +86,7 @@ impl PlanSearch<'_> {
         let busy_calls = self.describe_busy_calls(candidates, claims, index)?;
         let notes = self.explain(candidates, &bounds, &mut warnings, &mut findings)? + &busy_calls;
         findings.extend(busy_calls.lines().map(str::to_owned));
-        let columns = deciding_columns(&found, axis);
+        let columns = self.deciding_columns(candidates, &found)?;
         let mut page = self
             .request
             .wants_page
@@ -181,6 +181,54 @@ impl PlanSearch<'_> {
             situation.known_answer = Some(bounds.map(number));
         }
         Ok(Answer::Capacity(Box::new(plan_capacity(&request, source)?)))
+    }
+
+    /// Returns the results of the last value that misses, the last inconclusive one and the answer. If there is
+    /// none of them, returns those of the largest.
+    fn deciding_columns(
+        &self,
+        candidates: Candidates<'_>,
+        found: &FoundDesigns,
+    ) -> Result<Vec<ResultColumn>, AnalysisError> {
+        let ValueBounds { enough, undecided, too_small } = found.bounds();
+        let axis = &self.axes[0];
+        let tried = &found.tried;
+        let indices = [too_small, undecided.last().copied(), enough.or(Some(tried[0].0[0]))];
+        let mut columns: Vec<ResultColumn> = Vec::new();
+        for index in indices.into_iter().flatten() {
+            let heading = format!("{} = {}", axis.path, unquote(&axis.values[index]));
+            if let Some((_, evaluation)) = tried.iter().find(|(own, _)| *own == [index])
+                && columns.iter().all(|column| column.heading != heading)
+            {
+                let mut results = evaluation.targets.clone();
+                if evaluation.verdict == TargetVerdict::No {
+                    self.add_worst_misses(&mut results, &candidates.situations(&[index])?)?;
+                }
+                columns.push(ResultColumn { heading, results });
+            }
+        }
+        Ok(columns)
+    }
+
+    /// Replaces each of `results` with any worse miss that a few runs of the `situations` show. A search leaves a
+    /// value at its first proven miss, which need not be in the worst hour.
+    fn add_worst_misses(
+        &self,
+        results: &mut [TargetResult],
+        situations: &[Situation],
+    ) -> Result<(), AnalysisError> {
+        let limit = RunLimit::fixed(self.limit.most.min(EXPLANATION_RUNS));
+        for situation in situations.iter().filter(|situation| situation.check_count() > 0) {
+            for other in situation.reported_targets(limit, &mut self.runs(), "causes")? {
+                if let Some(result) = results.iter_mut().find(|own| own.target == other.target)
+                    && other.verdict == TargetVerdict::No
+                    && other.rank() < result.rank()
+                {
+                    *result = other;
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Adds the failures that the targets do not measure to `warnings`, and returns notes on:
@@ -287,24 +335,6 @@ impl PlanSearch<'_> {
         }
         Ok(notes)
     }
-}
-
-/// Returns the results of the last value that misses, the last inconclusive one and the answer. If there is
-/// none of them, returns those of the largest.
-fn deciding_columns(found: &FoundDesigns, axis: &Axis) -> Vec<ResultColumn> {
-    let ValueBounds { enough, undecided, too_small } = found.bounds();
-    let tried = &found.tried;
-    let indices = [too_small, undecided.last().copied(), enough.or(Some(tried[0].0[0]))];
-    let mut columns: Vec<ResultColumn> = Vec::new();
-    for index in indices.into_iter().flatten() {
-        let heading = format!("{} = {}", axis.path, unquote(&axis.values[index]));
-        if let Some((_, evaluation)) = tried.iter().find(|(own, _)| *own == [index])
-            && columns.iter().all(|column| column.heading != heading)
-        {
-            columns.push(ResultColumn { heading, results: evaluation.targets.clone() });
-        }
-    }
-    columns
 }
 
 /// Returns the result of a search, without the estimates of formulas.
