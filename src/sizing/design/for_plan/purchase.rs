@@ -1,5 +1,6 @@
 //! Finds settings against backlogs, together with the lines or channels that they need.
 
+use std::rc::Rc;
 use std::slice;
 
 use super::{DesignJudge, Outlook, PlanDesigner, options};
@@ -48,20 +49,58 @@ impl<J: DesignJudge> PlanDesigner<'_, J> {
     /// Sizes the site with each kind of reservation. Returns the designs that may be enough, the cheapest first.
     fn sized_alternatives(&mut self) -> Result<Vec<Candidate>, J::Error> {
         let settings = self.plain_settings();
-        let mut alternatives = reservations::alternatives(&self.site.loaded.scenario);
-        if settings.iter().any(|action| matches!(action, Action::LowerPriority(..))) {
-            alternatives.insert(0, Vec::new());
-        }
         let mut designs = Vec::new();
-        for reservation in &alternatives {
-            let structure = Structure::new(&self.site, [&settings[..], reservation].concat());
+        for reservation in reservations::alternatives(&self.site.loaded.scenario) {
+            let structure = Structure::new(&self.site, [&settings[..], &reservation].concat());
             let sized = self.size(&structure, &structure.groups)?;
             if sized.outlook != Outlook::BeyondLimit {
-                designs.push(sized.design);
+                designs.push(self.with_larger_reservations(sized.design)?);
             }
         }
-        designs.stable_sort_by(|a, b| a.cost(&self.prices).total_cmp(&b.cost(&self.prices)));
+        self.sort_by_cost(&mut designs);
+        if settings.iter().any(|action| matches!(action, Action::LowerPriority(..))) {
+            let structure = Structure::new(&self.site, settings);
+            // Priorities alone can be cheaper only if they pass with the sizes of the best design.
+            let may_be_cheaper = match designs.first() {
+                Some(best) => self.fit(&best.with_structure(&structure))? == Fit::Enough,
+                None => true,
+            };
+            if may_be_cheaper {
+                let sized = self.size(&structure, &structure.groups)?;
+                if sized.outlook != Outlook::BeyondLimit {
+                    designs.insert(0, sized.design);
+                    self.sort_by_cost(&mut designs);
+                }
+            }
+        }
         Ok(designs)
+    }
+
+    fn sort_by_cost(&self, designs: &mut [Candidate]) {
+        designs.stable_sort_by(|a, b| a.cost(&self.prices).total_cmp(&b.cost(&self.prices)));
+    }
+
+    /// Reserves more for as long as that saves a purchase. If a reservation is one line short, it takes many
+    /// shared lines to make up for it, because a batch takes those too.
+    fn with_larger_reservations(&mut self, design: Candidate) -> Result<Candidate, J::Error> {
+        let mut current = design;
+        while !self.judge.is_budget_spent() {
+            let structure = self.raise_reservations(&current, 1);
+            let mut smaller = current.with_structure(&structure);
+            for group in &structure.groups {
+                if reserved_on(&smaller, group) > 0 {
+                    let size = group.below(smaller.size_of(group));
+                    smaller = smaller.resized(slice::from_ref(group), size);
+                }
+            }
+            if smaller.cost(&self.prices) >= current.cost(&self.prices)
+                || self.fit(&smaller)? != Fit::Enough
+            {
+                break;
+            }
+            current = self.shrink(smaller, &structure.groups, None)?;
+        }
+        Ok(current)
     }
 
     /// Buys fewer lines or channels for each group by reserving fewer. A reservation starts large enough for
@@ -108,17 +147,22 @@ impl<J: DesignJudge> PlanDesigner<'_, J> {
 
     /// Returns `design` with `margin` more lines or channels on each part, and as many more in each reservation.
     fn with_margin(&self, design: &Candidate, margin: u32) -> Candidate {
-        let mut actions = design.structure.applied();
-        for action in &mut actions {
-            if let Action::Reserve(_, count) | Action::ReserveOn(_, count, _) = action {
-                *count += margin;
-            }
-        }
         let mut grown = design.clone();
         for group in &design.structure.groups {
             grown = grown.resized(slice::from_ref(group), design.size_of(group) + margin);
         }
-        grown.with_structure(&Structure::new(&self.site, actions))
+        grown.with_structure(&self.raise_reservations(design, margin))
+    }
+
+    /// Returns the structure of `design` with `step` more lines or channels in each reservation.
+    fn raise_reservations(&self, design: &Candidate, step: u32) -> Rc<Structure> {
+        let mut actions = design.structure.applied();
+        for action in &mut actions {
+            if let Action::Reserve(_, count) | Action::ReserveOn(_, count, _) = action {
+                *count += step;
+            }
+        }
+        Structure::new(&self.site, actions)
     }
 
     /// Returns the verdict of full runs on `design`, even if that contradicts the screening.

@@ -1,5 +1,6 @@
 //! A plan judges the site as it is, tries the free changes, and sizes parts that differ or come in listed sizes.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -48,6 +49,70 @@ fn a_free_change_leads_the_answer_and_the_released_fields_describe_the_site_with
         let plan = dir.faxsim(&format!("{command} --json {options}")).json();
         assert!(plan["free_change"].is_null(), "{options}: {plan}");
     }
+}
+
+/// The batch takes every line that is not reserved, so no size is enough without a reservation.
+#[test]
+fn a_design_with_a_free_change_is_an_answer_although_no_size_works_without_it() {
+    let dir = TestDir::new(
+        "length = '3 h'\nservers.fax.lines = 3\ndesign.sizes.lines = [3, 8, 12]\n\
+         documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
+         traffic = [{ from = 'remote', rate = '60 /h' }, { at = '1 h', batch = 100, deadline = '2 h' }]",
+    );
+    let command = "plan office.toml --replications 20";
+    let text = dir.faxsim(command).expect_success();
+    assert!(text.contains("incoming-only="), "{text}");
+    let kept = dir.faxsim(&format!("{command} --set design.keep=['incoming-only']"));
+    assert_eq!(kept.code, 1, "{kept:?}");
+}
+
+/// Three lines kept for the callers of `claims` are one too few, and many shared lines would make up for that.
+#[test]
+#[ignore = "takes many seconds"]
+fn a_larger_reservation_is_preferred_to_many_more_lines() {
+    let dir = fixture("insurer");
+    let plan = dir.faxsim("plan office.toml --json").json();
+    let options = set_options(&plan["free_change"]["set"]);
+    let mut sizes = BTreeMap::from([("claims", 4), ("underwriting", 3), ("branch", 2)]);
+    for option in options.split(' ') {
+        if let Some((table, size)) = option.split_once(".lines=") {
+            sizes.insert(table.trim_start_matches("servers."), size.parse().unwrap());
+        }
+    }
+    // A design of 18 lines is known to pass. Each server may have one to spare.
+    assert!(sizes.values().sum::<u32>() <= 18 + 3, "{options}");
+    assert_eq!(baseline(&dir, &options)["verdict"], "met", "{options}");
+}
+
+#[test]
+fn a_size_without_the_free_change_is_marked_as_rough() {
+    let dir = TestDir::new(
+        "length = '4 h'\nservers = { main.lines = 8, annex.lines = 2 }\ndesign.keep = ['number']\n\
+         documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
+         traffic = [{ from = 'remote', to = 'main', rate = '120 /h' }, \
+         { from = 'remote', to = 'annex', rate = '30 /h' }, \
+         { from = 'annex', at = '1 h', batch = 60, deadline = '1 h' }]",
+    );
+    for (options, is_rough) in [("", true), ("--set design.keep=['number','incoming-only']", false)]
+    {
+        let text = dir.faxsim(&format!("plan office.toml {options}")).expect_success();
+        let text = text.replace('\n', " ");
+        assert!(text.contains("on annex are enough"), "{text}");
+        assert_eq!(text.contains("less may do"), is_rough, "{text}");
+    }
+}
+
+/// No caller gets through while the only server is down, but the peak hour is the first to miss.
+#[test]
+fn a_chosen_value_that_misses_shows_its_worst_result() {
+    let dir = TestDir::new(
+        "servers.fax.lines = 4\n\
+         traffic = [{ rate = '300/day' }, { from = 'remote', rate = '250/day' }]\n\
+         faults = [{ part = 'fax', at = '12:00', repair-after = '20 min' }]",
+    );
+    let output = dir.faxsim("plan office.toml --choose fax.lines=4..5");
+    let row = output.stdout.lines().find(|line| line.starts_with("99 % of calls answered"));
+    assert!(row.is_some_and(|row| row.ends_with("missed: 0 %")), "{output:?}");
 }
 
 #[test]
