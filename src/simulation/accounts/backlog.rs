@@ -198,7 +198,7 @@ impl Blame<'_, '_> {
             return local_failure;
         }
         let (mut call_count, mut displaced_count, mut first_cause) = (0, 0, None);
-        for job in self.telephony.jobs_in_calls(server).map(|id| self.faxes.get(id)) {
+        for job in self.telephony.jobs_on_lines(server).map(|id| self.faxes.get(id)) {
             let (spent, outage) = job.time_account.totals_at(self.context.now);
             let is_delayed_by_outage =
                 spent.on(Cause::Down) >= MIN_NOTICEABLE_DELAY.max(spent.queueing_time());

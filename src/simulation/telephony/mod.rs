@@ -94,9 +94,11 @@ impl Telephony {
         self.calls.get(id)
     }
 
-    /// Returns the jobs for which `server` has a call in progress.
-    pub(crate) fn jobs_in_calls(&self, server: ServerId) -> impl Iterator<Item = JobId> {
-        self.calls.of_server(server).filter_map(|(_, call)| call.try_job())
+    /// Returns the jobs that hold a line of `server`, in a call or in the turnaround before their dial.
+    pub(crate) fn jobs_on_lines(&self, server: ServerId) -> impl Iterator<Item = JobId> {
+        let in_calls = self.calls.of_server(server).filter_map(|(_, call)| call.try_job());
+        let turnarounds = self.turnarounds.of_server(server);
+        in_calls.chain(turnarounds.filter_map(|(_, turnaround)| turnaround.job()))
     }
 
     /// Returns the number of calls from remote machines that have a working line of `server`.

@@ -46,6 +46,16 @@ pub(super) struct PendingDial {
     batch: Option<Batch>,
 }
 
+impl Turnaround {
+    /// Returns the job that is dialled after this turnaround, if that is known.
+    pub(super) fn job(&self) -> Option<JobId> {
+        match &self.purpose {
+            Purpose::BeforeDial(dial) => Some(dial.job.id()),
+            Purpose::InAdvance | Purpose::AfterReceiving | Purpose::AfterRestart => None,
+        }
+    }
+}
+
 impl Connection for Turnaround {
     fn server_ends(&self) -> [Option<ServerId>; 2] {
         [Some(self.server), None]

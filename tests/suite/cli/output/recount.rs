@@ -417,6 +417,12 @@ fn check_attributed_delay(seed: u64) -> bool {
     attributed > 0.0
 }
 
+/// On this site, a caller finds every line in turnaround for the faxes that the repair has released.
+#[test]
+fn caller_who_is_blocked_just_after_the_repair_is_blamed_on_the_outage() {
+    assert!(check_single_fault_attribution(2_060));
+}
+
 #[test]
 fn overload_is_not_blamed_on_an_outage() {
     let runs = quick_or_full(12, 60);
