@@ -6,11 +6,11 @@ use super::metric_labels::describe_late_limits;
 use super::{observations, reruns, takeovers};
 use crate::base::ids::Part;
 use crate::base::words::{capitalise, format_thousands, join_with_and, pluralise};
-use crate::record::Results;
 use crate::record::causes::Cause;
 use crate::record::events::Direction;
 use crate::record::findings::{Component, FaxCounts, RunFindings, TimeBreakdown};
 use crate::record::lateness::LateLimits;
+use crate::record::{Record, Results};
 
 /// The result of a run and its main causes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,6 +19,17 @@ pub(crate) struct Headline {
     pub(crate) result: String,
     /// The other counts and the main causes; empty if there are none.
     pub(crate) cause: String,
+}
+
+/// Reports the faxes that waited or failed because clients and callers did not move to another server, if any did.
+pub(super) fn describe_stranded(record: &Record) -> Option<String> {
+    (record.stranded > 0).then(|| {
+        format!(
+            "{} waited or failed at a server that was down while another was up; \
+             `failover = true` redirects them.",
+            pluralise(record.stranded, "fax", "faxes")
+        )
+    })
 }
 
 /// Returns the headline of a run.

@@ -21,6 +21,7 @@ pub(crate) fn summary(results: &Results) -> Summary {
     let metrics = Metrics(results.values().into_iter().map(|own| (own.name, own.value)).collect());
     let tone = if findings.harms.is_empty() { Tone::Neutral } else { Tone::Bad };
     let (mut details, _) = headline::describe_findings(results, MAX_FINDINGS);
+    details.splice(0..0, headline::describe_stranded(record));
     // An account says what was observed, so what was tested comes first.
     if !record.outage_accounts.is_empty() {
         let best_rerun = reruns::sentences(findings).into_iter().next();

@@ -349,7 +349,8 @@ impl MetricTables {
             summary.push(format!("mean downtime {mean}, longest {max}"));
         }
         let summary = if summary.is_empty() { String::new() } else { summary.join("; ") + "\n" };
-        format!("\n{table}{summary}{}", self.stranded_note(record))
+        let stranded = headline::describe_stranded(record).map_or_default(|text| text + "\n");
+        format!("\n{table}{summary}{stranded}")
     }
 
     /// Summarises the availability of the service and its backlog, if there was an outage.
@@ -374,20 +375,6 @@ impl MetricTables {
                 .push(format!("peak backlog {}", self.format_metric("backlog.max", format::count)));
         }
         if lines.is_empty() { String::new() } else { format!("\n{}\n", lines.join("\n")) }
-    }
-
-    /// Reports the faxes that waited or failed because clients and callers did not fail over to
-    /// another server.
-    fn stranded_note(&self, record: &Record) -> String {
-        let faxes = match record.stranded {
-            0 => return String::new(),
-            1 => "1 fax".to_owned(),
-            _ => format!("{} faxes", self.format_metric("stranded", format::count)),
-        };
-        format!(
-            "{faxes} waited or failed at a server that was down while another was up; \
-             `failover = true` redirects them\n"
-        )
     }
 
     fn takeovers_table(&self, record: &Record) -> String {

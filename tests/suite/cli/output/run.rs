@@ -39,11 +39,14 @@ fn seed_and_set_change_the_run() {
 
 #[test]
 fn outage_without_failover_suggests_the_failover_key() {
-    let dir = TestDir::new(&format!("{OFFICE}\n[[faults]]\npart = \"server14\"\nat = \"9 min\"\n"))
-        .with_details();
-    let text = dir.faxsim("run office.toml").expect_success();
-    let expected = "\n1 fax waited or failed at a server that was down while another was up; `failover = true` ";
-    assert!(text.contains(expected), "{text}");
+    let dir = TestDir::new(&format!("{OFFICE}\n[[faults]]\npart = \"server14\"\nat = \"9 min\"\n"));
+    let expected =
+        "1 fax waited or failed at a server that was down while another was up; `failover = true` ";
+    for command in ["run office.toml", "run office.toml --all"] {
+        let text = dir.faxsim(command).expect_success().replace('\n', " ");
+        assert!(text.contains(expected), "{text}");
+    }
+    let dir = dir.with_details();
     let text = dir.faxsim("run office.toml --set failover=true").expect_success();
     assert!(
         !text.contains("failover") && text.contains("\nincoming        1          1 "),
