@@ -20,7 +20,7 @@ use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::FindingsTable;
 pub(crate) use crate::record::conclusion::constant_value;
 use crate::record::file_changes::FileChanges;
-use crate::record::metrics::{Better, MAX_LEFT_OUT, is_time_of_faxes, population_suffix};
+use crate::record::metrics::{Better, is_time_of_faxes, population_suffix};
 use crate::record::ranking::RankedStudy;
 use crate::record::service::is_unrecovered;
 use crate::record::study::{Finding, StudyPlan};
@@ -94,8 +94,7 @@ pub(crate) fn render_tables(study: &RankedStudy<'_>, pairs_variations: bool) -> 
 pub(super) fn partial_values_warning(table: FindingsTable<'_>) -> Option<String> {
     let most = table.partial.iter().map(|(_, left_out)| *left_out).reduce(f64::max)?;
     let mut warning = format!(
-        "The values marked * leave out over {} of their faxes, and up to {}.",
-        format::short_percentage(MAX_LEFT_OUT),
+        "The values marked * leave out up to {} of their faxes.",
         format::short_percentage(most)
     );
     let mut names = table.partial.iter().map(|([.., metric], _)| &table.plan.metrics[*metric].name);

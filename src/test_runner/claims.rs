@@ -173,6 +173,9 @@ impl ClaimCheck<'_> {
             (None, _) if !runs.iter().any(|output| output.has_jobs) => {
                 "no faxes were submitted".to_owned()
             }
+            (None, _) if claim.measure.starts_with("outage.") && !self.scenario().has_faults() => {
+                format!("{} has no value, because no fault is active", claim.measure)
+            }
             (None, _) => format!("{} has no value", claim.measure),
         };
         summary.extend(self.account(runs).note().map(|note| format!("; {note}")));

@@ -35,6 +35,7 @@ pub(crate) fn hint<S: AsRef<str>>(
 pub(in crate::scenario) fn key_advice(key: &str, keys: &[String]) -> Option<&'static str> {
     let (right_key, advice) = match key {
         "failure" | "failures" | "outage" | "outages" => ("faults", "did you mean `faults`?"),
+        "count" | "faxes" => ("batch", "did you mean `batch`?"),
         "name" => ("title", "did you mean `title`?"),
         "speed" | "baud" => ("modem", "did you mean `modem`?"),
         "duration" | "length" | "for" | "down-for" => {

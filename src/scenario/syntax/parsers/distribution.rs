@@ -155,7 +155,7 @@ impl ValueParser for DistributionParser {
                 "a duration such as \"5 min\", or a distribution such as { exponential = \"5 \
                  min\" }"
             }
-            Domain::Counts => "a number such as 3, or a distribution such as { geometric = 2.5 }",
+            Domain::Counts => "a number such as 3, or a distribution such as { geometric = 2.5 } or { uniform = [2, 8] }",
         }
         .to_owned()
     }

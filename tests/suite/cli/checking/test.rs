@@ -204,6 +204,10 @@ fn expectation_on_a_metric_without_a_value_is_vacuous() {
         .faxsim("test office.toml")
         .expect_verdict(4);
     assert!(text.contains("seen      internal.delivery_time.max has no value"), "{text}");
+    let text = TestDir::new(&with_expectations(OFFICE, &["that = \"outage.held == 0\""]))
+        .faxsim("test office.toml")
+        .expect_verdict(4);
+    assert!(text.contains("outage.held has no value, because no fault is active"), "{text}");
     // Without internal traffic, `internal.lost` has no value.
     let internal = ["that = \"internal.lost == 0\"", "that = \"internal.offered == 0\""];
     let text = TestDir::new(&with_expectations(OFFICE, &internal))

@@ -25,6 +25,7 @@ fn common_mistakes_name_the_next_step() {
     for (lines, advice) in [
         ("[[failures]]\npart = 'fax'", "did you mean `faults`?"),
         ("[documents.letter]\npages = 3", "the number of pages is `count`"),
+        ("[[traffic]]\nat = '1 h'\ncount = 150", "did you mean `batch`?"),
         ("speed = 14400", "did you mean `modem`?"),
         ("[[faults]]\npart = 'fax'\nat = '1 h'\nduration = '1 h'", "did you mean `repair-after`?"),
         ("[clients.pc]\nserver = 'fxa'", "unknown server `fxa`; did you mean `fax`?"),
