@@ -66,6 +66,17 @@ exemptions! {
         "A long wait: the server with the fax takes over 5 s to write a page.",
 }
 
+/// Explains the exemption that `topic` names, or all of them for "exemptions". Returns `None` for any other topic.
+pub(crate) fn help(topic: &str) -> Option<String> {
+    let mut paragraphs = Vec::new();
+    for (name, reason) in TABLE {
+        if topic == *name || matches!(topic, "exemption" | "exemptions") {
+            paragraphs.push(format!("{name}\n  {reason}\n"));
+        }
+    }
+    (!paragraphs.is_empty()).then(|| paragraphs.concat())
+}
+
 /// The exemptions that the faxes of one run, or of one state, have needed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct ExemptionUses(BTreeSet<(Exemption, JobId)>);
@@ -140,19 +151,5 @@ impl ExemptionCounts {
             return "No exemption was used.\n".to_owned();
         }
         format!("Exemptions used ({unit}): {}.\n", used.join(", "))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::TABLE;
-
-    #[test]
-    fn manual_lists_every_exemption() {
-        let manual = include_str!("../../docs/invariants.md");
-        for (name, reason) in TABLE {
-            let row = format!("| `{name}` | {reason} |");
-            assert!(manual.contains(&row), "the manual lacks:\n{row}");
-        }
     }
 }

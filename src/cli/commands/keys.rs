@@ -9,6 +9,7 @@ use crate::cli::options::search_terms::SearchTerms;
 use crate::cli::output::{recipes, screen};
 use crate::report::lists;
 use crate::scenario::{self, ScenarioKey, shorten_message};
+use crate::verify::exemptions;
 
 const EXAMPLES: &str = "  faxsim keys
   faxsim keys disk
@@ -38,10 +39,10 @@ impl Keys {
         }
     }
 
-    /// Prints the recipes or else the keys for `faxsim help WORDS`.
+    /// Prints the exemptions, the recipes or else the keys for `faxsim help WORDS`.
     pub(in crate::cli) fn help(words: Vec<String>) -> Result<(), Failure> {
-        if let Some(recipes) = recipes::find(&words) {
-            return screen::print(&recipes);
+        if let Some(text) = exemptions::help(&words.join(" ")).or_else(|| recipes::find(&words)) {
+            return screen::print(&text);
         }
         let topic = shorten_message(words.join(" "));
         match (Self { search: SearchTerms { words } }).list() {
