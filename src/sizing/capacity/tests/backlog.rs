@@ -64,6 +64,8 @@ fn backlog_that_reaches_the_busy_hour_on_some_days_is_not_missed() {
     // Only many runs contain the rare large batch.
     for arrivals in first_if_quick(1, [early_rush, random_batch]) {
         let text = site(&format!("[[traffic]]\n{arrivals}\n{server}"));
+        // The target also holds in the hour of a batch, where earlier callers would find no line.
+        let text = text.replace("'00:00', rate = '20 /h'", "'00:00', rate = '0 /h'");
         assert_agrees_with_full_runs(&text, INBOUND_TARGET);
     }
 }

@@ -42,9 +42,8 @@ fn three_server_site_is_planned_in_few_runs() {
 #[ignore = "simulates three million faxes"]
 fn large_site_is_planned_in_few_runs() {
     // In the busy hour, this site's slow LAN puts the outgoing faxes at their limit, so that no number
-    // of channels meets the default targets.
-    let targets =
-        ["calls.incoming.answered.busiest_hour >= 99 %", "outgoing.within(10 min) >= 95 %"];
+    // of channels is known to meet the default target for them.
+    let targets = ["calls.incoming.answered.busiest_hour >= 99 %"];
     // The Erlang figure below is for the call times of that equipment.
     let site = concat!("equipment = '1993'\n", include_str!("../../../../benches/large-site.toml"));
     let (plan, [verdict, total]) = plan_with_cost(site, &targets);

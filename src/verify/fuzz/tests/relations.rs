@@ -235,6 +235,8 @@ pub(super) fn remove_trunks(site: &Site, scenario: &Scenario, _: &mut Sampler) -
 
 /// Adds one unused part of each kind, before the others, so that all their numbers change.
 ///
+/// The unused client stands beside the first one, because a standby takes over only when all clients of a server are cut off.
+///
 /// The unused server is nobody's peer and has a trunk of its own. It is left out under the policies
 /// that give work to all servers, with two copies, for which it would need a peer, and where peers follow from the order of servers. The metrics
 /// that describe all servers together may differ.
@@ -246,9 +248,11 @@ pub(super) fn add_unused_parts(
 ) -> Option<SitePair> {
     let servers: Vec<_> = scenario.servers.iter().map(|server| server.name.clone()).collect();
     let (server, lan) = (&servers[0], &scenario.servers[0].lan);
+    let client = &scenario.clients[0];
+    let home = &servers[client.servers[0].index()];
     let mut after = site.clone();
     for (kind, name, keys) in [
-        ("clients", "unused-client", format!("{{ server = '{server}' }}")),
+        ("clients", "unused-client", format!("{{ server = '{home}', lan = '{}' }}", client.lan)),
         ("load-balancers", "unused-number", format!("{{ servers = ['{server}'] }}")),
         ("facsimiles", "unused-remote", "{}".to_owned()),
         ("documents", "unused-document", "{ pages = ['itu7'] }".to_owned()),
