@@ -162,6 +162,19 @@ fn line_stuck_off_hook_is_free_after_repair() {
     assert!((minutes(21)..minutes(22)).contains(&second_fax_start), "{second_fax_start}");
 }
 
+/// The first caller rings the hung line in vain. Only a call that was answered can leave a line off-hook, so the
+/// redial after the repair gets through.
+#[test]
+fn hung_line_does_not_get_stuck_off_hook() {
+    let hook_fault = "[[faults]]\npart = \"server14.hook\"\nat = \"0 s\"\n";
+    let hung_line = "[[faults]]\npart = \"server14.line\"\nhangs = true\nat = \"0 s\"\n\
+                     repair-after = \"12 min\"\n";
+    let (record, log) =
+        run(&[hook_fault, hung_line], &["server14.lines=1", "received.active=true"]);
+    assert_eq!(record.incoming.delivered, 1);
+    assert!(log.document_times_to_server(0)[0] > minutes(12));
+}
+
 /// Server 15 takes the fax over only if it is submitted while server 14's image processing is slow.
 #[test]
 fn slowed_imaging_causes_a_takeover_until_repaired() {
