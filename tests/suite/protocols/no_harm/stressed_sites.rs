@@ -13,9 +13,8 @@ const LAST_ARRIVAL_HOUR: u64 = 16;
 /// An hour after the last outgoing fax can expire.
 const END_HOUR: u64 = 20;
 
-/// The faxes per hour that fill a line, without and with the profile `hylafax`.
-const LINE_CAPACITY: f64 = 70.0;
-const HYLAFAX_LINE_CAPACITY: f64 = 45.0;
+/// The faxes per hour that fill a line, with or without the profile `hylafax`: three lines send 1,500 in 10 hours.
+const LINE_CAPACITY: f64 = 50.0;
 
 /// A site, and two sets of faults for it. Each is a part of a scenario file.
 pub(super) struct StressedSite {
@@ -127,13 +126,12 @@ impl Layout {
 
     /// The first server is the busiest. Traffic goes on for nine hours after the last repair.
     fn traffic(&self, random: &mut ChaCha8Rng) -> String {
-        let line_capacity = if self.is_hylafax { HYLAFAX_LINE_CAPACITY } else { LINE_CAPACITY };
         let incoming_share = pick(random, &[0.0, 0.15, 0.3, 0.45]);
         let later_factor = pick(random, &[0.6, 1.0]);
         let mut text = String::new();
         for (index, &lines) in self.lines.iter().enumerate() {
             let utilisation = random.random_range(if index == 0 { 0.55..0.8 } else { 0.1..0.55 });
-            let total_rate = utilisation * f64::from(lines) * line_capacity;
+            let total_rate = utilisation * f64::from(lines) * LINE_CAPACITY;
             let client = format!("c{}", index + 1);
             let outgoing = (client.as_str(), "far", total_rate * (1.0 - incoming_share));
             let incoming = ("far", client.as_str(), total_rate * incoming_share);
