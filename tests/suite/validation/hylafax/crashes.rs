@@ -254,13 +254,8 @@ fn published_hylafax_crashes() {
             let link = link(&run.folder);
             writeln!(table, "| {link} | {title} | {dials} | {sent} | {verdict} |").unwrap();
         }
-        let (page, table) = match kind {
-            "calibration" => (
-                "tests/references/hylafax/README.md",
-                table.replace("../tests/references/hylafax/", ""),
-            ),
-            _ => ("docs/accuracy.md", table),
-        };
+        let page = "tests/references/hylafax/README.md";
+        let table = table.replace("../tests/references/hylafax/", "");
         doc_figures::check_section(page, &format!("crash-{kind}"), &table);
     }
 }
