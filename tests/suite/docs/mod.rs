@@ -1,5 +1,6 @@
 //! Tests that the README, the guides and the published reports describe the program as it is.
 
+mod development;
 mod examples;
 mod findings;
 #[cfg(unix)]

@@ -72,7 +72,7 @@ fn a_design_with_a_free_change_is_an_answer_although_no_size_works_without_it() 
 fn a_larger_reservation_is_preferred_to_many_more_lines() {
     let dir = fixture("insurer");
     let plan = dir.faxsim("plan office.toml --json").json();
-    let options = set_options(&plan["free_change"]["set"]);
+    let options = set_options(&plan["change_with_purchase"]["set"]);
     let mut sizes = BTreeMap::from([("claims", 4), ("underwriting", 3), ("branch", 2)]);
     for option in options.split(' ') {
         if let Some((table, size)) = option.split_once(".lines=") {
