@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Times one M/M/10 queue in faxsim and in SimPy, and prints each one's least CPU time of three runs.
 
-Both simulate a million calls of one minute at 8 erlangs. Their mean waits show that the models agree.
+Both simulate a million calls of one minute at 8 erlangs. The script fails unless both
+mean waits are within a tenth of the exact value.
 
 Usage, from the repository root and with SimPy installed: against_simpy.py PROGRAM
 """
@@ -22,6 +23,8 @@ LINES = 10
 MEAN_GAP_S = 7.5
 MEAN_CALL_S = 60.0
 REPEATS = 3
+# The mean wait by Erlang C.
+EXACT_WAIT_S = 12.28
 
 Process = Generator[simpy.Event, None, None]
 
@@ -70,7 +73,9 @@ def main() -> None:
         f"SimPy {simpy.__version__}": min(run_simpy() for _ in range(REPEATS)),
     }
     for name, (seconds, wait) in results.items():
-        print(f"{name}: {seconds:.2f} s of CPU time, mean wait {wait:.2f} s (Erlang C: 12.28 s)")
+        print(f"{name}: {seconds:.2f} s of CPU time, mean wait {wait:.2f} s")
+        if abs(wait - EXACT_WAIT_S) > EXACT_WAIT_S / 10:
+            sys.exit(f"{name} should have a mean wait of {EXACT_WAIT_S} s")
 
 
 if __name__ == "__main__":
