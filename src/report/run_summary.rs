@@ -14,6 +14,8 @@ use crate::record::{Record, Results};
 /// The most servers and trunks that the table lists.
 const MAX_PARTS: usize = 4;
 const MAX_FINDINGS: SentenceLimits = SentenceLimits { harms: 2, reruns: 3 };
+/// If a larger fraction of the faxes lacked failover, the hint on that precedes the other findings.
+const MAX_STRANDED_SHARE: f64 = 0.01;
 
 pub(crate) fn summary(results: &Results) -> Summary {
     let record = &results.record;
@@ -21,7 +23,9 @@ pub(crate) fn summary(results: &Results) -> Summary {
     let metrics = Metrics(results.values().into_iter().map(|own| (own.name, own.value)).collect());
     let tone = if findings.harms.is_empty() { Tone::Neutral } else { Tone::Bad };
     let (mut details, _) = headline::describe_findings(results, MAX_FINDINGS);
-    details.splice(0..0, headline::describe_stranded(record));
+    if record.stranded as f64 > MAX_STRANDED_SHARE * findings.faxes.offered as f64 {
+        details.splice(0..0, headline::describe_stranded(record));
+    }
     // An account says what was observed, so what was tested comes first.
     if !record.outage_accounts.is_empty() {
         let best_rerun = reruns::sentences(findings).into_iter().next();
