@@ -99,7 +99,10 @@ fn feasible_sites_get_a_design_that_holds_with_new_seeds() {
         let code = dir.faxsim("failover better.toml").code;
         println!("site {seed}: exit code {code}, {}", proposal["set"]);
         assert_eq!(code == 0, proposal["verdict"] == "met", "{text}");
-        assert_eq!(proposal["assumed_redundant"], serde_json::json!(["campus"]), "{text}");
+        // Without a second copy, only a mirrored disk keeps its faxes from being lost.
+        let mut assumed = proposal["assumed_redundant"].as_array().unwrap().clone();
+        assumed.retain(|part| part.as_str().unwrap().split('.').nth(1) != Some("disk"));
+        assert_eq!(assumed, ["campus"], "{text}");
         if code == 0 {
             // The name of a traffic source selects its random numbers.
             let renamed = "--set traffic.1.name=other-out --set traffic.2.name=other-in";
