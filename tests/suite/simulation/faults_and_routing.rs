@@ -162,7 +162,7 @@ fn line_stuck_off_hook_is_free_after_repair() {
     assert!((minutes(21)..minutes(22)).contains(&second_fax_start), "{second_fax_start}");
 }
 
-/// The first caller rings the hung line in vain. Only a call that was answered can leave a line off-hook, so the
+/// The hung line does not answer the first call. Only a call that was answered can leave a line off-hook, so the
 /// redial after the repair gets through.
 #[test]
 fn hung_line_does_not_get_stuck_off_hook() {
