@@ -16,4 +16,5 @@
 /// | 7 | `478abab4` |
 /// | 8 | `e5eba6e1` |
 /// | 9 | `e2e835d8` |
+/// | 10 | `da12d7c2` |
 pub const REVISION: u32 = 10;
