@@ -2,7 +2,7 @@
 //! Only the files in `standalone` are binaries of their own.
 //!
 //! Tests that are slow, or that check numbers and images in the docs, are ignored by default.
-//! `tests/tiers.txt` says when they run, and when others run at full size (see `support/size.rs`).
+//! `tests/README.md` says when they run, and when others run at full size.
 
 mod browser;
 mod cli;

@@ -428,11 +428,15 @@ mod tests {
         savings
     }
 
-    #[test]
-    fn short_runs_have_the_means_of_full_runs() {
-        let sites = quick_or_full(3_usize, 80);
-        let first = u32::try_from(first_seed(0)).expect("the seed must be below 2^32");
-        let savings = compare_with_full_runs(first..first + sites as u32);
-        assert!(savings.iter().all(|&count| count >= sites.div_ceil(20)), "{savings:?}");
+    mod experiments {
+        use super::*;
+
+        #[test]
+        fn short_runs_have_the_means_of_full_runs() {
+            let sites = quick_or_full(3_usize, 80);
+            let first = u32::try_from(first_seed(0)).expect("the seed must be below 2^32");
+            let savings = compare_with_full_runs(first..first + sites as u32);
+            assert!(savings.iter().all(|&count| count >= sites.div_ceil(20)), "{savings:?}");
+        }
     }
 }

@@ -29,14 +29,21 @@ fn commands(page: &str) -> Vec<Vec<&str>> {
     commands
 }
 
+/// Returns the names of the tests in this program, one on each line.
+fn test_names() -> String {
+    let list = Command::new(env::current_exe().unwrap()).arg("--list").output().unwrap();
+    String::from_utf8(list.stdout).unwrap()
+}
+
 fn is_placeholder(word: &str) -> bool {
     word.chars().all(|letter| letter.is_ascii_uppercase())
 }
 
 #[test]
 fn scripts_and_their_arguments_exist() {
-    let (page, full, tiers) =
-        (read("docs/development.md"), read(".ci/full"), read("tests/tiers.txt"));
+    let page = read("docs/development.md");
+    let full = read(".ci/full");
+    let tests = test_names();
     let mut scripts = commands(&page);
     scripts.retain(|words| words[0].starts_with(".ci/") || words[0].starts_with("reports/r"));
     assert!(scripts.len() >= 10, "{scripts:?}");
@@ -44,7 +51,7 @@ fn scripts_and_their_arguments_exist() {
         assert!(repository().join(words[0]).is_file(), "{words:?}");
         for argument in words[1..].iter().filter(|word| !is_placeholder(word)) {
             if words[0] == ".ci/experiment" {
-                let experiments = tiers.lines().filter(|line| line.starts_with("experiment "));
+                let experiments = tests.lines().filter(|line| line.contains("::experiments::"));
                 assert_eq!(
                     experiments.filter(|line| line.contains(argument)).count(),
                     1,
@@ -64,8 +71,7 @@ fn scripts_and_their_arguments_exist() {
 #[test]
 fn profiles_features_and_tests_of_cargo_commands_exist() {
     let (page, manifest) = (read("docs/development.md"), read("Cargo.toml"));
-    let list = Command::new(env::current_exe().unwrap()).arg("--list").output().unwrap();
-    let tests = String::from_utf8(list.stdout).unwrap();
+    let tests = test_names();
     let mut checked = 0;
     for words in commands(&page).into_iter().filter(|words| words[0] == "cargo") {
         for start in 1..words.len() {

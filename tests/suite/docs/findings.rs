@@ -15,29 +15,34 @@ fn find_row<'f>(study: &'f Value, [variation, policy, metric]: [&str; 3]) -> &'f
     rows.iter().find(is_match).unwrap_or_else(|| panic!("{policy} at {variation} has no {metric}"))
 }
 
-#[test]
-#[ignore = "runs a study of hundreds of runs"]
-fn published_findings_for_the_office() {
-    let mut command = programs::faxsim();
-    let folder = TempDir::new().expect("a temporary folder can be created");
-    command.args(["compare", "scenarios/office-1993.toml", "--format", "json", "--report"]);
-    let output = command.arg(folder.path()).output();
-    let study: Value = serde_json::from_slice(&output.expect("faxsim runs").stdout).expect("JSON");
-    showcase::publish(folder.path(), "reports/office-1993-study");
-    browser::assert_printed_sheets(folder.path(), 2);
-    let row_for = |policy, load, metric| find_row(&study, [load, policy, metric]);
-    // A row's `difference` compares it with standalone servers (the policy `conventional`).
-    for load in ["load=1.0", "load=2.0"] {
-        let rejected = row_for("hardened", load, "rejected");
-        assert_eq!(rejected["difference"]["verdict"], "better", "{load}");
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "runs a study of hundreds of runs"]
+    fn published_findings_for_the_office() {
+        let mut command = programs::faxsim();
+        let folder = TempDir::new().expect("a temporary folder can be created");
+        command.args(["compare", "scenarios/office-1993.toml", "--format", "json", "--report"]);
+        let output = command.arg(folder.path()).output();
+        let study: Value =
+            serde_json::from_slice(&output.expect("faxsim runs").stdout).expect("JSON");
+        showcase::publish(folder.path(), "reports/office-1993-study");
+        browser::assert_printed_sheets(folder.path(), 2);
+        let row_for = |policy, load, metric| find_row(&study, [load, policy, metric]);
+        // A row's `difference` compares it with standalone servers (the policy `conventional`).
+        for load in ["load=1.0", "load=2.0"] {
+            let rejected = row_for("hardened", load, "rejected");
+            assert_eq!(rejected["difference"]["verdict"], "better", "{load}");
+        }
+        // At twice the load, outgoing faxes give this gain up to the callers.
+        let delivery_p95 = row_for("hardened", "load=1.0", "outgoing.delivery_time.p95");
+        assert_eq!(delivery_p95["difference"]["verdict"], "better");
+        let ideal = row_for("ideal-pool", "load=2.0", "rejected");
+        let hardened = row_for("hardened", "load=2.0", "rejected");
+        assert!(
+            ideal["interval"][1].as_f64() < hardened["interval"][0].as_f64(),
+            "the ideal pool is a lower bound"
+        );
     }
-    // At twice the load, outgoing faxes give this gain up to the callers.
-    let delivery_p95 = row_for("hardened", "load=1.0", "outgoing.delivery_time.p95");
-    assert_eq!(delivery_p95["difference"]["verdict"], "better");
-    let ideal = row_for("ideal-pool", "load=2.0", "rejected");
-    let hardened = row_for("hardened", "load=2.0", "rejected");
-    assert!(
-        ideal["interval"][1].as_f64() < hardened["interval"][0].as_f64(),
-        "the ideal pool is a lower bound"
-    );
 }

@@ -112,8 +112,12 @@ fn format_cell(mean: Option<MeanEstimate>, format_value: FormatFn) -> String {
     format_value(mean.value) + &half_width.unwrap_or_default()
 }
 
-#[test]
-#[ignore = "runs a study of hundreds of runs"]
-fn published_policies_for_the_office() {
-    doc_figures::check_section("reports/policies.md", "office", &OFFICE.to_markdown());
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "runs a study of hundreds of runs"]
+    fn published_policies_for_the_office() {
+        doc_figures::check_section("reports/policies.md", "office", &OFFICE.to_markdown());
+    }
 }

@@ -197,60 +197,68 @@ fn format_table(results: &[CaseResults], metrics: &[(usize, &str)]) -> String {
     text
 }
 
-#[test]
-#[ignore = "takes half a minute"]
-fn published_cost_of_failure_cases_that_the_patent_leaves_open() {
-    let results = run_all_cases();
-    let safety_table =
-        format_table(&results, &[(LOST, "lost"), (DUPLICATED, "duplicates"), (STUCK, "stuck")]);
-    let service_table = format_table(&results, &[(REFUSED, "rejected"), (LATE, "late")]);
-    doc_figures::check_section("reports/policies.md", "holes", &safety_table);
-    doc_figures::check_section("reports/policies.md", "price", &service_table);
-    let mut failures = Vec::new();
-    let mut require = |holds: bool, case: &str, expectation: &str| {
-        if !holds {
-            failures.push(format!("{case}: {expectation}"));
-        }
-    };
-    // Policy 0 is the patent's protocol, 1 is `hardened`, and 2 is `hardened` with two copies. A
-    // fax is harmed if it is lost, duplicated or stuck.
-    for result in &results {
-        let case = result.case;
-        match result.impact {
-            Harmless => {
-                require(result.lost_duplicated_or_stuck(0) == 0.0, case, "`patent` harms no fax");
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "takes half a minute"]
+    fn published_cost_of_failure_cases_that_the_patent_leaves_open() {
+        let results = run_all_cases();
+        let safety_table =
+            format_table(&results, &[(LOST, "lost"), (DUPLICATED, "duplicates"), (STUCK, "stuck")]);
+        let service_table = format_table(&results, &[(REFUSED, "rejected"), (LATE, "late")]);
+        doc_figures::check_section("reports/policies.md", "holes", &safety_table);
+        doc_figures::check_section("reports/policies.md", "price", &service_table);
+        let mut failures = Vec::new();
+        let mut require = |holds: bool, case: &str, expectation: &str| {
+            if !holds {
+                failures.push(format!("{case}: {expectation}"));
             }
-            HarmsPatent | DestroysOnlyCopy => {
+        };
+        // Policy 0 is the patent's protocol, 1 is `hardened`, and 2 is `hardened` with two copies. A
+        // fax is harmed if it is lost, duplicated or stuck.
+        for result in &results {
+            let case = result.case;
+            match result.impact {
+                Harmless => {
+                    require(
+                        result.lost_duplicated_or_stuck(0) == 0.0,
+                        case,
+                        "`patent` harms no fax",
+                    );
+                }
+                HarmsPatent | DestroysOnlyCopy => {
+                    require(
+                        result.lost_duplicated_or_stuck(0) > 0.0,
+                        case,
+                        "`patent` harms at least one fax",
+                    );
+                }
+            }
+            if result.impact != DestroysOnlyCopy {
                 require(
-                    result.lost_duplicated_or_stuck(0) > 0.0,
+                    result.total(1, LOST) == 0.0,
                     case,
-                    "`patent` harms at least one fax",
+                    "`hardened` loses no fax that still has a copy",
                 );
             }
+            require(result.total(2, LOST) == 0.0, case, "with two copies nothing is lost");
+            for (policy, copies) in [(1, "one copy"), (2, "two copies")] {
+                // A fax is in doubt if no server can tell whether its recipient got it. With two
+                // copies, an incoming fax also arrives twice if its caller hangs up while it is being
+                // copied. These totals cannot tell the two apart; the fuzzer's ledger of calls can.
+                let counts = result.values(policy, DUPLICATED).zip(result.values(policy, IN_DOUBT));
+                let duplicates_were_in_doubt =
+                    counts.into_iter().all(|(duplicated, in_doubt)| duplicated <= in_doubt);
+                require(
+                    duplicates_were_in_doubt || copies == "two copies",
+                    case,
+                    &format!("{copies}: only faxes in doubt are duplicated"),
+                );
+                let none_stuck = result.total(policy, STUCK) == 0.0;
+                require(none_stuck, case, &format!("{copies}: no fax is stuck"));
+            }
         }
-        if result.impact != DestroysOnlyCopy {
-            require(
-                result.total(1, LOST) == 0.0,
-                case,
-                "`hardened` loses no fax that still has a copy",
-            );
-        }
-        require(result.total(2, LOST) == 0.0, case, "with two copies nothing is lost");
-        for (policy, copies) in [(1, "one copy"), (2, "two copies")] {
-            // A fax is in doubt if no server can tell whether its recipient got it. With two
-            // copies, an incoming fax also arrives twice if its caller hangs up while it is being
-            // copied. These totals cannot tell the two apart; the fuzzer's ledger of calls can.
-            let counts = result.values(policy, DUPLICATED).zip(result.values(policy, IN_DOUBT));
-            let duplicates_were_in_doubt =
-                counts.into_iter().all(|(duplicated, in_doubt)| duplicated <= in_doubt);
-            require(
-                duplicates_were_in_doubt || copies == "two copies",
-                case,
-                &format!("{copies}: only faxes in doubt are duplicated"),
-            );
-            let none_stuck = result.total(policy, STUCK) == 0.0;
-            require(none_stuck, case, &format!("{copies}: no fax is stuck"));
-        }
+        assert!(failures.is_empty(), "\n{}", failures.join("\n"));
     }
-    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }

@@ -345,19 +345,25 @@ fn load_sharing_does_no_harm() {
     assert_no_harm(0..quick_or_full(1, 10), ONE_COPY, &[PATENT, CONVENTIONAL]);
 }
 
-#[test]
-fn second_copy_does_no_harm() {
-    assert_no_harm(experiment_seeds(0..quick_or_full(1, 10)), TWO_COPIES, &[ONE_COPY]);
-}
+mod experiments {
+    use super::*;
 
-#[test]
-#[ignore = "slow"]
-fn load_sharing_does_no_harm_on_many_sites() {
-    assert!(assert_no_harm(experiment_seeds(MANY_SITES), ONE_COPY, &[PATENT, CONVENTIONAL]) <= 0.1);
-}
+    #[test]
+    fn second_copy_does_no_harm() {
+        assert_no_harm(experiment_seeds(0..quick_or_full(1, 10)), TWO_COPIES, &[ONE_COPY]);
+    }
 
-#[test]
-#[ignore = "slow"]
-fn second_copy_does_no_harm_on_many_sites() {
-    assert!(assert_no_harm(experiment_seeds(MANY_SITES), TWO_COPIES, &[ONE_COPY]) <= 0.1);
+    #[test]
+    #[ignore = "slow"]
+    fn load_sharing_does_no_harm_on_many_sites() {
+        assert!(
+            assert_no_harm(experiment_seeds(MANY_SITES), ONE_COPY, &[PATENT, CONVENTIONAL]) <= 0.1
+        );
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn second_copy_does_no_harm_on_many_sites() {
+        assert!(assert_no_harm(experiment_seeds(MANY_SITES), TWO_COPIES, &[ONE_COPY]) <= 0.1);
+    }
 }

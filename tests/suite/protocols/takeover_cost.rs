@@ -79,42 +79,6 @@ fn count_messages(policy: &str, peers: usize, shortage: &str) -> MessageCounter 
     counter
 }
 
-#[test]
-#[ignore = "compares figures in the docs"]
-fn published_hardened_takeover_costs_at_most_two_extra_messages() {
-    let mut table = String::from(
-        "| resource lacking | peers | `patent`: messages | bytes | `hardened`: messages | bytes |\n\
-         |---|---|---|---|---|---|\n",
-    );
-    for (shortage, label) in [("line", "line"), ("disk", "disk space")] {
-        for peers in [3, 10, 100] {
-            let [patent, hardened] =
-                ["patent", "hardened"].map(|policy| count_messages(policy, peers, shortage));
-            for counter in [&patent, &hardened] {
-                assert_eq!(
-                    counter.documents, 1,
-                    "{peers} peers, {shortage}: the document is handed over once"
-                );
-            }
-            let messages = |counter: &MessageCounter| counter.control + counter.documents;
-            let unused_lines = if shortage == "line" { peers as u64 - 1 } else { 0 };
-            assert!(hardened.declines >= unused_lines, "every unused line is freed");
-            let extra = messages(&hardened) - unused_lines - messages(&patent);
-            assert!(extra <= 2, "{shortage}, {peers} peers: {extra} messages more");
-            writeln!(
-                table,
-                "| {label} | {peers} | {} | {} | {} | {} |",
-                messages(&patent),
-                patent.control * CONTROL_BYTES,
-                messages(&hardened),
-                hardened.control * CONTROL_BYTES,
-            )
-            .unwrap();
-        }
-    }
-    doc_figures::check_section("reports/policies.md", "takeover", &table);
-}
-
 /// The text columns of the published table. For each policy or selection strategy: its name, the
 /// state that a server keeps between takeovers, and what happens if the peer, queue or proxy fails.
 const POLICIES: [(&str, &str, &str); 15] = [
@@ -159,26 +123,67 @@ const POLICIES: [(&str, &str, &str); 15] = [
     ("ideal-pool", "one dispatcher holds all state", "it never fails"),
 ];
 
-#[test]
-#[ignore = "runs a hundred servers under fifteen policies"]
-fn published_cost_of_a_takeover_under_each_policy() {
-    let mut table = String::from(
-        "| policy | 3 peers: messages | bytes | 10 peers | bytes | 100 peers | bytes | \
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "compares figures in the docs"]
+    fn published_hardened_takeover_costs_at_most_two_extra_messages() {
+        let mut table = String::from(
+            "| resource lacking | peers | `patent`: messages | bytes | `hardened`: messages | bytes |\n\
+         |---|---|---|---|---|---|\n",
+        );
+        for (shortage, label) in [("line", "line"), ("disk", "disk space")] {
+            for peers in [3, 10, 100] {
+                let [patent, hardened] =
+                    ["patent", "hardened"].map(|policy| count_messages(policy, peers, shortage));
+                for counter in [&patent, &hardened] {
+                    assert_eq!(
+                        counter.documents, 1,
+                        "{peers} peers, {shortage}: the document is handed over once"
+                    );
+                }
+                let messages = |counter: &MessageCounter| counter.control + counter.documents;
+                let unused_lines = if shortage == "line" { peers as u64 - 1 } else { 0 };
+                assert!(hardened.declines >= unused_lines, "every unused line is freed");
+                let extra = messages(&hardened) - unused_lines - messages(&patent);
+                assert!(extra <= 2, "{shortage}, {peers} peers: {extra} messages more");
+                writeln!(
+                    table,
+                    "| {label} | {peers} | {} | {} | {} | {} |",
+                    messages(&patent),
+                    patent.control * CONTROL_BYTES,
+                    messages(&hardened),
+                    hardened.control * CONTROL_BYTES,
+                )
+                .unwrap();
+            }
+        }
+        doc_figures::check_section("reports/policies.md", "takeover", &table);
+    }
+
+    #[test]
+    #[ignore = "runs a hundred servers under fifteen policies"]
+    fn published_cost_of_a_takeover_under_each_policy() {
+        let mut table = String::from(
+            "| policy | 3 peers: messages | bytes | 10 peers | bytes | 100 peers | bytes | \
          state kept by a server | if the peer, queue or proxy fails |\n\
          |---|---:|---:|---:|---:|---:|---:|---|---|\n",
-    );
-    for (name, state, on_failure) in POLICIES {
-        // A selection strategy, the rule for choosing a peer, runs under the patent's protocol.
-        let is_strategy = !faxsim::internals::systems::BUILT_IN_POLICIES
-            .iter()
-            .any(|built_in| built_in.name == name);
-        let policy = if is_strategy { format!("patent/{name}") } else { name.to_owned() };
-        write!(table, "| `{policy}` |").unwrap();
-        for peers in [3, 10, 100] {
-            let MessageCounter { documents, control, .. } = count_messages(&policy, peers, "line");
-            write!(table, " {} | {} |", documents + control, control * CONTROL_BYTES).unwrap();
+        );
+        for (name, state, on_failure) in POLICIES {
+            // A selection strategy, the rule for choosing a peer, runs under the patent's protocol.
+            let is_strategy = !faxsim::internals::systems::BUILT_IN_POLICIES
+                .iter()
+                .any(|built_in| built_in.name == name);
+            let policy = if is_strategy { format!("patent/{name}") } else { name.to_owned() };
+            write!(table, "| `{policy}` |").unwrap();
+            for peers in [3, 10, 100] {
+                let MessageCounter { documents, control, .. } =
+                    count_messages(&policy, peers, "line");
+                write!(table, " {} | {} |", documents + control, control * CONTROL_BYTES).unwrap();
+            }
+            writeln!(table, " {state} | {on_failure} |").unwrap();
         }
-        writeln!(table, " {state} | {on_failure} |").unwrap();
+        doc_figures::check_section("reports/policies.md", "cost", &table);
     }
-    doc_figures::check_section("reports/policies.md", "cost", &table);
 }

@@ -133,30 +133,35 @@ fn table(standings: &[Standing], sites: usize) -> String {
     table
 }
 
-#[test]
-#[ignore = "an experiment"]
-fn hardened_is_a_safe_choice_on_ordinary_sites() {
-    let seeds = experiment_seeds(5_001..5_041);
-    let sites: Vec<_> = seeds.clone().map(simulate_site).collect();
-    let standings: Vec<_> = (0..=IDEAL_POOL).map(|entrant| Standing::of(entrant, &sites)).collect();
-    let is_pool_behind = |site: &&Vec<Harm>| {
-        let (pool, hardened) = (&site[IDEAL_POOL], &site[HARDENED]);
-        pool.undelivered.clearly_exceeds(&hardened.undelivered)
-            || pool.late.clearly_exceeds(&hardened.late)
-    };
-    let text = format!(
-        "{}\n`ideal-pool` has clearly more undelivered or late faxes than `hardened` on {} of the sites.\n",
-        table(&standings, sites.len()),
-        sites.iter().filter(is_pool_behind).count()
-    );
-    check_experiment("docs/policies.md", "tournament", &text, Some(seeds));
+mod experiments {
+    use super::*;
 
-    let [hardened, conventional, pool] =
-        [HARDENED, CONVENTIONAL, IDEAL_POOL].map(|entrant| &standings[entrant]);
-    assert!(100 * hardened.sites_with_more_undelivered <= 5 * sites.len());
-    assert!(100 * hardened.sites_with_more_late <= 5 * sites.len());
-    assert!(100 * hardened.sites_behind_the_best <= 15 * sites.len());
-    assert!(hardened.undelivered <= 0.5 * conventional.undelivered);
-    assert!(hardened.late <= 0.6 * conventional.late);
-    assert!(pool.undelivered <= hardened.undelivered && pool.late <= hardened.late);
+    #[test]
+    #[ignore = "an experiment"]
+    fn hardened_is_a_safe_choice_on_ordinary_sites() {
+        let seeds = experiment_seeds(5_001..5_041);
+        let sites: Vec<_> = seeds.clone().map(simulate_site).collect();
+        let standings: Vec<_> =
+            (0..=IDEAL_POOL).map(|entrant| Standing::of(entrant, &sites)).collect();
+        let is_pool_behind = |site: &&Vec<Harm>| {
+            let (pool, hardened) = (&site[IDEAL_POOL], &site[HARDENED]);
+            pool.undelivered.clearly_exceeds(&hardened.undelivered)
+                || pool.late.clearly_exceeds(&hardened.late)
+        };
+        let text = format!(
+            "{}\n`ideal-pool` has clearly more undelivered or late faxes than `hardened` on {} of the sites.\n",
+            table(&standings, sites.len()),
+            sites.iter().filter(is_pool_behind).count()
+        );
+        check_experiment("docs/policies.md", "tournament", &text, Some(seeds));
+
+        let [hardened, conventional, pool] =
+            [HARDENED, CONVENTIONAL, IDEAL_POOL].map(|entrant| &standings[entrant]);
+        assert!(100 * hardened.sites_with_more_undelivered <= 5 * sites.len());
+        assert!(100 * hardened.sites_with_more_late <= 5 * sites.len());
+        assert!(100 * hardened.sites_behind_the_best <= 15 * sites.len());
+        assert!(hardened.undelivered <= 0.5 * conventional.undelivered);
+        assert!(hardened.late <= 0.6 * conventional.late);
+        assert!(pool.undelivered <= hardened.undelivered && pool.late <= hardened.late);
+    }
 }

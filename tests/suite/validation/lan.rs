@@ -114,25 +114,29 @@ fn transfer_is_not_much_faster_than_tcp_that_displaces_other_traffic() {
     }
 }
 
-#[test]
-#[ignore = "checks the docs"]
-fn published_transfers_on_a_loaded_lan() {
-    let recording = Recording::read();
-    let mut table =
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "checks the docs"]
+    fn published_transfers_on_a_loaded_lan() {
+        let recording = Recording::read();
+        let mut table =
         "| LAN | Size | Load | faxsim | Linux, queue at the sender | Linux, queue in a router |\n\
         |---|--:|--:|--:|--:|--:|\n"
             .to_owned();
-    for case in recording.cases() {
-        let Case { bits_per_second, load, bytes } = case;
-        let _ = writeln!(
-            table,
-            "| {} | {} kB | {load} | {:.2} s | {:.2} s | {:.2} s |",
-            faxsim::units::BitRate::new(bits_per_second),
-            bytes / 1_000,
-            predicted_seconds(case),
-            recording.median_seconds(case, QueuePlace::Sender),
-            recording.median_seconds(case, QueuePlace::Router)
-        );
+        for case in recording.cases() {
+            let Case { bits_per_second, load, bytes } = case;
+            let _ = writeln!(
+                table,
+                "| {} | {} kB | {load} | {:.2} s | {:.2} s | {:.2} s |",
+                faxsim::units::BitRate::new(bits_per_second),
+                bytes / 1_000,
+                predicted_seconds(case),
+                recording.median_seconds(case, QueuePlace::Sender),
+                recording.median_seconds(case, QueuePlace::Router)
+            );
+        }
+        doc_figures::check_section("tests/references/lan/README.md", "loaded-lan", &table);
     }
-    doc_figures::check_section("tests/references/lan/README.md", "loaded-lan", &table);
 }

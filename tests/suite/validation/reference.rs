@@ -28,22 +28,26 @@
 
 use crate::support::{programs, showcase};
 
-#[test]
-#[ignore = "takes minutes; the golden records of these scenarios are always compared"]
-fn published_agreement_with_queueing_theory() {
-    let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
-    let report = folder.path().join("report");
-    let output = programs::faxsim()
-        .args(["test", "tests/scenarios/reference", "--report"])
-        .arg(&report)
-        .env("CI", "true")
-        .env_remove("GITHUB_ACTIONS")
-        .output()
-        .expect("faxsim runs");
-    let text = String::from_utf8(output.stdout).expect("the output is UTF-8");
-    assert!(output.status.success(), "{text}");
-    // In an expectation, `~` compares a metric with its theoretical value.
-    let compared = text.lines().filter(|line| line.contains(" ~ ")).count();
-    assert!(compared > 200, "{compared} exact values are compared");
-    showcase::publish(&report, "reports/reference");
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "takes minutes; the golden records of these scenarios are always compared"]
+    fn published_agreement_with_queueing_theory() {
+        let folder = tempfile::TempDir::new().expect("a temporary folder can be created");
+        let report = folder.path().join("report");
+        let output = programs::faxsim()
+            .args(["test", "tests/scenarios/reference", "--report"])
+            .arg(&report)
+            .env("CI", "true")
+            .env_remove("GITHUB_ACTIONS")
+            .output()
+            .expect("faxsim runs");
+        let text = String::from_utf8(output.stdout).expect("the output is UTF-8");
+        assert!(output.status.success(), "{text}");
+        // In an expectation, `~` compares a metric with its theoretical value.
+        let compared = text.lines().filter(|line| line.contains(" ~ ")).count();
+        assert!(compared > 200, "{compared} exact values are compared");
+        showcase::publish(&report, "reports/reference");
+    }
 }

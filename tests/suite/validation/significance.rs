@@ -47,29 +47,6 @@ fn verdict(left: &[f64], right: &[f64]) -> PairedVerdict {
     difference(&differences, DEFAULT_CONFIDENCE, 1).expect("there are pairs").verdict
 }
 
-#[test]
-#[ignore = "runs 1,000 studies"]
-fn false_positive_rate_is_five_percent() {
-    const STUDIES: u32 = 1_000;
-    const PAIRS: u32 = 8;
-    let short_run = ["length=25 min", "warm-up=5 min"];
-    // Two selection strategies of the patent's protocol.
-    let [random, listed_order] = ["patent/random", "patent/listed-order"]
-        .map(|policy| design(&short_run, &[policy], "blocked"));
-    let first = u32::try_from(first_seed(1)).expect("the seed must be below 2^32");
-    let runs = STUDIES * PAIRS;
-    let left = run_metric(&random, first..first + runs);
-    let right = run_metric(&listed_order, first + runs..first + 2 * runs);
-    let studies = left.chunks(PAIRS as usize).zip(right.chunks(PAIRS as usize));
-    let significant = studies.filter(|(left, right)| {
-        matches!(verdict(left, right), PairedVerdict::More | PairedVerdict::Less)
-    });
-    let significant = significant.count();
-    println!("{significant} of {STUDIES} studies found a difference");
-    // The expected count is 50. The binomial count falls outside 29 to 72 with probability 0.003.
-    assert!((29..=72).contains(&significant), "{significant} of {STUDIES}");
-}
-
 /// Calls last 61.2 s on average instead of the scenario's 60 s. With ample lines, that raises the
 /// mean number of faxes in the system by 2 %.
 #[test]
@@ -82,4 +59,31 @@ fn two_percent_difference_is_detected() {
     let baseline = run_metric(&baseline, 1..41);
     let longer = run_metric(&longer, 41..81);
     assert_eq!(verdict(&longer, &baseline), PairedVerdict::More);
+}
+
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "runs 1,000 studies"]
+    fn false_positive_rate_is_five_percent() {
+        const STUDIES: u32 = 1_000;
+        const PAIRS: u32 = 8;
+        let short_run = ["length=25 min", "warm-up=5 min"];
+        // Two selection strategies of the patent's protocol.
+        let [random, listed_order] = ["patent/random", "patent/listed-order"]
+            .map(|policy| design(&short_run, &[policy], "blocked"));
+        let first = u32::try_from(first_seed(1)).expect("the seed must be below 2^32");
+        let runs = STUDIES * PAIRS;
+        let left = run_metric(&random, first..first + runs);
+        let right = run_metric(&listed_order, first + runs..first + 2 * runs);
+        let studies = left.chunks(PAIRS as usize).zip(right.chunks(PAIRS as usize));
+        let significant = studies.filter(|(left, right)| {
+            matches!(verdict(left, right), PairedVerdict::More | PairedVerdict::Less)
+        });
+        let significant = significant.count();
+        println!("{significant} of {STUDIES} studies found a difference");
+        // The expected count is 50. The binomial count falls outside 29 to 72 with probability 0.003.
+        assert!((29..=72).contains(&significant), "{significant} of {STUDIES}");
+    }
 }

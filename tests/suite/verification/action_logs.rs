@@ -348,34 +348,38 @@ fn impossible_actions_are_skipped() {
     assert_eq!([suggestion(0), suggestion(1)], [Some("submit job 1 to s0"); 2]);
 }
 
-/// Runs the commands shown in the docs, and compares the resulting log and chart with the published
-/// ones.
-#[test]
-#[ignore = "compares figures in the docs"]
-fn published_log_and_chart_of_a_replay() {
-    let page = fs::read_to_string(repository().join("docs/protocol-testing.md"))
-        .expect("the page is readable");
-    let (_, section) =
-        page.split_once("\n## Replay a failure\n").expect("the page has the section");
-    let section = section.split("\n## ").next().unwrap_or(section);
-    let dir = tempfile::tempdir().expect("a temporary folder can be created");
-    let mut last_stdout = None;
-    for command in section.lines().filter_map(|line| line.strip_prefix("    faxsim ")) {
-        if command.contains('>') {
-            continue;
+mod before_release {
+    use super::*;
+
+    /// Runs the commands shown in the docs, and compares the resulting log and chart with the published
+    /// ones.
+    #[test]
+    #[ignore = "compares figures in the docs"]
+    fn published_log_and_chart_of_a_replay() {
+        let page = fs::read_to_string(repository().join("docs/protocol-testing.md"))
+            .expect("the page is readable");
+        let (_, section) =
+            page.split_once("\n## Replay a failure\n").expect("the page has the section");
+        let section = section.split("\n## ").next().unwrap_or(section);
+        let dir = tempfile::tempdir().expect("a temporary folder can be created");
+        let mut last_stdout = None;
+        for command in section.lines().filter_map(|line| line.strip_prefix("    faxsim ")) {
+            if command.contains('>') {
+                continue;
+            }
+            let mut faxsim = programs::faxsim();
+            let faxsim = faxsim.args(command.split_whitespace()).current_dir(dir.path());
+            let output = faxsim.output().expect("faxsim runs");
+            assert_eq!(output.status.code(), Some(1), "{command}");
+            let stderr = String::from_utf8(output.stderr).expect("the output is UTF-8");
+            let is_quoted = stderr.lines().all(|line| page.contains(&format!("\n    {line}\n")));
+            assert!(is_quoted || command.starts_with("check "), "{stderr}");
+            last_stdout = Some(output.stdout);
         }
-        let mut faxsim = programs::faxsim();
-        let faxsim = faxsim.args(command.split_whitespace()).current_dir(dir.path());
-        let output = faxsim.output().expect("faxsim runs");
-        assert_eq!(output.status.code(), Some(1), "{command}");
-        let stderr = String::from_utf8(output.stderr).expect("the output is UTF-8");
-        let is_quoted = stderr.lines().all(|line| page.contains(&format!("\n    {line}\n")));
-        assert!(is_quoted || command.starts_with("check "), "{stderr}");
-        last_stdout = Some(output.stdout);
+        let chart = last_stdout.expect("the section has commands");
+        let log = dir.path().join("found/patent-every-job-completes.log");
+        let log = fs::read_to_string(log).expect("the check wrote a log");
+        doc_figures::check_section("docs/node-format.md", "log", &format!("```text\n{log}```\n"));
+        doc_figures::check_image("docs/images/replay.svg", &chart);
     }
-    let chart = last_stdout.expect("the section has commands");
-    let log = dir.path().join("found/patent-every-job-completes.log");
-    let log = fs::read_to_string(log).expect("the check wrote a log");
-    doc_figures::check_section("docs/node-format.md", "log", &format!("```text\n{log}```\n"));
-    doc_figures::check_image("docs/images/replay.svg", &chart);
 }

@@ -417,39 +417,6 @@ const TABLE_INVARIANTS: [&str; 5] = [
 ];
 
 #[test]
-#[ignore = "needs thousands of random runs"]
-fn published_violations_of_each_policy() {
-    let mut table = String::from("| policy |");
-    for invariant in TABLE_INVARIANTS {
-        write!(table, " {invariant} |").expect("writing to a string cannot fail");
-    }
-    table.push_str("\n|---|---:|---:|---:|---:|---:|\n");
-    for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
-        let result = run_campaign(&office(built_in.name), 1, 500, 2);
-        let policy = built_in.name;
-        write!(table, "| `{policy}` |").expect("writing to a string cannot fail");
-        for invariant in TABLE_INVARIANTS {
-            let count = result
-                .broken
-                .iter()
-                .filter(|(_, violation)| violation.invariant == invariant)
-                .count();
-            write!(table, " {count} |").expect("writing to a string cannot fail");
-        }
-        table.push('\n');
-        for (seed, violation) in &result.broken {
-            assert_known(
-                built_in.name,
-                violation.invariant,
-                &[Trigger::Fault],
-                &format!("run {seed}"),
-            );
-        }
-    }
-    doc_figures::check_section("reports/policies.md", "invariants", &table);
-}
-
-#[test]
 fn permanent_failures_stay_within_the_fault_model() {
     let network = office("hardened");
     let (mut plans_with_death, runs) = (0, 500);
@@ -494,45 +461,83 @@ fn permanent_failures_stay_within_the_fault_model() {
     );
 }
 
-/// The output and the chart in the docs match what the documented command produces.
-#[test]
-#[ignore = "compares figures in the docs"]
-fn published_example_of_a_random_run() {
-    let dir = tempfile::tempdir().expect("a temporary folder can be created");
-    fs::create_dir(dir.path().join("scenarios")).expect("the folder can be created");
-    fs::write(dir.path().join("scenarios/office-1993.toml"), OFFICE)
-        .expect("the scenario can be written");
-    let page = fs::read_to_string(repository().join("docs/protocol-testing.md"))
-        .expect("the page is readable");
-    let is_command = |line: &&str| line.starts_with("    faxsim ") && line.contains("--seed");
-    let command = page.lines().find(is_command).expect("the page shows the command").trim_start();
-    let mut faxsim = programs::faxsim();
-    let arguments = command.split_whitespace().skip(1);
-    let output = faxsim.args(arguments).current_dir(dir.path()).output().expect("faxsim runs");
-    assert_eq!(output.status.code(), Some(1), "{output:?}");
-    let text = String::from_utf8(output.stdout).expect("the output is UTF-8");
-    let (violation_report, _) =
-        text.split_once("\n1 run with ").expect("the output ends with a summary");
-    // The chart shows the events.
-    let (actions, rest) = violation_report.split_once("  events\n").expect("there are events");
-    let files = &rest[rest.find("  written").expect("files are written")..];
-    doc_figures::check_section(
-        "docs/protocol-testing.md",
-        "found",
-        &format!("```text\n{actions}...\n{files}```\n"),
-    );
-    let seed = command.split_whitespace().skip_while(|&word| word != "--seed").nth(1);
-    let chart = dir.path().join(format!("found/{}.svg", seed.expect("the command has a seed")));
-    doc_figures::check_image(
-        "docs/images/fuzzing.svg",
-        &fs::read(chart).expect("the command wrote a chart"),
-    );
-}
-
 #[test]
 fn pool_dials_a_free_number_from_any_server_with_a_line() {
     let mut replay = programs::faxsim();
     let output =
         replay.args(["replay", "tests/fixtures/pool-shares-destination-queue.log"]).output();
     assert!(output.as_ref().is_ok_and(|it| it.status.success()), "{output:?}");
+}
+
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs thousands of random runs"]
+    fn published_violations_of_each_policy() {
+        let mut table = String::from("| policy |");
+        for invariant in TABLE_INVARIANTS {
+            write!(table, " {invariant} |").expect("writing to a string cannot fail");
+        }
+        table.push_str("\n|---|---:|---:|---:|---:|---:|\n");
+        for built_in in faxsim::internals::systems::BUILT_IN_POLICIES {
+            let result = run_campaign(&office(built_in.name), 1, 500, 2);
+            let policy = built_in.name;
+            write!(table, "| `{policy}` |").expect("writing to a string cannot fail");
+            for invariant in TABLE_INVARIANTS {
+                let count = result
+                    .broken
+                    .iter()
+                    .filter(|(_, violation)| violation.invariant == invariant)
+                    .count();
+                write!(table, " {count} |").expect("writing to a string cannot fail");
+            }
+            table.push('\n');
+            for (seed, violation) in &result.broken {
+                assert_known(
+                    built_in.name,
+                    violation.invariant,
+                    &[Trigger::Fault],
+                    &format!("run {seed}"),
+                );
+            }
+        }
+        doc_figures::check_section("reports/policies.md", "invariants", &table);
+    }
+
+    /// The output and the chart in the docs match what the documented command produces.
+    #[test]
+    #[ignore = "compares figures in the docs"]
+    fn published_example_of_a_random_run() {
+        let dir = tempfile::tempdir().expect("a temporary folder can be created");
+        fs::create_dir(dir.path().join("scenarios")).expect("the folder can be created");
+        fs::write(dir.path().join("scenarios/office-1993.toml"), OFFICE)
+            .expect("the scenario can be written");
+        let page = fs::read_to_string(repository().join("docs/protocol-testing.md"))
+            .expect("the page is readable");
+        let is_command = |line: &&str| line.starts_with("    faxsim ") && line.contains("--seed");
+        let command =
+            page.lines().find(is_command).expect("the page shows the command").trim_start();
+        let mut faxsim = programs::faxsim();
+        let arguments = command.split_whitespace().skip(1);
+        let output = faxsim.args(arguments).current_dir(dir.path()).output().expect("faxsim runs");
+        assert_eq!(output.status.code(), Some(1), "{output:?}");
+        let text = String::from_utf8(output.stdout).expect("the output is UTF-8");
+        let (violation_report, _) =
+            text.split_once("\n1 run with ").expect("the output ends with a summary");
+        // The chart shows the events.
+        let (actions, rest) = violation_report.split_once("  events\n").expect("there are events");
+        let files = &rest[rest.find("  written").expect("files are written")..];
+        doc_figures::check_section(
+            "docs/protocol-testing.md",
+            "found",
+            &format!("```text\n{actions}...\n{files}```\n"),
+        );
+        let seed = command.split_whitespace().skip_while(|&word| word != "--seed").nth(1);
+        let chart = dir.path().join(format!("found/{}.svg", seed.expect("the command has a seed")));
+        doc_figures::check_image(
+            "docs/images/fuzzing.svg",
+            &fs::read(chart).expect("the command wrote a chart"),
+        );
+    }
 }

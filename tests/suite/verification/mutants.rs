@@ -42,23 +42,6 @@ fn search_finds_every_mutant_and_passes_without_it() {
     }
 }
 
-#[test]
-#[ignore = "compares figures in the docs"]
-fn published_counterexamples_of_mutants() {
-    let mut table = String::from(
-        "| mutant | bug | detected with | violated invariant | steps |\n\
-         |---|---|---|---|---:|\n",
-    );
-    for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCH_REPORTS) {
-        let counterexample = report.broken.first().expect("every mutant is found");
-        let (description, setup) = (mutant.fault(), MutantSetup::for_mutant(mutant));
-        let (invariant, steps) = (counterexample.violation.invariant, counterexample.steps.len());
-        writeln!(table, "| `{mutant}` | {description} | {setup} | {invariant} | {steps} |")
-            .unwrap();
-    }
-    doc_figures::check_section("reports/mutants.md", "mutants", &table);
-}
-
 /// Runs `faxsim replay` and returns its exit code and standard error.
 fn replay(log: &Path) -> (Option<i32>, String) {
     let mut faxsim = programs::faxsim();
@@ -114,55 +97,6 @@ fn with_mutant(scenario: &str, mutant: Mutant) -> String {
 }
 
 #[test]
-#[ignore = "takes a minute"]
-fn published_mutants_detected_by_golden_records() {
-    let folder = tempfile::tempdir().expect("a temporary folder can be created");
-    let mut scenarios = Vec::new();
-    for subfolder in ["hardened", "services"] {
-        for entry in fs::read_dir(repository().join(format!("tests/scenarios/{subfolder}")))
-            .expect("the folder is readable")
-        {
-            let path = entry.expect("the directory entry is readable").path();
-            let copy_path = folder.path().join(path.file_name().expect("the path has a file name"));
-            match path.extension().and_then(|extension| extension.to_str()) {
-                Some("toml") => {
-                    scenarios.push((
-                        copy_path,
-                        fs::read_to_string(&path).expect("the file is readable"),
-                    ));
-                }
-                Some("golden") => drop(fs::copy(&path, copy_path).expect("the file can be copied")),
-                _ => {}
-            }
-        }
-    }
-    let mut table = "| mutant | scenarios |\n|---|---:|\n".to_owned();
-    for &mutant in Mutant::ALL {
-        for (path, scenario) in &scenarios {
-            fs::write(path, with_mutant(scenario, mutant)).expect("the scenario can be written");
-        }
-        let mut command = programs::faxsim();
-        let command = command.args(["test", "--filter", "golden"]).current_dir(folder.path());
-        let command = command
-            .env("CI", "true")
-            .env_remove("GITHUB_ACTIONS")
-            .env_remove("GITHUB_STEP_SUMMARY");
-        let output = command.output().expect("faxsim runs");
-        let stdout = String::from_utf8(output.stdout).expect("the output is UTF-8");
-        // Count the scenarios whose golden record detects the mutant. Only mutants with a nonzero
-        // count get a row.
-        match stdout.lines().filter(|line| line.starts_with("FAIL  ")).count() {
-            // The run panicked on an internal consistency check, so the mutant is detected without
-            // a golden record.
-            0 if output.status.code() == Some(101) => {}
-            0 => assert!(stdout.ends_with(&format!("\n{} passed\n", scenarios.len())), "{stdout}"),
-            count => writeln!(table, "| `{mutant}` | {count} |").unwrap(),
-        }
-    }
-    doc_figures::check_section("reports/mutants.md", "golden", &table);
-}
-
-#[test]
 fn names_are_unique_and_descriptions_are_sentences() {
     let names: std::collections::BTreeSet<_> = Mutant::ALL.iter().map(|it| it.name()).collect();
     assert_eq!(names.len(), Mutant::ALL.len());
@@ -173,5 +107,83 @@ fn names_are_unique_and_descriptions_are_sentences() {
             "{description}"
         );
         assert!(!description.contains('\n') && !description.contains("  "), "{description}");
+    }
+}
+
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "compares figures in the docs"]
+    fn published_counterexamples_of_mutants() {
+        let mut table = String::from(
+            "| mutant | bug | detected with | violated invariant | steps |\n\
+         |---|---|---|---|---:|\n",
+        );
+        for (&mutant, report) in Mutant::ALL.iter().zip(&*SEARCH_REPORTS) {
+            let counterexample = report.broken.first().expect("every mutant is found");
+            let (description, setup) = (mutant.fault(), MutantSetup::for_mutant(mutant));
+            let (invariant, steps) =
+                (counterexample.violation.invariant, counterexample.steps.len());
+            writeln!(table, "| `{mutant}` | {description} | {setup} | {invariant} | {steps} |")
+                .unwrap();
+        }
+        doc_figures::check_section("reports/mutants.md", "mutants", &table);
+    }
+
+    #[test]
+    #[ignore = "takes a minute"]
+    fn published_mutants_detected_by_golden_records() {
+        let folder = tempfile::tempdir().expect("a temporary folder can be created");
+        let mut scenarios = Vec::new();
+        for subfolder in ["hardened", "services"] {
+            for entry in fs::read_dir(repository().join(format!("tests/scenarios/{subfolder}")))
+                .expect("the folder is readable")
+            {
+                let path = entry.expect("the directory entry is readable").path();
+                let copy_path =
+                    folder.path().join(path.file_name().expect("the path has a file name"));
+                match path.extension().and_then(|extension| extension.to_str()) {
+                    Some("toml") => {
+                        scenarios.push((
+                            copy_path,
+                            fs::read_to_string(&path).expect("the file is readable"),
+                        ));
+                    }
+                    Some("golden") => {
+                        drop(fs::copy(&path, copy_path).expect("the file can be copied"))
+                    }
+                    _ => {}
+                }
+            }
+        }
+        let mut table = "| mutant | scenarios |\n|---|---:|\n".to_owned();
+        for &mutant in Mutant::ALL {
+            for (path, scenario) in &scenarios {
+                fs::write(path, with_mutant(scenario, mutant))
+                    .expect("the scenario can be written");
+            }
+            let mut command = programs::faxsim();
+            let command = command.args(["test", "--filter", "golden"]).current_dir(folder.path());
+            let command = command
+                .env("CI", "true")
+                .env_remove("GITHUB_ACTIONS")
+                .env_remove("GITHUB_STEP_SUMMARY");
+            let output = command.output().expect("faxsim runs");
+            let stdout = String::from_utf8(output.stdout).expect("the output is UTF-8");
+            // Count the scenarios whose golden record detects the mutant. Only mutants with a nonzero
+            // count get a row.
+            match stdout.lines().filter(|line| line.starts_with("FAIL  ")).count() {
+                // The run panicked on an internal consistency check, so the mutant is detected without
+                // a golden record.
+                0 if output.status.code() == Some(101) => {}
+                0 => assert!(
+                    stdout.ends_with(&format!("\n{} passed\n", scenarios.len())),
+                    "{stdout}"
+                ),
+                count => writeln!(table, "| `{mutant}` | {count} |").unwrap(),
+            }
+        }
+        doc_figures::check_section("reports/mutants.md", "golden", &table);
     }
 }

@@ -140,74 +140,83 @@ fn hardened_table(mid_step_crashes: bool) -> String {
     format_table("graph bytes per state", &rows.collect::<Vec<_>>())
 }
 
-#[test]
-#[ignore = "searches millions of states"]
-fn published_searches_of_hardened() {
-    doc_figures::check_experiment(PAGE, "hardened", &hardened_table(false), None);
-}
+mod experiments {
+    use super::*;
 
-#[test]
-#[ignore = "searches millions of states"]
-fn published_searches_with_mid_step_crashes() {
-    doc_figures::check_experiment(PAGE, "within-steps", &hardened_table(true), None);
-}
-
-#[test]
-#[ignore = "searches millions of states"]
-fn published_searches_of_the_shared_queue() {
-    let basic =
-        |servers, faults, losses| system("shared-queue", &json!({}), servers, faults, losses);
-    // Each system comes with the invariants that it is expected to violate.
-    let cases: [(System, &[&str]); 8] = [
-        (basic(2, 1, 0), &[]),
-        (basic(3, 1, 0), &[]),
-        (System { room: 1, ..basic(2, 1, 0) }, &[]),
-        (basic(1, 1, 0), &[]),
-        (System { services: true, ..basic(2, 1, 0) }, &[]),
-        (basic(2, 2, 0), &[]),
-        (basic(2, 0, 1), &[EVERY_JOB_COMPLETES]),
-        (basic(2, 1, 1), &[EVERY_JOB_COMPLETES]),
-    ];
-    let mut rows = Vec::new();
-    for (system, expected) in cases {
-        let report = search(&system, false, expected);
-        let (system_cells, violations) = (format_system(&system), format_violations(&[&report]));
-        rows.push(format!("| {system_cells} | {} | {violations} |\n", format_size(&report)));
+    #[test]
+    #[ignore = "searches millions of states"]
+    fn published_searches_of_hardened() {
+        doc_figures::check_experiment(PAGE, "hardened", &hardened_table(false), None);
     }
-    doc_figures::check_experiment(
-        PAGE,
-        "shared-queue",
-        &format_table("violated invariants, steps", &rows),
-        None,
-    );
-}
 
-#[test]
-#[ignore = "searches millions of states"]
-fn published_searches_with_little_disk_space() {
-    let mut rows = vec![
+    #[test]
+    #[ignore = "searches millions of states"]
+    fn published_searches_with_mid_step_crashes() {
+        doc_figures::check_experiment(PAGE, "within-steps", &hardened_table(true), None);
+    }
+
+    #[test]
+    #[ignore = "searches millions of states"]
+    fn published_searches_of_the_shared_queue() {
+        let basic =
+            |servers, faults, losses| system("shared-queue", &json!({}), servers, faults, losses);
+        // Each system comes with the invariants that it is expected to violate.
+        let cases: [(System, &[&str]); 8] = [
+            (basic(2, 1, 0), &[]),
+            (basic(3, 1, 0), &[]),
+            (System { room: 1, ..basic(2, 1, 0) }, &[]),
+            (basic(1, 1, 0), &[]),
+            (System { services: true, ..basic(2, 1, 0) }, &[]),
+            (basic(2, 2, 0), &[]),
+            (basic(2, 0, 1), &[EVERY_JOB_COMPLETES]),
+            (basic(2, 1, 1), &[EVERY_JOB_COMPLETES]),
+        ];
+        let mut rows = Vec::new();
+        for (system, expected) in cases {
+            let report = search(&system, false, expected);
+            let (system_cells, violations) =
+                (format_system(&system), format_violations(&[&report]));
+            rows.push(format!("| {system_cells} | {} | {violations} |\n", format_size(&report)));
+        }
+        doc_figures::check_experiment(
+            PAGE,
+            "shared-queue",
+            &format_table("violated invariants, steps", &rows),
+            None,
+        );
+    }
+
+    #[test]
+    #[ignore = "searches millions of states"]
+    fn published_searches_with_little_disk_space() {
+        let mut rows = vec![
         "| policy | one server, three faxes | two servers, two faxes | violated invariants, steps |\n"
             .to_owned(),
         "|---|---:|---:|---|\n".to_owned(),
     ];
-    // Every policy except the ideal pool.
-    for policy in
-        entries().filter(|it| !it.default_policy().are_ideal()).map(faxsim::systems::Entry::name)
-    {
-        let system_with =
-            |servers, faxes| System { faxes, room: 1, ..system(policy, &json!({}), servers, 0, 0) };
-        let one_server = search(&system_with(1, 3), false, &[]);
-        let two_servers = search(
-            &system_with(2, 2),
-            false,
-            if policy == "patent" { &[ONLY_VALID_REQUESTS] } else { &[] },
-        );
-        let violations = format_violations(&[&one_server, &two_servers]);
-        let [one_server_states, two_server_states] =
-            [one_server, two_servers].map(|report| format_thousands(report.states));
-        rows.push(format!(
-            "| `{policy}` | {one_server_states} | {two_server_states} | {violations} |\n"
-        ));
+        // Every policy except the ideal pool.
+        for policy in entries()
+            .filter(|it| !it.default_policy().are_ideal())
+            .map(faxsim::systems::Entry::name)
+        {
+            let system_with = |servers, faxes| System {
+                faxes,
+                room: 1,
+                ..system(policy, &json!({}), servers, 0, 0)
+            };
+            let one_server = search(&system_with(1, 3), false, &[]);
+            let two_servers = search(
+                &system_with(2, 2),
+                false,
+                if policy == "patent" { &[ONLY_VALID_REQUESTS] } else { &[] },
+            );
+            let violations = format_violations(&[&one_server, &two_servers]);
+            let [one_server_states, two_server_states] =
+                [one_server, two_servers].map(|report| format_thousands(report.states));
+            rows.push(format!(
+                "| `{policy}` | {one_server_states} | {two_server_states} | {violations} |\n"
+            ));
+        }
+        doc_figures::check_experiment(PAGE, "little-room", &rows.concat(), None);
     }
-    doc_figures::check_experiment(PAGE, "little-room", &rows.concat(), None);
 }

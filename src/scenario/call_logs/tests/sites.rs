@@ -274,9 +274,13 @@ fn logs_of_every_system_are_right_or_have_a_warning() {
     check_sites(0..quick_or_full(systems::all().len() as u64, 48), 240);
 }
 
-#[test]
-#[ignore = "reads 1,000 logs"]
-fn thousand_logs_are_right_or_have_a_warning_and_few_have_one() {
-    // Detection was not developed on these seeds.
-    assert!(check_sites(experiment_seeds(50_000..51_000), 600) <= 100);
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "reads 1,000 logs"]
+    fn thousand_logs_are_right_or_have_a_warning_and_few_have_one() {
+        // Detection was not developed on these seeds.
+        assert!(check_sites(experiment_seeds(50_000..51_000), 600) <= 100);
+    }
 }

@@ -261,12 +261,6 @@ fn verdicts_and_capacities_agree_with_erlang() {
     assert_agrees_with_erlang(0..quick_or_full(1, 24));
 }
 
-#[test]
-#[ignore = "sizes five hundred sites"]
-fn verdicts_and_capacities_agree_with_erlang_on_many_sites() {
-    assert_agrees_with_erlang(experiment_seeds(1_000..1_500));
-}
-
 /// Fails the only server or the only trunk, with a random policy, start time and duration. Asserts
 /// that no capacity is enough, and that the bottleneck is a single point of failure.
 fn assert_total_outage_misses_targets(seed: u64) {
@@ -314,8 +308,18 @@ fn total_outage_never_meets_targets() {
     for_seeds(0..quick_or_full(2, 30), assert_total_outage_misses_targets);
 }
 
-#[test]
-#[ignore = "evaluates two thousand sites"]
-fn total_outage_never_meets_targets_on_many_sites() {
-    for_seeds(experiment_seeds(1_000..3_000), assert_total_outage_misses_targets);
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "sizes five hundred sites"]
+    fn verdicts_and_capacities_agree_with_erlang_on_many_sites() {
+        assert_agrees_with_erlang(experiment_seeds(1_000..1_500));
+    }
+
+    #[test]
+    #[ignore = "evaluates two thousand sites"]
+    fn total_outage_never_meets_targets_on_many_sites() {
+        for_seeds(experiment_seeds(1_000..3_000), assert_total_outage_misses_targets);
+    }
 }

@@ -100,8 +100,12 @@ fn probes_of_a_cut_off_peer_leave_the_trunk_to_waiting_faxes() {
     assert!(!is_cut_worse(fractions), "{fractions:?}");
 }
 
-#[test]
-#[ignore = "slow"]
-fn cutting_a_server_off_is_no_worse_than_crashing_it_on_many_sites() {
-    assert_relation_holds(experiment_seeds(10_000..11_500));
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow"]
+    fn cutting_a_server_off_is_no_worse_than_crashing_it_on_many_sites() {
+        assert_relation_holds(experiment_seeds(10_000..11_500));
+    }
 }

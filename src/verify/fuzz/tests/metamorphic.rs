@@ -193,12 +193,6 @@ fn changes_that_cannot_matter_change_nothing() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn changes_that_cannot_matter_change_nothing_on_many_sites() {
-    assert_relations_hold(first_seed(10_000), |site_count| 15 * site_count);
-}
-
-#[test]
 fn both_kinds_of_comparison_detect_a_change_that_matters() {
     fn add_load(site: &Site, scenario: &Scenario, rng: &mut Sampler) -> Option<SitePair> {
         let mut pair = relations::split_source(site, scenario, rng)?;
@@ -212,5 +206,15 @@ fn both_kinds_of_comparison_detect_a_change_that_matters() {
     }
     for relation in first_if_quick(1, [add_setup_time, add_load]) {
         assert!(violations(relation, 0, 3).len() >= 2);
+    }
+}
+
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow"]
+    fn changes_that_cannot_matter_change_nothing_on_many_sites() {
+        assert_relations_hold(first_seed(10_000), |site_count| 15 * site_count);
     }
 }

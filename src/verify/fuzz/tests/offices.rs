@@ -93,71 +93,6 @@ fn permits(keys: &toml::Value, key: &str, name: &str) -> bool {
 }
 
 #[test]
-fn calls_use_only_the_trunks_numbers_and_lines_that_they_may() {
-    let (mut calls_in_network_outages, mut timeouts) = (0, 0);
-    for seed in experiment_seeds(0..quick_or_full(25, 1_500)) {
-        let site = Site::with_offices(seed);
-        let (scenario, mut trace) = (site.load().unwrap().scenario, Trace::default());
-        simulation::run(&scenario, &mut trace, &mut |_| true).unwrap();
-        assert_eq!(trace.messages_from_failed_clients, 0, "site {seed}");
-        for &(call, trunk, end) in &trace.calls {
-            let server = &scenario.servers[call.server.index()];
-            let mut path = Vec::from_iter(trunk.map(|trunk| ("trunks", Part::Trunk(trunk))));
-            if call.direction == Direction::Outgoing {
-                let dials = trace.calls.iter().filter(|(other, _, until)| {
-                    (other.server, other.direction) == (call.server, call.direction)
-                        && (other.dialled..*until).contains(&call.dialled)
-                });
-                assert!(
-                    dials.count() as u32 + scenario.line_use(call.server).incoming_only
-                        <= server.lines,
-                    "site {seed}: {call:?}"
-                );
-            } else if scenario.traffic[trace.offered[&call.job].0 as usize].other_numbers.is_empty()
-            {
-                let client =
-                    scenario.clients[call.client.index()].name.trim_end_matches(['1', '2']);
-                let number = site.0["clients"][client]["number"].as_str().unwrap();
-                for (kind, part) in &path {
-                    assert!(
-                        permits(&site.0[*kind][part.owner(&scenario)], "numbers", number),
-                        "site {seed}: {call:?}"
-                    );
-                }
-                path.extend(
-                    (number == "number-a").then_some(("load-balancers", Part::Balancer(0))),
-                );
-            }
-            let is_timeout = call.direction == Direction::Outgoing
-                && call.answered.is_none()
-                && call.dialled < end
-                && path.iter().any(|(_, part)| trace.down_at(call.dialled).contains(part));
-            assert!(
-                !is_timeout || end.since(call.dialled) <= Span::from_secs(32),
-                "site {seed}: {call:?}"
-            );
-            timeouts += u32::from(is_timeout);
-            for down in trace.states(call.dialled, end) {
-                let lans = reachable_lans(&scenario, server.lan.id(), down);
-                for (kind, part) in &path {
-                    let keys = &site.0[*kind][part.owner(&scenario)];
-                    let is_reached = lans
-                        .iter()
-                        .any(|lan| permits(keys, "lan", &scenario.lans[lan.index()].name));
-                    assert!(
-                        is_reached && (is_timeout || !down.contains(part)),
-                        "site {seed}: {call:?} until {end:?} uses {part:?} despite {down:?}"
-                    );
-                    calls_in_network_outages +=
-                        u32::from(down.iter().any(|part| part.is_network()));
-                }
-            }
-        }
-    }
-    assert!(calls_in_network_outages > 0 && timeouts > 0);
-}
-
-#[test]
 fn failed_clients_change_no_other_traffic() {
     let (mut not_submitted, mut postponed) = (0, 0);
     for seed in 0..quick_or_full(40, 500) {
@@ -197,4 +132,75 @@ fn failed_clients_change_no_other_traffic() {
         }
     }
     assert!(not_submitted > 0 && postponed > 0);
+}
+
+mod experiments {
+    use super::*;
+
+    #[test]
+    fn calls_use_only_the_trunks_numbers_and_lines_that_they_may() {
+        let (mut calls_in_network_outages, mut timeouts) = (0, 0);
+        for seed in experiment_seeds(0..quick_or_full(25, 1_500)) {
+            let site = Site::with_offices(seed);
+            let (scenario, mut trace) = (site.load().unwrap().scenario, Trace::default());
+            simulation::run(&scenario, &mut trace, &mut |_| true).unwrap();
+            assert_eq!(trace.messages_from_failed_clients, 0, "site {seed}");
+            for &(call, trunk, end) in &trace.calls {
+                let server = &scenario.servers[call.server.index()];
+                let mut path = Vec::from_iter(trunk.map(|trunk| ("trunks", Part::Trunk(trunk))));
+                if call.direction == Direction::Outgoing {
+                    let dials = trace.calls.iter().filter(|(other, _, until)| {
+                        (other.server, other.direction) == (call.server, call.direction)
+                            && (other.dialled..*until).contains(&call.dialled)
+                    });
+                    assert!(
+                        dials.count() as u32 + scenario.line_use(call.server).incoming_only
+                            <= server.lines,
+                        "site {seed}: {call:?}"
+                    );
+                } else if scenario.traffic[trace.offered[&call.job].0 as usize]
+                    .other_numbers
+                    .is_empty()
+                {
+                    let client =
+                        scenario.clients[call.client.index()].name.trim_end_matches(['1', '2']);
+                    let number = site.0["clients"][client]["number"].as_str().unwrap();
+                    for (kind, part) in &path {
+                        assert!(
+                            permits(&site.0[*kind][part.owner(&scenario)], "numbers", number),
+                            "site {seed}: {call:?}"
+                        );
+                    }
+                    path.extend(
+                        (number == "number-a").then_some(("load-balancers", Part::Balancer(0))),
+                    );
+                }
+                let is_timeout = call.direction == Direction::Outgoing
+                    && call.answered.is_none()
+                    && call.dialled < end
+                    && path.iter().any(|(_, part)| trace.down_at(call.dialled).contains(part));
+                assert!(
+                    !is_timeout || end.since(call.dialled) <= Span::from_secs(32),
+                    "site {seed}: {call:?}"
+                );
+                timeouts += u32::from(is_timeout);
+                for down in trace.states(call.dialled, end) {
+                    let lans = reachable_lans(&scenario, server.lan.id(), down);
+                    for (kind, part) in &path {
+                        let keys = &site.0[*kind][part.owner(&scenario)];
+                        let is_reached = lans
+                            .iter()
+                            .any(|lan| permits(keys, "lan", &scenario.lans[lan.index()].name));
+                        assert!(
+                            is_reached && (is_timeout || !down.contains(part)),
+                            "site {seed}: {call:?} until {end:?} uses {part:?} despite {down:?}"
+                        );
+                        calls_in_network_outages +=
+                            u32::from(down.iter().any(|part| part.is_network()));
+                    }
+                }
+            }
+        }
+        assert!(calls_in_network_outages > 0 && timeouts > 0);
+    }
 }

@@ -50,17 +50,6 @@ fn nothing_waits_beside_an_idle_resource() {
     assert_nothing_is_wasted(Site::generate, 0..quick_or_full(20, 300));
 }
 
-#[test]
-fn nothing_waits_beside_an_idle_resource_in_offices() {
-    assert_nothing_is_wasted(Site::with_offices, experiment_seeds(0..quick_or_full(10, 1_500)));
-}
-
-#[test]
-#[ignore = "slow"]
-fn nothing_waits_beside_an_idle_resource_on_many_sites() {
-    assert_nothing_is_wasted(Site::generate, experiment_seeds(10_000..16_000));
-}
-
 /// A batch of one-minute faxes takes a minute for each round of calls, and a round has as many calls
 /// as there are lines, or channels on all trunks together.
 #[test]
@@ -146,4 +135,19 @@ fn nothing_waits_after_a_badly_timed_fault() {
         }
     }
     assert!(report.is_empty(), "{}", report.join("\n"));
+}
+
+mod experiments {
+    use super::*;
+
+    #[test]
+    fn nothing_waits_beside_an_idle_resource_in_offices() {
+        assert_nothing_is_wasted(Site::with_offices, experiment_seeds(0..quick_or_full(10, 1_500)));
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn nothing_waits_beside_an_idle_resource_on_many_sites() {
+        assert_nothing_is_wasted(Site::generate, experiment_seeds(10_000..16_000));
+    }
 }

@@ -174,36 +174,6 @@ fn fuzz_test_and_plan_accept_the_custom_policy() {
     assert!(planned.stdout.contains("server14.lines"), "{planned:?}");
 }
 
-/// Generates a crate with the example protocol, which can lose a fax. Applies the fix from the
-/// docs, and checks that `check` and `fuzz` then find no violation.
-#[test]
-#[ignore = "rebuilds faxsim as a dependency of another crate"]
-fn generated_crate_builds_and_passes_after_the_documented_fix() {
-    let dir = TestDir::new(OFFICE);
-    let stdout = dir.faxsim("new mine --protocol my-ring").expect_success();
-    assert!(stdout.contains("-- test office.toml"), "{stdout}");
-    let cargo_run = |arguments: &str| {
-        let mut cargo = Command::new(env!("CARGO"));
-        cargo.args(["run", "--quiet", "--offline", "--"]).args(arguments.split_whitespace());
-        cargo.env("CARGO_TARGET_DIR", env!("CARGO_TARGET_TMPDIR")).current_dir(dir.path("mine"));
-        // Omitting debug info speeds up the build.
-        cargo.env("CARGO_PROFILE_DEV_DEBUG", "none").env("CARGO_INCREMENTAL", "0");
-        CommandOutput::from(cargo.output().unwrap())
-    };
-    fs::copy(repository().join("Cargo.lock"), dir.path("mine/Cargo.lock")).unwrap();
-    let compared =
-        cargo_run("compare ../office.toml --policy my-ring,hardened --replications 2 --format csv");
-    assert!(compared.stdout.contains("my-ring"), "{compared:?}");
-    assert_eq!(cargo_run("check --policy my-ring").code, 1);
-    let main_path = dir.path("mine/src/main.rs");
-    let text = fs::read_to_string(&main_path).unwrap();
-    fs::write(&main_path, apply_documented_fix(&text, "src/main.rs")).unwrap();
-    assert_eq!(cargo_run("check --policy my-ring").code, 0);
-    assert_eq!(cargo_run("check --policy my-ring --faults 2 --losses 0").code, 0);
-    let fuzzed = cargo_run("fuzz office.toml --set policy=my-ring --runs 200");
-    assert!(fuzzed.stdout.contains("; 0 failed"), "{fuzzed:?}");
-}
-
 /// Returns the diff that the guide gives for the `file` of a new project.
 pub(super) fn documented_fix(file: &str) -> String {
     let guide = fs::read_to_string(repository().join("docs/writing-protocols.md")).unwrap();
@@ -254,4 +224,41 @@ fn new_crate_is_complete_and_invalid_requests_are_rejected() {
     let manifest: toml::Table =
         fs::read_to_string(dir.path("yours/Cargo.toml")).unwrap().parse().unwrap();
     assert_eq!(manifest["dependencies"]["faxsim"]["git"].as_str(), Some(url));
+}
+
+mod before_release {
+    use super::*;
+
+    /// Generates a crate with the example protocol, which can lose a fax. Applies the fix from the
+    /// docs, and checks that `check` and `fuzz` then find no violation.
+    #[test]
+    #[ignore = "rebuilds faxsim as a dependency of another crate"]
+    fn generated_crate_builds_and_passes_after_the_documented_fix() {
+        let dir = TestDir::new(OFFICE);
+        let stdout = dir.faxsim("new mine --protocol my-ring").expect_success();
+        assert!(stdout.contains("-- test office.toml"), "{stdout}");
+        let cargo_run = |arguments: &str| {
+            let mut cargo = Command::new(env!("CARGO"));
+            cargo.args(["run", "--quiet", "--offline", "--"]).args(arguments.split_whitespace());
+            cargo
+                .env("CARGO_TARGET_DIR", env!("CARGO_TARGET_TMPDIR"))
+                .current_dir(dir.path("mine"));
+            // Omitting debug info speeds up the build.
+            cargo.env("CARGO_PROFILE_DEV_DEBUG", "none").env("CARGO_INCREMENTAL", "0");
+            CommandOutput::from(cargo.output().unwrap())
+        };
+        fs::copy(repository().join("Cargo.lock"), dir.path("mine/Cargo.lock")).unwrap();
+        let compared = cargo_run(
+            "compare ../office.toml --policy my-ring,hardened --replications 2 --format csv",
+        );
+        assert!(compared.stdout.contains("my-ring"), "{compared:?}");
+        assert_eq!(cargo_run("check --policy my-ring").code, 1);
+        let main_path = dir.path("mine/src/main.rs");
+        let text = fs::read_to_string(&main_path).unwrap();
+        fs::write(&main_path, apply_documented_fix(&text, "src/main.rs")).unwrap();
+        assert_eq!(cargo_run("check --policy my-ring").code, 0);
+        assert_eq!(cargo_run("check --policy my-ring --faults 2 --losses 0").code, 0);
+        let fuzzed = cargo_run("fuzz office.toml --set policy=my-ring --runs 200");
+        assert!(fuzzed.stdout.contains("; 0 failed"), "{fuzzed:?}");
+    }
 }

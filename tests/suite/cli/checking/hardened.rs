@@ -367,64 +367,6 @@ fn a_counterexample_with_a_pause_can_be_replayed() {
     );
 }
 
-/// With any two of these options, `check` finds no violation within its state limit, and does not
-/// fail with an error.
-#[test]
-#[ignore = "searches millions of states"]
-fn check_passes_with_all_pairs_of_its_options() {
-    const OPTIONS: [&str; 12] = [
-        "--servers 3",
-        "--faxes 2",
-        "--services",
-        "--room 1",
-        "--faults 2",
-        "--losses 1",
-        "--stop-within-steps",
-        "--pauses",
-        "--copies 2",
-        "--delivery at-most-once",
-        "--set settings.hardened.copies=2 --set settings.hardened.accept-one-copy=true",
-        "--set settings.hardened.waits-at=shortest-queue",
-    ];
-    const EXIT_INCONCLUSIVE: i32 = 5;
-    for (index, first) in OPTIONS.iter().enumerate() {
-        for second in &OPTIONS[index + 1..] {
-            let options = format!("{first} {second}");
-            let losses = if options.contains("--losses") { "" } else { " --losses 0" };
-            let output =
-                TestDir::new("").faxsim(&format!("check --max-states 400000 {options}{losses}"));
-            assert!(
-                [0, EXIT_INCONCLUSIVE].contains(&output.code),
-                "{options}: {}{}",
-                output.stdout,
-                output.stderr
-            );
-        }
-    }
-}
-
-#[test]
-#[ignore = "searches millions of states"]
-fn two_copies_survive_pauses_and_crashes_within_steps() {
-    for servers in [2, 3] {
-        let options = "--copies 2 --losses 0 --pauses --stop-within-steps --max-states 5000000";
-        let output = TestDir::new("").faxsim(&format!("check --servers {servers} {options}"));
-        assert_eq!(output.code, 0, "{}{}", output.stdout, output.stderr);
-    }
-}
-
-/// Regression test: in this search, the checker cannot rebuild the sequence of actions that led to
-/// a state if it compares the round numbers of two different servers. Each server numbers its
-/// rounds of requests independently.
-#[test]
-#[ignore = "searches millions of states"]
-fn check_gives_a_verdict_with_three_faults() {
-    let output =
-        TestDir::new("").faxsim("check --copies 2 --faults 3 --losses 0 --max-states 1500000");
-    // Exit code 5 means that the search reached its state limit.
-    assert!([0, 5].contains(&output.code), "{}{}", output.stdout, output.stderr);
-}
-
 /// No fax is harmed without the fault, so each one that is has to be blamed on it.
 #[test]
 fn every_call_that_a_lan_outage_drops_is_blamed_on_it() {
@@ -481,4 +423,70 @@ traffic = [{ from = "far", to = "pc", documents = "long", at = "30 min", redials
     assert_eq!(blamed_part(just_repaired, "").as_deref(), Some("west"));
     let congestion = r#"other-traffic = [{ at = "0 s", load = 0.999 }]"#;
     assert_eq!(blamed_part(r#"part = "annex", at = "1 min""#, congestion), None);
+}
+
+mod before_release {
+    use super::*;
+
+    /// Regression test: in this search, the checker cannot rebuild the sequence of actions that led to
+    /// a state if it compares the round numbers of two different servers. Each server numbers its
+    /// rounds of requests independently.
+    #[test]
+    #[ignore = "searches millions of states"]
+    fn check_gives_a_verdict_with_three_faults() {
+        let output =
+            TestDir::new("").faxsim("check --copies 2 --faults 3 --losses 0 --max-states 1500000");
+        // Exit code 5 means that the search reached its state limit.
+        assert!([0, 5].contains(&output.code), "{}{}", output.stdout, output.stderr);
+    }
+}
+
+mod experiments {
+    use super::*;
+
+    /// With any two of these options, `check` finds no violation within its state limit, and does not
+    /// fail with an error.
+    #[test]
+    #[ignore = "searches millions of states"]
+    fn check_passes_with_all_pairs_of_its_options() {
+        const OPTIONS: [&str; 12] = [
+            "--servers 3",
+            "--faxes 2",
+            "--services",
+            "--room 1",
+            "--faults 2",
+            "--losses 1",
+            "--stop-within-steps",
+            "--pauses",
+            "--copies 2",
+            "--delivery at-most-once",
+            "--set settings.hardened.copies=2 --set settings.hardened.accept-one-copy=true",
+            "--set settings.hardened.waits-at=shortest-queue",
+        ];
+        const EXIT_INCONCLUSIVE: i32 = 5;
+        for (index, first) in OPTIONS.iter().enumerate() {
+            for second in &OPTIONS[index + 1..] {
+                let options = format!("{first} {second}");
+                let losses = if options.contains("--losses") { "" } else { " --losses 0" };
+                let output = TestDir::new("")
+                    .faxsim(&format!("check --max-states 400000 {options}{losses}"));
+                assert!(
+                    [0, EXIT_INCONCLUSIVE].contains(&output.code),
+                    "{options}: {}{}",
+                    output.stdout,
+                    output.stderr
+                );
+            }
+        }
+    }
+
+    #[test]
+    #[ignore = "searches millions of states"]
+    fn two_copies_survive_pauses_and_crashes_within_steps() {
+        for servers in [2, 3] {
+            let options = "--copies 2 --losses 0 --pauses --stop-within-steps --max-states 5000000";
+            let output = TestDir::new("").faxsim(&format!("check --servers {servers} {options}"));
+            assert_eq!(output.code, 0, "{}{}", output.stdout, output.stderr);
+        }
+    }
 }

@@ -54,26 +54,6 @@ fn edited(source: &str, [old, new]: [&str; 2]) -> String {
 }
 
 #[test]
-fn gate_passes_the_example_and_fails_each_bug() {
-    let Some(dir) = project(GATE, BACKUP) else { return };
-    let text = run(&dir, "test office.toml --jobs 2", "").expect_success();
-    let counted = run(&dir, "run office.toml --json --set partition.active=true", "").json();
-    assert!(
-        text.contains(&format!("allowed duplicates: {};", counted["faxes"]["duplicates"])),
-        "{text}"
-    );
-    assert_eq!(counted["causes"]["status"], "external_nodes");
-    for (bug, cause) in &BUGS[..quick_or_full(4, 8)] {
-        let output = run(
-            &project(GATE, &edited(BACKUP, *bug)).unwrap(),
-            "test office.toml --filter invariants",
-            "",
-        );
-        assert!(output.code == 1 && output.stdout.contains(cause), "{bug:?}: {output:?}");
-    }
-}
-
-#[test]
 fn fault_that_has_ended_excuses_no_duplicate() {
     let correct = edited(BACKUP, ["[ONE_PRIMARY]", "[]"]);
     let random = &mut ChaCha8Rng::seed_from_u64(1);
@@ -161,22 +141,6 @@ fn timed_counterexample_replays_with_its_times_and_stays_fixed() {
 }
 
 #[test]
-fn fuzzing_keeps_to_the_stated_assumptions() {
-    let Some(dir) = project(PAIR, LEASE) else { return };
-    let fuzz = format!("fuzz office.toml --runs {}", quick_or_full(20, 500));
-    let text = run(&dir, &format!("{fuzz} --without clock-skew"), "lossy").expect_success();
-    assert!(text.contains("Left out: clock-skew."), "{text}");
-    assert_eq!(run(&dir, "fuzz office.toml --runs 1 --without clock-skew", "long").code, 1);
-    for (arguments, assumption) in [("", "--set s.clock=1"), ("pair", "--without added-server")] {
-        let unrestricted = run(&dir, "fuzz office.toml --runs 40 --json", arguments).json();
-        for seed in unrestricted["violations"][0]["seeds"].as_array().unwrap() {
-            run(&dir, &format!("fuzz office.toml --runs 1 --seed {seed} {assumption}"), arguments)
-                .expect_success();
-        }
-    }
-}
-
-#[test]
 fn plans_stay_valid_with_values_that_are_set() {
     let options = "--policy hardened --set s.lines=1 --set s.disk=900KiB --set far.busy=0.6 --without crash,added-server,trunk";
     let found = TestDir::new(PAIR)
@@ -210,5 +174,50 @@ fn internal_fax_that_two_servers_accept_leaves_no_copy() {
         fs::write(dir.path("crash.log"), log).unwrap();
         let replay = run(&dir, "replay crash.log", "lossy");
         assert_eq!(replay.code, 0, "{output}: {replay:?}");
+    }
+}
+
+mod before_release {
+    use super::*;
+
+    #[test]
+    fn gate_passes_the_example_and_fails_each_bug() {
+        let Some(dir) = project(GATE, BACKUP) else { return };
+        let text = run(&dir, "test office.toml --jobs 2", "").expect_success();
+        let counted = run(&dir, "run office.toml --json --set partition.active=true", "").json();
+        assert!(
+            text.contains(&format!("allowed duplicates: {};", counted["faxes"]["duplicates"])),
+            "{text}"
+        );
+        assert_eq!(counted["causes"]["status"], "external_nodes");
+        for (bug, cause) in &BUGS[..quick_or_full(4, 8)] {
+            let output = run(
+                &project(GATE, &edited(BACKUP, *bug)).unwrap(),
+                "test office.toml --filter invariants",
+                "",
+            );
+            assert!(output.code == 1 && output.stdout.contains(cause), "{bug:?}: {output:?}");
+        }
+    }
+
+    #[test]
+    fn fuzzing_keeps_to_the_stated_assumptions() {
+        let Some(dir) = project(PAIR, LEASE) else { return };
+        let fuzz = format!("fuzz office.toml --runs {}", quick_or_full(20, 500));
+        let text = run(&dir, &format!("{fuzz} --without clock-skew"), "lossy").expect_success();
+        assert!(text.contains("Left out: clock-skew."), "{text}");
+        assert_eq!(run(&dir, "fuzz office.toml --runs 1 --without clock-skew", "long").code, 1);
+        for (arguments, assumption) in [("", "--set s.clock=1"), ("pair", "--without added-server")]
+        {
+            let unrestricted = run(&dir, "fuzz office.toml --runs 40 --json", arguments).json();
+            for seed in unrestricted["violations"][0]["seeds"].as_array().unwrap() {
+                run(
+                    &dir,
+                    &format!("fuzz office.toml --runs 1 --seed {seed} {assumption}"),
+                    arguments,
+                )
+                .expect_success();
+            }
+        }
     }
 }

@@ -76,19 +76,6 @@ fn sweep_kills_a_server_before_each_of_its_outputs() {
 }
 
 #[test]
-#[ignore = "needs a hundred runs or more"]
-fn hardened_survives_every_crash_in_the_last_embodiment() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/patent/embodiment-5.toml");
-    let stdout = TestDir::new("")
-        .run(["live", file, "--set", "policy=hardened", "--sweep"])
-        .expect_success();
-    assert!(
-        stdout.ends_with("All servers matched the simulation. No invariant is violated.\n"),
-        "{stdout}"
-    );
-}
-
-#[test]
 fn injected_server_bugs_are_detected() {
     // With the first bug, a server sends before it writes to its journal. With the second, it
     // appends to a journal line that a crash left incomplete.
@@ -192,4 +179,21 @@ fn pages_from_image_files_arrive_unchanged() {
         !sent_sizes.is_empty() && sent_sizes == offered_sizes,
         "{sent_sizes:?} {offered_sizes:?}"
     );
+}
+
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs a hundred runs or more"]
+    fn hardened_survives_every_crash_in_the_last_embodiment() {
+        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/patent/embodiment-5.toml");
+        let stdout = TestDir::new("")
+            .run(["live", file, "--set", "policy=hardened", "--sweep"])
+            .expect_success();
+        assert!(
+            stdout.ends_with("All servers matched the simulation. No invariant is violated.\n"),
+            "{stdout}"
+        );
+    }
 }

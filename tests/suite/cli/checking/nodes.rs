@@ -115,12 +115,6 @@ fn python_and_rust_deliver_the_same_faxes_at_the_same_times() {
 }
 
 #[test]
-#[ignore = "needs hundreds of runs"]
-fn python_and_rust_agree_on_many_scenarios() {
-    assert_python_equals_rust(experiment_seeds(21..400));
-}
-
-#[test]
 fn javascript_behaves_like_python() {
     let Some(dir) = with_node(&fixed_ring()).filter(|_| tools::is_installed("node")) else {
         return;
@@ -602,5 +596,15 @@ fn commands_of_a_new_python_project_work() {
     fs::write(dir.path("mine/node.py"), apply_documented_fix(&read("node.py"), "node.py")).unwrap();
     for command in commands {
         assert_eq!(exit_code(command), Some(0), "{command}");
+    }
+}
+
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs hundreds of runs"]
+    fn python_and_rust_agree_on_many_scenarios() {
+        assert_python_equals_rust(experiment_seeds(21..400));
     }
 }

@@ -131,11 +131,15 @@ fn workflow_holds_a_python_node_against_the_target_branch() {
     }
 }
 
-#[test]
-#[ignore = "rebuilds faxsim as a dependency of another crate"]
-fn workflow_holds_a_rust_protocol_against_the_target_branch() {
-    Repository::new("rust", "src/main.rs").assert_verdicts([
-        "waiting_for_line <= settings.queue",
-        "waiting_for_line < settings.queue",
-    ]);
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "rebuilds faxsim as a dependency of another crate"]
+    fn workflow_holds_a_rust_protocol_against_the_target_branch() {
+        Repository::new("rust", "src/main.rs").assert_verdicts([
+            "waiting_for_line <= settings.queue",
+            "waiting_for_line < settings.queue",
+        ]);
+    }
 }

@@ -151,40 +151,48 @@ fn holds(dir: &TestDir, rerun: &Value, unchanged: &[Value]) -> bool {
     2 * removed >= claimed
 }
 
-#[test]
-fn stated_causes_hold_with_other_seeds_and_include_the_largest_planted_one() {
-    let (count, mut stated, mut harmful) = (quick_or_full(8, 200), 0, 0);
-    let (mut refuted, mut unnamed) = (Vec::new(), Vec::new());
-    for seed in experiment_seeds(0..count) {
-        let site = generate(seed, "");
-        let dir = TestDir::new(&site.text);
-        let run = dir.faxsim(&format!("run office.toml --json --seed {seed}")).json();
-        let causes =
-            items(&run["causes"]["reruns"]).filter(|rerun| helpful_effects(rerun).next().is_some());
-        let unchanged = OTHER_SEEDS.map(|other| observe(&dir, other, &[]));
-        for rerun in causes.clone() {
-            stated += 1;
-            if !holds(&dir, rerun, &unchanged) {
-                refuted.push(format!("site {seed} {:?}: {rerun}", site.planted));
+mod experiments {
+    use super::*;
+
+    #[test]
+    fn stated_causes_hold_with_other_seeds_and_include_the_largest_planted_one() {
+        let (count, mut stated, mut harmful) = (quick_or_full(8, 200), 0, 0);
+        let (mut refuted, mut unnamed) = (Vec::new(), Vec::new());
+        for seed in experiment_seeds(0..count) {
+            let site = generate(seed, "");
+            let dir = TestDir::new(&site.text);
+            let run = dir.faxsim(&format!("run office.toml --json --seed {seed}")).json();
+            let causes = items(&run["causes"]["reruns"])
+                .filter(|rerun| helpful_effects(rerun).next().is_some());
+            let unchanged = OTHER_SEEDS.map(|other| observe(&dir, other, &[]));
+            for rerun in causes.clone() {
+                stated += 1;
+                if !holds(&dir, rerun, &unchanged) {
+                    refuted.push(format!("site {seed} {:?}: {rerun}", site.planted));
+                }
+            }
+            let mut sizes = Vec::new();
+            for &kind in &site.planted {
+                let cured = observe(&TestDir::new(&generate(seed, kind).text), seed, &[]);
+                sizes.push((harmed(&run, None) - harmed(&cured, None), kind));
+            }
+            if let Some((size @ 10.., kind)) = sizes.into_iter().max() {
+                harmful += 1;
+                if !causes
+                    .flat_map(|rerun| items(&rerun["changes"]))
+                    .any(|change| change["kind"] == kind)
+                {
+                    unnamed.push(format!("site {seed}: {kind} harms {size}; {}", run["causes"]));
+                }
             }
         }
-        let mut sizes = Vec::new();
-        for &kind in &site.planted {
-            let cured = observe(&TestDir::new(&generate(seed, kind).text), seed, &[]);
-            sizes.push((harmed(&run, None) - harmed(&cured, None), kind));
-        }
-        if let Some((size @ 10.., kind)) = sizes.into_iter().max() {
-            harmful += 1;
-            if !causes
-                .flat_map(|rerun| items(&rerun["changes"]))
-                .any(|change| change["kind"] == kind)
-            {
-                unnamed.push(format!("site {seed}: {kind} harms {size}; {}", run["causes"]));
-            }
-        }
+        println!("{} of {stated} causes refuted:\n{}", refuted.len(), refuted.join("\n"));
+        println!(
+            "{} of {harmful} largest causes not named:\n{}",
+            unnamed.len(),
+            unnamed.join("\n")
+        );
+        assert!(2 * harmful as u64 >= count);
+        assert!(20 * refuted.len() <= stated && 20 * unnamed.len() <= harmful);
     }
-    println!("{} of {stated} causes refuted:\n{}", refuted.len(), refuted.join("\n"));
-    println!("{} of {harmful} largest causes not named:\n{}", unnamed.len(), unnamed.join("\n"));
-    assert!(2 * harmful as u64 >= count);
-    assert!(20 * refuted.len() <= stated && 20 * unnamed.len() <= harmful);
 }

@@ -429,11 +429,15 @@ fn overload_is_not_blamed_on_an_outage() {
     assert!(check_seeds(0..runs as u64, check_attributed_delay) > runs / 4);
 }
 
-#[test]
-#[ignore = "needs thousands of runs"]
-fn counts_and_causes_are_right_on_many_sites() {
-    assert!(check_seeds(experiment_seeds(1_000..4_000), check_run_counts) > 1_500);
-    assert!(check_seeds(experiment_seeds(1_000..1_300), check_plan_counts) > 150);
-    assert!(check_seeds(experiment_seeds(1_000..2_000), check_attributed_delay) > 250);
-    assert!(check_seeds(experiment_seeds(1_000..4_000), check_single_fault_attribution) > 900);
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs thousands of runs"]
+    fn counts_and_causes_are_right_on_many_sites() {
+        assert!(check_seeds(experiment_seeds(1_000..4_000), check_run_counts) > 1_500);
+        assert!(check_seeds(experiment_seeds(1_000..1_300), check_plan_counts) > 150);
+        assert!(check_seeds(experiment_seeds(1_000..2_000), check_attributed_delay) > 250);
+        assert!(check_seeds(experiment_seeds(1_000..4_000), check_single_fault_attribution) > 900);
+    }
 }

@@ -289,41 +289,45 @@ fn faxes_of_a_batch_follow_each_other_at_their_spacing() {
     }
 }
 
-#[test]
-#[ignore = "fits and plans 100 sites"]
-fn published_lines_for_generated_logs() {
-    let mut table = "| Traffic | Logs | Right | Right, with a warning | Too many lines | Too few, with a warning | \
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "fits and plans 100 sites"]
+    fn published_lines_for_generated_logs() {
+        let mut table = "| Traffic | Logs | Right | Right, with a warning | Too many lines | Too few, with a warning | \
                      Too few, without |\n|---|---:|---:|---:|---:|---:|---:|\n"
         .to_owned();
-    let seeds = experiment_seeds(1..26);
-    let mut totals = [0; 5];
-    for kind in KINDS {
-        let mut counts = [0; 5];
-        for seed in seeds.clone() {
-            let mut stream = RandomStreams::new(seed, 0).stream(kind);
-            let traffic = Traffic::draw(kind, &mut stream);
-            let (dir, _) = fit(&traffic.calls(2 + stream.below(4), &mut stream), "in");
-            let ((lines, warns), truth) =
-                (plan(&dir, SIZE_INCOMING), traffic.true_lines(&mut stream));
-            println!("{kind} {seed}: {lines} lines for {truth}, warning: {warns}, {traffic:?}");
-            let column = if lines.abs_diff(truth) <= tolerance(truth) {
-                usize::from(warns)
-            } else if lines > truth {
-                2
-            } else {
-                4 - usize::from(warns)
-            };
-            counts[column] += 1;
-            totals[column] += 1;
+        let seeds = experiment_seeds(1..26);
+        let mut totals = [0; 5];
+        for kind in KINDS {
+            let mut counts = [0; 5];
+            for seed in seeds.clone() {
+                let mut stream = RandomStreams::new(seed, 0).stream(kind);
+                let traffic = Traffic::draw(kind, &mut stream);
+                let (dir, _) = fit(&traffic.calls(2 + stream.below(4), &mut stream), "in");
+                let ((lines, warns), truth) =
+                    (plan(&dir, SIZE_INCOMING), traffic.true_lines(&mut stream));
+                println!("{kind} {seed}: {lines} lines for {truth}, warning: {warns}, {traffic:?}");
+                let column = if lines.abs_diff(truth) <= tolerance(truth) {
+                    usize::from(warns)
+                } else if lines > truth {
+                    2
+                } else {
+                    4 - usize::from(warns)
+                };
+                counts[column] += 1;
+                totals[column] += 1;
+            }
+            let _ = writeln!(
+                table,
+                "| {kind} | 25 | {} |",
+                counts.map(|it: u32| it.to_string()).join(" | ")
+            );
         }
-        let _ = writeln!(
-            table,
-            "| {kind} | 25 | {} |",
-            counts.map(|it: u32| it.to_string()).join(" | ")
-        );
+        doc_figures::check_experiment("docs/accuracy.md", "fitted-lines", &table, Some(seeds));
+        let right = totals[0] + totals[1];
+        // A log can lack the rare large bursts of its site, and nothing in it then shows that.
+        assert!(right >= 90 && totals[1] * 7 <= right && totals[4] <= 1, "{table}");
     }
-    doc_figures::check_experiment("docs/accuracy.md", "fitted-lines", &table, Some(seeds));
-    let right = totals[0] + totals[1];
-    // A log can lack the rare large bursts of its site, and nothing in it then shows that.
-    assert!(right >= 90 && totals[1] * 7 <= right && totals[4] <= 1, "{table}");
 }

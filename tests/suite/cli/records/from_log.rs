@@ -259,18 +259,6 @@ fn model_from_call_records_predicts_the_site() {
     );
 }
 
-#[test]
-#[ignore = "takes a minute"]
-fn office_model_predicts_the_following_week() {
-    assert_model_predicts_site("office-1993.toml", 21, 7, 100);
-}
-
-#[test]
-#[ignore = "takes some minutes"]
-fn hospital_model_predicts_the_following_week() {
-    assert_model_predicts_site("hospital-2026.toml", 21, 7, 100);
-}
-
 /// Fits a model to the logs of two servers. By default, the model contains neither the servers'
 /// names, which come from the file names, nor any user name or phone number. `--keep-names` keeps
 /// the servers' names, but still omits the user's.
@@ -325,4 +313,20 @@ fn phone_numbers_stay_out_of_the_model() {
         "{summary}"
     );
     faxsim(folder.path(), "run site.toml");
+}
+
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "takes a minute"]
+    fn office_model_predicts_the_following_week() {
+        assert_model_predicts_site("office-1993.toml", 21, 7, 100);
+    }
+
+    #[test]
+    #[ignore = "takes some minutes"]
+    fn hospital_model_predicts_the_following_week() {
+        assert_model_predicts_site("hospital-2026.toml", 21, 7, 100);
+    }
 }

@@ -219,8 +219,12 @@ fn fitted_models_have_the_parameters_of_their_sites() {
     assert_round_trips(0..quick_or_full(2, 30));
 }
 
-#[test]
-#[ignore = "an experiment"]
-fn nine_in_ten_fitted_models_have_the_parameters_of_their_sites() {
-    assert_round_trips(experiment_seeds(1_000..1_100));
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "an experiment"]
+    fn nine_in_ten_fitted_models_have_the_parameters_of_their_sites() {
+        assert_round_trips(experiment_seeds(1_000..1_100));
+    }
 }

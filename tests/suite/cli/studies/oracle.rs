@@ -284,36 +284,42 @@ fn count(codes: &[i32], code: i32) -> usize {
     codes.iter().filter(|&&other| other == code).count()
 }
 
-#[test]
-#[ignore = "an experiment"]
-fn further_runs_seldom_overturn_a_verdict() {
-    let seeds = experiment_seeds(7_000..7_040);
-    let mut tally = Tally::default();
-    for seed in seeds.clone() {
-        let mut random = ChaCha8Rng::seed_from_u64(seed);
-        let dir = TestDir::new(&generate_site(seed, &mut random));
-        let policies = choose_policies(4, &mut random);
-        let runs = OWN_RUNS + CHECKING_RUNS;
-        dir.faxsim(&format!(
-            "compare office.toml --policy {} --replications {runs} --out study",
-            policies.join(",")
-        ))
-        .expect_success();
-        let truth = Oracle::of(&dir, OWN_RUNS + 1);
-        tally.add_study(&dir, &policies, &truth);
-        for (index, first) in policies.iter().enumerate() {
-            for second in &policies[index + 1..] {
-                tally.add_study(&dir, &[first, second], &truth);
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "an experiment"]
+    fn further_runs_seldom_overturn_a_verdict() {
+        let seeds = experiment_seeds(7_000..7_040);
+        let mut tally = Tally::default();
+        for seed in seeds.clone() {
+            let mut random = ChaCha8Rng::seed_from_u64(seed);
+            let dir = TestDir::new(&generate_site(seed, &mut random));
+            let policies = choose_policies(4, &mut random);
+            let runs = OWN_RUNS + CHECKING_RUNS;
+            dir.faxsim(&format!(
+                "compare office.toml --policy {} --replications {runs} --out study",
+                policies.join(",")
+            ))
+            .expect_success();
+            let truth = Oracle::of(&dir, OWN_RUNS + 1);
+            tally.add_study(&dir, &policies, &truth);
+            for (index, first) in policies.iter().enumerate() {
+                for second in &policies[index + 1..] {
+                    tally.add_study(&dir, &[first, second], &truth);
+                }
+            }
+            for gate in &truth.gates {
+                tally.add_gate(&dir, gate, seed);
             }
         }
-        for gate in &truth.gates {
-            tally.add_gate(&dir, gate, seed);
-        }
+        check_experiment("docs/accuracy.md", "ranking", &tally.table(), Some(seeds));
+        let Tally { sole_winners, overturned, clear_regressions, harmless_changes, .. } = &tally;
+        assert!(
+            *sole_winners >= 40 && clear_regressions.len() >= 40 && harmless_changes.len() >= 40
+        );
+        assert!(100 * overturned <= 5 * sole_winners);
+        assert!(100 * count(clear_regressions, 0) <= 3 * clear_regressions.len());
+        assert!(100 * count(harmless_changes, 1) <= harmless_changes.len());
     }
-    check_experiment("docs/accuracy.md", "ranking", &tally.table(), Some(seeds));
-    let Tally { sole_winners, overturned, clear_regressions, harmless_changes, .. } = &tally;
-    assert!(*sole_winners >= 40 && clear_regressions.len() >= 40 && harmless_changes.len() >= 40);
-    assert!(100 * overturned <= 5 * sole_winners);
-    assert!(100 * count(clear_regressions, 0) <= 3 * clear_regressions.len());
-    assert!(100 * count(harmless_changes, 1) <= harmless_changes.len());
 }

@@ -156,18 +156,22 @@ fn pstn_pays_once_the_lan_is_slower_than_a_modem() {
     PSTN_BYPASS.assert_pays("0.92", "0.8");
 }
 
-#[test]
-#[ignore = "makes thousands of runs"]
-fn published_worth_of_each_mechanism() {
-    let studies =
-        [DISK_SPACE, BUSY_LINES, DEAD_MODEM, OVERLOADED_RENDERING, MUTUAL_HELP, PSTN_BYPASS];
-    let examples = fs::read_dir(repository().join("scenarios/mechanisms")).unwrap();
-    assert_eq!(examples.count(), studies.len());
-    let charts = studies.map(|study| Chart {
-        title: study.title,
-        measure: study.measure,
-        axis_title: study.axis_title,
-        curves: study.run(&[]),
-    });
-    doc_figures::check_image("docs/images/mechanisms.svg", figure::draw(&charts).as_bytes());
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "makes thousands of runs"]
+    fn published_worth_of_each_mechanism() {
+        let studies =
+            [DISK_SPACE, BUSY_LINES, DEAD_MODEM, OVERLOADED_RENDERING, MUTUAL_HELP, PSTN_BYPASS];
+        let examples = fs::read_dir(repository().join("scenarios/mechanisms")).unwrap();
+        assert_eq!(examples.count(), studies.len());
+        let charts = studies.map(|study| Chart {
+            title: study.title,
+            measure: study.measure,
+            axis_title: study.axis_title,
+            curves: study.run(&[]),
+        });
+        doc_figures::check_image("docs/images/mechanisms.svg", figure::draw(&charts).as_bytes());
+    }
 }

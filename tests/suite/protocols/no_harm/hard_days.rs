@@ -254,8 +254,12 @@ fn every_policy_survives_a_hard_day() {
     assert_properties_hold(0..quick_or_full(1, 20));
 }
 
-#[test]
-#[ignore = "slow"]
-fn every_policy_survives_a_hard_day_on_many_sites() {
-    assert_properties_hold(experiment_seeds(1_000..1_090));
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "slow"]
+    fn every_policy_survives_a_hard_day_on_many_sites() {
+        assert_properties_hold(experiment_seeds(1_000..1_090));
+    }
 }

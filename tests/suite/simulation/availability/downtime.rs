@@ -108,15 +108,6 @@ fn availability_is_the_fraction_of_faxes_that_get_through() {
 }
 
 #[test]
-#[ignore = "needs tens of thousands of runs"]
-fn availability_is_the_fraction_of_faxes_that_get_through_on_many_sites() {
-    let sites = std::env::var("FAXSIM_CASES").map_or(10_000, |it| it.parse().expect("a number"));
-    assert_availability_matches_deliveries(experiment_seeds(
-        FIRST_SEEDS.end..FIRST_SEEDS.end + sites,
-    ));
-}
-
-#[test]
 fn asking_one_of_two_peers_once_halves_the_service() {
     let site = |policy: &str| {
         format!(
@@ -289,5 +280,19 @@ fn fax_that_expires_as_the_run_ends_is_not_lost() {
              traffic = [{{ at = ['0 s', '5 min'], expires-after = '5 min' }}]"
         );
         assert!(policy.ends_with("custom") || run(&text).get("lost") == 0.0, "{policy}");
+    }
+}
+
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs tens of thousands of runs"]
+    fn availability_is_the_fraction_of_faxes_that_get_through_on_many_sites() {
+        let sites =
+            std::env::var("FAXSIM_CASES").map_or(10_000, |it| it.parse().expect("a number"));
+        assert_availability_matches_deliveries(experiment_seeds(
+            FIRST_SEEDS.end..FIRST_SEEDS.end + sites,
+        ));
     }
 }

@@ -227,35 +227,39 @@ pub(super) fn rows_of_defaults() -> Vec<Row> {
     rows
 }
 
-#[test]
-#[ignore = "checks the docs"]
-fn published_hylafax_crashes() {
-    for (kind, names) in [("calibration", &CALIBRATION[..]), ("validation", &VALIDATION)] {
-        let mut table = String::from(
-            "| Run | Experiment | Dials | Faxes sent | Pages and outcomes | Largest error of a dial |\n\
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "checks the docs"]
+    fn published_hylafax_crashes() {
+        for (kind, names) in [("calibration", &CALIBRATION[..]), ("validation", &VALIDATION)] {
+            let mut table = String::from(
+                "| Run | Experiment | Dials | Faxes sent | Pages and outcomes | Largest error of a dial |\n\
              |---|---|--:|--:|---|--:|\n",
-        );
-        for name in names {
-            let run = CrashRun::load(kind, name);
-            let measured = run.measured();
-            let predicted = if kind == "validation" {
-                run.as_predicted()
-            } else {
-                run.simulated(Preset::Profile, &[])
-            };
-            let dials: usize = measured.jobs.values().map(|job| job.dials.len()).sum();
-            let sent = format!("{} of {}", measured.sent(), measured.jobs.len());
-            let verdict = match measured.largest_dial_error(&predicted) {
-                Some(_) if dials == 0 => "agree | ".to_owned(),
-                Some(error) => format!("agree | {error:.1} s"),
-                None => "differ | ".to_owned(),
-            };
-            let title = &run.experiment.title;
-            let link = link(&run.folder);
-            writeln!(table, "| {link} | {title} | {dials} | {sent} | {verdict} |").unwrap();
+            );
+            for name in names {
+                let run = CrashRun::load(kind, name);
+                let measured = run.measured();
+                let predicted = if kind == "validation" {
+                    run.as_predicted()
+                } else {
+                    run.simulated(Preset::Profile, &[])
+                };
+                let dials: usize = measured.jobs.values().map(|job| job.dials.len()).sum();
+                let sent = format!("{} of {}", measured.sent(), measured.jobs.len());
+                let verdict = match measured.largest_dial_error(&predicted) {
+                    Some(_) if dials == 0 => "agree | ".to_owned(),
+                    Some(error) => format!("agree | {error:.1} s"),
+                    None => "differ | ".to_owned(),
+                };
+                let title = &run.experiment.title;
+                let link = link(&run.folder);
+                writeln!(table, "| {link} | {title} | {dials} | {sent} | {verdict} |").unwrap();
+            }
+            let page = "tests/references/hylafax/README.md";
+            let table = table.replace("../tests/references/hylafax/", "");
+            doc_figures::check_section(page, &format!("crash-{kind}"), &table);
         }
-        let page = "tests/references/hylafax/README.md";
-        let table = table.replace("../tests/references/hylafax/", "");
-        doc_figures::check_section(page, &format!("crash-{kind}"), &table);
     }
 }

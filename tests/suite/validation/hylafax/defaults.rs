@@ -48,29 +48,38 @@ fn the_defaults_predict_the_mean_of_mixed_traffic_and_of_failed_calls() {
     }
 }
 
-#[test]
-#[ignore = "checks the docs"]
-fn published_hylafax_defaults() {
-    let mut table = String::from(
-        "| Run | Delivered | Mean completion time, error | Error with `equipment = \"1993\"` |\n\
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "checks the docs"]
+    fn published_hylafax_defaults() {
+        let mut table = String::from(
+            "| Run | Delivered | Mean completion time, error | Error with `equipment = \"1993\"` |\n\
          |---|--:|--:|--:|\n",
-    );
-    let groups = [
-        rows_of_single_servers(),
-        crashes::rows_of_defaults(),
-        sharing::rows_of_defaults(),
-        failover::rows_of_defaults(),
-    ];
-    for Row { run, delivered, mean, mean_of_1993 } in groups.into_iter().flatten() {
-        let mean = seconds_and_error(mean);
-        let error_of_1993 = mean_of_1993.error();
-        writeln!(table, "| {run} | {delivered} | {mean} | {error_of_1993:+.0} % |").unwrap();
+        );
+        let groups = [
+            rows_of_single_servers(),
+            crashes::rows_of_defaults(),
+            sharing::rows_of_defaults(),
+            failover::rows_of_defaults(),
+        ];
+        for Row { run, delivered, mean, mean_of_1993 } in groups.into_iter().flatten() {
+            let mean = seconds_and_error(mean);
+            let error_of_1993 = mean_of_1993.error();
+            writeln!(table, "| {run} | {delivered} | {mean} | {error_of_1993:+.0} % |").unwrap();
+        }
+        for entry in fs::read_dir(repository().join("tests/references/hylafax/validation")).unwrap()
+        {
+            let run = link(&entry.unwrap().path());
+            assert!(table.contains(&run), "the table lacks {run}");
+        }
+        // The links start in `docs`.
+        let table = table.replace("../tests/references/hylafax/", "");
+        doc_figures::check_section(
+            "tests/references/hylafax/README.md",
+            "defaults-validation",
+            &table,
+        );
     }
-    for entry in fs::read_dir(repository().join("tests/references/hylafax/validation")).unwrap() {
-        let run = link(&entry.unwrap().path());
-        assert!(table.contains(&run), "the table lacks {run}");
-    }
-    // The links start in `docs`.
-    let table = table.replace("../tests/references/hylafax/", "");
-    doc_figures::check_section("tests/references/hylafax/README.md", "defaults-validation", &table);
 }

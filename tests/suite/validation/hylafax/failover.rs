@@ -290,32 +290,36 @@ pub(super) fn rows_of_defaults() -> Vec<Row> {
     rows
 }
 
-#[test]
-#[ignore = "checks the docs"]
-fn published_hylafax_failover() {
-    let mut table = String::from(
-        "| Run | Fault | Address moves after | Service resumes after, error \
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "checks the docs"]
+    fn published_hylafax_failover() {
+        let mut table = String::from(
+            "| Run | Fault | Address moves after | Service resumes after, error \
          | Through the predicted server | Mean completion time, error |\n\
          |---|---|--:|--:|--:|--:|\n",
-    );
-    for name in VALIDATION {
-        let run = PairRun::load(name);
-        let failover = run.compare_as_predicted();
-        let (count, mean) = (failover.during_outage().count(), failover.mean_completion_time());
-        let address_moves_at = deliveries::time_of_last(&run.events, "takes-address", "backup");
-        let cells = [
-            link(&run.folder),
-            run.experiment.title.clone(),
-            format!("{:.1} s", address_moves_at - failover.fault_at),
-            format!(
-                "{:.1} s, {:+.1} s",
-                failover.resumption().measured,
-                failover.resumption_error()
-            ),
-            format!("{} of {count}", failover.through_predicted_server()),
-            format!("{:.0} s, {:+.1} %", mean.measured, mean.error()),
-        ];
-        writeln!(table, "| {} |", cells.join(" | ")).unwrap();
+        );
+        for name in VALIDATION {
+            let run = PairRun::load(name);
+            let failover = run.compare_as_predicted();
+            let (count, mean) = (failover.during_outage().count(), failover.mean_completion_time());
+            let address_moves_at = deliveries::time_of_last(&run.events, "takes-address", "backup");
+            let cells = [
+                link(&run.folder),
+                run.experiment.title.clone(),
+                format!("{:.1} s", address_moves_at - failover.fault_at),
+                format!(
+                    "{:.1} s, {:+.1} s",
+                    failover.resumption().measured,
+                    failover.resumption_error()
+                ),
+                format!("{} of {count}", failover.through_predicted_server()),
+                format!("{:.0} s, {:+.1} %", mean.measured, mean.error()),
+            ];
+            writeln!(table, "| {} |", cells.join(" | ")).unwrap();
+        }
+        doc_figures::check_section("docs/accuracy.md", "failover-validation", &table);
     }
-    doc_figures::check_section("docs/accuracy.md", "failover-validation", &table);
 }

@@ -88,24 +88,28 @@ fn compare_today(run: &RecordedRun) -> Comparison<'_> {
     run.compare(Preset::Profile)
 }
 
-#[test]
-#[ignore = "checks the docs"]
-fn published_hylafax_tables() {
-    doc_figures::check_section(
-        "tests/references/hylafax/README.md",
-        "calibration",
-        &table(&calibration_runs(), compare_today).replace("../tests/references/hylafax/", ""),
-    );
-    let validation = table(&validation_runs(), RecordedRun::compare_as_predicted);
-    doc_figures::check_section(PAGE, "validation", &validation);
-}
+mod before_release {
+    use super::*;
 
-#[test]
-#[ignore = "checks the docs"]
-fn published_hylafax_plot() {
-    let svg = plot::draw(&[
-        panel("Validation runs", &validation_runs(), RecordedRun::compare_as_predicted),
-        panel("Calibration runs", &calibration_runs(), compare_today),
-    ]);
-    doc_figures::check_image("docs/images/accuracy.svg", svg.as_bytes());
+    #[test]
+    #[ignore = "checks the docs"]
+    fn published_hylafax_tables() {
+        doc_figures::check_section(
+            "tests/references/hylafax/README.md",
+            "calibration",
+            &table(&calibration_runs(), compare_today).replace("../tests/references/hylafax/", ""),
+        );
+        let validation = table(&validation_runs(), RecordedRun::compare_as_predicted);
+        doc_figures::check_section(PAGE, "validation", &validation);
+    }
+
+    #[test]
+    #[ignore = "checks the docs"]
+    fn published_hylafax_plot() {
+        let svg = plot::draw(&[
+            panel("Validation runs", &validation_runs(), RecordedRun::compare_as_predicted),
+            panel("Calibration runs", &calibration_runs(), compare_today),
+        ]);
+        doc_figures::check_image("docs/images/accuracy.svg", svg.as_bytes());
+    }
 }

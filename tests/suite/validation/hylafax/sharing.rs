@@ -273,36 +273,40 @@ fn counts(summary: Summary) -> String {
     summary.sent.map(|count| count.to_string()).join(", ")
 }
 
-#[test]
-#[ignore = "checks the docs"]
-fn published_hylafax_load_sharing() {
-    let mut table = String::from(
-        "| Run | Experiment | Mean completion time alone, error | With sharing, error \
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "checks the docs"]
+    fn published_hylafax_load_sharing() {
+        let mut table = String::from(
+            "| Run | Experiment | Mean completion time alone, error | With sharing, error \
          | Time saved, error | Faxes of each server with sharing (predicted) |\n\
          |---|---|--:|--:|--:|--:|\n",
-    );
-    let mut experiments = Vec::new();
-    for name in VALIDATION {
-        let run = GroupRun::load(name);
-        let gain = run.gain_as_predicted();
-        let cells = [
-            link(&run.folder),
-            run.experiment.title.clone(),
-            seconds_and_error(gain.alone.mean_completion_time()),
-            seconds_and_error(gain.sharing.mean_completion_time()),
-            seconds_and_error(gain.saving()),
-            format!("{} ({})", counts(gain.sharing.measured), counts(gain.sharing.predicted)),
-        ];
-        writeln!(table, "| {} |", cells.join(" | ")).unwrap();
-        experiments.push(Bars {
-            title: run.experiment.title.clone(),
-            alone: gain.alone.mean_completion_time(),
-            sharing: gain.sharing.mean_completion_time(),
-        });
+        );
+        let mut experiments = Vec::new();
+        for name in VALIDATION {
+            let run = GroupRun::load(name);
+            let gain = run.gain_as_predicted();
+            let cells = [
+                link(&run.folder),
+                run.experiment.title.clone(),
+                seconds_and_error(gain.alone.mean_completion_time()),
+                seconds_and_error(gain.sharing.mean_completion_time()),
+                seconds_and_error(gain.saving()),
+                format!("{} ({})", counts(gain.sharing.measured), counts(gain.sharing.predicted)),
+            ];
+            writeln!(table, "| {} |", cells.join(" | ")).unwrap();
+            experiments.push(Bars {
+                title: run.experiment.title.clone(),
+                alone: gain.alone.mean_completion_time(),
+                sharing: gain.sharing.mean_completion_time(),
+            });
+        }
+        doc_figures::check_section("docs/accuracy.md", "sharing-validation", &table);
+        doc_figures::check_image(
+            "docs/images/sharing-gain.svg",
+            gain_plot::draw(&experiments).as_bytes(),
+        );
     }
-    doc_figures::check_section("docs/accuracy.md", "sharing-validation", &table);
-    doc_figures::check_image(
-        "docs/images/sharing-gain.svg",
-        gain_plot::draw(&experiments).as_bytes(),
-    );
 }

@@ -126,19 +126,23 @@ fn simulated_calls_match_the_validation_cells_in_both_directions() {
     }
 }
 
-#[test]
-#[ignore = "checks the docs"]
-fn published_errors_of_the_loss_model() {
-    let [failed, duration, damaged] = errors("");
-    let row = |name: &str, errors: &Errors, unit: &str| {
-        let (cells, mean, worst) = (errors.0.len(), errors.mean(), errors.worst());
-        format!("| {name} | {cells} | {mean:.1} {unit} | {worst:.0} {unit} |\n")
-    };
-    let table = [
-        "| Quantity | Cells | Mean error | Worst |\n|---|--:|--:|--:|\n".to_owned(),
-        row("Share of failed calls", &failed, "points"),
-        row("Mean call time", &duration, "%"),
-        row("Share of damaged faxes, without error correction", &damaged, "points"),
-    ];
-    doc_figures::check_section("docs/accuracy.md", "loss-validation", &table.concat());
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "checks the docs"]
+    fn published_errors_of_the_loss_model() {
+        let [failed, duration, damaged] = errors("");
+        let row = |name: &str, errors: &Errors, unit: &str| {
+            let (cells, mean, worst) = (errors.0.len(), errors.mean(), errors.worst());
+            format!("| {name} | {cells} | {mean:.1} {unit} | {worst:.0} {unit} |\n")
+        };
+        let table = [
+            "| Quantity | Cells | Mean error | Worst |\n|---|--:|--:|--:|\n".to_owned(),
+            row("Share of failed calls", &failed, "points"),
+            row("Mean call time", &duration, "%"),
+            row("Share of damaged faxes, without error correction", &damaged, "points"),
+        ];
+        doc_figures::check_section("docs/accuracy.md", "loss-validation", &table.concat());
+    }
 }

@@ -91,22 +91,26 @@ fn lines_needed(set: &[String; 2]) -> String {
     lines.unwrap_or_else(|| panic!("{answer}")).to_owned()
 }
 
-#[test]
-#[ignore = "checks the docs"]
-fn published_study_of_packet_loss() {
-    let rows = run_study();
-    doc_figures::check_image("docs/images/packet-loss.svg", draw(&rows).as_bytes());
-    let mut table = String::from(
-        "| Trunk, at 1 % loss | Lines for 1 % blocking | Failed outgoing faxes a day |\n|---|--:|--:|\n",
-    );
-    for (label, transport, redundancy, _) in TRUNKS {
-        let answer = lines_needed(&[
-            format!("sip.transport={transport}"),
-            format!("sip.redundancy={redundancy}"),
-        ]);
-        let failed = curve(&rows, PANELS[1].0, transport, redundancy);
-        let (_, failed) = failed.iter().find(|(loss, _)| (loss - 1.0).abs() < 1e-9).unwrap();
-        writeln!(table, "| {label} | {answer} | {failed:.0} |").unwrap();
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "checks the docs"]
+    fn published_study_of_packet_loss() {
+        let rows = run_study();
+        doc_figures::check_image("docs/images/packet-loss.svg", draw(&rows).as_bytes());
+        let mut table = String::from(
+            "| Trunk, at 1 % loss | Lines for 1 % blocking | Failed outgoing faxes a day |\n|---|--:|--:|\n",
+        );
+        for (label, transport, redundancy, _) in TRUNKS {
+            let answer = lines_needed(&[
+                format!("sip.transport={transport}"),
+                format!("sip.redundancy={redundancy}"),
+            ]);
+            let failed = curve(&rows, PANELS[1].0, transport, redundancy);
+            let (_, failed) = failed.iter().find(|(loss, _)| (loss - 1.0).abs() < 1e-9).unwrap();
+            writeln!(table, "| {label} | {answer} | {failed:.0} |").unwrap();
+        }
+        doc_figures::check_section("docs/sizing.md", "packet-loss", &table);
     }
-    doc_figures::check_section("docs/sizing.md", "packet-loss", &table);
 }

@@ -612,26 +612,30 @@ fn missed_targets_lead_and_are_no_error() {
     assert_eq!((output.code, output.stderr.as_str()), (1, "result: a target is missed\n"));
 }
 
-#[test]
-#[cfg(unix)]
-#[ignore = "makes thousands of runs"]
-fn published_decision_for_two_data_centres() {
-    let dir = TestDir::new("");
-    fs::write(dir.path("two-data-centres.toml"), EXAMPLE).unwrap();
-    dir.faxsim("explain two-data-centres.toml --diagram site.svg").expect_success();
-    doc_figures::check_image("docs/images/site.svg", &fs::read(dir.path("site.svg")).unwrap());
-    let before = dir.faxsim("failover two-data-centres.toml --json --report page").json();
-    showcase::publish(&dir.path("page"), "reports/two-data-centres");
-    browser::assert_printed_sheets(&dir.path("page"), 1);
-    assert_eq!(before["proposal"]["policy"], "conventional");
-    let page = read_page(&dir);
-    assert!(open_text(&page).split_whitespace().count() <= 500);
-    assert_eq!(rerun(&dir, &page)["verdict"], "met");
-    let [missed, all] = [Some("missed"), None].map(|verdict| failures(&before, verdict).len());
-    let changes = between(changes_heading(&page), "With ", ",");
-    let text = format!(
-        "This example site misses its service targets in {missed} of the {all} failures tried. faxsim finds {changes} \
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[cfg(unix)]
+    #[ignore = "makes thousands of runs"]
+    fn published_decision_for_two_data_centres() {
+        let dir = TestDir::new("");
+        fs::write(dir.path("two-data-centres.toml"), EXAMPLE).unwrap();
+        dir.faxsim("explain two-data-centres.toml --diagram site.svg").expect_success();
+        doc_figures::check_image("docs/images/site.svg", &fs::read(dir.path("site.svg")).unwrap());
+        let before = dir.faxsim("failover two-data-centres.toml --json --report page").json();
+        showcase::publish(&dir.path("page"), "reports/two-data-centres");
+        browser::assert_printed_sheets(&dir.path("page"), 1);
+        assert_eq!(before["proposal"]["policy"], "conventional");
+        let page = read_page(&dir);
+        assert!(open_text(&page).split_whitespace().count() <= 500);
+        assert_eq!(rerun(&dir, &page)["verdict"], "met");
+        let [missed, all] = [Some("missed"), None].map(|verdict| failures(&before, verdict).len());
+        let changes = between(changes_heading(&page), "With ", ",");
+        let text = format!(
+            "This example site misses its service targets in {missed} of the {all} failures tried. faxsim finds {changes} \
          with which it meets them in all, and writes [one page to forward](reports/two-data-centres)."
-    );
-    doc_figures::check_section("README.md", "decision", &text);
+        );
+        doc_figures::check_section("README.md", "decision", &text);
+    }
 }

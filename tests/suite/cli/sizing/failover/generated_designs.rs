@@ -88,85 +88,6 @@ fn feasible_site(random: &mut ChaCha8Rng) -> String {
     text
 }
 
-#[test]
-#[ignore = "takes minutes"]
-fn feasible_sites_get_a_design_that_holds_with_new_seeds() {
-    let mut passed = 0;
-    for seed in experiment_seeds(0..30) {
-        let text = feasible_site(&mut ChaCha8Rng::seed_from_u64(seed));
-        let dir = TestDir::new(&text);
-        let (proposal, _) = propose(&dir, "");
-        let code = dir.faxsim("failover better.toml").code;
-        println!("site {seed}: exit code {code}, {}", proposal["set"]);
-        assert_eq!(code == 0, proposal["verdict"] == "met", "{text}");
-        // Without a second copy, only a mirrored disk keeps its faxes from being lost.
-        let mut assumed = proposal["assumed_redundant"].as_array().unwrap().clone();
-        assumed.retain(|part| part.as_str().unwrap().split('.').nth(1) != Some("disk"));
-        assert_eq!(assumed, ["campus"], "{text}");
-        if code == 0 {
-            // The name of a traffic source selects its random numbers.
-            let renamed = "--set traffic.1.name=other-out --set traffic.2.name=other-in";
-            let code = dir.faxsim(&format!("failover better.toml {renamed}")).code;
-            assert!(matches!(code, 0 | 5), "{text}");
-            passed += 1;
-        }
-    }
-    assert!(passed >= 27, "{passed}");
-}
-
-/// Each site has two servers, and perhaps a trunk. Its rivals have every free setting, two to four
-/// equal servers, and two equal trunks or none. More lines never harm these, so of the rivals within a
-/// budget only those with the most lines are simulated.
-#[test]
-#[ignore = "takes minutes"]
-fn no_design_is_cheaper_by_a_tenth_and_by_a_line_per_group() {
-    const OWNED: u32 = 2;
-    for seed in experiment_seeds(0..10) {
-        let random = &mut ChaCha8Rng::seed_from_u64(seed);
-        let [line, channel, server, trunk] =
-            [10..=40, 10..=40, 20..=300, 200..=400].map(|range| random.random_range(range));
-        let trunks = 2 * u32::from(seed % 2 == 0);
-        let dir = TestDir::new(&format!(
-            "policy = 'conventional'\n{}servers.fax = {{ count = 2, lines = {OWNED}, disk = '20 GiB' }}\n\
-             clients.pc.count = 2\n{}\n\
-             design = {{ line-cost = {line}, channel-cost = {channel}, server-cost = {server}, trunk-cost = {trunk} }}",
-            traffic(random),
-            if trunks > 0 { "trunks.sip.channels = 2" } else { "" },
-        ));
-        let (proposal, _) = propose(&dir, "");
-        assert_eq!(proposal["verdict"], "met");
-        let (proposed, mut rivals) = (proposal["cost"].as_f64().unwrap(), 0);
-        for servers in 2..=4 {
-            let budget =
-                (proposed / 1.1).min(proposed - f64::from(servers * line + trunks * channel));
-            let mut most_lines = 0;
-            for channels in (OWNED..=40).rev() {
-                let others = (servers - 2) * server
-                    + trunks / 2 * (trunk + (2 * channels - OWNED) * channel);
-                let affordable = (OWNED..=40).rfind(|lines| {
-                    f64::from(others + (servers * lines - 2 * OWNED) * line) < budget
-                });
-                let Some(lines) = affordable.filter(|lines| *lines > most_lines) else { continue };
-                let mut options = format!(
-                    "--set failover=true --set health-check=service --set load-balancers.main={{servers=['fax']}} \
-                     --set pc.number=main --set fax.count={servers} --set fax.lines={lines}"
-                );
-                if trunks > 0 {
-                    let _ = write!(
-                        options,
-                        " --set sip.channels={channels} --set trunks.second={{channels={channels}}}"
-                    );
-                }
-                let code = dir.faxsim(&format!("failover office.toml {options}")).code;
-                assert!(matches!(code, 1 | 5), "site {seed}: {options} beats {}", proposal["set"]);
-                (most_lines, rivals) = (lines, rivals + 1);
-            }
-        }
-        println!("site {seed}: {rivals} cheaper designs fail, {}", proposal["set"]);
-        assert!(rivals > 0);
-    }
-}
-
 const LINES: [i64; 4] = [4, 8, 16, 32];
 const CHANNELS: [i64; 3] = [23, 46, 92];
 
@@ -189,39 +110,6 @@ fn assert_can_be_ordered(original: &str, proposed: &str) {
     }
 }
 
-#[test]
-#[ignore = "takes minutes"]
-fn whole_days_of_several_offices_get_a_design_in_listed_sizes() {
-    let (mut feasible, mut passed) = (0, 0);
-    for seed in experiment_seeds(2_001..2_200) {
-        let mut site = GeneratedSite::new(seed);
-        let redundant = TestDir::new(&site.redundant_design(LINES[3], CHANNELS[2]));
-        let code = redundant.faxsim("failover office.toml").code;
-        assert!(matches!(code, 0 | 1 | 5), "site {seed}");
-        if code != 0 {
-            continue;
-        }
-        let mut text = format!("{}[design.sizes]\nlines = {LINES:?}\n", site.text);
-        text.extend(text.contains("trunks.").then(|| format!("channels = {CHANNELS:?}\n")));
-        let dir = TestDir::new(&text);
-        dir.faxsim("failover office.toml --propose better.toml");
-        site.text = fs::read_to_string(dir.path("better.toml")).unwrap();
-        assert_can_be_ordered(&text, &site.text);
-        if dir.faxsim("failover better.toml").code == 0 {
-            let (_, refutations) = check_site(&site, seed);
-            assert!(refutations.is_empty(), "{}", refutations.join("\n"));
-            passed += 1;
-        } else {
-            println!("site {seed} gets no design:\n{text}");
-        }
-        feasible += 1;
-        if feasible == 20 {
-            break;
-        }
-    }
-    assert!(feasible == 20 && passed >= 18, "{passed} of {feasible}");
-}
-
 /// Returns an office with a few small servers, its callers and one mailing during the day.
 fn site_with_batch(random: &mut ChaCha8Rng) -> String {
     let [servers, lines, outgoing, incoming, hour, faxes] =
@@ -238,26 +126,6 @@ fn site_with_batch(random: &mut ChaCha8Rng) -> String {
         let _ = writeln!(text, "trunks.sip.channels = {}", servers * lines);
     }
     text
-}
-
-/// No part of a sensible design has a line for each fax of the mailing.
-#[test]
-#[ignore = "takes minutes"]
-fn sites_with_a_batch_get_a_confirmed_design() {
-    for seed in experiment_seeds(0..10) {
-        let text = site_with_batch(&mut ChaCha8Rng::seed_from_u64(seed));
-        let started = Instant::now();
-        let (proposal, file) = propose(&TestDir::new(&text), "");
-        let seconds = started.elapsed().as_secs();
-        println!(
-            "site {seed}: {seconds} s, cost {}, cut short {}, {}",
-            proposal["cost"], proposal["cut_short"], proposal["set"]
-        );
-        assert_eq!(proposal["verdict"], "met", "{text}");
-        for server in file["servers"].as_object().unwrap().values() {
-            assert!(server["lines"].as_u64().unwrap() < 20, "{text}\n{}", proposal["set"]);
-        }
-    }
 }
 
 #[test]
@@ -277,4 +145,146 @@ fn advice_of_plan_ends_at_the_same_run_when_it_is_resumed() {
     let first = dir.faxsim("plan office.toml --json --out runs --jobs 2").json();
     assert_eq!(first["advice_cut_short"], true, "{first}");
     assert_eq!(dir.faxsim("plan office.toml --json --out runs --jobs 1").json(), first);
+}
+
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "takes minutes"]
+    fn feasible_sites_get_a_design_that_holds_with_new_seeds() {
+        let mut passed = 0;
+        for seed in experiment_seeds(0..30) {
+            let text = feasible_site(&mut ChaCha8Rng::seed_from_u64(seed));
+            let dir = TestDir::new(&text);
+            let (proposal, _) = propose(&dir, "");
+            let code = dir.faxsim("failover better.toml").code;
+            println!("site {seed}: exit code {code}, {}", proposal["set"]);
+            assert_eq!(code == 0, proposal["verdict"] == "met", "{text}");
+            // Without a second copy, only a mirrored disk keeps its faxes from being lost.
+            let mut assumed = proposal["assumed_redundant"].as_array().unwrap().clone();
+            assumed.retain(|part| part.as_str().unwrap().split('.').nth(1) != Some("disk"));
+            assert_eq!(assumed, ["campus"], "{text}");
+            if code == 0 {
+                // The name of a traffic source selects its random numbers.
+                let renamed = "--set traffic.1.name=other-out --set traffic.2.name=other-in";
+                let code = dir.faxsim(&format!("failover better.toml {renamed}")).code;
+                assert!(matches!(code, 0 | 5), "{text}");
+                passed += 1;
+            }
+        }
+        assert!(passed >= 27, "{passed}");
+    }
+
+    /// Each site has two servers, and perhaps a trunk. Its rivals have every free setting, two to four
+    /// equal servers, and two equal trunks or none. More lines never harm these, so of the rivals within a
+    /// budget only those with the most lines are simulated.
+    #[test]
+    #[ignore = "takes minutes"]
+    fn no_design_is_cheaper_by_a_tenth_and_by_a_line_per_group() {
+        const OWNED: u32 = 2;
+        for seed in experiment_seeds(0..10) {
+            let random = &mut ChaCha8Rng::seed_from_u64(seed);
+            let [line, channel, server, trunk] =
+                [10..=40, 10..=40, 20..=300, 200..=400].map(|range| random.random_range(range));
+            let trunks = 2 * u32::from(seed % 2 == 0);
+            let dir = TestDir::new(&format!(
+                "policy = 'conventional'\n{}servers.fax = {{ count = 2, lines = {OWNED}, disk = '20 GiB' }}\n\
+             clients.pc.count = 2\n{}\n\
+             design = {{ line-cost = {line}, channel-cost = {channel}, server-cost = {server}, trunk-cost = {trunk} }}",
+                traffic(random),
+                if trunks > 0 { "trunks.sip.channels = 2" } else { "" },
+            ));
+            let (proposal, _) = propose(&dir, "");
+            assert_eq!(proposal["verdict"], "met");
+            let (proposed, mut rivals) = (proposal["cost"].as_f64().unwrap(), 0);
+            for servers in 2..=4 {
+                let budget =
+                    (proposed / 1.1).min(proposed - f64::from(servers * line + trunks * channel));
+                let mut most_lines = 0;
+                for channels in (OWNED..=40).rev() {
+                    let others = (servers - 2) * server
+                        + trunks / 2 * (trunk + (2 * channels - OWNED) * channel);
+                    let affordable = (OWNED..=40).rfind(|lines| {
+                        f64::from(others + (servers * lines - 2 * OWNED) * line) < budget
+                    });
+                    let Some(lines) = affordable.filter(|lines| *lines > most_lines) else {
+                        continue;
+                    };
+                    let mut options = format!(
+                        "--set failover=true --set health-check=service --set load-balancers.main={{servers=['fax']}} \
+                     --set pc.number=main --set fax.count={servers} --set fax.lines={lines}"
+                    );
+                    if trunks > 0 {
+                        let _ = write!(
+                            options,
+                            " --set sip.channels={channels} --set trunks.second={{channels={channels}}}"
+                        );
+                    }
+                    let code = dir.faxsim(&format!("failover office.toml {options}")).code;
+                    assert!(
+                        matches!(code, 1 | 5),
+                        "site {seed}: {options} beats {}",
+                        proposal["set"]
+                    );
+                    (most_lines, rivals) = (lines, rivals + 1);
+                }
+            }
+            println!("site {seed}: {rivals} cheaper designs fail, {}", proposal["set"]);
+            assert!(rivals > 0);
+        }
+    }
+
+    #[test]
+    #[ignore = "takes minutes"]
+    fn whole_days_of_several_offices_get_a_design_in_listed_sizes() {
+        let (mut feasible, mut passed) = (0, 0);
+        for seed in experiment_seeds(2_001..2_200) {
+            let mut site = GeneratedSite::new(seed);
+            let redundant = TestDir::new(&site.redundant_design(LINES[3], CHANNELS[2]));
+            let code = redundant.faxsim("failover office.toml").code;
+            assert!(matches!(code, 0 | 1 | 5), "site {seed}");
+            if code != 0 {
+                continue;
+            }
+            let mut text = format!("{}[design.sizes]\nlines = {LINES:?}\n", site.text);
+            text.extend(text.contains("trunks.").then(|| format!("channels = {CHANNELS:?}\n")));
+            let dir = TestDir::new(&text);
+            dir.faxsim("failover office.toml --propose better.toml");
+            site.text = fs::read_to_string(dir.path("better.toml")).unwrap();
+            assert_can_be_ordered(&text, &site.text);
+            if dir.faxsim("failover better.toml").code == 0 {
+                let (_, refutations) = check_site(&site, seed);
+                assert!(refutations.is_empty(), "{}", refutations.join("\n"));
+                passed += 1;
+            } else {
+                println!("site {seed} gets no design:\n{text}");
+            }
+            feasible += 1;
+            if feasible == 20 {
+                break;
+            }
+        }
+        assert!(feasible == 20 && passed >= 18, "{passed} of {feasible}");
+    }
+
+    /// No part of a sensible design has a line for each fax of the mailing.
+    #[test]
+    #[ignore = "takes minutes"]
+    fn sites_with_a_batch_get_a_confirmed_design() {
+        for seed in experiment_seeds(0..10) {
+            let text = site_with_batch(&mut ChaCha8Rng::seed_from_u64(seed));
+            let started = Instant::now();
+            let (proposal, file) = propose(&TestDir::new(&text), "");
+            let seconds = started.elapsed().as_secs();
+            println!(
+                "site {seed}: {seconds} s, cost {}, cut short {}, {}",
+                proposal["cost"], proposal["cut_short"], proposal["set"]
+            );
+            assert_eq!(proposal["verdict"], "met", "{text}");
+            for server in file["servers"].as_object().unwrap().values() {
+                assert!(server["lines"].as_u64().unwrap() < 20, "{text}\n{}", proposal["set"]);
+            }
+        }
+    }
 }

@@ -137,29 +137,6 @@ fn urgent_faxes_overtake_a_batch_before_any_line_is_bought() {
     );
 }
 
-/// Two servers with 8 lines that share trunks of 8 and 10 channels pass, and cost 3,310.
-#[test]
-#[ignore = "takes minutes"]
-fn narrow_trunks_get_a_design_although_more_lines_can_harm() {
-    let dir = TestDir::new(
-        &fs::read_to_string(repository().join("tests/fixtures/verdicts/narrow-trunks.toml"))
-            .unwrap(),
-    );
-    let (proposal, file) = propose(&dir, "");
-    assert_eq!(proposal["verdict"], "met", "{file}");
-    assert!(proposal["cost"].as_f64().unwrap() <= 1.1 * 3_310.0, "{proposal}");
-}
-
-/// A design for 1,840 passes. It keeps 4 lines of one server for callers, 2 of the other, and 2 channels of one trunk.
-#[test]
-#[ignore = "takes minutes"]
-fn unequal_reservations_save_channels() {
-    let path = repository().join("tests/fixtures/verdicts/unequal-reservations.toml");
-    let (proposal, file) = propose(&TestDir::new(&fs::read_to_string(path).unwrap()), "");
-    assert_eq!(proposal["verdict"], "met", "{file}");
-    assert!(proposal["cost"].as_f64().unwrap() <= 1.1 * 1_840.0, "{proposal}");
-}
-
 #[test]
 fn advice_of_plan_to_keep_lines_for_callers_works() {
     let (dir, command) = (TestDir::new(MAILING), "plan office.toml --replications 20");
@@ -286,31 +263,6 @@ fn search_says_early_if_no_structure_passes() {
             "{output:?}"
         );
     }
-}
-
-#[test]
-#[ignore = "takes minutes"]
-fn three_offices_get_a_design_on_a_short_page() {
-    let dir = TestDir::new(
-        &fs::read_to_string(repository().join("scenarios/three-offices.toml")).unwrap(),
-    );
-    dir.faxsim("failover office.toml --propose better.toml --report page");
-    assert_eq!(dir.faxsim("failover better.toml").code, 0);
-    let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
-    let body = page.split_once("<body").unwrap().1.split_once("class=\"further\"").unwrap().0;
-    let (mut words, mut skipped_depth) = (0, 0);
-    for (tag, text) in body.split('<').filter_map(|element| element.split_once('>')) {
-        match tag.split(' ').next() {
-            Some("svg" | "details") => skipped_depth += 1,
-            Some("/svg" | "/details") => skipped_depth -= 1,
-            _ => {}
-        }
-        if skipped_depth == 0 {
-            words +=
-                text.split_whitespace().filter(|word| word.contains(char::is_alphanumeric)).count();
-        }
-    }
-    assert!((100..=500).contains(&words), "{words} words");
 }
 
 #[test]
@@ -551,4 +503,58 @@ fn second_trunk_is_bought_although_it_lets_the_batch_take_every_line() {
     let output = dir.faxsim(&format!("failover office.toml {options} --propose better.toml"));
     assert!(!output.stderr.contains("none of the permitted"), "{output:?}");
     assert_eq!(dir.faxsim(&format!("failover better.toml {options}")).code, 0);
+}
+
+mod before_release {
+    use super::*;
+
+    /// Two servers with 8 lines that share trunks of 8 and 10 channels pass, and cost 3,310.
+    #[test]
+    #[ignore = "takes minutes"]
+    fn narrow_trunks_get_a_design_although_more_lines_can_harm() {
+        let dir = TestDir::new(
+            &fs::read_to_string(repository().join("tests/fixtures/verdicts/narrow-trunks.toml"))
+                .unwrap(),
+        );
+        let (proposal, file) = propose(&dir, "");
+        assert_eq!(proposal["verdict"], "met", "{file}");
+        assert!(proposal["cost"].as_f64().unwrap() <= 1.1 * 3_310.0, "{proposal}");
+    }
+
+    /// A design for 1,840 passes. It keeps 4 lines of one server for callers, 2 of the other, and 2 channels of one trunk.
+    #[test]
+    #[ignore = "takes minutes"]
+    fn unequal_reservations_save_channels() {
+        let path = repository().join("tests/fixtures/verdicts/unequal-reservations.toml");
+        let (proposal, file) = propose(&TestDir::new(&fs::read_to_string(path).unwrap()), "");
+        assert_eq!(proposal["verdict"], "met", "{file}");
+        assert!(proposal["cost"].as_f64().unwrap() <= 1.1 * 1_840.0, "{proposal}");
+    }
+
+    #[test]
+    #[ignore = "takes minutes"]
+    fn three_offices_get_a_design_on_a_short_page() {
+        let dir = TestDir::new(
+            &fs::read_to_string(repository().join("scenarios/three-offices.toml")).unwrap(),
+        );
+        dir.faxsim("failover office.toml --propose better.toml --report page");
+        assert_eq!(dir.faxsim("failover better.toml").code, 0);
+        let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+        let body = page.split_once("<body").unwrap().1.split_once("class=\"further\"").unwrap().0;
+        let (mut words, mut skipped_depth) = (0, 0);
+        for (tag, text) in body.split('<').filter_map(|element| element.split_once('>')) {
+            match tag.split(' ').next() {
+                Some("svg" | "details") => skipped_depth += 1,
+                Some("/svg" | "/details") => skipped_depth -= 1,
+                _ => {}
+            }
+            if skipped_depth == 0 {
+                words += text
+                    .split_whitespace()
+                    .filter(|word| word.contains(char::is_alphanumeric))
+                    .count();
+            }
+        }
+        assert!((100..=500).contains(&words), "{words} words");
+    }
 }

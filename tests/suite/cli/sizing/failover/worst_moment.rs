@@ -217,28 +217,6 @@ fn check_plans(site: &GeneratedSite, seed: u64) -> (usize, Vec<String>) {
     (met, refutations)
 }
 
-#[test]
-#[ignore = "takes minutes"]
-fn no_outage_that_plan_reports_as_met_is_missed_at_another_time() {
-    check_sites(GeneratedSite::with_schedules, check_plans, 12);
-    check_sites(GeneratedSite::with_backlogs, check_plans, 12);
-}
-
-#[test]
-fn no_failure_that_is_reported_as_met_is_missed_at_another_time() {
-    check_sites(GeneratedSite::new, check_site, quick_or_full(1, 30));
-}
-
-#[test]
-fn batches_that_go_out_late_are_failed_then() {
-    check_sites(GeneratedSite::with_backlogs, check_site, quick_or_full(4, 30));
-}
-
-#[test]
-fn scheduled_faxes_are_failed_wherever_they_meet() {
-    check_sites(GeneratedSite::with_schedules, check_site, quick_or_full(4, 30));
-}
-
 /// The shifts of two offices overlap at noon, which is the peak of neither, nor of the site.
 #[test]
 fn loads_that_overlap_outside_their_peaks_are_tried_together() {
@@ -424,4 +402,30 @@ fn check_sites(generate: fn(u64) -> GeneratedSite, check_site: SiteCheck, count:
         refutations.join("\n")
     );
     assert!(met as u64 >= 2 * count, "{met}");
+}
+
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "takes minutes"]
+    fn no_outage_that_plan_reports_as_met_is_missed_at_another_time() {
+        check_sites(GeneratedSite::with_schedules, check_plans, 12);
+        check_sites(GeneratedSite::with_backlogs, check_plans, 12);
+    }
+
+    #[test]
+    fn no_failure_that_is_reported_as_met_is_missed_at_another_time() {
+        check_sites(GeneratedSite::new, check_site, quick_or_full(1, 30));
+    }
+
+    #[test]
+    fn batches_that_go_out_late_are_failed_then() {
+        check_sites(GeneratedSite::with_backlogs, check_site, quick_or_full(4, 30));
+    }
+
+    #[test]
+    fn scheduled_faxes_are_failed_wherever_they_meet() {
+        check_sites(GeneratedSite::with_schedules, check_site, quick_or_full(4, 30));
+    }
 }

@@ -145,18 +145,6 @@ fn what_if_page_tries_every_peak() {
     );
 }
 
-#[test]
-#[ignore = "takes minutes"]
-fn what_if_page_agrees_with_plan_on_many_sites() {
-    for seed in experiment_seeds(200..206) {
-        let site = generate_site(seed).0.replace("lines = 4", "lines = 8");
-        assert_what_if_page_agrees(
-            &site,
-            &["outgoing.within(10 min) >= 90 %", "calls.incoming.answered >= 90 %"],
-        );
-    }
-}
-
 /// Returns the number of sites whose answer is known to within two lines.
 fn assert_answers_agree(seeds: std::ops::Range<u64>, replications: u32) -> u64 {
     let mut conclusive = 0;
@@ -187,19 +175,6 @@ fn assert_answers_agree(seeds: std::ops::Range<u64>, replications: u32) -> u64 {
         conclusive += u64::from(enough < 31 && enough - fewest <= 2);
     }
     conclusive
-}
-
-#[test]
-fn output_options_do_not_change_the_answer() {
-    // Few runs decide the answer for site 5.
-    let (seeds, replications) = quick_or_full((5..6, 20), (0..2, 60));
-    assert!(assert_answers_agree(seeds, replications) >= 1);
-}
-
-#[test]
-#[ignore = "takes minutes"]
-fn output_options_do_not_change_the_answer_on_many_sites() {
-    assert!(assert_answers_agree(experiment_seeds(100..120), 60) >= 10);
 }
 
 /// One server must send 90 of the evening's 100 one-minute faxes in ten minutes.
@@ -301,13 +276,6 @@ fn assert_longer_runs_agree(seeds: std::ops::Range<u64>, lengths: &[&str]) -> [u
 #[test]
 fn longer_run_changes_no_verdict() {
     assert_ne!(assert_longer_runs_agree(quick_or_full(1, 0)..2, &["1 d", "2 d"]), [0, 0]);
-}
-
-#[test]
-#[ignore = "takes minutes"]
-fn longer_run_changes_no_verdict_on_many_sites() {
-    let counts = assert_longer_runs_agree(experiment_seeds(100..124), &["1 d", "2 d", "4 d"]);
-    assert!(counts.iter().all(|&count| count >= 5), "{counts:?}");
 }
 
 /// The four hours from 13:00 have 3 × 90 + 100 calls.
@@ -518,5 +486,45 @@ fn upper_end_of_a_range_does_not_hide_the_answer() {
             run(&dir, "plan", &options).json()["search"]["enough"].clone()
         });
         assert!(!narrow.is_null() && narrow == wide, "{range}: {narrow}, {wide}");
+    }
+}
+
+mod before_release {
+    use super::*;
+
+    #[test]
+    fn output_options_do_not_change_the_answer() {
+        // Few runs decide the answer for site 5.
+        let (seeds, replications) = quick_or_full((5..6, 20), (0..2, 60));
+        assert!(assert_answers_agree(seeds, replications) >= 1);
+    }
+}
+
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "takes minutes"]
+    fn what_if_page_agrees_with_plan_on_many_sites() {
+        for seed in experiment_seeds(200..206) {
+            let site = generate_site(seed).0.replace("lines = 4", "lines = 8");
+            assert_what_if_page_agrees(
+                &site,
+                &["outgoing.within(10 min) >= 90 %", "calls.incoming.answered >= 90 %"],
+            );
+        }
+    }
+
+    #[test]
+    #[ignore = "takes minutes"]
+    fn output_options_do_not_change_the_answer_on_many_sites() {
+        assert!(assert_answers_agree(experiment_seeds(100..120), 60) >= 10);
+    }
+
+    #[test]
+    #[ignore = "takes minutes"]
+    fn longer_run_changes_no_verdict_on_many_sites() {
+        let counts = assert_longer_runs_agree(experiment_seeds(100..124), &["1 d", "2 d", "4 d"]);
+        assert!(counts.iter().all(|&count| count >= 5), "{counts:?}");
     }
 }

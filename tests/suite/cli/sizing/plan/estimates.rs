@@ -135,24 +135,6 @@ fn commands_agree_with_erlang_b() {
 }
 
 #[test]
-#[ignore = "takes minutes"]
-fn published_coverage_of_intervals() {
-    let seeds = experiment_seeds(0..240);
-    let coverage = check_sites(seeds.clone());
-    let mut table = "| Command | Intervals | Cover the truth |\n|---|---:|---:|\n".to_owned();
-    let percentages = coverage.map(|[covered, all]| 100.0 * f64::from(covered) / f64::from(all));
-    for (index, command) in COMMANDS.into_iter().enumerate() {
-        let _ = writeln!(
-            table,
-            "| `{command}` | {} | {:.1} % |",
-            coverage[index][1], percentages[index]
-        );
-    }
-    assert!(percentages.iter().all(|percent| (92.0..=99.0).contains(percent)), "{table}");
-    doc_figures::check_experiment("docs/accuracy.md", "coverage", &table, Some(seeds));
-}
-
-#[test]
 fn pooled_values_and_differences_match_a_recount_of_the_runs() {
     let dir = TestDir::new(
         "length = '1 h'\nservers.fax = { count = 2, lines = 1 }\n\
@@ -198,5 +180,28 @@ fn mean_of_percentiles_is_labelled() {
     for command in COMMANDS {
         let text = dir.faxsim(&format!("{command} office.toml")).stdout;
         assert!(text.contains("mean of per-run percentiles"), "{command}: {text}");
+    }
+}
+
+mod experiments {
+    use super::*;
+
+    #[test]
+    #[ignore = "takes minutes"]
+    fn published_coverage_of_intervals() {
+        let seeds = experiment_seeds(0..240);
+        let coverage = check_sites(seeds.clone());
+        let mut table = "| Command | Intervals | Cover the truth |\n|---|---:|---:|\n".to_owned();
+        let percentages =
+            coverage.map(|[covered, all]| 100.0 * f64::from(covered) / f64::from(all));
+        for (index, command) in COMMANDS.into_iter().enumerate() {
+            let _ = writeln!(
+                table,
+                "| `{command}` | {} | {:.1} % |",
+                coverage[index][1], percentages[index]
+            );
+        }
+        assert!(percentages.iter().all(|percent| (92.0..=99.0).contains(percent)), "{table}");
+        doc_figures::check_experiment("docs/accuracy.md", "coverage", &table, Some(seeds));
     }
 }

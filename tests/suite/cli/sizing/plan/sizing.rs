@@ -192,15 +192,6 @@ fn borderline_values_are_reported_as_inconclusive() {
 }
 
 #[test]
-#[ignore = "takes minutes"]
-fn lines_for_1_percent_blocking_match_erlang_tables() {
-    let dir = line_limited_dir("200 h", "rate = \"625 /h\"");
-    let options = "--set s.waiting-room=0 --set warm-up=1h";
-    let text = run_plan(&dir, "s.lines=8..25", &["blocked < 1 %"], options).expect_success();
-    assert!(text.contains("\ns.lines = 18 is the minimum that meets blocked < 1 % "), "{text}");
-}
-
-#[test]
 fn inclusive_limit_met_exactly_by_every_run_passes() {
     let dir = line_limited_dir("3 h", "interval = \"1 h\"").with_details();
     let text = run_plan(&dir, "s.lines=1..3", &["s.not_answered <= 0"], "").expect_success();
@@ -511,4 +502,17 @@ fn formulas_size_a_group_for_its_busiest_server() {
     let lines: u32 = row.and_then(|row| row.rsplit(' ').next()?.parse().ok()).expect(&stdout);
     // 10 erlangs need 18 lines, and the load is measured.
     assert!(stdout.contains("the busiest server of fax") && lines.abs_diff(18) <= 1, "{stdout}");
+}
+
+mod before_release {
+    use super::*;
+
+    #[test]
+    #[ignore = "takes minutes"]
+    fn lines_for_1_percent_blocking_match_erlang_tables() {
+        let dir = line_limited_dir("200 h", "rate = \"625 /h\"");
+        let options = "--set s.waiting-room=0 --set warm-up=1h";
+        let text = run_plan(&dir, "s.lines=8..25", &["blocked < 1 %"], options).expect_success();
+        assert!(text.contains("\ns.lines = 18 is the minimum that meets blocked < 1 % "), "{text}");
+    }
 }
