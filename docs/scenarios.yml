@@ -15,12 +15,12 @@ jobs:
       FAXSIM_REPOSITORY: https://github.com/OWNER/faxsim
       FAXSIM_COMMIT: 0000000000000000000000000000000000000000
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
 
       # faxsim is built once per commit and cached.
       - name: Restore faxsim from the cache
         id: program
-        uses: actions/cache/restore@v5
+        uses: actions/cache/restore@v6
         with:
           path: ~/.cargo/bin/faxsim
           key: faxsim-${{ runner.os }}-${{ runner.arch }}-${{ env.FAXSIM_COMMIT }}
@@ -29,7 +29,7 @@ jobs:
         run: cargo install --locked --git "$FAXSIM_REPOSITORY" --rev "$FAXSIM_COMMIT" faxsim
       - name: Cache faxsim
         if: steps.program.outputs.cache-hit != 'true'
-        uses: actions/cache/save@v5
+        uses: actions/cache/save@v6
         with:
           path: ~/.cargo/bin/faxsim
           key: ${{ steps.program.outputs.cache-primary-key }}

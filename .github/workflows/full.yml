@@ -23,12 +23,12 @@ jobs:
       image: rust:1.100-bookworm
       options: --init
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - id: prepare
         uses: ./.github/actions/prepare
       - run: .ci/full build
       - if: steps.prepare.outputs.cache-hit != 'true'
-        uses: actions/cache/save@v5
+        uses: actions/cache/save@v6
         with:
           path: |
             /usr/local/cargo/registry
@@ -64,7 +64,7 @@ jobs:
       image: rust:1.100-bookworm
       options: --init
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/prepare
       - run: .ci/full ${{ matrix.group }}
 
@@ -91,7 +91,7 @@ jobs:
       # The HylaFAX rig needs namespaces and real-time priority.
       options: ${{ matrix.group == 'hylafax' && '--init --privileged' || '--init' }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: ./.github/actions/prepare

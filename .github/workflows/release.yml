@@ -18,7 +18,7 @@ jobs:
         on: [ubuntu-24.04, macos-15]
     runs-on: ${{ matrix.on }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - name: The tag is the version
         if: github.ref_type == 'tag'
         run: grep -qx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
@@ -56,8 +56,8 @@ jobs:
           - { on: macos-15-intel, archive: faxsim-macos-amd64.tar.gz }
     runs-on: ${{ matrix.on }}
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-python@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v7
         with:
           python-version: "3.13"
       - uses: actions/download-artifact@v8
@@ -86,7 +86,7 @@ jobs:
       contents: write
     steps:
       # `--notes-from-tag` reads the tag's message from a local clone.
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: actions/download-artifact@v8
         with:
           pattern: programs-*

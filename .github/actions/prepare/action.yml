@@ -14,8 +14,11 @@ runs:
   steps:
     - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && rustup component add clippy
       shell: bash
+    - uses: actions/setup-node@v7
+      with:
+        node-version: 26
     - id: cache
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with:
         path: |
           /usr/local/cargo/registry
