@@ -8,18 +8,21 @@ use std::process::Command;
 use faxsim::internals::record::revision::REVISION;
 use tempfile::TempDir;
 
+use super::names_revision;
 use super::tables::{DIFFERENCES, FAXES, MEANS, RUNS, assert_same_values, cells};
 use crate::support::folders::entry_names;
+use crate::support::size::quick_or_full;
 use crate::support::{programs, repository, tools};
 
-/// The commit hash of each release, which also names its folder under `tests/stored`.
+/// The commit hash of each release before 0.2, which also names its folder under `tests/stored`. Later folders
+/// have another layout.
 const RELEASES: [&str; 9] = [
     "bd33768", "ce3e518", "46c1795", "69334d15", "980094f6", "852759ee", "478abab4", "e5eba6e1",
     "e2e835d8",
 ];
 
 /// A temporary copy of one release's files, so that no command can change the originals.
-struct ReleaseFiles {
+pub(super) struct ReleaseFiles {
     release: &'static str,
     folder: TempDir,
 }
@@ -38,21 +41,21 @@ fn copy_recursively(from: &Path, to: &Path) {
 }
 
 impl ReleaseFiles {
-    fn new(release: &'static str) -> Self {
+    pub(super) fn new(release: &'static str) -> Self {
         let folder = TempDir::new().expect("a temporary folder can be created");
         copy_recursively(&repository().join("tests/stored").join(release), folder.path());
         Self { release, folder }
     }
 
-    fn path(&self, name: &str) -> PathBuf {
+    pub(super) fn path(&self, name: &str) -> PathBuf {
         self.folder.path().join(name)
     }
 
-    fn read(&self, name: &str) -> String {
+    pub(super) fn read(&self, name: &str) -> String {
         fs::read_to_string(self.path(name)).expect(name)
     }
 
-    fn json(&self, name: &str) -> serde_json::Value {
+    pub(super) fn json(&self, name: &str) -> serde_json::Value {
         serde_json::from_str(&self.read(name)).expect(name)
     }
 
@@ -78,7 +81,7 @@ impl ReleaseFiles {
     }
 
     #[track_caller]
-    fn faxsim(&self, command_line: &str, exit_code: i32) -> String {
+    pub(super) fn faxsim(&self, command_line: &str, exit_code: i32) -> String {
         self.run(Path::new(programs::faxsim_path()), command_line, exit_code)
     }
 
@@ -94,6 +97,11 @@ impl ReleaseFiles {
         let row = table.lines().find_map(|row| row.strip_prefix(name)?.strip_prefix(','));
         row.and_then(|row| row.split(',').next()).expect(name).to_owned()
     }
+}
+
+/// Returns the lines that `faxsim test` has printed for the checks that passed.
+pub(super) fn passed_checks(printed: &str) -> Vec<&str> {
+    printed.lines().filter(|line| line.starts_with("ok ")).collect()
 }
 
 fn releases() -> impl Iterator<Item = ReleaseFiles> {
@@ -118,8 +126,7 @@ fn released_scenarios_still_run() {
 fn released_golden_files_pass_and_still_detect_changes() {
     for files in releases() {
         files.state_equipment("site.toml");
-        let passed = files.faxsim("test site.toml", 0);
-        assert!(passed.contains("3 passed"), "{}: {passed}", files.release);
+        assert_eq!(passed_checks(&files.faxsim("test site.toml", 0)).len(), 3, "{}", files.release);
         // The three checks compare the run with the stored golden record, story and message
         // sequence. A second telephone line changes the run, so all three must fail.
         let with_second_line = files.read("site.toml").replacen("lines = 1", "lines = 2", 1);
@@ -234,7 +241,7 @@ fn failover_folder_shows_its_saved_results() {
             assert!(printed.starts_with(&files.read(&format!("{folder}/{name}"))), "{printed}");
         }
         let printed = files.faxsim(&format!("merge {folder} --report"), 1);
-        assert!(printed.contains(&format!("model revision {}", results["revision"])), "{printed}");
+        assert!(notes_name_revision(&printed, &results), "{printed}");
         for failure in results["failures"].as_array().unwrap() {
             let start = format!("{} ", failure["part"].as_str().unwrap());
             let row = printed.lines().find(|line| line.starts_with(&start)).expect(&printed);
@@ -273,6 +280,12 @@ fn failover_answers_only_its_own_request_from_saved_results() {
     }
 }
 
+/// Returns whether a note in `printed` names the revision of a folder's `manifest`.
+fn notes_name_revision(printed: &str, manifest: &serde_json::Value) -> bool {
+    let revision = manifest["revision"].as_u64().unwrap() as u32;
+    printed.lines().any(|line| line.starts_with("note: ") && names_revision(line, revision))
+}
+
 /// Asserts that `merge` lists every value in the journal of `folder`.
 #[track_caller]
 fn assert_journal_is_listed(files: &ReleaseFiles, folder: &str, exit_code: i32) {
@@ -290,9 +303,9 @@ fn assert_journal_is_listed(files: &ReleaseFiles, folder: &str, exit_code: i32) 
     // The files that the study is compared with come first.
     assert!(!expected.is_empty() && listed.ends_with(&expected), "{}/{folder}", files.release);
     let printed = files.faxsim(&format!("merge {folder}"), exit_code);
-    assert!(printed.contains("mean of"), "{printed}");
-    let is_current = files.json(&format!("{folder}/study.json"))["revision"] == REVISION;
-    assert!(is_current || printed.contains("model revision"), "{printed}");
+    let manifest = files.json(&format!("{folder}/study.json"));
+    assert!(printed.contains(manifest["metrics"][0]["name"].as_str().unwrap()), "{printed}");
+    assert!(notes_name_revision(&printed, &manifest), "{printed}");
     assert!(contents_of(&files.path(folder)) == before, "{folder} has changed");
 }
 
@@ -317,7 +330,8 @@ fn search_along_one_key_shows_its_journal() {
     for files in ["69334d15", "980094f6", "852759ee"].map(ReleaseFiles::new) {
         let journal = files.read("plan/journal-0-of-1.csv");
         let printed = files.faxsim("merge plan", 0);
-        assert!(printed.contains("fax.lines=3") && printed.contains("model revision"), "{printed}");
+        assert!(printed.contains("fax.lines=3"), "{printed}");
+        assert!(notes_name_revision(&printed, &files.json("plan/study.json")), "{printed}");
         let metrics = files.json("plan/study.json")["metrics"].as_array().unwrap().len();
         let runs = journal.lines().skip(1).count();
         assert_eq!(files.read("plan/data/runs.csv").lines().skip(1).count(), runs * metrics);
@@ -356,7 +370,7 @@ fn searches_without_saved_answers_start_again_and_leave_their_folders() {
 }
 
 /// Returns the commands with which `tests/stored/record` saves an answer. Each ends with its folder.
-fn commands_with_saved_answers() -> [String; 9] {
+pub(super) fn commands_with_saved_answers() -> [String; 9] {
     let plan = "--replications 10 --target outgoing.delivery_time.mean\u{a0}<=\u{a0}2\u{a0}min";
     let growth = "--also 20\u{a0}%\u{a0}more";
     let compare = "--replications 2 --metric delivered";
@@ -416,7 +430,7 @@ fn saved_answers_are_printed_by_other_revisions() {
                 let printed = files.faxsim(&format!("{command}{option}"), exit_code);
                 let notes = printed.strip_prefix(answer[field].as_str().unwrap());
                 assert!(
-                    notes.is_some_and(|notes| notes.contains("saved answer")),
+                    notes.is_some_and(|notes| notes.contains("note: ")),
                     "{command}: {printed}"
                 );
             }
@@ -454,7 +468,7 @@ fn failover_folders_are_merged_to_their_saved_answers() {
 }
 
 /// Returns the contents of all files in `folder` and its subfolders, by their paths.
-fn contents_of(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+pub(super) fn contents_of(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     let mut contents = BTreeMap::new();
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
@@ -471,7 +485,9 @@ fn contents_of(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 fn released_searches_start_again_for_another_request_or_if_unfinished() {
     for files in releases_of_other_revisions() {
         let searches = commands_with_saved_answers().into_iter();
-        for command in searches.filter(|command| !command.starts_with("compare")) {
+        let searches = searches.filter(|command| !command.starts_with("compare"));
+        // The quick size has one command of each kind.
+        for command in searches.step_by(quick_or_full(4, 1)) {
             let folder = files.path(command.rsplit(' ').next().unwrap());
             let starts_again = |command: &str| {
                 let before = contents_of(&folder);
@@ -494,12 +510,12 @@ fn released_searches_start_again_for_another_request_or_if_unfinished() {
 }
 
 /// Returns the only answer in `folder`.
-fn saved_answer(files: &ReleaseFiles, folder: &str) -> serde_json::Value {
+pub(super) fn saved_answer(files: &ReleaseFiles, folder: &str) -> serde_json::Value {
     let answers = files.json(&format!("{folder}/answers.json"));
     answers.as_object().unwrap().values().next().expect(folder).clone()
 }
 
-const REPLAY_COMMAND: &str = "compare replay.toml --policy conventional,hardened --replications 2 \
+pub(super) const REPLAY_COMMAND: &str = "compare replay.toml --policy conventional,hardened --replications 2 \
                               --metric delivered,outgoing.delivery_time.mean --out replay";
 
 #[test]
@@ -511,7 +527,10 @@ fn folders_of_e2e835d8_give_their_answers_and_keep_their_keys() {
         let original = files.json(&name);
         let exit_code = saved_answer(&files, folder)["exit_code"].as_i64().unwrap() as i32;
         let printed = files.faxsim(&command, exit_code);
-        assert!(printed.contains(" saved runs") || printed.contains("saved answer"), "{printed}");
+        assert!(
+            printed.starts_with(saved_answer(&files, folder)["text"].as_str().unwrap()),
+            "{printed}"
+        );
         // The current revision saves its answer again.
         let answers = files.json(&name);
         assert_eq!(answers.as_object().unwrap().len(), 1, "{command}");
@@ -526,7 +545,7 @@ fn study_of_another_revision_is_no_baseline() {
     let files = ReleaseFiles::new("e2e835d8");
     let command = "compare site.toml --policy hardened --metric delivered --against study";
     let printed = files.faxsim(command, 2);
-    assert!(printed.contains("another revision of the model"), "{printed}");
+    assert!(printed.contains("--against study") && names_revision(&printed, REVISION), "{printed}");
 }
 
 #[test]
@@ -542,7 +561,7 @@ fn study_that_replays_a_log_is_recognised_by_its_rows() {
     assert_same_values(&summary, &printed, MEANS);
     assert_same_values(&summary, &printed, DIFFERENCES);
     remove_last_line(&files, "run/xferfaxlog");
-    assert!(files.faxsim(&command, 2).contains("a different scenario"));
+    assert!(files.faxsim(&command, 2).contains("`faxsim merge replay`"));
 }
 
 #[test]
@@ -641,7 +660,8 @@ fn comparison_of_two_files_is_merged_to_the_same_results() {
 /// extension is the fax.
 #[test]
 fn saved_mapping_keeps_its_meaning() {
-    for files in ["852759ee", "478abab4", "e5eba6e1", "e2e835d8"].map(ReleaseFiles::new) {
+    for files in ["852759ee", "478abab4", "e5eba6e1", "e2e835d8", "da12d7c2"].map(ReleaseFiles::new)
+    {
         files.faxsim("new again.toml --from-log calls.csv --mapping mapping.toml", 0);
         for name in ["fitted.toml", "again.toml"] {
             let model = files.read(name);
@@ -660,7 +680,7 @@ fn saved_mapping_keeps_its_meaning() {
 /// without limit, which expiry now ends.
 #[test]
 fn action_logs_replay_completely_and_end_in_a_violation_unless_corrected() {
-    for files in releases() {
+    for files in releases().chain([ReleaseFiles::new("da12d7c2")]) {
         let is_corrected = ["bd33768", "ce3e518", "46c1795"].contains(&files.release);
         for (log, exit_code) in [("check.log", 1), ("fuzz.log", i32::from(!is_corrected))] {
             let replayed = files.faxsim(&format!("replay {log}"), exit_code);
@@ -704,7 +724,7 @@ fn earlier_comparison_of_files_keeps_its_default_policy_and_metrics() {
 /// A journal is the log of steps that a server writes under `faxsim live`.
 #[test]
 fn live_journals_are_replayed() {
-    let commits: [(_, &[&str]); 8] = [
+    let commits: [(_, &[&str]); 9] = [
         ("46c1795", &["front", "back"]),
         ("69334d15", &["front", "back"]),
         ("980094f6", &["front", "back"]),
@@ -712,6 +732,7 @@ fn live_journals_are_replayed() {
         ("478abab4", &["front", "back"]),
         ("e5eba6e1", &["front", "back"]),
         ("e2e835d8", &["front", "back"]),
+        ("da12d7c2", &["front", "back"]),
         ("a4aa317", &["server14", "server15", "server16"]),
     ];
     for (commit, servers) in commits {
@@ -736,7 +757,7 @@ fn journals_with_two_copies_match_the_simulation() {
 
 #[test]
 fn later_journals_with_two_copies_match_to_their_end() {
-    for files in ["e5eba6e1", "e2e835d8"].map(ReleaseFiles::new) {
+    for files in ["e5eba6e1", "e2e835d8", "da12d7c2"].map(ReleaseFiles::new) {
         let replayed = files.faxsim("replay live-two-copies", 0);
         assert!(replayed.contains("match the simulation"), "{replayed}");
     }
@@ -799,6 +820,11 @@ fn python_node_of_e2e835d8_matches_its_golden_record_and_counterexample() {
     assert_python_node_matches_its_files("e2e835d8", 3);
 }
 
+#[test]
+fn python_node_of_da12d7c2_matches_its_golden_record_and_counterexample() {
+    assert_python_node_matches_its_files("da12d7c2", 3);
+}
+
 /// The rules of the built-in policies for full disks, slow rendering and expiry must not reach
 /// a custom protocol that has not asked for them.
 #[test]
@@ -830,17 +856,20 @@ fn nodes_of_e5eba6e1_keep_their_results_on_a_stressed_site() {
     }
 }
 
-fn assert_python_node_matches_its_files(release: &'static str, checks: u32) {
+fn assert_python_node_matches_its_files(release: &'static str, checks: usize) {
     if !tools::is_installed("python3") {
         return;
     }
     let files = ReleaseFiles::new(release);
-    files.state_equipment("ring.toml");
+    if RELEASES.contains(&release) {
+        files.state_equipment("ring.toml");
+    }
     let node = "--node ring=python3\u{a0}node.py";
     let passed = files.faxsim(&format!("test ring.toml {node}"), 0);
+    let passed = passed_checks(&passed);
     assert!(
-        passed.contains("ok    ring.toml: golden") && passed.contains(&format!("{checks} passed")),
-        "{passed}"
+        passed.len() == checks && passed.iter().any(|line| line.contains(": golden: ")),
+        "{passed:?}"
     );
     let replayed = files.faxsim(&format!("replay ring.log {node}"), 1);
     assert!(replayed.contains("none skipped"), "{replayed}");
@@ -852,9 +881,9 @@ fn folders_of_servers_that_share_a_number_open_with_their_own_runs() {
     let files = ReleaseFiles::new("852759ee/shared-number");
     let compare = "compare site.toml --policy conventional,patent --metric north.lines_busy.mean";
     let refusal = files.faxsim(&format!("{compare} --replications 2 --out study"), 2);
-    assert!(refusal.contains("merge study` shows what it holds"), "{refusal}");
+    assert!(refusal.contains("`faxsim merge study`"), "{refusal}");
     let original = files.read("study/runs.csv");
     fs::remove_file(files.path("study/runs.csv")).unwrap();
-    assert!(files.faxsim("merge study", 0).contains("revision 6"));
+    assert!(notes_name_revision(&files.faxsim("merge study", 0), &files.json("study/study.json")));
     assert_same_values(&original, &files.read("study/data/runs.csv"), RUNS);
 }

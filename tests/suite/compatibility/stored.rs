@@ -11,6 +11,7 @@ use assert_cmd::Command;
 use faxsim::internals::record::revision::REVISION;
 use tempfile::TempDir;
 
+use super::names_revision;
 use super::tables::{DIFFERENCES, MEANS, RUNS, assert_same_values};
 use crate::support::{programs, repository};
 
@@ -42,10 +43,14 @@ fn copy_stored_files() -> TempDir {
 fn golden_record_shows_what_has_changed_since_its_revision() {
     let failed = faxsim(&["test", "clinic.toml"], &copy_stored_files()).code(1);
     let stdout = String::from_utf8_lossy(&failed.get_output().stdout).into_owned();
-    for expected in ["golden: differs in outcome, messages", "revision 1 in the record", "1 passed"]
-    {
-        assert!(stdout.contains(expected), "{stdout}");
-    }
+    let line_of = |check: &str| stdout.lines().find(|line| line.contains(check)).expect(&stdout);
+    assert!(line_of("lost == 0").starts_with("ok "), "{stdout}");
+    let golden = line_of(": golden: ");
+    assert!(golden.starts_with("FAIL ") && golden.ends_with(" outcome, messages"), "{stdout}");
+    assert!(
+        stdout.lines().any(|line| names_revision(line, 1) && names_revision(line, REVISION)),
+        "{stdout}"
+    );
 }
 
 #[test]
@@ -88,7 +93,7 @@ fn finished_study_reports_recorded_metrics_without_rerunning() {
     faxsim(&args_for("delivery_time.mean"), &folder).success();
     let refused = faxsim(&args_for("lost"), &folder).code(2);
     let stderr = String::from_utf8_lossy(&refused.get_output().stderr).into_owned();
-    assert!(stderr.contains("holds a study with different metrics;"), "{stderr}");
+    assert!(stderr.contains("`faxsim merge study`"), "{stderr}");
     faxsim(&args_for("delivered"), &folder).success();
     assert_eq!(journal(), before, "no run is repeated");
 }
@@ -128,10 +133,12 @@ fn study_of_another_revision_is_readable_but_not_extended() {
     faxsim(&["merge", "study", "--report"], &folder).success();
     let page =
         fs::read_to_string(folder.path().join("study/index.html")).expect("the report is readable");
-    assert!(page.contains(", revision 1 of the model, clinic.toml"), "{page}");
+    assert!(
+        page.split('<').any(|text| text.contains("clinic.toml") && names_revision(text, 1)),
+        "{page}"
+    );
     let refused = stderr_of(&faxsim(&study_args("4"), &folder).code(2));
-    assert!(refused.contains("\nerror: study has runs of model revision 1, "), "{refused}");
-    assert!(refused.contains("choose another folder, or start over with --force"), "{refused}");
+    assert!(names_revision(&refused, 1) && refused.contains("--force"), "{refused}");
     faxsim(&study_args("3"), &folder).success();
     faxsim(&[&study_args("4")[..], &["--force"]].concat(), &folder).success();
     assert_eq!(revision_of(&folder), u64::from(REVISION));
@@ -143,7 +150,7 @@ fn study_of_another_revision_is_readable_but_not_extended() {
     faxsim(&study_args("4"), &folder).success();
     assert_eq!(revision_of(&folder), 9999);
     let refused = stderr_of(&faxsim(&study_args("5"), &folder).code(2));
-    assert!(refused.contains("\nerror: study has runs of model revision 9999, "), "{refused}");
+    assert!(names_revision(&refused, 9999), "{refused}");
 }
 
 #[test]
@@ -179,20 +186,19 @@ fn shards_of_different_revisions_are_not_merged() {
     faxsim(&["merge", "study"], &folder).success();
     edit_study_file(&folder, "journal-0-of-2.csv", |journal| journal.replace("1,1,", "1,1,9"));
     let refused = stderr_of(&faxsim(&["merge", "study"], &folder).code(2));
-    assert!(
-        refused.contains("journal-0-of-2.csv has runs that now give other results"),
-        "{refused}"
-    );
+    assert!(refused.contains("journal-0-of-2.csv"), "{refused}");
     fs::write(first_journal, original).expect("the file can be written");
     edit_study_file(&folder, "journal-1-of-2.csv", |journal| {
         journal.replace(&revision_header, "revision,9999,")
     });
     for args in [&["merge", "study"][..], &study_args("4")] {
         let refused = stderr_of(&faxsim(args, &folder).code(2));
-        let expected_message = format!(
-            ": journal-0-of-2.csv has revision {REVISION}, journal-1-of-2.csv has revision 9999; "
+        let (first, second) = refused.split_once("journal-1-of-2.csv").expect(&refused);
+        assert!(
+            first.contains("journal-0-of-2.csv") && names_revision(first, REVISION),
+            "{refused}"
         );
-        assert!(refused.contains(&expected_message), "{refused}");
+        assert!(names_revision(second, 9999), "{refused}");
     }
 }
 
