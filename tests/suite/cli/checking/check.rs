@@ -32,7 +32,7 @@ fn two_copies_require_two_servers() {
 #[cfg(unix)]
 fn interrupted_search_reports_its_progress() {
     let dir = TestDir::new(OFFICE);
-    let mut command = dir.command(["check", "--servers", "8", "--faults", "9"]);
+    let mut command = dir.command(["check", "--servers", "8", "--faults", "9", "--jobs", "1"]);
     let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     // Wait for the SIGINT handler to be installed; before that, the signal would kill the process.
     std::thread::sleep(Duration::from_secs(1));
@@ -64,7 +64,7 @@ fn interrupted_search_reports_counterexamples_found_so_far() {
         "found",
     ];
     let interrupt_after = |seconds| {
-        let mut command = dir.command(["check"].iter().chain(&options));
+        let mut command = dir.command(["check", "--jobs", "1"].iter().chain(&options));
         let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         std::thread::sleep(Duration::from_secs(seconds));
         let output = interrupt(child);
@@ -72,7 +72,8 @@ fn interrupted_search_reports_counterexamples_found_so_far() {
         output.stdout
     };
     // A slow or busy machine needs longer to reach the first violation.
-    let stdout = [1, 4, 16, 64].into_iter().map(interrupt_after).find(|it| !it.is_empty()).unwrap();
+    let stdout =
+        [1, 2, 4, 16, 64].into_iter().map(interrupt_after).find(|it| !it.is_empty()).unwrap();
     assert!(stdout.contains("\nfaxsim replay found/"), "{stdout}");
     assert!(!crate::cli::file_names(&dir.path("found")).is_empty());
 }

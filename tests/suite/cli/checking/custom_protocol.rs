@@ -31,8 +31,8 @@ fn custom_policy_works_alongside_built_in_ones() {
     assert!(stdout.contains("\nring,takeovers,faxes taken over by a peer,faxes,2,1,"), "{stdout}");
     // In `OFFICE`, the second of two faxes finds the only line of `server14` busy, so the next
     // server in the ring sends that fax.
-    let run_output = dir.run_example("run office.toml --set policy=ring --all").expect_success();
-    assert!(run_output.contains("policy ring"), "{run_output}");
+    let results = dir.run_example("run office.toml --set policy=ring --json").json();
+    assert!(results["policy"] == "ring" && results["metrics"]["takeovers"] == 1.0, "{results}");
     let template = dir.run_example("new --lines 4").expect_success();
     assert!(
         template.contains("`own-protocol explain`"),
@@ -168,7 +168,7 @@ fn fuzz_test_and_plan_accept_the_custom_policy() {
     let expectation = "\n[[expect]]\npolicy = [\"ring\", \"hardened\"]\nthat = \"lost == 0\"\n";
     fs::write(dir.path("office.toml"), format!("{OFFICE}{expectation}")).unwrap();
     let tested = dir.run_example("test office.toml").expect_success();
-    assert!(tested.contains("under ring"), "{tested}");
+    assert!(tested.contains(" ring"), "{tested}");
     let plan = "plan office.toml --set policy=ring --target lost<1 --choose server14.lines=1..2";
     let planned = dir.run_example(plan);
     assert!(planned.stdout.contains("server14.lines"), "{planned:?}");

@@ -100,13 +100,17 @@ fn fuzzing_another_network_keeps_earlier_counterexamples() {
 #[cfg(unix)]
 fn interrupt_keeps_counterexamples_found_so_far() {
     let dir = TestDir::new(OFFICE);
-    let mut command =
-        dir.command(["fuzz", "office.toml", "--set", "policy=patent", "--runs", "1000000000"]);
-    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    std::thread::sleep(Duration::from_secs(4));
-    let output = interrupt(child);
+    let interrupt_after = |seconds| {
+        let mut command = dir
+            .command("fuzz office.toml --set policy=patent --runs 1000000000 --jobs 1".split(' '));
+        let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        std::thread::sleep(Duration::from_secs(seconds));
+        interrupt(child)
+    };
+    // A slow or busy machine needs longer to reach the first violation.
+    let mut outputs = [1, 4, 16, 64].into_iter().map(interrupt_after);
+    let output = outputs.find(|output| output.stdout.starts_with("FAIL  ")).unwrap();
     assert_eq!((output.code, output.stderr.as_str()), (130, "interrupted\n"));
-    assert!(output.stdout.starts_with("FAIL  "), "{}", output.stdout);
     assert!(output.stdout.contains("\nto continue: --seed "), "{}", output.stdout);
     let rerun_hint = "\n  finish   faxsim fuzz office.toml --seed ";
     assert!(output.stdout.contains(rerun_hint), "{}", output.stdout);

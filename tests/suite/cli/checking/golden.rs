@@ -3,40 +3,50 @@
 //! message sequence, in the patent's one-letter codes). To bless a file is to rewrite it from the
 //! current run.
 //!
-//! The argument of `expect_verdict` is the exit code: 0 for passed, 1 for failed, and 2 for invalid
+//! The argument of `expect_verdict` and `expect_code` is the exit code: 0 for passed, 1 for failed, and 2 for invalid
 //! input.
 
 use std::fs;
 
+use super::results::Verdict::{Invalid, Passed};
+use super::results::{TestResults, numbers_in};
 use super::test::{busy_office, run_with_env, with_expectations};
 use crate::cli::{OFFICE, TestDir};
 use crate::support::repository;
 
+/// Returns the keys of the golden record that its check names.
+fn differing_aspects(results: &TestResults) -> Vec<&'static str> {
+    let aspects = ["outcome", "messages", "measures"].into_iter();
+    aspects.filter(|aspect| results.check_with("golden").seen.contains(aspect)).collect()
+}
+
+/// Returns the metrics of the `golden` record that the report lists.
+fn differing_metrics<'r>(results: &'r TestResults, golden: &str) -> Vec<&'r str> {
+    let labels = results.output.stdout.lines().filter_map(|line| line.trim().split_once(": "));
+    let labels = labels.map(|(label, _)| label);
+    labels.filter(|label| golden.contains(&format!("\n{label} = "))).collect()
+}
+
 #[test]
 fn golden_record_is_blessed_and_locates_the_first_difference() {
     let dir = TestDir::new(OFFICE);
-    let text = dir.faxsim("test office.toml --bless").expect_verdict(0);
-    assert_eq!(text, "ok    office.toml: golden: written\n\n1 passed\n");
+    assert_eq!(dir.test("office.toml --bless").expect_code(0).verdicts(), [Passed]);
     assert_eq!(dir.file_names(), ["office.golden", "office.toml"]);
     let golden = fs::read_to_string(dir.path("office.golden")).unwrap();
     dir.faxsim("test office.toml").expect_verdict(0);
-    let second_bless = dir.faxsim("test . --bless").expect_verdict(0);
-    assert!(second_bless.starts_with("ok    office.toml: golden: unchanged\n"), "{second_bless}");
+    dir.faxsim("test . --bless").expect_verdict(0);
+    assert_eq!(fs::read_to_string(dir.path("office.golden")).unwrap(), golden);
     // Delay the second job; everything before it stays the same.
     let delayed = OFFICE.replace("\"0 s\", \"1 s\"", "\"0 s\", \"2 s\"");
     fs::write(dir.path("office.toml"), delayed).unwrap();
-    let text = dir.faxsim("test office.toml").expect_verdict(1);
-    let expected_report = "\n  expected  a match with office.golden\n  seen      differs in outcome, messages, measures\n";
-    assert!(text.contains(expected_report), "{text}");
-    let expected_diff = "  first     in line 2\n          0.000  pc52 server14 a lan  job 1\n\
-                 \x20   -     1.000  pc52 server14 a lan  job 2\n";
-    assert!(text.contains(expected_diff), "{text}");
-    assert!(text.contains("\n    +     2.000  pc52 server14 a lan  job 2\n"), "{text}");
-    let (_, metrics) = text.split_once("\n  metrics   that differ\n").unwrap();
-    assert!(metrics.contains("\n      delivery_time.p50: "), "{text}");
-    assert!(metrics.lines().nth(10).unwrap().starts_with("      and "), "{text}");
-    assert!(text.contains("  replay    faxsim trace office.toml --format story\n"), "{text}");
-    assert!(text.contains("  to accept faxsim test office.toml --bless\n"), "{text}");
+    let results = dir.test("office.toml").expect_code(1);
+    assert_eq!(differing_aspects(&results), ["outcome", "messages", "measures"]);
+    assert_eq!(results.marked_lines('-')[0], "1.000  pc52 server14 a lan  job 2");
+    assert_eq!(results.marked_lines('+')[0], "2.000  pc52 server14 a lan  job 2");
+    assert_eq!(differing_metrics(&results, &golden).len(), 10, "a long list is cut short");
+    assert!(differing_metrics(&results, &golden).contains(&"delivery_time.p50"), "{results:#?}");
+    assert_eq!(results.commands("trace"), ["trace office.toml --format story"]);
+    assert_eq!(results.commands("test"), ["test office.toml --bless"]);
     assert_eq!(fs::read_to_string(dir.path("office.golden")).unwrap(), golden);
     dir.faxsim("test office.toml --bless").expect_verdict(0);
     assert_ne!(fs::read_to_string(dir.path("office.golden")).unwrap(), golden);
@@ -65,10 +75,9 @@ fn golden_record_is_readable_and_omits_the_event_count() {
     dir.faxsim("test office.toml").expect_verdict(0);
     // A metric that is in the record is compared.
     fs::write(dir.path("office.golden"), golden.replace("\nlate = 0\n", "\nlate = 1\n")).unwrap();
-    let text = dir.faxsim("test office.toml").expect_verdict(1);
-    let expected_report =
-        "  seen      differs in measures\n  metrics   that differ\n      late: 1, now 0\n  replay ";
-    assert!(text.contains(expected_report), "{text}");
+    let results = dir.test("office.toml").expect_code(1);
+    assert_eq!(differing_aspects(&results), ["measures"]);
+    assert_eq!(differing_metrics(&results, &golden), ["late"]);
 }
 
 /// The golden record of a long run stores its event lines compressed, under the key `packed`.
@@ -83,24 +92,22 @@ fn packed_record_of_a_long_run_still_shows_differences() {
     assert!(golden.contains("\npacked = ") && golden.len() < 60_000, "{}", golden.len());
     dir.faxsim("test office.toml").expect_verdict(0);
     fs::write(dir.path("office.toml"), with_incoming_at("4 h")).unwrap();
-    let text = dir.faxsim("test office.toml").expect_verdict(1);
-    assert!(text.contains("\n    - 10813.768  fax57 server14 a pstn  job "), "{text}");
+    let results = dir.test("office.toml").expect_code(1);
+    let removed = results.marked_lines('-');
+    assert!(removed[0].starts_with("10813.768  fax57 server14 a pstn"), "{removed:?}");
     // The record of a long run omits its last event lines. If the first difference lies in that
     // omitted part, the report can show only the current run's lines (marked `>`).
     fs::write(dir.path("office.toml"), with_incoming_at("57 h")).unwrap();
     dir.faxsim("test office.toml --bless").expect_verdict(0);
     fs::write(dir.path("office.toml"), with_incoming_at("58 h")).unwrap();
-    let text = dir.faxsim("test office.toml").expect_verdict(1);
-    let (_, first_difference) = text.split_once("\n  first     in lines ").unwrap();
-    assert!(
-        first_difference.contains(", until 57:") && first_difference.contains("\n    > "),
-        "{text}"
-    );
+    let results = dir.test("office.toml").expect_code(1);
+    assert!(results.marked_lines('-').is_empty() && !results.marked_lines('>').is_empty());
+    assert!(results.output.stdout.contains(" 57:"), "{results:#?}");
     // Corrupt the packed data.
     fs::write(dir.path("office.golden"), golden.replace("packed = \"\"\"\n", "packed = \"\"\"\nA"))
         .unwrap();
-    let text = dir.faxsim("test office.toml").expect_verdict(2);
-    assert!(text.contains("office.golden: `packed` is damaged: "), "{text}");
+    let results = dir.test("office.toml").expect_code(2);
+    assert!(results.checks[0].seen.starts_with("office.golden: `packed`"), "{results:#?}");
 }
 
 /// A record in version 1 of the format also holds `events` and `timing`, which depend on engine
@@ -117,26 +124,25 @@ fn version_1_record_is_compared_without_engine_counters() {
     dir.faxsim("test --filter golden").expect_verdict(0);
     let edited = golden.replace("outcome = \"f0", "outcome = \"f1");
     fs::write(dir.path("office.golden"), edited).unwrap();
-    let text = dir.faxsim("test --filter golden").expect_verdict(1);
-    assert!(text.contains("  seen      differs in outcome\n  first     unknown: "), "{text}");
+    assert_eq!(differing_aspects(&dir.test("--filter golden").expect_code(1)), ["outcome"]);
     dir.faxsim("test --filter golden --bless").expect_verdict(0);
     assert!(fs::read_to_string(dir.path("office.golden")).unwrap().contains("\nversion = 2\n"));
     let future_version = golden.replace("events", "version = 99\nevents");
     fs::write(dir.path("office.golden"), future_version).unwrap();
-    let text = dir.faxsim("test --filter golden").expect_verdict(2);
-    assert!(text.contains("this faxsim cannot read records of version 99; "), "{text}");
+    let results = dir.test("--filter golden").expect_code(2);
+    let error = &results.checks[0].seen;
+    assert!(error.starts_with("office.golden: ") && numbers_in(error).contains(&99), "{error}");
 }
 
 #[test]
 fn unreadable_or_orphaned_golden_record_is_invalid() {
     let dir = TestDir::new(OFFICE);
     fs::write(dir.path("office.golden"), "outcome = 3\n").unwrap();
-    let text = dir.faxsim("test").expect_verdict(2);
-    assert!(text.contains("`faxsim test office.toml --bless` rewrites it"), "{text}");
+    assert_eq!(dir.test("").expect_code(2).commands("test")[0], "test office.toml --bless");
     dir.faxsim("test --bless").expect_verdict(0);
     fs::rename(dir.path("office.golden"), dir.path("other.golden")).unwrap();
-    let text = dir.faxsim("test").expect_verdict(2);
-    assert!(text.contains("a golden record exists, but other.toml does not; "), "{text}");
+    let results = dir.test("").expect_code(2);
+    assert_eq!((results.verdicts(), &*results.checks[0].file), (vec![Invalid], "other.toml"));
 }
 
 #[test]
@@ -145,38 +151,31 @@ fn letters_file_is_compared_ignoring_comments() {
     let letters = dir.faxsim("trace office.toml --format letters").expect_success();
     let commented = format!("# All of it\n\n{}", letters.replacen('\n', "  # a document\r\n", 1));
     fs::write(dir.path("office.letters"), &commented).unwrap();
-    let text = dir.faxsim("test").expect_verdict(0);
-    assert_eq!(text, "ok    office.toml: letters: 14 messages\n\n1 passed\n");
+    assert_eq!(
+        numbers_in(&dir.test("").expect_code(0).checks[0].seen),
+        [letters.lines().count() as u64],
+        "the messages"
+    );
     let changed = commented.replace("server15 server14 j lan", "server15 server14 i lan");
     fs::write(dir.path("office.letters"), &changed).unwrap();
-    let text = dir.faxsim("test").expect_verdict(1);
-    let expected_report =
-        "\n  expected  a match with office.letters\n  seen      differs from line 6 on\n";
-    assert!(text.contains(expected_report), "{text}");
-    let expected_diff = "\n      server14 server15 i lan\n    - server15 server14 i lan\n    + server15 server14 j lan\n";
-    assert!(text.contains(expected_diff), "{text}");
-    assert!(text.contains("\n  replay    faxsim trace office.toml --format letters\n"), "{text}");
+    let results = dir.test("").expect_code(1);
+    assert_eq!(numbers_in(&results.checks[0].seen), [6], "the line of the difference");
+    assert_eq!(results.marked_lines('-'), ["server15 server14 i lan"]);
+    assert_eq!(results.marked_lines('+'), ["server15 server14 j lan"]);
+    assert_eq!(results.commands("trace"), ["trace office.toml --format letters"]);
     // `--bless` does not overwrite a file that has comments.
-    let text = dir.faxsim("test . --bless").expect_verdict(1);
-    assert!(
-        text.contains(
-            "  to accept edit the file by hand: --bless would lose its comments and gaps\n"
-        ),
-        "{text}"
-    );
+    assert_eq!(dir.test(". --bless").expect_code(1).commands("test").len(), 0);
     assert_eq!(fs::read_to_string(dir.path("office.letters")).unwrap(), changed);
     fs::write(dir.path("office.letters"), "pc52 server14 a lan\n").unwrap();
-    let text = dir.faxsim("test").expect_verdict(1);
-    assert!(
-        text.contains("differs from line 2 on\n      pc52 server14 a lan\n    - (the end)\n"),
-        "{text}"
-    );
-    assert!(text.contains("  to accept faxsim test office.toml --bless\n"), "{text}");
+    let results = dir.test("").expect_code(1);
+    assert_eq!(numbers_in(&results.checks[0].seen), [2], "the line after the last");
+    assert_eq!(results.commands("test"), ["test office.toml --bless"]);
     dir.faxsim("test . --bless").expect_verdict(0);
     assert_eq!(fs::read_to_string(dir.path("office.letters")).unwrap(), letters);
     fs::write(dir.path("office.letters"), "pc52 server14 a\n").unwrap();
-    let text = dir.faxsim("test").expect_verdict(2);
-    assert!(text.contains("office.letters: line 1: `pc52 server14 a` is not "), "{text}");
+    let results = dir.test("").expect_code(2);
+    let place = "office.letters: line 1: `pc52 server14 a`";
+    assert!(results.checks[0].seen.starts_with(place), "{results:#?}");
     assert_eq!(dir.file_names(), [".faxsim-failed", "office.letters", "office.toml"]);
 }
 
@@ -186,13 +185,11 @@ fn letters_file_may_skip_messages_with_an_ellipsis() {
     let letters_with_gaps =
         "pc52 server14 a lan\n...\nserver14 server15 i lan\nserver15 server14 j lan\n...\n";
     fs::write(dir.path("office.letters"), letters_with_gaps).unwrap();
-    let text = dir.faxsim("test").expect_verdict(0);
-    assert_eq!(text, "ok    office.toml: letters: 3 messages\n\n1 passed\n");
+    assert_eq!(numbers_in(&dir.test("").expect_code(0).checks[0].seen), [3], "the messages");
     fs::write(dir.path("office.letters"), letters_with_gaps.replace("14 j", "14 i")).unwrap();
-    let text = dir.faxsim("test").expect_verdict(1);
-    let expected_report = "  seen      the messages from line 3 on do not occur after message 1\n    \
-                  - server14 server15 i lan\n    - server15 server14 i lan\n";
-    assert!(text.contains(expected_report), "{text}");
+    let results = dir.test("").expect_code(1);
+    assert_eq!(numbers_in(&results.checks[0].seen), [3, 1], "the line, and the last message found");
+    assert_eq!(results.marked_lines('-'), ["server14 server15 i lan", "server15 server14 i lan"]);
     dir.faxsim("test . --bless").expect_verdict(1);
 }
 
@@ -201,8 +198,7 @@ fn story_file_is_compared_as_text() {
     let dir = TestDir::new(OFFICE);
     let story = dir.faxsim("trace office.toml --format story").expect_success();
     fs::write(dir.path("office.story"), &story).unwrap();
-    let text = dir.faxsim("test").expect_verdict(0);
-    assert!(text.starts_with("ok    office.toml: story: "), "{text}");
+    assert_eq!(dir.test("").expect_code(0).check_with("story").verdict, Passed);
     // CRLF line endings, as in a Git checkout on Windows, also match.
     fs::write(dir.path("office.story"), story.replace('\n', "\r\n")).unwrap();
     dir.faxsim("test").expect_verdict(0);
@@ -210,10 +206,10 @@ fn story_file_is_compared_as_text() {
     let changed_line = lines[4].replace("server", "SERVER");
     assert_ne!(changed_line, lines[4], "{story}");
     fs::write(dir.path("office.story"), story.replace(lines[4], &changed_line)).unwrap();
-    let text = dir.faxsim("test").expect_verdict(1);
-    assert!(text.contains("  seen      differs from line 5 on\n"), "{text}");
-    let diff = format!("      {}\n    - {changed_line}\n    + {}\n", lines[3], lines[4]);
-    assert!(text.contains(&diff), "{text}");
+    let results = dir.test("").expect_code(1);
+    assert_eq!(numbers_in(&results.checks[0].seen), [5], "the line of the difference");
+    assert_eq!(results.marked_lines('-'), [changed_line.trim()]);
+    assert_eq!(results.marked_lines('+'), [lines[4].trim()]);
     dir.faxsim("test --bless").expect_verdict(0);
     assert_eq!(fs::read_to_string(dir.path("office.story")).unwrap(), story);
 }
@@ -222,7 +218,7 @@ fn story_file_is_compared_as_text() {
 fn bless_is_rejected_under_ci() {
     let dir = TestDir::new(OFFICE);
     let stderr = run_with_env(&dir, &[("CI", "true")], "test office.toml --bless").expect_error(2);
-    assert!(stderr.contains("not allowed when the CI environment variable is set"), "{stderr}");
+    assert!(stderr.contains("--bless") && stderr.contains("CI"), "{stderr}");
     assert_eq!(dir.file_names(), ["office.toml"]);
 }
 
@@ -239,8 +235,7 @@ fn records_are_read_in_the_encodings_of_powershell() {
         let utf16 = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
         for bytes in [text.into_bytes(), utf16] {
             fs::write(dir.path(&format!("site.{format}")), bytes).unwrap();
-            let output = dir.faxsim(&format!("test site.toml --filter {format}"));
-            assert!(output.code == 0 && output.stdout.contains("1 passed"), "{output:?}");
+            assert_eq!(dir.test(&format!("site.toml --filter {format}")).verdicts(), [Passed]);
         }
     }
     dir.faxsim("trace site.toml --report chart").expect_success();

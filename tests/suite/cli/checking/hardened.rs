@@ -66,11 +66,12 @@ fn drains_that_overlap_on_all_servers_duplicate_nothing() {
 #[track_caller]
 fn assert_no_duplicate(fixture: &str, setting: &str) {
     let dir = TestDir::new(&read_fixture(fixture));
-    let summary = dir.faxsim(&format!("run office.toml --set {setting}")).expect_success();
-    let headline = summary.lines().next().unwrap();
+    let results =
+        dir.faxsim(&format!("run office.toml --json --causes none --set {setting}")).json();
+    let faxes = &results["faxes"];
     assert!(
-        headline.contains("delivered") && !headline.contains("duplicate"),
-        "{fixture}, {setting}: {summary}"
+        faxes["delivered"].as_u64() > Some(0) && faxes["duplicates"] == 0,
+        "{fixture}, {setting}: {faxes}"
     );
 }
 
@@ -321,7 +322,11 @@ fn endless_pause_is_rejected() {
         edit_fixture("no-new-mirror", &[("at = \"19:00\"", "at = \"19:00\"\nhangs = true")]);
     let output = TestDir::new(&scenario).faxsim("run office.toml");
     assert_eq!(output.code, 2);
-    assert!(output.stderr.contains("a pause must end"), "{}", output.stderr);
+    assert!(
+        output.stderr.starts_with("office.toml:") && output.stderr.contains("`repair-after`"),
+        "{}",
+        output.stderr
+    );
 }
 
 #[test]
@@ -333,8 +338,7 @@ fn paused_server_is_not_reported_as_down() {
         [("", "paused", "down"), (crash_fault, "down", "paused")]
     {
         let dir = TestDir::new(&format!("{site}{extra_fault}"));
-        let text = dir.faxsim("run office.toml --report out").expect_success();
-        assert!(text.contains(&format!("Server fax was {expected} ")), "{text}");
+        dir.faxsim("run office.toml --report out").expect_success();
         let page = fs::read_to_string(dir.path("out/index.html")).unwrap();
         assert!(page.contains(&format!(">server {expected}<")), "{page}");
         assert!(!page.contains(&format!(">server {unexpected}<")), "{page}");
@@ -378,7 +382,8 @@ fn every_call_that_a_lan_outage_drops_is_blamed_on_it() {
         traffic = [{ rate = '80 /h' }, { from = 'remote', rate = '120 /h' }]\n";
     let harms = |faults: &str, seed: u32| {
         let dir = TestDir::new(&format!("{site}{faults}"));
-        let result = dir.faxsim(&format!("run office.toml --json --seed {seed}")).json();
+        let result =
+            dir.faxsim(&format!("run office.toml --json --causes none --seed {seed}")).json();
         result["harms"].as_array().unwrap().clone()
     };
     for seed in 1..=3 {

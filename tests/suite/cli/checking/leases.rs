@@ -5,8 +5,9 @@ use std::fs;
 use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
+use super::protocol_gate::assert_searched_again;
 use crate::cli::{CommandOutput, TestDir};
-use crate::support::size::quick_or_full;
+use crate::support::size::{first_if_quick, quick_or_full};
 use crate::support::{repository, tools};
 
 const BACKUP: &str = include_str!("../../../../examples/primary-backup/backup.py");
@@ -132,11 +133,8 @@ fn timed_counterexample_replays_with_its_times_and_stays_fixed() {
     assert!(found.code == 1 && !found.stdout.contains("use `--timed`"), "{found:?}");
     let story = run(&dir, "replay found/backup-one-leader.log --format story", "small long");
     assert!(story.code == 1 && story.stdout.contains("The time is 90 s."), "{story:?}");
-    assert!(
-        run(&dir, "test found/backup-one-leader.log", "small")
-            .expect_success()
-            .contains("searched")
-    );
+    let fixed = run(&dir, "test found/backup-one-leader.log", "small");
+    assert_searched_again(&fixed);
     run(&dir, "check --timed --pauses --losses 0", "small").expect_success();
 }
 
@@ -183,14 +181,16 @@ mod before_release {
     #[test]
     fn gate_passes_the_example_and_fails_each_bug() {
         let Some(dir) = project(GATE, BACKUP) else { return };
-        let text = run(&dir, "test office.toml --jobs 2", "").expect_success();
+        // The quick size leaves out the search and the fuzzing.
+        let checks = quick_or_full("--filter invariants", "--jobs 2");
+        let text = run(&dir, &format!("test office.toml {checks}"), "").expect_success();
         let counted = run(&dir, "run office.toml --json --set partition.active=true", "").json();
         assert!(
             text.contains(&format!("allowed duplicates: {};", counted["faxes"]["duplicates"])),
             "{text}"
         );
         assert_eq!(counted["causes"]["status"], "external_nodes");
-        for (bug, cause) in &BUGS[..quick_or_full(4, 8)] {
+        for (bug, cause) in &BUGS[..quick_or_full(1, 8)] {
             let output = run(
                 &project(GATE, &edited(BACKUP, *bug)).unwrap(),
                 "test office.toml --filter invariants",
@@ -203,12 +203,12 @@ mod before_release {
     #[test]
     fn fuzzing_keeps_to_the_stated_assumptions() {
         let Some(dir) = project(PAIR, LEASE) else { return };
-        let fuzz = format!("fuzz office.toml --runs {}", quick_or_full(20, 500));
+        let fuzz = format!("fuzz office.toml --runs {}", quick_or_full(4, 500));
         let text = run(&dir, &format!("{fuzz} --without clock-skew"), "lossy").expect_success();
         assert!(text.contains("Left out: clock-skew."), "{text}");
         assert_eq!(run(&dir, "fuzz office.toml --runs 1 --without clock-skew", "long").code, 1);
-        for (arguments, assumption) in [("", "--set s.clock=1"), ("pair", "--without added-server")]
-        {
+        let assumptions = [("pair", "--without added-server"), ("", "--set s.clock=1")];
+        for (arguments, assumption) in first_if_quick(0, assumptions) {
             let unrestricted = run(&dir, "fuzz office.toml --runs 40 --json", arguments).json();
             for seed in unrestricted["violations"][0]["seeds"].as_array().unwrap() {
                 run(

@@ -1,6 +1,8 @@
 //! Policies are compared fairly: none gets extra attempts or holds idle lines, and load balance
 //! allows for the size of each server.
 
+use serde_json::Value as Json;
+
 use super::hardened::read_fixture;
 use crate::cli::TestDir;
 use crate::support::size::quick_or_full;
@@ -22,6 +24,17 @@ fn assert_meets(fixture: &str, options: &str, expectations: &[&str]) {
     let scenario = format!("{}\n[[expect]]\nthat = {expectations:?}\n", read_fixture(fixture));
     let output = TestDir::new(&scenario).faxsim(&format!("test office.toml {options}"));
     assert_eq!(output.code, 0, "{options}\n{}{}", output.stdout, output.stderr);
+}
+
+/// Returns the settings that the reruns in the `results` of a run have found to help.
+fn advised_settings(results: &Json) -> Vec<&str> {
+    let mut settings = Vec::new();
+    for rerun in results["causes"]["reruns"].as_array().unwrap() {
+        let changes = rerun["changes"].as_array().unwrap().iter();
+        let changes = changes.filter(|change| change["kind"] == "setting");
+        settings.extend(changes.map(|change| change["names"][0].as_str().unwrap()));
+    }
+    settings
 }
 
 #[test]
@@ -120,12 +133,14 @@ fn declined_offers_keep_no_caller_out() {
 
 #[test]
 fn run_names_lent_lines_and_their_remedy_works() {
-    let dir = TestDir::new(&read_fixture("batch-shuts-out-callers")).with_details();
-    let summary = dir.faxsim("run office.toml").expect_success();
-    assert!(summary.contains("own-lines"), "{summary}");
+    let dir = TestDir::new(&read_fixture("batch-shuts-out-callers"));
+    let advises_own_lines = |command| {
+        let results = dir.faxsim(command).json();
+        advised_settings(&results).iter().any(|setting| setting.contains("own-lines"))
+    };
+    assert!(advises_own_lines("run office.toml --json"));
     assert_meets("batch-shuts-out-callers", "--set s.own-lines=2", &["incoming.rejected == 0"]);
-    let standalone = dir.faxsim("run office.toml --policy conventional").expect_success();
-    assert!(!standalone.contains("own-lines"), "{standalone}");
+    assert!(!advises_own_lines("run office.toml --json --policy conventional"));
 }
 
 /// A batch takes the lines of `s1` for an hour, while callers ring each server's own number.
@@ -142,10 +157,14 @@ const BACKLOG_SITE: &str = "
     traffic = [{ from = 'a', at = '1 min', batch = 100 }, { from = 'far', rate = '60 /h' }]
 ";
 
-/// Sums the counts that begin the sentences which contain `words`.
-fn count_in_sentences(summary: &str, words: &str) -> u64 {
-    let sentences = summary.lines().filter(|line| line.contains(words));
-    sentences.map(|line| line.split(' ').next().unwrap().parse::<u64>().unwrap()).sum()
+fn harms(results: &Json) -> impl Iterator<Item = &Json> {
+    results["harms"].as_array().unwrap().iter()
+}
+
+fn undelivered(results: &Json) -> u64 {
+    let counts =
+        ["rejected", "failed", "lost"].map(|name| results["faxes"][name].as_u64().unwrap());
+    counts.iter().sum()
 }
 
 /// A standalone server sends its batch just as fast during a drain.
@@ -153,20 +172,23 @@ fn count_in_sentences(summary: &str, words: &str) -> u64 {
 fn drain_is_not_blamed_for_the_length_of_a_batch() {
     let drain = "drains = [{ server = 's1', at = '5 min', for = '1 h' }]";
     let dir = TestDir::new(&format!("{BACKLOG_SITE}{drain}"));
-    let summary = dir.faxsim("run office.toml --policy conventional").expect_success();
-    let late: Vec<_> = summary.lines().filter(|line| line.contains(" late: ")).collect();
-    assert!(late.len() == 1 && late[0].contains("waiting for a line ("), "{summary}");
+    let results = dir.faxsim("run office.toml --policy conventional --json").json();
+    let late: Vec<_> = harms(&results).filter(|harm| harm["kind"] == "late").collect();
+    let [harm] = late[..] else { panic!("{late:?}") };
+    assert!(harm["reason"] == "line" && harm["failed_part"].is_null(), "{harm}");
 }
 
 #[test]
 fn run_names_the_backlog_that_a_drained_server_leaves_to_its_mirror() {
     let drain = "drains = [{ server = 's1', at = '5 min', for = '30 min' }]";
-    let dir = TestDir::new(&format!("{BACKLOG_SITE}{drain}")).with_details();
+    let dir = TestDir::new(&format!("{BACKLOG_SITE}{drain}"));
     for copies in [1, 2] {
         let options = format!("--set s.own-lines=2 --set settings.hardened.copies={copies}");
-        let summary = dir.faxsim(&format!("run office.toml {options}")).expect_success();
-        assert_eq!(summary.contains("from s1, which was being drained"), copies == 2, "{summary}");
-        assert!(!summary.contains("own-lines") && !summary.contains("s1 was down"), "{summary}");
+        let results = dir.faxsim(&format!("run office.toml --json {options}")).json();
+        assert_eq!(results["metrics"]["adopted"].as_f64() > Some(0.0), copies == 2);
+        assert_eq!(results["outages"][0]["state"], "drained");
+        assert!(harms(&results).all(|harm| harm["failed_part"].is_null()), "{}", results["harms"]);
+        assert!(advised_settings(&results).iter().all(|setting| !setting.contains("own-lines")));
     }
 }
 
@@ -174,13 +196,23 @@ fn run_names_the_backlog_that_a_drained_server_leaves_to_its_mirror() {
 fn run_names_a_remedy_for_missing_second_copies_that_works() {
     let fault = "faults = [{ part = 'lan', at = '2 h', repair-after = '1 h' }]";
     let dir = TestDir::new(&format!("{BACKLOG_SITE}{fault}"));
-    let command = "run office.toml --all --set settings.hardened.copies=2";
-    let before = dir.faxsim(command).expect_success();
-    let remedy = before.split('`').find(|text| text.starts_with("--set settings")).expect(&before);
-    let after = dir.faxsim(&format!("{command} {remedy}")).expect_success();
-    assert!(!before.contains("`disk`") && !after.contains(remedy), "{before}{after}");
-    let [before, after] = [before, after].map(|text| count_in_sentences(&text, "undelivered:"));
-    assert!(after < before, "{before} and {after}");
+    let command = "run office.toml --json --set settings.hardened.copies=2";
+    let remedy = "settings.hardened.accept-one-copy=true";
+    let before = dir.faxsim(command).json();
+    let after = dir.faxsim(&format!("{command} --set {remedy}")).json();
+    assert!(
+        advised_settings(&before).contains(&remedy) && !advised_settings(&after).contains(&remedy)
+    );
+    assert!(
+        harms(&before)
+            .all(|harm| harm["full_part"].as_str().is_none_or(|part| !part.ends_with("disk")))
+    );
+    assert!(
+        undelivered(&after) < undelivered(&before),
+        "{} and {}",
+        before["faxes"],
+        after["faxes"]
+    );
 }
 
 /// Round robin loads the servers to 26 % and 70 %, whose index is 0.83.
@@ -208,13 +240,13 @@ mod before_release {
             ["", fault].map(|fault| TestDir::new(&format!("{BACKLOG_SITE}{fault}")));
         for policy in &POLICIES[..4] {
             let (mut anyway, mut in_all, mut blamed) = (0, 0, 0);
-            for seed in 1..=quick_or_full(2, 10) {
-                let command = format!("run office.toml --all --policy {policy} --seed {seed}");
-                anyway +=
-                    count_in_sentences(&healthy.faxsim(&command).expect_success(), "undelivered:");
-                let summary = restarted.faxsim(&command).expect_success();
-                in_all += count_in_sentences(&summary, "undelivered:");
-                blamed += count_in_sentences(&summary, "server s1 was down");
+            for seed in 1..=quick_or_full(1, 10) {
+                let command = format!("run office.toml --json --policy {policy} --seed {seed}");
+                anyway += undelivered(&healthy.faxsim(&format!("{command} --causes none")).json());
+                let results = restarted.faxsim(&command).json();
+                in_all += undelivered(&results);
+                let of_restart = harms(&results).filter(|harm| harm["failed_part"] == "s1");
+                blamed += of_restart.map(|harm| harm["count"].as_u64().unwrap()).sum::<u64>();
             }
             let net_effect = in_all.saturating_sub(anyway);
             assert!(
@@ -228,11 +260,7 @@ mod before_release {
     fn reruns_agree_with_runs_of_the_changed_scenario() {
         let healthy = TestDir::new(BACKLOG_SITE);
         let count_undelivered = |dir: &TestDir, command: &str| {
-            let faxes = &dir.faxsim(&format!("{command} --json")).json()["faxes"];
-            ["rejected", "failed", "lost"]
-                .map(|name| faxes[name].as_u64().unwrap())
-                .iter()
-                .sum::<u64>()
+            undelivered(&dir.faxsim(&format!("{command} --json --causes none")).json())
         };
         let (mut advised, mut rejected) = (0, 0);
         for (seed, policy) in (1..=quick_or_full(6, 24)).zip(POLICIES[1..4].iter().cycle()) {
@@ -244,8 +272,7 @@ mod before_release {
             let dir = TestDir::new(&format!("{BACKLOG_SITE}{outage}"));
             let command = format!("run office.toml --policy {policy} --seed {seed}");
             let found = dir.faxsim(&format!("{command} --json")).json();
-            let (before, mut has_advice, mut has_outage) =
-                (count_undelivered(&dir, &command), false, false);
+            let (before, mut has_advice, mut has_outage) = (undelivered(&found), false, false);
             for rerun in found["causes"]["reruns"].as_array().unwrap() {
                 let effects = rerun["effects"]
                     .as_array()

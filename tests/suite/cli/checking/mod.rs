@@ -17,6 +17,7 @@ mod protocol_gate;
 mod pull_requests;
 mod random_starts;
 mod replay;
+mod results;
 mod test;
 mod unfinished_faxes;
 mod verification_reports;

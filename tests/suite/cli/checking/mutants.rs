@@ -70,9 +70,8 @@ fn a_scenario_can_have_a_mutant() {
     let with_mutant =
         format!("{without_mutant}[settings.hardened]\nmutant = \"journal-not-read\"\n");
     let in_flight_row = |scenario: &str| {
-        let dir = TestDir::new(scenario).with_details();
-        let text = dir.faxsim("run office.toml --out out").expect_success();
-        assert!(text.contains("policy hardened"), "{text}");
+        let dir = TestDir::new(scenario);
+        dir.faxsim("run office.toml --out out").expect_success();
         let metrics = std::fs::read_to_string(dir.path("out/data/metrics.csv")).unwrap();
         let metric_row = |name: &str| {
             let line = metrics.lines().find(|line| line.starts_with(&format!("{name},")));

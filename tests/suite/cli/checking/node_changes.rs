@@ -93,7 +93,7 @@ fn gate_is_not_decided_by_an_endless_counter() {
         "    request['state']['steps'] = request['state'].get('steps', 0) + 1\n    kind, job =",
     );
     let Some(dir) = project(&[counter]) else { return };
-    assert_result(&run(&dir, "test office.toml"), 5, "let no counter grow for ever");
+    assert_result(&run(&dir, "test office.toml"), 5, "`max-states`");
 }
 
 #[test]
@@ -114,16 +114,16 @@ fn slowdowns_fail_and_harmless_changes_pass() {
         let study = format!("compare office.toml --metric {METRICS}");
         let saving = format!("{study} --policy new --replications 40 --out saved");
         assert_eq!(dir.run(saving.split(' ').chain(["--node", "new=python3 old.py"])).code, 0);
-        let output = run(&dir, &format!("{study} --against saved --fail-if-worse"));
+        let output = run(&dir, &format!("{study} --against saved --fail-if-worse --json"));
+        assert_eq!(output.code, i32::from(metric.is_some()), "{output:?}");
+        let results = output.json();
+        let rows = results["found"].as_array().unwrap().iter();
+        let mut worse = rows.filter(|row| {
+            ["worse", "more"].map(Json::from).contains(&row["difference"]["verdict"])
+        });
         match metric {
-            Some(metric) => {
-                assert_result(
-                    &output,
-                    1,
-                    &format!("new is clearly worse than new (saved) in {metric}"),
-                );
-            }
-            None => assert_result(&output, 0, "nothing is clearly worse than new (saved)"),
+            Some(metric) => assert!(worse.any(|row| row["metric"] == metric), "{results}"),
+            None => assert_eq!(worse.next(), None),
         }
     }
 }
@@ -136,8 +136,9 @@ fn comparison_adds_the_own_policy_and_each_node() {
         0,
         "conventional, patent, hardened, ideal-pool, new, old\n",
     );
-    assert_result(&compare(&dir, "--list --policy old"), 0, "policies    old\n");
-    assert_result(&compare(&dir, "--fail-if-worse"), 2, "which node is the baseline");
+    let only_old = compare(&dir, "--list --policy old").expect_success();
+    assert!(only_old.contains(" old\n") && !only_old.contains(" new"), "{only_old}");
+    assert_result(&compare(&dir, "--fail-if-worse"), 2, "--policy OLD,NEW");
 }
 
 #[test]
@@ -208,6 +209,8 @@ traffic = [{ at = '0 s' }]
 that = 'lost == 0'
 policy = 'patent'";
     fs::write(dir.path("office.toml"), site).unwrap();
-    assert_result(&run(&dir, "test . --policy new"), 4, "--policy skips golden records");
-    assert_result(&run(&dir, "test ."), 4, "select it with --policy new");
+    for (command, is_advised_to_select) in [("test . --policy new", false), ("test .", true)] {
+        let text = run(&dir, command).expect_verdict(4);
+        assert_eq!(text.contains("--policy new"), is_advised_to_select, "{text}");
+    }
 }

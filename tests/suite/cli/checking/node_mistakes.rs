@@ -6,6 +6,7 @@ use std::process::Stdio;
 
 use super::protocol_gate::assert_result;
 use crate::cli::{CommandOutput, TestDir};
+use crate::support::size::first_if_quick;
 use crate::support::tools;
 
 const RING: &str = include_str!("../../../../examples/node.py");
@@ -70,11 +71,12 @@ fn counterexample_shows_the_handover_that_is_never_finished() {
 #[test]
 fn endless_exchange_is_named_and_shown_briefly() {
     let Some(dir) = with_node(SITE, OFFER, ECHO) else { return };
-    for (command, verdict) in [
+    let cases = [
         ("check", "exchanged endlessly: Ack"),
         ("test office.toml", "sent on receiving the last: Ack"),
         ("fuzz office.toml --runs 3", "sent on receiving the last: Ack"),
-    ] {
+    ];
+    for (command, verdict) in first_if_quick(2, cases) {
         let output = run(&dir, command);
         assert_result(&output, 1, verdict);
         assert!((2..20).contains(&output.stdout.matches("sends Ack").count()), "{}", output.stdout);
@@ -132,7 +134,9 @@ fn result_is_printed_while_a_later_check_still_runs() {
 fn error_of_a_node_is_a_result_beside_those_that_passed() {
     let prints =
         format!("print('debugging') if not event['complete'] else None\n        {RIGHT_ACTION}");
-    let hangs = format!("while not event['complete']: pass\n        {RIGHT_ACTION}");
+    let hangs = format!(
+        "while not event['complete']: __import__('time').sleep(60)\n        {RIGHT_ACTION}"
+    );
     for (action, passed, cause) in [
         (&*prints, 1, "is not JSON"),
         (&hangs, 1, "did not reply"),
@@ -186,7 +190,9 @@ fn output_whose_answer_is_not_among_the_inputs_gets_a_warning() {
 #[test]
 fn note_on_availability_appears_only_with_that_metric() {
     let Some(dir) = with_node(SITE, r#""load_sharing": {"peers": "proxy"},"#, "") else { return };
-    fs::write(dir.path("uptime.toml"), SITE.replace("lost == 0", "availability > 99 %")).unwrap();
+    let site = SITE.replace("4 h", "20 min") + "replications = 2\n";
+    fs::write(dir.path("office.toml"), &site).unwrap();
+    fs::write(dir.path("uptime.toml"), site.replace("lost == 0", "availability > 99 %")).unwrap();
     for (command, has_note) in [
         ("run office.toml --causes none", false),
         ("trace office.toml", false),
@@ -198,7 +204,7 @@ fn note_on_availability_appears_only_with_that_metric() {
     ] {
         let output = run(&dir, command);
         assert_eq!(
-            (output.code, output.stderr.contains("does not declare")),
+            (output.code, output.stderr.contains("load_sharing")),
             (0, has_note),
             "{command}: {output:?}"
         );

@@ -17,7 +17,7 @@ use faxsim::units::Span;
 use super::custom_protocol::apply_documented_fix;
 use crate::cli::{CommandOutput, TestDir, office_under};
 use crate::support::seeds::experiment_seeds;
-use crate::support::size::quick_or_full;
+use crate::support::size::{first_if_quick, quick_or_full};
 use crate::support::{repository, tools};
 
 const RING: &str = include_str!("../../../../examples/node.py");
@@ -250,9 +250,8 @@ fn requests_grow_in_proportion_to_a_backlog() {
     fs::copy(repository().join("benches/mailing.toml"), dir.path("mailing.toml")).unwrap();
     let [small, large] = [50, 500].map(|faxes| {
         let node = format!("ring=sh -c 'tee -a {faxes}.jsonl | python3 node.py'");
-        let command = format!("run mailing.toml --policy ring --set mailing.batch={faxes}");
-        let output = dir.run(arguments(&command, &node));
-        assert!(output.stdout.contains(&format!("All {faxes} faxes were delivered")), "{output:?}");
+        let command = format!("run mailing.toml --json --policy ring --set mailing.batch={faxes}");
+        assert_eq!(dir.run(arguments(&command, &node)).json()["faxes"]["delivered"], faxes);
         fs::metadata(dir.path(&format!("{faxes}.jsonl"))).unwrap().len()
     });
     assert!(large <= 20 * small, "{small} and {large} bytes");
@@ -303,7 +302,7 @@ fn study_notices_a_changed_script_behind_a_shell() {
         };
         assert_eq!([compare().code, compare().code], [0, 0]);
         fs::write(dir.path("node.py"), fixed_ring()).unwrap();
-        assert!(compare().expect_error(2).contains("a different program"), "{node}");
+        assert!(compare().expect_error(2).contains("--force"), "{node}");
     }
 }
 
@@ -547,17 +546,15 @@ fn stored_runs_are_used_only_with_the_same_node() {
     // A folder never starts its node, but names it.
     assert_eq!(dir.faxsim("merge study").code, 0);
     assert!(
-        dir.faxsim("merge failures")
-            .expect_error(2)
-            .contains("add --node \"ring=python3 node.py\"")
+        dir.faxsim("merge failures").expect_error(2).contains("--node \"ring=python3 node.py\"")
     );
     assert!(dir.run_node("merge failures").stdout.contains("server14"));
 
     let with_argument = dir.run(arguments(compare, "ring=python3 node.py --fast"));
-    assert!(with_argument.expect_error(2).contains("a different program"));
+    assert!(with_argument.expect_error(2).contains("--force"));
     fs::write(dir.path("limits.py"), "QUEUE = 10\n").unwrap();
     for command in [compare, failover, "merge failures"] {
-        assert!(dir.run_node(command).expect_error(2).contains("a different program"), "{command}");
+        assert!(dir.run_node(command).expect_error(2).contains("--force"), "{command}");
     }
     dir.run_node(plan);
     assert!(stored_runs() > runs_of_first_plan);
@@ -594,7 +591,7 @@ fn commands_of_a_new_python_project_work() {
     };
     assert_eq!(exit_code(commands[0]), Some(1), "the first command finds the bug");
     fs::write(dir.path("mine/node.py"), apply_documented_fix(&read("node.py"), "node.py")).unwrap();
-    for command in commands {
+    for command in first_if_quick(1, commands) {
         assert_eq!(exit_code(command), Some(0), "{command}");
     }
 }

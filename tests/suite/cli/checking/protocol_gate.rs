@@ -4,6 +4,8 @@ use std::fs;
 
 use serde_json::Value as Json;
 
+use super::results::TestResults;
+use super::results::Verdict::{self, Passed, Vacuous};
 use crate::cli::{CommandOutput, OFFICE, TestDir};
 use crate::support::size::first_if_quick;
 use crate::support::{programs, tools};
@@ -29,6 +31,11 @@ impl TestDir {
         self.run(command_line.split_whitespace().chain(["--node", &node]))
     }
 
+    fn test_steal(&self, bugs: &str, arguments: &str) -> TestResults {
+        let node = format!("steal=python3 steal.py {bugs}");
+        self.test_with(arguments.split_whitespace().chain(["--node", &node]))
+    }
+
     fn run_lease(&self, bug: &str, command_line: &str) -> CommandOutput {
         let words = format!("{command_line} --policy lease --set settings.lease.bug={bug}");
         let mut command = self.command_for(programs::example("lease"), words.split_whitespace());
@@ -43,16 +50,27 @@ pub(super) fn assert_result(output: &CommandOutput, code: i32, text: &str) {
     assert!(output.code == code && has_text, "{text}: exit {}\n{stdout}{stderr}", output.code);
 }
 
+/// Asserts that `faxsim test` has passed a saved log after a search, which counts its states.
+#[track_caller]
+pub(super) fn assert_searched_again(output: &CommandOutput) {
+    assert_result(output, 0, " states");
+}
+
+#[track_caller]
+fn assert_check(results: &TestResults, name: &str, verdict: Verdict) {
+    assert_eq!(results.check_with(name).verdict, verdict, "{results:#?}");
+}
+
 #[test]
 fn one_command_passes_the_protocol_and_fails_each_planted_bug() {
     let cases = [
-        ("", 0, "sometimes a fax is stolen, under steal: reached"),
+        ("", 0, "a fax is stolen"),
         ("no-abort", 1, "no undetected duplicates"),
         ("no-cancel", 1, "every job completes"),
         ("deletes-early", 1, "no fax is lost"),
         ("two-leases", 1, "has granted several leases"),
         ("stale-lease", 1, "still holds a lease"),
-        ("never-steals", 1, "a fax is stolen, under steal: never reached"),
+        ("never-steals", 1, "a fax is stolen"),
         ("raises", 1, "AssertionError"),
         ("global-state", 3, "hidden state"),
     ];
@@ -61,7 +79,8 @@ fn one_command_passes_the_protocol_and_fails_each_planted_bug() {
         assert_result(&dir.run_steal(bug, "test office.toml --junit results.xml"), code, cause);
         if code != 3 {
             let junit = fs::read_to_string(dir.path("results.xml")).unwrap();
-            assert_eq!(junit.contains("<failure"), code == 1, "{junit}");
+            let mut failures = junit.split("<testcase").filter(|case| case.contains("<failure"));
+            assert_eq!(failures.any(|case| case.contains(cause)), code == 1, "{junit}");
         }
     }
 }
@@ -70,8 +89,9 @@ fn one_command_passes_the_protocol_and_fails_each_planted_bug() {
 fn own_invariants_are_checked_without_being_asked_for() {
     let Some(dir) = with_steal(&expecting("that = \"lost == 0\"")) else { return };
     assert_result(&dir.run_steal("two-leases", "test ."), 1, "has granted several leases");
-    assert_result(&dir.run_steal("", "test ."), 0, "own invariants, under steal");
-    assert_result(&dir.faxsim("test . --policy patent"), 0, "\n1 passed");
+    // Besides the claim, these are the own invariants, a `sometimes`, and that a run settles.
+    assert_eq!(dir.test_steal("", ".").verdicts(), [Passed; 4]);
+    assert_eq!(dir.test(". --policy patent").verdicts(), [Passed]);
 }
 
 #[test]
@@ -79,11 +99,11 @@ fn saved_log_with_skipped_steps_is_searched_again() {
     let Some(dir) = with_steal(&expecting("counterexamples = \"fixed\"")) else { return };
     assert_eq!(dir.run_steal("no-abort", "check --out fixed").code, 1);
     assert_result(&dir.run_steal("no-abort", "test office.toml"), 1, "no undetected duplicates");
-    assert_result(&dir.run_steal("", "test office.toml"), 0, "so searched");
+    assert_searched_again(&dir.run_steal("", "test office.toml"));
     // These fixes also make steps of the log impossible, but bring another bug.
     assert_result(&dir.run_steal("deletes-early", "test office.toml"), 1, "no fax is lost");
     assert_result(&dir.run_steal("no-cancel", "test office.toml"), 1, "every job completes");
-    assert_result(&dir.run_steal("", "test fixed"), 4, "not checked: the counterexample");
+    assert_result(&dir.run_steal("", "test fixed"), 4, "`counterexamples`");
 }
 
 #[test]
@@ -99,7 +119,7 @@ fn exception_gives_a_log_that_shows_state_and_standard_error() {
             assert_result(&story, 1, text);
         }
         assert_result(&dir.run_steal("raises", &format!("test {log}")), 1, "AssertionError");
-        assert_result(&dir.run_steal("", &format!("test {log}")), 0, "stays fixed");
+        assert_eq!(dir.test_steal("", log).verdicts(), [Passed]);
     }
 }
 
@@ -116,7 +136,7 @@ fn result_says_what_was_checked_and_what_never_occurred() {
         assert_result(&other, 0, "Policy hardened");
         assert_result(&other, 0, "the node `steal` was never used");
     }
-    assert_result(&dir.run_steal("", "run office.toml"), 0, "the node `steal` was never used");
+    assert_result(&dir.run_steal("", "run office.toml"), 0, "`steal`");
     assert_result(&dir.run_steal("no-abort global-state", "check"), 3, "hidden state");
 }
 
@@ -138,9 +158,9 @@ fn golden_record_notices_a_renamed_message() {
 #[test]
 fn rust_protocol_has_the_same_checks() {
     let cases = [
-        ("none", 0, "timers: Expiry"),
+        ("none", 0, "Expiry"),
         ("stale-lease", 1, "every lease ends"),
-        ("idle", 1, "never reached"),
+        ("idle", 1, "sometimes"),
         ("panics", 1, "the lease has expired"),
         ("loops", 1, "in a loop"),
         ("global-state", 3, "hidden state"),
@@ -161,7 +181,11 @@ fn built_in_invariants_judge_the_runs_of_a_scenario() {
     fs::write(dir.path("office.toml"), scenario + "invariants = true\n").unwrap();
     let test = "test office.toml --filter invariants";
     assert_result(&dir.faxsim(test), 1, "no undetected duplicates");
-    assert_result(&dir.faxsim(&format!("{test} --policy hardened")), 0, "under hardened");
+    assert_check(
+        &dir.test("office.toml --filter invariants --policy hardened"),
+        "hardened",
+        Passed,
+    );
 }
 
 fn with_lease_of(seconds: u32) -> String {
@@ -173,7 +197,7 @@ fn eventually_waits_for_long_timers_and_needs_a_run_that_settles() {
     let scenario = expecting("invariants = true\nfuzz = { runs = 3 }");
     let Some(dir) = with_steal(&scenario) else { return };
     fs::write(dir.path("steal.py"), with_lease_of(3 * 86_400)).unwrap();
-    assert_result(&dir.run_steal("", "test office.toml"), 0, "\"eventually\" was tested");
+    assert_check(&dir.test_steal("", "office.toml").expect_code(0), "settles", Passed);
     let countdown = STEAL.replace(
         "    if name == \"Lease\":\n",
         r#"    if name == "Lease":
@@ -184,10 +208,10 @@ fn eventually_waits_for_long_timers_and_needs_a_run_that_settles() {
     );
     assert_ne!(countdown, STEAL);
     fs::write(dir.path("steal.py"), countdown).unwrap();
-    assert_result(&dir.run_steal("", "test office.toml"), 0, "\"eventually\" was tested");
+    assert_check(&dir.test_steal("", "office.toml").expect_code(0), "settles", Passed);
     let permanent_fault = "invariants = true\n[[faults]]\npart = \"s3\"\nat = \"30 min\"";
     fs::write(dir.path("office.toml"), expecting(permanent_fault)).unwrap();
-    assert_result(&dir.run_steal("", "test office.toml"), 4, "settles, under steal: never reached");
+    assert_check(&dir.test_steal("", "office.toml").expect_code(4), "settles", Vacuous);
 }
 
 #[test]
@@ -197,7 +221,7 @@ fn changed_timing_does_not_pass_for_a_fix() {
     assert_eq!(dir.run_steal("stale-lease", "fuzz office.toml --runs 5").code, 1);
     fs::write(dir.path("steal.py"), with_lease_of(2)).unwrap();
     assert_result(&dir.run_steal("stale-lease", "test office.toml"), 1, "still holds a lease");
-    assert_result(&dir.run_steal("", "test office.toml"), 0, "at other times");
+    assert_check(&dir.test_steal("", "office.toml").expect_code(0), ".log", Passed);
     let start = r#"scenario = "office.toml"
 seed = 1
 length = "11 h"

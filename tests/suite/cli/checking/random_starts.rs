@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value as Json;
 
-use super::protocol_gate::assert_result;
+use super::protocol_gate::{assert_result, assert_searched_again};
 use crate::cli::{CommandOutput, OFFICE, TestDir};
 use crate::support::size::first_if_quick;
 use crate::support::tools;
@@ -64,5 +64,5 @@ fn log_whose_draw_is_no_longer_possible_is_searched_again() {
     let result = search(&dir, "3 2 2", "");
     fs::write(dir.path("draw.log"), result["violations"][0]["log"].as_str().unwrap()).unwrap();
     assert_result(&run(&dir, "2 1 1", "test draw.log"), 1, "drew [1, 1]");
-    assert_result(&run(&dir, "2", "test draw.log"), 0, "so searched");
+    assert_searched_again(&run(&dir, "2", "test draw.log"));
 }

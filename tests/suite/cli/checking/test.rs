@@ -6,6 +6,8 @@
 use std::fs;
 use std::process::Stdio;
 
+use super::results::Verdict::{Failed, Invalid, Passed, Undecided, Vacuous};
+use super::results::{TestResults, numbers_in, option_value};
 use crate::cli::{CommandOutput, OFFICE, TestDir, native};
 #[cfg(unix)]
 use crate::cli::{endless_office, interrupt};
@@ -38,6 +40,17 @@ impl CommandOutput {
     }
 }
 
+/// Tests `office` with these `expectations`.
+fn test_expectations(office: &str, expectations: &[&str]) -> TestResults {
+    TestDir::new(&with_expectations(office, expectations)).test("office.toml")
+}
+
+/// Returns the value of `metric` in the run that `command` makes.
+fn metric_of_run(dir: &TestDir, command: &str, metric: &str) -> f64 {
+    let results = dir.faxsim(&format!("{command} --json --causes none")).json();
+    results["metrics"][metric].as_f64().expect(metric)
+}
+
 /// Runs `faxsim` with additional environment variables.
 pub(super) fn run_with_env(
     dir: &TestDir,
@@ -50,24 +63,23 @@ pub(super) fn run_with_env(
 
 #[test]
 fn passing_expectations_show_the_observed_value() {
-    let office = with_expectations(
-        OFFICE,
-        &[
-            "that = \"lost == 0\"",
-            "that = \"delivery_time.p95 < 10 min\"",
-            "that = \"server14.disk.max <= 20 MiB\"",
-            "that = \"server14.lines_busy.mean < 1 erlang\"",
-        ],
-    );
-    let dir = TestDir::new(&office);
-    let text = dir.faxsim("test office.toml").expect_verdict(0);
-    let lines: Vec<_> = text.lines().collect();
-    assert_eq!(lines[0], "ok    office.toml: lost == 0: 0");
-    assert!(lines[1].starts_with("ok    office.toml: delivery_time.p95 < 10 min: "), "{text}");
-    assert!(lines[1].ends_with(" s") && lines[2].ends_with(" B"), "{text}");
-    assert!(lines[3].ends_with(" erlang"), "{text}");
-    assert_eq!(lines[4..], ["", "4 passed"]);
+    let claims = [
+        ("lost", "== 0"),
+        ("delivery_time.p95", "< 10 min"),
+        ("server14.lines_busy.mean", "< 1 erlang"),
+    ];
+    let names = claims.map(|(metric, limit)| format!("{metric} {limit}"));
+    let dir = TestDir::new(&with_expectations(OFFICE, &[&format!("that = {names:?}")]));
+    dir.faxsim("test office.toml").expect_verdict(0);
     assert_eq!(dir.file_names(), ["office.toml"]);
+    let results = dir.test("office.toml").expect_code(0);
+    assert_eq!(results.verdicts(), [Passed; 3]);
+    for (name, (metric, _)) in names.iter().zip(claims) {
+        let seen = results.check_with(name).value();
+        let expected = metric_of_run(&dir, "run office.toml", metric);
+        // Times of over a minute are rounded to whole seconds.
+        assert!((seen - expected).abs() <= 0.01 * expected, "{metric}: {seen}, not {expected}");
+    }
 }
 
 #[test]
@@ -75,51 +87,37 @@ fn failing_expectation_shows_its_line_and_a_replay_command() {
     let office =
         with_expectations(OFFICE, &["that = \"offered == 3\"", "that = \"takeovers < 1\""]);
     let dir = TestDir::new(&office);
-    let text = dir.faxsim("test office.toml").expect_verdict(1);
-    let line = line_of(&office, "takeovers < 1");
+    let results = dir.test("office.toml").expect_code(1);
+    assert_eq!(results.verdicts(), [Passed, Failed]);
+    let failure = &results.checks[1];
+    assert_eq!((failure.line, &*failure.seen), (Some(line_of(&office, "takeovers < 1")), "1"));
+    assert_eq!(results.commands("run"), ["run office.toml"]);
     // The report includes the story (the event log in sentences) of the fax that a peer took over.
     let command = "trace office.toml --job 2 --format story";
+    assert_eq!(results.commands("trace"), [command]);
     let story = dir.faxsim(command).expect_success();
     let story = story.lines().map(|line| format!("    {line}\n")).collect::<Vec<_>>().concat();
-    let report = format!(
-        "\nFAIL office.toml:{line}: takeovers < 1\n  expected  takeovers < 1\n  seen      1\n  \
-         replay    faxsim run office.toml\n  fax       job 2, from faxsim {command}\n{story}\n\
-         1 passed, 1 failed\n"
-    );
-    assert!(text.ends_with(&report), "{text}");
+    assert!(results.output.stdout.contains(&story), "{results:#?}");
 }
 
 #[test]
 fn mean_is_checked_by_confidence_interval_and_names_worst_seed() {
-    let dir = TestDir::new(&with_expectations(
-        &busy_office(),
-        &[
-            "that = \"offered > 10\"\nreplications = 10",
-            "that = \"offered > 500\"\nreplications = 10",
-        ],
-    ));
-    let text = dir.faxsim("test office.toml").expect_verdict(1);
-    assert!(text.starts_with("ok    office.toml: offered > 10, mean of 10 runs: "), "{text}");
-    let failure_report = text.split("\n\nFAIL ").nth(1).unwrap();
-    assert!(failure_report.contains("\n  expected  offered > 500, mean of 10 runs\n"), "{text}");
-    assert!(failure_report.contains(", 95 % interval "), "{text}");
+    let expectation = "that = [\"offered > 10\", \"offered > 500\"]\nreplications = 10";
+    let dir = TestDir::new(&with_expectations(&busy_office(), &[expectation]));
+    let results = dir.test("office.toml").expect_code(1);
+    assert_eq!(results.verdicts(), [Passed, Failed]);
+    let offered: Vec<_> = (1..=10)
+        .map(|seed| metric_of_run(&dir, &format!("run office.toml --seed {seed}"), "offered"))
+        .collect();
+    let mean = offered.iter().sum::<f64>() / 10.0;
+    assert!((results.checks[1].value() - mean).abs() < 0.01, "{mean}: {results:#?}");
     // The replay command reproduces the worst run.
-    let worst = failure_report.lines().find_map(|line| line.strip_prefix("  worst     ")).unwrap();
-    let (value, seed) = worst.split_once(", with seed ").unwrap();
-    assert!(
-        failure_report.contains(&format!("  replay    faxsim run office.toml --seed {seed}\n"))
-    );
-    dir.faxsim(&format!("run office.toml --seed {seed} --out out")).expect_success();
-    let metrics = fs::read_to_string(dir.path("out/data/metrics.csv")).unwrap();
-    assert!(metrics.contains(&format!("\noffered,{value},faxes\n")), "{worst}\n{metrics}");
+    let replayed = metric_of_run(&dir, results.commands("run")[0], "offered");
+    assert!(offered.iter().all(|&count| replayed <= count), "{replayed}: {offered:?}");
     // With the mean itself as the limit, the result is inconclusive.
-    let mean = failure_report.split("seen      ").nth(1).unwrap().split(',').next().unwrap();
-    let inconclusive_expectation = format!("that = \"offered < {mean}\"\nreplications = 10");
-    let dir = TestDir::new(&with_expectations(&busy_office(), &[&inconclusive_expectation]));
-    let text = dir.faxsim("test office.toml").expect_verdict(5);
-    assert!(text.starts_with("NOT DECIDED  office.toml: "), "{text}");
-    assert!(text.contains("\n  fix       set `replications` above 10"), "{text}");
-    assert!(text.ends_with("\n1 not decided\n"), "{text}");
+    let inconclusive = format!("that = \"offered < {mean}\"\nreplications = 10");
+    let results = test_expectations(&busy_office(), &[&inconclusive]).expect_code(5);
+    assert_eq!(results.verdicts(), [Undecided]);
 }
 
 #[test]
@@ -128,15 +126,9 @@ fn exact_value_must_lie_in_the_confidence_interval() {
     // mean of a metric.
     let expectation = "that = [\"offered ~ 80\", \"offered ~ 120\"]\nreplications = 20";
     let office = with_expectations(&busy_office(), &[expectation]);
-    let dir = TestDir::new(&office);
-    let text = dir.faxsim("test office.toml").expect_verdict(1);
-    assert!(text.starts_with("ok    office.toml: offered ~ 80, mean of 20 runs: "), "{text}");
-    assert!(text.contains(", 99 % interval "), "{text}");
-    let line = line_of(&office, "offered ~ 120");
-    let failure_heading = format!("\nFAIL office.toml:{line}: offered ~ 120, mean of 20 runs\n");
-    assert!(text.contains(&failure_heading), "{text}");
-    assert!(text.ends_with("\n1 passed, 1 failed\n"), "{text}");
-    assert!(!text.contains("sampling error"), "the miss is too large for sampling error: {text}");
+    let results = TestDir::new(&office).test("office.toml").expect_code(1);
+    assert_eq!(results.verdicts(), [Passed, Failed]);
+    assert_eq!(results.checks[1].line, Some(line_of(&office, "offered ~ 120")));
     // `allowance` is how far the exact value may lie outside the interval, as a fraction of that
     // value.
     let with_allowance = expectation.replace("replications", "allowance = 0.4\nreplications");
@@ -151,93 +143,62 @@ fn full_option_uses_longer_runs_for_exact_values() {
     let expectation = "that = \"offered ~ 160\"\nreplications = 5\nwithin = 0.2\n\n[full]\nlength = \"8 h\"\nreplications = 20";
     let dir = TestDir::new(&with_expectations(&busy_office(), &[expectation]));
     dir.faxsim("test office.toml").expect_verdict(1);
-    let text = dir.faxsim("test office.toml --full").expect_verdict(0);
-    assert!(text.starts_with("ok    office.toml: offered ~ 160, mean of 20 runs: "), "{text}");
+    let results = dir.test("office.toml --full").expect_code(0);
+    assert_eq!(numbers_in(&results.checks[0].name), [160, 20], "the value and the runs");
     let strict_expectation = expectation.replace("within = 0.2", "within = 0.0001");
     let dir = TestDir::new(&with_expectations(&busy_office(), &[&strict_expectation]));
-    let text = dir.faxsim("test office.toml --full").expect_verdict(5);
-    assert!(text.contains(
-        "  fix       use more or longer runs: the confidence interval must be within 0.016"
-    ));
-    assert!(text.contains("  replay    faxsim run office.toml --set \"length=8 h\"\n"), "{text}");
+    let results = dir.test("office.toml --full").expect_code(5);
+    // This is the half-width that is needed: 0.0001 of 160.
+    assert!(results.output.stdout.contains(" 0.016"), "{results:#?}");
+    assert_eq!(results.commands("run"), ["run office.toml --set \"length=8 h\""]);
 }
 
 #[test]
 fn expectation_can_override_scenario_values() {
     let with_override = "that = \"offered > 100\"\nset = [\"length=40 h\"]\npolicy = [\"patent\"]";
-    let dir = TestDir::new(&with_expectations(
-        &busy_office(),
-        &["that = \"offered < 120\"", with_override],
-    ));
-    let text = dir.faxsim("test office.toml").expect_verdict(0);
-    assert!(
-        text.contains("\nok    office.toml: offered > 100, length=40 h, under patent: "),
-        "{text}"
-    );
+    let results = test_expectations(&busy_office(), &["that = \"offered < 120\"", with_override]);
+    assert_eq!(results.verdicts(), [Passed; 2]);
+    // 20 faxes an hour make 800, with a standard deviation of 28 in one run.
+    let offered = results.check_with("length=40 h").value();
+    assert!((offered - 800.0).abs() < 28.0, "{offered}");
 }
 
 #[test]
 fn expectation_can_list_other_policies() {
     let expectation =
         "that = \"takeovers > 0\"\npolicy = [\"patent\", \"hardened\", \"conventional\"]";
-    let dir = TestDir::new(&with_expectations(OFFICE, &[expectation]));
-    let text = dir.faxsim("test office.toml").expect_verdict(1);
-    let verdicts: Vec<_> = text.lines().take(3).collect();
-    assert_eq!(
-        verdicts,
-        [
-            "ok    office.toml: takeovers > 0, under patent: 1",
-            "ok    office.toml: takeovers > 0, under hardened: 1",
-            "FAIL  office.toml: takeovers > 0, under conventional: 0",
-        ]
-    );
-    assert!(
-        text.contains("replay    faxsim run office.toml --set policy=conventional\n"),
-        "{text}"
-    );
+    let results = test_expectations(OFFICE, &[expectation]).expect_code(1);
+    assert_eq!(results.verdicts(), [Passed, Passed, Failed]);
+    for (policy, takeovers) in [("patent", "1"), ("hardened", "1"), ("conventional", "0")] {
+        assert_eq!(results.check_with(policy).seen, takeovers);
+    }
+    assert_eq!(results.commands("run"), ["run office.toml --set policy=conventional"]);
 }
 
 #[test]
 fn expectation_on_a_metric_without_a_value_is_vacuous() {
-    let expectation = "that = \"internal.delivery_time.max < 1 h\"";
-    let text = TestDir::new(&with_expectations(OFFICE, &[expectation]))
-        .faxsim("test office.toml")
-        .expect_verdict(4);
-    assert!(text.contains("seen      internal.delivery_time.max has no value"), "{text}");
-    let text = TestDir::new(&with_expectations(OFFICE, &["that = \"outage.held == 0\""]))
-        .faxsim("test office.toml")
-        .expect_verdict(4);
-    assert!(text.contains("outage.held has no value, because no fault is active"), "{text}");
-    // Without internal traffic, `internal.lost` has no value.
-    let internal = ["that = \"internal.lost == 0\"", "that = \"internal.offered == 0\""];
-    let text = TestDir::new(&with_expectations(OFFICE, &internal))
-        .faxsim("test office.toml")
-        .expect_verdict(4);
-    assert!(text.contains("seen      internal.lost has no value"), "{text}");
-    assert!(text.contains("ok    office.toml: internal.offered == 0: 0\n"), "{text}");
+    // The office has neither internal traffic nor a fault.
+    let claims = "that = ['internal.delivery_time.max < 1 h', 'outage.held == 0', 'internal.lost == 0', 'internal.offered == 0']";
+    let results = test_expectations(OFFICE, &[claims]).expect_code(4);
+    assert_eq!(results.verdicts(), [Vacuous, Vacuous, Vacuous, Passed]);
     let no_traffic_after_warm_up =
         OFFICE.replace("length = \"20 min\"", "length = \"20 min\"\nwarm-up = \"15 min\"");
-    let text =
-        TestDir::new(&with_expectations(&no_traffic_after_warm_up, &["that = \"lost == 0\""]))
-            .faxsim("test")
-            .expect_verdict(4);
-    assert!(text.contains("\n  seen      no faxes were submitted\n"), "{text}");
+    let results = test_expectations(&no_traffic_after_warm_up, &["that = \"lost == 0\""]);
+    assert_eq!(results.expect_code(4).verdicts(), [Vacuous]);
 }
 
 #[test]
 fn named_scenario_without_checks_is_vacuous() {
     let dir = TestDir::new(OFFICE);
-    let text = dir.faxsim("test office.toml").expect_verdict(4);
-    let expected = "\nVACUOUS office.toml: scenario\n  the scenario has no expectations and no golden record; \
-                add an [[expect]] table, or run\n  faxsim test office.toml --bless\n";
-    assert!(text.contains(expected), "{text}");
+    let results = dir.test("office.toml").expect_code(4);
+    assert_eq!(results.verdicts(), [Vacuous]);
+    assert_eq!(results.commands("test"), ["test office.toml --bless"]);
     // When a folder is tested, such a scenario is skipped.
     let stderr = dir.faxsim("test").expect_error(4);
-    assert!(stderr.contains("add [[expect]] to a scenario"), "{stderr}");
+    assert!(stderr.contains("[[expect]]"), "{stderr}");
     fs::write(dir.path("other.toml"), with_expectations(OFFICE, &["that = \"lost == 0\""]))
         .unwrap();
-    let text = dir.faxsim("test").expect_verdict(0);
-    assert!(text.ends_with("\n1 passed\n"), "{text}");
+    assert_eq!(dir.test("").expect_code(0).verdicts(), [Passed]);
 }
 
 #[test]
@@ -245,19 +206,19 @@ fn invalid_scenario_is_reported_and_the_others_still_run() {
     let dir = TestDir::new(&with_expectations(OFFICE, &["that = \"lost == 0\""]));
     let invalid = with_expectations(OFFICE, &["that = \"delivery_time.p59 < 2 min\""]);
     fs::write(dir.path("wrong.toml"), &invalid).unwrap();
-    let text = dir.faxsim("test").expect_verdict(2);
+    let results = dir.test("").expect_code(2);
+    assert_eq!(results.verdicts(), [Passed, Invalid]);
     let line = line_of(&invalid, "p59");
-    let expected = format!(
-        "\nWRONG wrong.toml:{line}: scenario\n  wrong.toml:{line}:9: unknown metric \
-         `delivery_time.p59`; did you mean `delivery_time.p50`?\n"
-    );
-    assert!(text.contains(&expected), "{text}");
-    assert!(text.ends_with("\n1 passed, 1 invalid\n"), "{text}");
+    let error = &results.checks[1];
+    assert_eq!((&*error.file, error.line), ("wrong.toml", Some(line)));
+    for expected in [&format!("wrong.toml:{line}:9:"), "`delivery_time.p59`", "`delivery_time.p50`"]
+    {
+        assert!(error.seen.contains(expected), "{error:?}");
+    }
     // No filter hides an invalid scenario, because its expectations are unknown.
-    let text = dir.faxsim("test --filter lost").expect_verdict(2);
-    assert!(text.ends_with("\n1 passed, 1 invalid\n"), "{text}");
+    assert_eq!(dir.test("--filter lost").expect_code(2).verdicts(), [Passed, Invalid]);
     let stderr = dir.faxsim("test nowhere").expect_error(2);
-    assert_eq!(stderr, "error: nowhere: no such file or folder\n");
+    assert!(stderr.starts_with("error: nowhere: "), "{stderr}");
 }
 
 #[test]
@@ -277,10 +238,9 @@ fn scenarios_with_checks_are_discovered_in_sorted_order() {
     assert_eq!(dir.faxsim("test ./ b a/of.toml --list").expect_success(), all_checks);
     let filtered = dir.faxsim(&native("test --list --filter b/of.toml")).expect_success();
     assert_eq!(filtered, native("b/of.toml: lost == 0\nb/of.toml: late == 0\n"));
-    let text = dir.faxsim("test a b --filter late").expect_verdict(0);
-    assert!(text.ends_with("\n2 passed\n"), "{text}");
+    assert_eq!(dir.test("a b --filter late").expect_code(0).verdicts(), [Passed; 2]);
     let stderr = dir.faxsim("test --filter happiness").expect_error(4);
-    assert!(stderr.contains("no check has `happiness` in its name"), "{stderr}");
+    assert!(stderr.contains("`happiness`"), "{stderr}");
     // The output must not depend on the order in which threads finish.
     let outputs: Vec<_> = (0..5).map(|_| dir.faxsim("test").expect_verdict(0)).collect();
     assert!(outputs.iter().all(|output| *output == outputs[0]));
@@ -291,7 +251,7 @@ fn rerun_failed_repeats_only_the_failed_checks() {
     let expectations = ["that = \"lost == 0\"", "that = \"takeovers == 0\""];
     let dir = TestDir::new(&with_expectations(OFFICE, &expectations));
     let stderr = dir.faxsim("test --rerun-failed").expect_error(4);
-    assert!(stderr.contains("omit --rerun-failed"), "{stderr}");
+    assert!(stderr.contains("--rerun-failed"), "{stderr}");
     // The failed checks are recorded in `.faxsim-failed`, except under CI.
     run_with_env(&dir, &[("CI", "true")], "test").expect_verdict(1);
     assert_eq!(dir.file_names(), ["office.toml"]);
@@ -306,8 +266,7 @@ fn rerun_failed_repeats_only_the_failed_checks() {
             "lan = \"lan1\"\nlines = 2\n[servers.server15]"
         });
     fs::write(dir.path("office.toml"), fixed).unwrap();
-    let text = dir.faxsim("test --rerun-failed").expect_verdict(0);
-    assert!(text.ends_with("\n1 passed\n"), "{text}");
+    assert_eq!(dir.test("--rerun-failed").expect_code(0).verdicts(), [Passed]);
     assert_eq!(dir.file_names(), ["office.toml"]);
 }
 
@@ -320,16 +279,10 @@ fn ci_gets_junit_xml_and_annotations() {
     let xml = fs::read_to_string(dir.path("results.xml")).unwrap();
     let case = "<testcase name=\"lost == 0\" classname=\"office\" time=\"0.";
     assert!(xml.contains(case), "{xml}");
-    assert!(
-        xml.contains("<failure message=\"1\" type=\"FAIL\">expected  takeovers &lt; 1"),
-        "{xml}"
-    );
+    assert_eq!(xml.matches("<failure message=\"1\" type=\"FAIL\">").count(), 1, "{xml}");
     let text = run_with_env(&dir, &[("GITHUB_ACTIONS", "true")], "test").expect_verdict(1);
     let line = line_of(&office, "takeovers < 1");
-    let annotation = format!(
-        "::error file=office.toml,line={line},title=FAIL%3A takeovers < 1::\
-         expected  takeovers < 1%0Aseen      1%0A"
-    );
+    let annotation = format!("::error file=office.toml,line={line},title=FAIL%3A takeovers < 1::");
     assert!(text.lines().any(|line| line.starts_with(&annotation)), "{text}");
     // Paths are relative to the repository root.
     fs::create_dir(dir.path("sub")).unwrap();
@@ -346,13 +299,13 @@ fn ci_gets_junit_xml_and_annotations() {
     let text = output.expect_verdict(1);
     assert!(text.contains("\n::error file=sub/office.toml,line="), "{text}");
     let summary = fs::read_to_string(dir.path("summary.md")).unwrap();
-    assert!(summary.starts_with("### faxsim test: 1 passed, 1 failed\n"), "{summary}");
+    assert_eq!(summary.matches("<details>").count(), 1, "{summary}");
     assert!(summary.contains("<code>sub/office.toml:") && summary.contains("takeovers &lt; 1"));
     fs::rename(dir.path("sub/office.toml"), dir.path("office.toml")).unwrap();
     let output = dir.faxsim("test --junit office.toml/results.xml");
     assert_eq!(output.code, 6, "{}", output.stderr);
     let stderr = dir.faxsim("test --junit office.toml").expect_error(2);
-    assert!(stderr.contains("office.toml exists and is not an unedited JUnit report"), "{stderr}");
+    assert!(stderr.contains("office.toml"), "{stderr}");
     assert_eq!(fs::read_to_string(dir.path("office.toml")).unwrap(), office);
 }
 
@@ -377,9 +330,10 @@ fn invalid_scenario_in_a_folder_is_not_skipped() {
     let dir = TestDir::new(&with_expectations(OFFICE, &["that = \"lost == 0\""]));
     fs::write(dir.path("misspelt.toml"), format!("{OFFICE}\n[[expects]]\nthat = 1\n")).unwrap();
     fs::write(dir.path("without.toml"), OFFICE).unwrap();
-    let text = dir.faxsim("test").expect_verdict(2);
-    assert!(text.contains("misspelt.toml: scenario: ") && text.contains("`expects`"), "{text}");
-    assert!(text.ends_with("\n1 passed, 1 invalid\n"), "{text}");
+    let results = dir.test("").expect_code(2);
+    assert_eq!(results.verdicts(), [Invalid, Passed]);
+    let error = &results.checks[0];
+    assert!(error.file == "misspelt.toml" && error.seen.contains("`expects`"), "{error:?}");
 }
 
 #[test]
@@ -389,13 +343,12 @@ fn scenarios_are_discovered_in_any_encoding_and_line_ending() {
     let utf16: Vec<_> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
     fs::write(dir.path("utf16.toml"), [b"\xff\xfe", &utf16[..]].concat()).unwrap();
     fs::write(dir.path("mac.toml"), text.replace('\n', "\r")).unwrap();
-    let stdout = dir.faxsim("test .").expect_verdict(0);
-    assert!(stdout.ends_with("\n3 passed\n"), "{stdout}");
+    assert_eq!(dir.test(".").expect_code(0).verdicts(), [Passed; 3]);
 
     fs::write(dir.path("utf16.toml"), utf16).unwrap();
-    let stdout = dir.faxsim("test .").expect_verdict(2);
-    assert!(stdout.contains("UTF-16 without a byte order mark"), "{stdout}");
-    assert!(stdout.ends_with("\n2 passed, 1 invalid\n"), "{stdout}");
+    let results = dir.test(".").expect_code(2);
+    assert_eq!(results.verdicts(), [Passed, Passed, Invalid]);
+    assert!(results.checks[2].seen.contains("UTF-16"), "{results:#?}");
 }
 
 /// A failed check stays on the rerun list after its text is edited, until it passes.
@@ -406,7 +359,7 @@ fn rerun_failed_includes_a_check_whose_limit_changed() {
     fs::write(dir.path("office.toml"), with_expectations(OFFICE, &["that = \"takeovers <= 1\""]))
         .unwrap();
     let stderr = dir.faxsim("test --rerun-failed --filter lost").expect_error(4);
-    assert!(stderr.contains("no failed check has `lost` in its name"), "{stderr}");
+    assert!(stderr.contains("`lost`"), "{stderr}");
     dir.faxsim("test --rerun-failed").expect_verdict(0);
     assert_eq!(dir.file_names(), ["office.toml"]);
 }
@@ -427,29 +380,25 @@ fn failing_metric_names_an_example_fax() {
     // The remote fax machine has one line, which the first fax occupies for more than a minute.
     let office = OFFICE.replace("lines = 2", "lines = 1");
     for (condition, expected_job) in [
-        ("delivery_time.max < 1 s", Some(3)),
-        ("incoming.delivery_time.max < 1 s", Some(3)),
-        ("within(1 min) >= 99 %", Some(2)),
+        ("delivery_time.max < 1 s", Some("3")),
+        ("incoming.delivery_time.max < 1 s", Some("3")),
+        ("within(1 min) >= 99 %", Some("2")),
         ("out.takeovers.share > 2", None),
         ("late > 3", None),
-        ("result_time.max < 1 s", Some(2)),
+        ("result_time.max < 1 s", Some("2")),
         ("server14.lines_busy.max < 1", None),
     ] {
-        let dir = TestDir::new(&with_expectations(&office, &[&format!("that = \"{condition}\"")]));
-        let text = dir.faxsim("test office.toml").expect_verdict(1);
-        let example_job = text.split("\n  fax       job ").nth(1);
+        let results =
+            test_expectations(&office, &[&format!("that = \"{condition}\"")]).expect_code(1);
         let example_job =
-            example_job.map(|rest| rest.split(',').next().unwrap().parse::<u32>().unwrap());
-        assert_eq!(example_job, expected_job, "{text}");
+            results.commands("trace").pop().and_then(|trace| option_value(trace, "--job"));
+        assert_eq!(example_job, expected_job, "{results:#?}");
     }
     // With several replications, the example fax comes from the worst run.
     let expectation = "that = \"delivery_time.max < 1 s\"\nreplications = 5";
-    let text = TestDir::new(&with_expectations(&busy_office(), &[expectation]))
-        .faxsim("test")
-        .expect_verdict(1);
-    let seed = text.split(", with seed ").nth(1).unwrap().lines().next().unwrap();
-    let expected = format!(", from faxsim trace office.toml --seed {seed} --job ");
-    assert!(text.contains(&expected), "{text}");
+    let results = test_expectations(&busy_office(), &[expectation]).expect_code(1);
+    let worst_seed = option_value(results.commands("run")[0], "--seed").unwrap();
+    assert_eq!(option_value(results.commands("trace")[0], "--seed"), Some(worst_seed));
 }
 
 #[test]
@@ -458,13 +407,12 @@ fn set_option_applies_to_all_scenarios() {
     // checks. `--set` skips the golden one.
     let dir = TestDir::new(&with_expectations(OFFICE, &["that = \"takeovers == 0\""]));
     dir.faxsim("test office.toml --filter golden --bless").expect_verdict(0);
-    assert!(dir.faxsim("test").expect_verdict(1).ends_with("\n1 passed, 1 failed\n"));
-    let text = dir.faxsim("test --set policy=conventional").expect_verdict(0);
-    assert_eq!(text, "ok    office.toml: takeovers == 0: 0\n\n1 passed\n");
-    let text = dir.faxsim("test --set policy=hardened").expect_verdict(1);
-    assert!(text.contains("  replay    faxsim run office.toml --set policy=hardened\n"), "{text}");
-    let text = dir.faxsim("test --set server99.lines=3").expect_verdict(2);
-    assert!(text.contains("`server99` is neither a key nor a name"), "{text}");
+    assert_eq!(dir.test("").expect_code(1).verdicts(), [Failed, Passed]);
+    assert_eq!(dir.test("--set policy=conventional").expect_code(0).verdicts(), [Passed]);
+    let results = dir.test("--set policy=hardened").expect_code(1);
+    assert_eq!(results.commands("run"), ["run office.toml --set policy=hardened"]);
+    let results = dir.test("--set server99.lines=3").expect_code(2);
+    assert!(results.checks[0].seen.contains("`server99`"), "{results:#?}");
     dir.faxsim("test --set policy=hardened --bless").expect_error(2);
 }
 
@@ -479,30 +427,21 @@ fn message_expectation_requires_the_given_order() {
     }
     let dir =
         dir_expecting("messages = [\"i\", \"j\", \"server14 server15 i lan\"]\nreplications = 2");
-    let text = dir.faxsim("test").expect_verdict(1);
-    let check_name = "a fax with i, then j, then server14 server15 i lan, in each of 2 runs";
-    let report = format!(
-        ": {check_name}\n  expected  a fax with i, then j, then server14 server15 i lan\n  seen      job 2 has j, and no \
-         server14 server15 i lan after it\n  replay    faxsim run office.toml --seed 1\n  fax       job 2, "
-    );
-    assert!(text.contains(&report), "{text}");
-    let text = dir_expecting("messages = \"w\"").faxsim("test").expect_verdict(1);
-    assert!(text.contains("\n  seen      no fax has w\n"), "{text}");
-    for (messages, expected) in [
-        ("\"s\"", ":12: no message about a fax has the letter `s`; "),
-        (
-            "\"a b\"",
-            ":12: `a b` is not a message; expected a message such as \"pc52 server14 a lan\"",
-        ),
-        (
-            "\"pc52 server41 a lan\"",
-            ":12: unknown client, server, queue or remote fax machine `server41`",
-        ),
-        ("[]", "this expectation is empty; add `that = ...`"),
+    let results = dir.test("").expect_code(1);
+    assert!(results.checks[0].seen.contains("server14 server15 i lan"), "{results:#?}");
+    assert_eq!(results.commands("run"), ["run office.toml --seed 1"]);
+    assert_eq!(option_value(results.commands("trace")[0], "--job"), Some("2"));
+    let results = dir_expecting("messages = \"w\"").test("").expect_code(1);
+    assert_eq!(results.commands("trace").len(), 0, "no fax comes near");
+    for (messages, column, offender) in [
+        ("\"s\"", ":12: ", "`s`"),
+        ("\"a b\"", ":12: ", "`a b`"),
+        ("\"pc52 server41 a lan\"", ":12: ", "`server41`"),
+        ("[]", ":1: ", "`that = ...`"),
     ] {
-        let text =
-            dir_expecting(&format!("messages = {messages}")).faxsim("test").expect_verdict(2);
-        assert!(text.contains(expected), "{expected}: {text}");
+        let results = dir_expecting(&format!("messages = {messages}")).test("").expect_code(2);
+        let error = &results.checks[0].seen;
+        assert!(error.contains(column) && error.contains(offender), "{error}");
     }
 }
 
@@ -511,10 +450,9 @@ fn message_expectation_requires_the_given_order() {
 fn suggested_commands_do_not_mistake_files_for_options() {
     let dir = TestDir::new("");
     fs::write(dir.path("-x.toml"), with_expectations(OFFICE, &["that = \"lost == 7\""])).unwrap();
-    let text = dir.faxsim("test -- -x.toml").expect_verdict(1);
-    let (_, command) = text.split_once("  replay    faxsim ").unwrap();
-    let command = command.lines().next().unwrap();
-    assert!(command.starts_with("run ./-x.toml"), "{text}");
+    let results = dir.test("-- -x.toml").expect_code(1);
+    let command = results.commands("run")[0];
+    assert_eq!(command, "run ./-x.toml");
     dir.faxsim(command).expect_success();
 }
 
@@ -547,4 +485,26 @@ fn the_sample_workflows_work() {
         let output = dir.faxsim(&command);
         assert_eq!(output.code, 0, "{command}: {}{}", output.stdout, output.stderr);
     }
+}
+
+/// The reports of checks are worded while their runs are evaluated, so this snapshot needs runs.
+#[test]
+fn wording_of_the_reports_of_checks() {
+    let claims = "that = ['server14.disk.max <= 20 MiB', 'outage.held == 0', 'internal.lost == 0', 'offered > 3']";
+    let dir = TestDir::new(&with_expectations(OFFICE, &[claims, "messages = 'w'"]));
+    dir.faxsim("test office.toml --filter golden --bless").expect_verdict(0);
+    let golden = fs::read_to_string(dir.path("office.golden")).unwrap();
+    fs::write(dir.path("office.golden"), golden.replace("\nlate = 0\n", "\nlate = 1\n")).unwrap();
+    fs::write(
+        dir.path("office.letters"),
+        "# A comment\npc52 server14 a lan\n...\npc52 server15 a lan\n",
+    )
+    .unwrap();
+    let sampled = "that = ['offered > 500', 'offered < 81', 'offered ~ 81']\nreplications = 10";
+    let random = with_expectations(&busy_office(), &[sampled, "that = 'lost == 0'"]);
+    fs::write(dir.path("random.toml"), random).unwrap();
+    fs::write(dir.path("unchecked.toml"), OFFICE).unwrap();
+    insta::assert_snapshot!(
+        dir.faxsim("test office.toml random.toml unchecked.toml").expect_verdict(1)
+    );
 }

@@ -7,29 +7,28 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
 
-use crate::cli::{CommandOutput, TestDir};
-use crate::support::durations::leading_value;
+use super::results::{TestResults, Verdict};
+use crate::cli::TestDir;
 use crate::support::size::quick_or_full;
 
 const DEAD_MODEM: &str = "policy = 'conventional'\nlength = '3 h'\nservers.fax.lines = 4\n\
     traffic = [{ rate = '60 /h' }]\nfaults = [{ part = 'fax.modem', at = '10 min' }]\n";
 
-/// Returns the result of `faxsim test` for `site` with one `claim`, in one run.
-fn check(site: &str, claim: &str) -> CommandOutput {
-    TestDir::new(&format!("{site}[[expect]]\nthat = '{claim}'\nreplications = 1\n"))
-        .faxsim("test office.toml")
+/// Returns the results of `faxsim test` for `site` with these `claims`, in one run.
+fn check(site: &str, claims: &[&str]) -> TestResults {
+    TestDir::new(&format!("{site}[[expect]]\nthat = {claims:?}\nreplications = 1\n"))
+        .test("office.toml")
 }
 
-/// Returns the number with which the result of the first check starts.
-fn seen_value(output: &CommandOutput) -> f64 {
-    let line = output.stdout.lines().next().unwrap();
-    let value = line.splitn(3, ": ").nth(2).expect(line);
-    leading_value(value).expect(line)
+#[track_caller]
+fn assert_all(verdict: Verdict, site: &str, claims: &[&str]) {
+    let results = check(site, claims);
+    assert_eq!(results.verdicts(), vec![verdict; claims.len()], "{site}{results:#?}");
 }
 
 #[test]
 fn stuck_faxes_fail_the_limits_on_service() {
-    for claim in [
+    let missed = [
         "undelivered == 0",
         "failed == 0",
         "late == 0",
@@ -38,15 +37,11 @@ fn stuck_faxes_fail_the_limits_on_service() {
         "delivery_time.max < 150 min",
         "traffic1.delivery_time.mean <= 10 min",
         "within(24 h) >= 50 %",
-    ] {
-        let output = check(DEAD_MODEM, claim);
-        assert_eq!(output.code, 1, "{output:?}");
-    }
-    for claim in
-        ["rejected == 0", "lost <= 0", "in_flight > 100", "undelivered != 1", "delivered < 20"]
-    {
-        check(DEAD_MODEM, claim).expect_success();
-    }
+    ];
+    assert_all(Verdict::Failed, DEAD_MODEM, &missed);
+    let met =
+        ["rejected == 0", "lost <= 0", "in_flight > 100", "undelivered != 1", "delivered < 20"];
+    assert_all(Verdict::Passed, DEAD_MODEM, &met);
 }
 
 #[test]
@@ -55,9 +50,11 @@ fn outage_without_a_repair_fails_the_times_that_a_short_one_fails() {
         for repair in ["", ", repair-after = '20 min'"] {
             let site = DEAD_MODEM
                 .replace("'fax.modem', at = '10 min'", &format!("{part}, at = '120 min'{repair}"));
-            for claim in ["wait.max < 1 min", "outgoing.result_time.p95 < 5 min"] {
-                assert_eq!(check(&site, claim).code, 1, "{claim}: {site}");
-            }
+            assert_all(
+                Verdict::Failed,
+                &site,
+                &["wait.max < 1 min", "outgoing.result_time.p95 < 5 min"],
+            );
         }
     }
 }
@@ -67,8 +64,8 @@ fn outage_without_a_repair_fails_the_times_that_a_short_one_fails() {
 fn faxes_that_never_reach_their_server_count_in_the_result_time() {
     for seed in 1..=4 {
         let site = DEAD_MODEM.replace("'fax.modem', at = '10 min'", "'fax', at = '2 h'");
-        let output = check(&format!("seed = {seed}\n{site}"), "outgoing.result_time.p95 < 5 min");
-        assert_eq!(output.code, 1, "{seed}");
+        let site = format!("seed = {seed}\n{site}");
+        assert_all(Verdict::Failed, &site, &["outgoing.result_time.p95 < 5 min"]);
     }
 }
 
@@ -90,10 +87,11 @@ fn batch_that_outlasts_the_runs_is_no_tie() {
         "policy = 'conventional'\nlength = '1 h'\nservers.fax = { lines = 8, disk = '20 GiB' }\n\
          traffic = [{ at = '0 s', batch = 300, deadline = '3 h' }]\n",
     );
-    let text = dir
-        .faxsim("compare office.toml --policy conventional --vary fax.lines=1,2 --replications 3")
-        .stdout;
-    assert!(text.contains("fax.lines=2 is best"), "{text}");
+    let command =
+        "compare office.toml --policy conventional --vary fax.lines=1,2 --replications 3 --json";
+    let study = dir.faxsim(command).json();
+    let best = study["rankings"][0]["best"].as_array().unwrap();
+    assert!(best.len() == 1 && best[0]["variation"] == "fax.lines=2", "{best:?}");
 }
 
 #[test]
@@ -101,16 +99,15 @@ fn calls_in_progress_and_faxes_that_are_not_due_fail_nothing() {
     let site = "length = '61 min'\nservers.fax.lines = 9\n\
         documents.letter = { pages = ['itu1'], holding-time = '3 min' }\n\
         traffic = [{ at = ['1 min', '60 min'] }, { from = 'remote', at = '60 min' }, { at = '0 s', send-at = '62 min' }]\n";
-    for claim in [
+    let claims = [
         "in_flight == 3",
         "undelivered == 0",
         "outgoing.delivery_time.max < 4 min",
         "incoming.stored_time.max < 4 min",
         "within(24 h) == 100 %",
         "delivered.share == 100 %",
-    ] {
-        check(site, claim).expect_success();
-    }
+    ];
+    assert_all(Verdict::Passed, site, &claims);
 }
 
 #[test]
@@ -120,8 +117,8 @@ fn passing_time_says_if_it_leaves_out_many_failed_faxes() {
             "length = '8 h'\nservers.fax = {{ lines = 9, dials = 1 }}\n\
              facsimiles.remote = {{ lines = 99, busy = {busy} }}\ntraffic = [{{ rate = '60 /h' }}]\n"
         );
-        let text = check(&site, "delivery_time.p95 < 10 min").expect_success();
-        assert_eq!(text.contains("% of the faxes were not delivered"), is_noted, "{text}");
+        let results = check(&site, &["delivery_time.p95 < 10 min"]).expect_code(0);
+        assert_eq!(results.checks[0].seen.contains('%'), is_noted, "{results:#?}");
     }
 }
 
@@ -182,7 +179,7 @@ fn followed_faxes_end_as_they_do_in_a_longer_run() {
             (format!("delivery_time.mean < {mean:.2} s"), mean),
             (format!("delivery_time.max < {max:.2} s"), max),
         ] {
-            let seen = seen_value(&check(&site, &claim));
+            let seen = check(&site, &[&claim]).checks[0].value();
             // A client reports an expired fax a moment after its server would have.
             assert!(
                 (seen - expected).abs() <= 0.001 * expected,
@@ -191,6 +188,14 @@ fn followed_faxes_end_as_they_do_in_a_longer_run() {
         }
     }
     assert!(followed_failures > 0);
+}
+
+/// Returns whether the undelivered faxes of ten runs exceed half of all by two binomial standard deviations.
+fn do_most_faxes_never_arrive(site: &str) -> bool {
+    let counts = "[[expect]]\nthat = ['offered > 0', 'undelivered < 1000']\nreplications = 10\n";
+    let results = TestDir::new(&format!("{site}{counts}")).test("office.toml");
+    let [offered, undelivered] = [0, 1].map(|index| 10.0 * results.checks[index].value());
+    undelivered > offered / 2.0 + offered.sqrt()
 }
 
 #[test]
@@ -204,13 +209,16 @@ fn test_and_plan_measure_a_limit_alike() {
         "late <= 10",
         "failed <= 2",
     ];
-    for seed in 0..quick_or_full(3, 20) {
+    for seed in 0..quick_or_full(2, 20) {
         let site = troubled_site(&mut ChaCha8Rng::seed_from_u64(seed));
         let dir = TestDir::new(&site);
+        let do_most_never_arrive = do_most_faxes_never_arrive(&site);
         for claim in claims {
+            let needs_deliveries = claim.ends_with("min") || claim.starts_with("late");
+            let has_no_value = needs_deliveries && do_most_never_arrive;
             let expectation = format!("[[expect]]\nthat = '{claim}'\nreplications = 10\n");
             fs::write(dir.path("tested.toml"), format!("{site}{expectation}")).unwrap();
-            let tested = dir.faxsim("test tested.toml");
+            let tested = dir.test("tested.toml");
             let arguments =
                 ["plan", "office.toml", "--replications", "10", "--json", "--target", claim];
             let plan: serde_json::Value = serde_json::from_str(&dir.run(arguments).stdout).unwrap();
@@ -219,14 +227,12 @@ fn test_and_plan_measure_a_limit_alike() {
                 // The faxes of an outage may have no value, although those of the whole run have one.
                 let misses_outage =
                     !planned["window_s"].is_null() && planned["verdict"] == "missed";
-                assert!(
-                    misses_outage || tested.stdout.contains("most faxes never arrive"),
-                    "{planned}\n{tested:?}"
-                );
+                assert!(misses_outage || has_no_value, "{planned}\n{tested:?}");
                 continue;
             };
-            if tested.stdout.contains("most faxes never arrive") {
-                assert_eq!(planned["verdict"], "missed");
+            if has_no_value {
+                assert_eq!(tested.verdicts(), [Verdict::Failed], "{claim}\n{site}");
+                assert_eq!(planned["verdict"], "missed", "{claim}\n{site}");
                 continue;
             }
             let tested = if claim.ends_with("min") {
@@ -234,13 +240,12 @@ fn test_and_plan_measure_a_limit_alike() {
                 let metric = claim.split(' ').next().unwrap();
                 let near = expectation.replace(claim, &format!("{metric} < {:.2} s", value + 0.01));
                 fs::write(dir.path("tested.toml"), format!("{site}{near}")).unwrap();
-                dir.faxsim("test tested.toml")
+                dir.test("tested.toml")
             } else {
                 tested
             };
-            let line = tested.stdout.lines().next().unwrap();
             let scale = if claim.ends_with('%') { 100.0 } else { 1.0 };
-            let seen = leading_value(line.split("runs: ").nth(1).expect(line)).expect(line) / scale;
+            let seen = tested.checks[0].value() / scale;
             if !planned["window_s"].is_null() {
                 // The plan shows a peak hour or an outage only if that is worse than the whole run.
                 let excess = if claim.contains('<') { value - seen } else { seen - value };

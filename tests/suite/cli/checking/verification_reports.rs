@@ -20,18 +20,19 @@ fn report_of_faxsim_test_leads_with_the_failed_checks() {
     let dir = TestDir::new(&office_with_failing_check());
     let output = dir.faxsim("test office.toml --report page");
     let without_report = dir.faxsim("test office.toml");
-    assert_eq!(
-        (output.code, &output.stdout),
-        (1, &(without_report.stdout + &native("Plots and report: page/index.html\n"))),
-        "a report changes nothing else"
+    assert_eq!(output.code, 1);
+    let addition =
+        output.stdout.strip_prefix(&without_report.stdout).expect("nothing else changes");
+    assert!(
+        addition.lines().count() == 1 && addition.contains(&native("page/index.html")),
+        "{addition}"
     );
     let expected_files =
         [".faxsim/origin.json", "data/checks.csv", "data/exact-values.csv", "index.html"];
     assert_eq!(file_names(&dir.path("page")), expected_files);
     let read = |name: &str| fs::read_to_string(dir.path("page").join(name)).unwrap();
     let page = read("index.html");
-    assert!(page.contains("<h1>1\u{a0}of 2\u{a0}checks failed.</h1>"), "{page}");
-    assert!(page.contains("expected  delivered == 7\nseen      3\n"), "{page}");
+    assert!(page.find("delivered == 7").unwrap() < page.find("lost == 0").unwrap(), "{page}");
     assert!(page.contains("faxsim test office.toml --report DIR"), "{page}");
     let rows = read("data/checks.csv");
     let rows: Vec<_> = rows.lines().collect();
@@ -69,7 +70,7 @@ fn exact_values_are_plotted() {
     assert!(dir.path("page/charts/exact-values.svg").exists());
     let values = fs::read_to_string(dir.path("page/data/exact-values.csv")).unwrap();
     let row = values.lines().nth(1).expect("one exact value");
-    assert!(row.starts_with("office.toml,\"offered ~ 7.7, mean of 3 runs\",7.7,"), "{row}");
+    assert!(row.starts_with("office.toml,\"offered ~ 7.7") && row.contains("\",7.7,"), "{row}");
 }
 
 /// The patent's protocol violates invariants. The `marks` files show the fuzzer's coverage.
