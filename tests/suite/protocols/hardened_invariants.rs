@@ -294,9 +294,15 @@ fn is_found_by_walks(mutant: Mutant, max_walks: u32) -> bool {
     })
 }
 
-#[test]
-fn walks_find_every_mutant() {
-    for &mutant in Mutant::ALL.iter().step_by(quick_or_full(5, 1)) {
-        assert!(is_found_by_walks(mutant, 10_000), "no walk finds {mutant}");
+mod experiments {
+    use super::*;
+
+    /// A walk reaches a rare bug by chance. `verification::mutants` replays a log of each mutant instead.
+    #[test]
+    #[ignore = "makes up to 10,000 walks for each mutant"]
+    fn walks_find_every_mutant() {
+        for &mutant in Mutant::ALL {
+            assert!(is_found_by_walks(mutant, 10_000), "no walk finds {mutant}");
+        }
     }
 }

@@ -15,9 +15,9 @@
 //!   `hardened` sends meanwhile, beyond those of the better baseline, excuses one caller. This is no
 //!   excuse for a second copy.
 //!
-//! An outgoing fax may also wait for as long as lines are kept for callers, if clearly fewer faxes are then
-//! undelivered. The sites have
-//! no slow links or disks, no drains, and no batch for a number with one line. `hard_days` holds every
+//! An outgoing fax may also wait for as long as lines are kept for callers, if the baseline keeps none, and clearly
+//! fewer faxes are then undelivered. The sites have no slow links or disks, no drains, and no batch for a number
+//! with one line. `hard_days` holds every
 //! policy to three laws on such stressed sites.
 
 mod hard_cases;
@@ -43,8 +43,8 @@ const DECIDING_SEEDS: Range<u64> = 1_000..1_100;
 const STAGES: [Range<u64>; 3] = [SCREENING_SEEDS, CONFIRMING_SEEDS, DECIDING_SEEDS];
 
 const ALL_CALLERS: f64 = f64::INFINITY;
-/// The time for which a fax leaves a line to callers, by default.
-const OVERDUE_MINUTES: f64 = 7.5;
+/// The default of `late-after`, which these sites keep.
+const LATE_AFTER_MINUTES: f64 = 30.0;
 
 const CONVENTIONAL: &[&str] = &["policy=conventional"];
 const PATENT: &[&str] = &["policy=patent"];
@@ -170,6 +170,8 @@ struct Service {
     blocked_callers: f64,
     /// The longest time that an outgoing fax took.
     backlog_minutes: f64,
+    /// The longest time for which an outgoing fax leaves idle lines to callers.
+    yielding_minutes: f64,
 }
 
 fn measure(text: &str, policy: &[&str], seeds: Range<u64>) -> Service {
@@ -177,6 +179,11 @@ fn measure(text: &str, policy: &[&str], seeds: Range<u64>) -> Service {
     let loaded = scenario::parse("site.toml", text, &Overrides { seed: None, set });
     let mut scenario = loaded.unwrap_or_else(|error| panic!("{error}\n{text}")).scenario;
     let (mut service, runs) = (Service::default(), (seeds.end - seeds.start) as f64);
+    if policy.contains(&ONE_COPY[0]) {
+        // `hardened` keeps lines for callers until a fax is overdue, which is after a quarter of its time limit
+        // (docs/policies.md, "Lines for callers").
+        service.yielding_minutes = LATE_AFTER_MINUTES / 4.0;
+    }
     for seed in seeds {
         scenario.seed = seed;
         let run = simulation::run(&scenario, &mut (), &mut |_| true).expect("the run ends");
@@ -207,7 +214,11 @@ impl Service {
     /// Returns the respects in which this is clearly worse than `baseline`.
     fn harms(self, baseline: Self, excused_callers: f64) -> [bool; 3] {
         let saves_faxes = is_clearly_above(baseline.undelivered, self.undelivered);
-        let minutes_for_callers = if saves_faxes { OVERDUE_MINUTES } else { 0.0 };
+        let minutes_for_callers = if saves_faxes {
+            (self.yielding_minutes - baseline.yielding_minutes).max(0.0)
+        } else {
+            0.0
+        };
         // Losing a backlog is not clearing it.
         let is_slower =
             is_clearly_above(self.backlog_minutes - minutes_for_callers, baseline.backlog_minutes)

@@ -401,10 +401,15 @@ fn short_queue_keeps_the_peers_busy_between_retries() {
              traffic = [{{ at = '0 s', batch = 12 }}]"
         ));
         assert_eq!(record.jobs().delivered, 12);
-        // Four lines need three minutes, and the last fax may miss a line that becomes free while it asks.
-        // With the retry timer alone, it would take nine.
-        let seconds = record.delivery_time.outgoing.max;
-        assert!(seconds < 250.0, "{copies} copies: {seconds} s");
+        // Four lines send 12 faxes in three rounds of a minute, and all messages take under a second. A request
+        // reserves a line at every peer that offers one, so the last fax can be refused by a peer whose offer is
+        // about to be declined. No later fax asks again for it, so it takes a fourth round, at its own server.
+        // The messages for a second copy make this happen here.
+        let rounds = if copies == 1 { 3.0 } else { 4.0 };
+        let mean_rounds = (4.0 * 1.0 + 4.0 * 2.0 + 3.0 * 3.0 + rounds) / 12.0;
+        let times = record.delivery_time.outgoing;
+        assert!(times.max < 60.0 * rounds + 1.0, "{copies} copies: {times:?}");
+        assert!(times.mean < 60.0 * mean_rounds + 1.0, "{copies} copies: {times:?}");
     }
 }
 

@@ -1,5 +1,5 @@
 //! A user-defined protocol that wraps a built-in one gives the same outcomes as the built-in one,
-//! no matter which optional methods of `Protocol` it forwards. These tests are a separate binary
+//! if it forwards the two optional methods that results depend on. These tests are a separate binary
 //! because they add protocols to the process-wide registry.
 
 use std::num::NonZeroUsize;
@@ -75,16 +75,18 @@ macro_rules! wrapper {
     };
 }
 
-// Forwards only the optional method that is documented to change outcomes: without it, queued faxes
-// join no batches and keep their priority.
+// Forwards only the optional methods that are documented to change a run's results. Without the first, queued
+// faxes join no batches and keep their priority. Without the second, no second copy is counted.
 wrapper!(Minimal {
     fn waits_for_line(&self, job: JobId) -> bool { self.0.waits_for_line(job) }
+    fn counts_on(&self, job: JobId) -> Option<ServerId> { Protocol::counts_on(&self.0, job) }
 });
 
 // `Protocol::heartbeat` lets the simulator send a node's heartbeats on its behalf, in batches. This
 // wrapper allows that only while the node has no jobs.
 wrapper!(Intermittent {
     fn waits_for_line(&self, job: JobId) -> bool { self.0.waits_for_line(job) }
+    fn counts_on(&self, job: JobId) -> Option<ServerId> { Protocol::counts_on(&self.0, job) }
     fn heartbeat(&self) -> Option<Message> {
         self.0.heartbeat().filter(|_| self.0.view().jobs == 0)
     }
@@ -184,8 +186,6 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
             // differ too, but only if messages were reordered. The hash of the outcomes must be
             // equal, as must all metrics.
             wrapped.events = expected.events;
-            // The simulator counts these faxes with `counts_on`, which only one wrapper forwards.
-            wrapped.with_one_copy = expected.with_one_copy;
             if wrapped.digest[1] != expected.digest[1] {
                 wrapped.digest[3] = expected.digest[3];
             }

@@ -151,7 +151,7 @@ mod before_release {
                         ));
                     }
                     Some("golden") => {
-                        drop(fs::copy(&path, copy_path).expect("the file can be copied"))
+                        fs::copy(&path, copy_path).expect("the file can be copied");
                     }
                     _ => {}
                 }
