@@ -248,6 +248,7 @@ mod tests {
     use super::*;
     use crate::scenario::{self, Overrides, Scenario};
     use crate::simulation::Simulation;
+    use crate::tests::size::quick_or_full;
     use crate::trace::listener::TraceObserver;
     use crate::verify::fuzz::generator;
     use crate::verify::fuzz::plan::BaseNetwork;
@@ -285,12 +286,13 @@ mod tests {
 
     #[test]
     fn story_of_a_job_needs_no_events_of_other_jobs() {
+        let seeds = quick_or_full(2, 8);
         let mut sentence_count = 0;
         for policy in ["patent", "hardened", "shared-queue", "ideal-pool"] {
             let overrides = Overrides { seed: None, set: vec![format!("policy={policy}")] };
             let loaded = scenario::parse("holes.toml", NETWORK, &overrides).unwrap();
             let network = BaseNetwork::new("holes.toml", &loaded);
-            for seed in 1..=8 {
+            for seed in 1..=seeds {
                 let scenario = network.apply_plan(&generator::plan(&network, seed)).unwrap();
                 let job = JobId(seed as u32);
                 let story = story_of(&scenario, job, FollowsAll(false));
@@ -302,6 +304,6 @@ mod tests {
                 sentence_count += story.len();
             }
         }
-        assert!(sentence_count > 200, "{sentence_count}");
+        assert!(sentence_count as u64 > 25 * seeds, "{sentence_count}");
     }
 }

@@ -5,6 +5,7 @@ use rand::seq::{IndexedRandom as _, SliceRandom as _};
 use rand_chacha::ChaCha8Rng;
 
 use super::{FULL_SCENARIO, parse_text};
+use crate::tests::size::quick_or_full;
 
 /// Returns the numbers of the lines for which `text` gets an error.
 fn reported_lines(text: &str) -> Vec<usize> {
@@ -26,7 +27,8 @@ fn wrong_forms(line: &str) -> Vec<String> {
 fn one_mistake_gets_one_error() {
     let lines: Vec<_> = FULL_SCENARIO.lines().collect();
     let mut planted_count = 0;
-    for (index, line) in lines.iter().enumerate() {
+    let step = quick_or_full(7, 1);
+    for (index, line) in lines.iter().enumerate().step_by(step) {
         for wrong in wrong_forms(line) {
             let mut edited = lines.clone();
             edited[index] = &wrong;
@@ -34,20 +36,20 @@ fn one_mistake_gets_one_error() {
             planted_count += 1;
         }
     }
-    assert!(planted_count > 300, "{planted_count}");
+    assert!(planted_count > 300 / step, "{planted_count}");
 }
 
 /// A mistake can hide another, such as one in a reference to a name that was misspelt.
 #[test]
 fn several_mistakes_are_reported_together_in_the_order_of_the_file() {
-    const ROUNDS: usize = 100;
     const MISTAKES: usize = 6;
+    let rounds = quick_or_full(20, 100);
     let mut random = ChaCha8Rng::seed_from_u64(1);
     let lines: Vec<_> = FULL_SCENARIO.lines().map(str::to_owned).collect();
     let mut candidates: Vec<_> =
         (0..lines.len()).filter(|&index| !wrong_forms(&lines[index]).is_empty()).collect();
     let mut reported_count = 0;
-    for _ in 0..ROUNDS {
+    for _ in 0..rounds {
         candidates.shuffle(&mut random);
         let planted = &candidates[..MISTAKES];
         let mut edited = lines.clone();
@@ -62,7 +64,7 @@ fn several_mistakes_are_reported_together_in_the_order_of_the_file() {
         );
         reported_count += reported.len();
     }
-    assert!(100 * reported_count >= 95 * ROUNDS * MISTAKES, "{reported_count}");
+    assert!(100 * reported_count >= 95 * rounds * MISTAKES, "{reported_count}");
 }
 
 #[test]

@@ -483,7 +483,8 @@ mod tests {
             [built_in, wrap_as_registered(built_in)].map(|policy| {
                 // One server and one plain fax, a disk of two pages, at most one fault and no
                 // losses.
-                let (servers, faxes, services, room, faults, losses) = (1, 1, false, 2, 1, 0);
+                let (servers, faxes, services, room, faults, losses) =
+                    (1, 1, false, 2, quick_or_full(0, 1), 0);
                 let reductions = Reductions::ALL;
                 let system =
                     System { policy, servers, faxes, services, room, faults, losses, reductions };
@@ -533,7 +534,7 @@ mod tests {
     /// second copy.
     #[test]
     fn every_state_can_be_traced() {
-        let states = quick_or_full(3_000, 60_000);
+        let states = quick_or_full(1_000, 60_000);
         for (copies, faults, losses, sample_interval) in [(1, 1, 2, 23), (2, 2, 0, 101)] {
             let settings = HardenedSettings { copies, ..HardenedSettings::default() };
             let policy = timeless(protocol::Policy::Hardened(settings).into());

@@ -9,6 +9,8 @@ use faxsim::internals::statistics::moments::Moments;
 
 use crate::support::size::first_if_quick;
 
+use crate::support::size::quick_or_full;
+
 fn exponential(stream: &mut RandomStream, mean: f64) -> f64 {
     -mean * libm::log(stream.unit_open())
 }
@@ -111,7 +113,7 @@ fn simulate_mmck_queue(
 
 #[test]
 fn intervals_for_a_loss_system_have_nominal_coverage() {
-    const STUDIES: u32 = 200;
+    let studies = quick_or_full(40, 200);
     let window = [20.0, 1_020.0];
     let blocking = |stream: &mut RandomStream| simulate_mmck_queue(stream, 3.0, 5, 5, window).1;
     let busy_lines = |stream: &mut RandomStream| simulate_mmck_queue(stream, 3.0, 5, 5, window).0;
@@ -119,11 +121,11 @@ fn intervals_for_a_loss_system_have_nominal_coverage() {
     // independently computed studies.
     let mut stream = RandomStreams::new(2, 0).stream("blocked");
     // The true means follow from Erlang B for 3 erlangs offered to 5 lines.
-    let observed = coverage(&mut stream, STUDIES, 20, 0.95, 0.110_054_347_826, blocking);
-    assert!((observed - 0.948).abs() < four_standard_errors(0.948, STUDIES), "{observed}");
+    let observed = coverage(&mut stream, studies, 20, 0.95, 0.110_054_347_826, blocking);
+    assert!((observed - 0.948).abs() < four_standard_errors(0.948, studies), "{observed}");
     let mut stream = RandomStreams::new(2, 0).stream("busy");
-    let observed = coverage(&mut stream, STUDIES, 20, 0.95, 2.669_836_956_52, busy_lines);
-    assert!((observed - 0.955).abs() < four_standard_errors(0.955, STUDIES), "{observed}");
+    let observed = coverage(&mut stream, studies, 20, 0.95, 2.669_836_956_52, busy_lines);
+    assert!((observed - 0.955).abs() < four_standard_errors(0.955, studies), "{observed}");
 }
 
 #[test]

@@ -262,75 +262,69 @@ fn columns_apply_where_they_fit_and_can_be_dropped() {
     assert!(events.unwrap_err().contains("starts and ends"));
 }
 
-mod experiments {
-    use super::*;
-
-    #[test]
-    fn true_information_changes_no_call_or_names_the_missing_fact() {
-        let (systems, mut failures, mut tested) = (systems::all(), Vec::new(), 0);
-        let count = systems.len() as u64 * quick_or_full(1, 20);
-        for (seed, system) in experiment_seeds(0..count).zip(systems.iter().cycle()) {
-            let random = &mut ChaCha8Rng::seed_from_u64(seed);
-            let calls = random_calls(random, system.facts, 90);
-            let files = split(&calls, system, random);
-            let Ok(log) = read_files(system, &files, &ReadOptions::default()) else { continue };
-            let mut expected = [0; 3];
-            for call in &calls {
-                expected[call.kind(call.way(1, 0), 2)] += 1;
-            }
-            if counts(&log) != expected {
-                continue;
-            }
-            tested += 1;
-            for options in true_options(&log, &calls, random) {
-                let lacks_kinds = matches!(system.facts, Facts::Direction | Facts::Nothing);
-                let problem = match read_files(system, &files, &options) {
-                    Ok(again) if fax_readings(&again) == fax_readings(&log) => continue,
-                    Ok(again)
-                        if lacks_kinds
-                            && again
-                                .notes()
-                                .concat()
-                                .contains("both the public numbers and the extensions") =>
-                    {
-                        continue;
-                    }
-                    Ok(again) => format!("{:?} for {expected:?}", counts(&again)),
-                    Err(error)
-                        if error.contains("fax numbers as they appear in the call records") =>
-                    {
-                        continue;
-                    }
-                    Err(error) => error,
-                };
-                failures.push(format!(
-                    "seed {seed}, {}, {:?}: {problem}",
-                    system.names[0],
-                    (options.columns.first(), options.words.first(), options.fax_numbers.first())
-                ));
-            }
+#[test]
+fn true_information_changes_no_call_or_names_the_missing_fact() {
+    let (systems, mut failures, mut tested) = (systems::all(), Vec::new(), 0);
+    let count = quick_or_full(5, 20 * systems.len() as u64);
+    for (seed, system) in experiment_seeds(0..count).zip(systems.iter().cycle()) {
+        let random = &mut ChaCha8Rng::seed_from_u64(seed);
+        let calls = random_calls(random, system.facts, 90);
+        let files = split(&calls, system, random);
+        let Ok(log) = read_files(system, &files, &ReadOptions::default()) else { continue };
+        let mut expected = [0; 3];
+        for call in &calls {
+            expected[call.kind(call.way(1, 0), 2)] += 1;
         }
-        assert!(failures.is_empty() && tested * 4 > count * 3, "{tested}: {}", failures.join("\n"));
-    }
-
-    #[test]
-    fn saved_mapping_reads_the_next_log_as_detection_does() {
-        let systems = systems::all();
-        let count = systems.len() as u64 * quick_or_full(1, 20);
-        for (seed, system) in experiment_seeds(0..count).zip(systems.iter().cycle()) {
-            let random = &mut ChaCha8Rng::seed_from_u64(seed);
-            let calls = random_calls(random, system.facts, 300);
-            let weeks = <[_; 2]>::from(calls.split_at(random.random_range(20..50)));
-            let [first, next] = weeks.map(|week| split(week, system, random));
-            // A short log without directions may be refused.
-            let Ok(log) = read_files(system, &first, &ReadOptions::default()) else {
-                assert!(system.facts == Facts::Nothing, "seed {seed}");
-                continue;
+        if counts(&log) != expected {
+            continue;
+        }
+        tested += 1;
+        for options in true_options(&log, &calls, random) {
+            let lacks_kinds = matches!(system.facts, Facts::Direction | Facts::Nothing);
+            let problem = match read_files(system, &files, &options) {
+                Ok(again) if fax_readings(&again) == fax_readings(&log) => continue,
+                Ok(again)
+                    if lacks_kinds
+                        && again
+                            .notes()
+                            .concat()
+                            .contains("both the public numbers and the extensions") =>
+                {
+                    continue;
+                }
+                Ok(again) => format!("{:?} for {expected:?}", counts(&again)),
+                Err(error) if error.contains("fax numbers as they appear in the call records") => {
+                    continue;
+                }
+                Err(error) => error,
             };
-            let saved = log.reading.mapping.to_string();
-            let [detected, mapped] = [ReadOptions::default(), with_mapping(&saved)]
-                .map(|options| read_files(system, &next, &options).as_ref().map(readings).ok());
-            assert!(detected == mapped, "seed {seed}: {saved}");
+            failures.push(format!(
+                "seed {seed}, {}, {:?}: {problem}",
+                system.names[0],
+                (options.columns.first(), options.words.first(), options.fax_numbers.first())
+            ));
         }
+    }
+    assert!(failures.is_empty() && tested * 4 > count * 3, "{tested}: {}", failures.join("\n"));
+}
+
+#[test]
+fn saved_mapping_reads_the_next_log_as_detection_does() {
+    let systems = systems::all();
+    let count = quick_or_full(5, 20 * systems.len() as u64);
+    for (seed, system) in experiment_seeds(0..count).zip(systems.iter().cycle()) {
+        let random = &mut ChaCha8Rng::seed_from_u64(seed);
+        let calls = random_calls(random, system.facts, 300);
+        let weeks = <[_; 2]>::from(calls.split_at(random.random_range(20..50)));
+        let [first, next] = weeks.map(|week| split(week, system, random));
+        // A short log without directions may be refused.
+        let Ok(log) = read_files(system, &first, &ReadOptions::default()) else {
+            assert!(system.facts == Facts::Nothing, "seed {seed}");
+            continue;
+        };
+        let saved = log.reading.mapping.to_string();
+        let [detected, mapped] = [ReadOptions::default(), with_mapping(&saved)]
+            .map(|options| read_files(system, &next, &options).as_ref().map(readings).ok());
+        assert!(detected == mapped, "seed {seed}: {saved}");
     }
 }

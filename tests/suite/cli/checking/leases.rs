@@ -175,49 +175,41 @@ fn internal_fax_that_two_servers_accept_leaves_no_copy() {
     }
 }
 
-mod before_release {
-    use super::*;
-
-    #[test]
-    fn gate_passes_the_example_and_fails_each_bug() {
-        let Some(dir) = project(GATE, BACKUP) else { return };
-        // The quick size leaves out the search and the fuzzing.
-        let checks = quick_or_full("--filter invariants", "--jobs 2");
-        let text = run(&dir, &format!("test office.toml {checks}"), "").expect_success();
-        let counted = run(&dir, "run office.toml --json --set partition.active=true", "").json();
-        assert!(
-            text.contains(&format!("allowed duplicates: {};", counted["faxes"]["duplicates"])),
-            "{text}"
+#[test]
+fn gate_passes_the_example_and_fails_each_bug() {
+    let Some(dir) = project(GATE, BACKUP) else { return };
+    // The quick size leaves out the search and the fuzzing.
+    let checks = quick_or_full("--filter invariants", "--jobs 2");
+    let text = run(&dir, &format!("test office.toml {checks}"), "").expect_success();
+    let counted = run(&dir, "run office.toml --json --set partition.active=true", "").json();
+    assert!(
+        text.contains(&format!("allowed duplicates: {};", counted["faxes"]["duplicates"])),
+        "{text}"
+    );
+    assert_eq!(counted["causes"]["status"], "external_nodes");
+    for (bug, cause) in &BUGS[..quick_or_full(1, 8)] {
+        let output = run(
+            &project(GATE, &edited(BACKUP, *bug)).unwrap(),
+            "test office.toml --filter invariants",
+            "",
         );
-        assert_eq!(counted["causes"]["status"], "external_nodes");
-        for (bug, cause) in &BUGS[..quick_or_full(1, 8)] {
-            let output = run(
-                &project(GATE, &edited(BACKUP, *bug)).unwrap(),
-                "test office.toml --filter invariants",
-                "",
-            );
-            assert!(output.code == 1 && output.stdout.contains(cause), "{bug:?}: {output:?}");
-        }
+        assert!(output.code == 1 && output.stdout.contains(cause), "{bug:?}: {output:?}");
     }
+}
 
-    #[test]
-    fn fuzzing_keeps_to_the_stated_assumptions() {
-        let Some(dir) = project(PAIR, LEASE) else { return };
-        let fuzz = format!("fuzz office.toml --runs {}", quick_or_full(4, 500));
-        let text = run(&dir, &format!("{fuzz} --without clock-skew"), "lossy").expect_success();
-        assert!(text.contains("Left out: clock-skew."), "{text}");
-        assert_eq!(run(&dir, "fuzz office.toml --runs 1 --without clock-skew", "long").code, 1);
-        let assumptions = [("pair", "--without added-server"), ("", "--set s.clock=1")];
-        for (arguments, assumption) in first_if_quick(0, assumptions) {
-            let unrestricted = run(&dir, "fuzz office.toml --runs 40 --json", arguments).json();
-            for seed in unrestricted["violations"][0]["seeds"].as_array().unwrap() {
-                run(
-                    &dir,
-                    &format!("fuzz office.toml --runs 1 --seed {seed} {assumption}"),
-                    arguments,
-                )
+#[test]
+fn fuzzing_keeps_to_the_stated_assumptions() {
+    let Some(dir) = project(PAIR, LEASE) else { return };
+    let fuzz = format!("fuzz office.toml --runs {}", quick_or_full(4, 500));
+    let text = run(&dir, &format!("{fuzz} --without clock-skew"), "lossy").expect_success();
+    assert!(text.contains("Left out: clock-skew."), "{text}");
+    assert_eq!(run(&dir, "fuzz office.toml --runs 1 --without clock-skew", "long").code, 1);
+    let assumptions = [("pair", "--without added-server"), ("", "--set s.clock=1")];
+    for (arguments, assumption) in first_if_quick(0, assumptions) {
+        let unrestricted = run(&dir, "fuzz office.toml --runs 40 --json", arguments).json();
+        for seed in unrestricted["violations"][0]["seeds"].as_array().unwrap() {
+            run(&dir, &format!("fuzz office.toml --runs 1 --seed {seed} {assumption}"), arguments)
                 .expect_success();
-            }
         }
     }
 }

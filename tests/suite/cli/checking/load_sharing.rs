@@ -229,74 +229,70 @@ fn identical_servers_take_equal_shares_of_a_shared_queue() {
     assert_meets("shared-queue-first-server", "--policy shared-queue", &["load_balance > 0.99"]);
 }
 
-mod before_release {
-    use super::*;
-
-    /// The runs without the restart show how many callers the batch alone turns away.
-    #[test]
-    fn short_restart_is_not_blamed_for_the_callers_that_a_batch_turns_away() {
-        let fault = "faults = [{ part = 's1', at = '5 min', repair-after = '3 min' }]";
-        let [healthy, restarted] =
-            ["", fault].map(|fault| TestDir::new(&format!("{BACKLOG_SITE}{fault}")));
-        for policy in &POLICIES[..4] {
-            let (mut anyway, mut in_all, mut blamed) = (0, 0, 0);
-            for seed in 1..=quick_or_full(1, 10) {
-                let command = format!("run office.toml --json --policy {policy} --seed {seed}");
-                anyway += undelivered(&healthy.faxsim(&format!("{command} --causes none")).json());
-                let results = restarted.faxsim(&command).json();
-                in_all += undelivered(&results);
-                let of_restart = harms(&results).filter(|harm| harm["failed_part"] == "s1");
-                blamed += of_restart.map(|harm| harm["count"].as_u64().unwrap()).sum::<u64>();
-            }
-            let net_effect = in_all.saturating_sub(anyway);
-            assert!(
-                anyway > 0 && blamed <= net_effect + in_all / 3,
-                "{policy}: {blamed} of {in_all}, {anyway} anyway"
-            );
+/// The runs without the restart show how many callers the batch alone turns away.
+#[test]
+fn short_restart_is_not_blamed_for_the_callers_that_a_batch_turns_away() {
+    let fault = "faults = [{ part = 's1', at = '5 min', repair-after = '3 min' }]";
+    let [healthy, restarted] =
+        ["", fault].map(|fault| TestDir::new(&format!("{BACKLOG_SITE}{fault}")));
+    for policy in &POLICIES[..4] {
+        let (mut anyway, mut in_all, mut blamed) = (0, 0, 0);
+        for seed in 1..=quick_or_full(1, 10) {
+            let command = format!("run office.toml --json --policy {policy} --seed {seed}");
+            anyway += undelivered(&healthy.faxsim(&format!("{command} --causes none")).json());
+            let results = restarted.faxsim(&command).json();
+            in_all += undelivered(&results);
+            let of_restart = harms(&results).filter(|harm| harm["failed_part"] == "s1");
+            blamed += of_restart.map(|harm| harm["count"].as_u64().unwrap()).sum::<u64>();
         }
+        let net_effect = in_all.saturating_sub(anyway);
+        assert!(
+            anyway > 0 && blamed <= net_effect + in_all / 3,
+            "{policy}: {blamed} of {in_all}, {anyway} anyway"
+        );
     }
+}
 
-    #[test]
-    fn reruns_agree_with_runs_of_the_changed_scenario() {
-        let healthy = TestDir::new(BACKLOG_SITE);
-        let count_undelivered = |dir: &TestDir, command: &str| {
-            undelivered(&dir.faxsim(&format!("{command} --json --causes none")).json())
+#[test]
+fn reruns_agree_with_runs_of_the_changed_scenario() {
+    let healthy = TestDir::new(BACKLOG_SITE);
+    let count_undelivered = |dir: &TestDir, command: &str| {
+        undelivered(&dir.faxsim(&format!("{command} --json --causes none")).json())
+    };
+    let (mut advised, mut rejected) = (0, 0);
+    for (seed, policy) in (1..=quick_or_full(6, 24)).zip(POLICIES[1..4].iter().cycle()) {
+        let outage = if seed % 2 == 0 {
+            format!("drains = [{{ server = 's1', at = '5 min', for = '{seed} min' }}]")
+        } else {
+            format!("faults = [{{ part = 's1', at = '5 min', repair-after = '{seed} min' }}]")
         };
-        let (mut advised, mut rejected) = (0, 0);
-        for (seed, policy) in (1..=quick_or_full(6, 24)).zip(POLICIES[1..4].iter().cycle()) {
-            let outage = if seed % 2 == 0 {
-                format!("drains = [{{ server = 's1', at = '5 min', for = '{seed} min' }}]")
-            } else {
-                format!("faults = [{{ part = 's1', at = '5 min', repair-after = '{seed} min' }}]")
-            };
-            let dir = TestDir::new(&format!("{BACKLOG_SITE}{outage}"));
-            let command = format!("run office.toml --policy {policy} --seed {seed}");
-            let found = dir.faxsim(&format!("{command} --json")).json();
-            let (before, mut has_advice, mut has_outage) = (undelivered(&found), false, false);
-            for rerun in found["causes"]["reruns"].as_array().unwrap() {
-                let effects = rerun["effects"]
-                    .as_array()
-                    .unwrap()
-                    .iter()
-                    .filter(|effect| effect["harm"] == "undelivered");
-                let stated: u64 = effects.map(|effect| effect["after"].as_u64().unwrap()).sum();
-                let [change] = &rerun["changes"].as_array().unwrap()[..] else { continue };
-                if change["kind"] == "setting" {
-                    let after = count_undelivered(
-                        &dir,
-                        &format!("{command} --set {}", change["names"][0].as_str().unwrap()),
-                    );
-                    assert!(after < before && after == stated, "{after}: {rerun}");
-                    has_advice |= change["names"][0].as_str().unwrap().contains("own-lines");
-                } else if change["kind"] == "fault" || change["kind"] == "drain" {
-                    assert_eq!(stated, count_undelivered(&healthy, &command), "{rerun}");
-                    has_outage = true;
-                }
+        let dir = TestDir::new(&format!("{BACKLOG_SITE}{outage}"));
+        let command = format!("run office.toml --policy {policy} --seed {seed}");
+        let found = dir.faxsim(&format!("{command} --json")).json();
+        let (before, mut has_advice, mut has_outage) = (undelivered(&found), false, false);
+        for rerun in found["causes"]["reruns"].as_array().unwrap() {
+            let effects = rerun["effects"]
+                .as_array()
+                .unwrap()
+                .iter()
+                .filter(|effect| effect["harm"] == "undelivered");
+            let stated: u64 = effects.map(|effect| effect["after"].as_u64().unwrap()).sum();
+            let [change] = &rerun["changes"].as_array().unwrap()[..] else { continue };
+            if change["kind"] == "setting" {
+                let after = count_undelivered(
+                    &dir,
+                    &format!("{command} --set {}", change["names"][0].as_str().unwrap()),
+                );
+                assert!(after < before && after == stated, "{after}: {rerun}");
+                has_advice |= change["names"][0].as_str().unwrap().contains("own-lines");
+            } else if change["kind"] == "fault" || change["kind"] == "drain" {
+                assert_eq!(stated, count_undelivered(&healthy, &command), "{rerun}");
+                has_outage = true;
             }
-            assert!(has_outage, "{}", found["causes"]);
-            advised += u32::from(has_advice);
-            rejected += u32::from(!has_advice && before > 0);
         }
-        assert!(advised > 0 && rejected > 0, "{advised} and {rejected}");
+        assert!(has_outage, "{}", found["causes"]);
+        advised += u32::from(has_advice);
+        rejected += u32::from(!has_advice && before > 0);
     }
+    assert!(advised > 0 && rejected > 0, "{advised} and {rejected}");
 }

@@ -79,8 +79,8 @@ impl TestResults {
     /// Returns the printed lines that start with `marker`, such as the `-` of a diff, without it.
     pub(super) fn marked_lines(&self, marker: char) -> Vec<&str> {
         let lines = self.output.stdout.lines();
-        let marked = lines.filter_map(|line| line.trim_start().strip_prefix(marker));
-        marked.filter(|line| line.starts_with(' ')).map(str::trim).collect()
+        let rests = lines.filter_map(|line| line.trim_start().strip_prefix(marker));
+        rests.filter(|line| line.starts_with(' ')).map(str::trim).collect()
     }
 }
 

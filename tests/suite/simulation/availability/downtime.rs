@@ -104,7 +104,7 @@ fn assert_availability_matches_deliveries(seeds: Range<u64>) {
 
 #[test]
 fn availability_is_the_fraction_of_faxes_that_get_through() {
-    assert_availability_matches_deliveries(quick_or_full(0..100, FIRST_SEEDS));
+    assert_availability_matches_deliveries(quick_or_full(0..30, FIRST_SEEDS));
 }
 
 #[test]

@@ -69,37 +69,33 @@ fn a_mailing_leaves_the_reserved_lines_to_callers() {
     assert!(parse(text, &["fax.incoming-only=5"]).unwrap_err().to_string().contains("has only 4"));
 }
 
-mod experiments {
-    use super::*;
-
-    #[test]
-    fn blocking_agrees_with_the_markov_chain_under_every_policy() {
-        let mut random = ChaCha8Rng::seed_from_u64(first_seed(1));
-        let mut largest_gain = 0.0_f64;
-        for policy in POLICIES.iter().cycle().take(quick_or_full(8, 48)) {
-            let lines = random.random_range(2..=6);
-            let reserved = random.random_range(1..=lines / 2);
-            let outgoing_rate = (lines - reserved) as f64 * random.random_range(0.5..0.7);
-            let chain = Chain {
-                lines,
-                reserved,
-                incoming_rate: reserved as f64 * random.random_range(0.4..0.9),
-                outgoing_rate,
-            };
-            let text = format!(
-                "policy = '{policy}'\nlength = '500 h'\nlans.lan.ideal = true\nsetup-time = '0 s'\n\
+#[test]
+fn blocking_agrees_with_the_markov_chain_under_every_policy() {
+    let mut random = ChaCha8Rng::seed_from_u64(first_seed(1));
+    let mut largest_gain = 0.0_f64;
+    for policy in POLICIES.iter().cycle().take(quick_or_full(2, 48)) {
+        let lines = random.random_range(2..=6);
+        let reserved = random.random_range(1..=lines / 2);
+        let outgoing_rate = (lines - reserved) as f64 * random.random_range(0.5..0.7);
+        let chain = Chain {
+            lines,
+            reserved,
+            incoming_rate: reserved as f64 * random.random_range(0.4..0.9),
+            outgoing_rate,
+        };
+        let text = format!(
+            "policy = '{policy}'\nlength = '500 h'\nlans.lan.ideal = true\nsetup-time = '0 s'\n\
              servers.fax = {{ lines = {lines}, incoming-only = {reserved}, disk = '9 GiB', imaging-rate = '9 Gbit/s', diagnosis-time = '0 s' }}\n\
              queues.queue.disk = '9 GiB'\ndocuments.letter = {{ pages = ['itu1'], holding-time = {{ exponential = '1 min' }} }}\n\
              traffic = [{{ rate = '{outgoing_rate:.4} /min' }}, {{ from = 'remote', rate = '{:.4} /min', redials = 0 }}]",
-                chain.incoming_rate
-            );
-            let (simulated, exact) = (
-                1.0 - metric(&run_with(&text, &[], &mut ()), "calls.incoming.answered"),
-                chain.blocking(),
-            );
-            assert!((simulated - exact).abs() < 0.015, "{simulated} against {exact} for\n{text}");
-            largest_gain = largest_gain.max(Chain { reserved: 0, ..chain }.blocking() - exact);
-        }
-        assert!(largest_gain > 0.03, "the test must tell reserved lines from others");
+            chain.incoming_rate
+        );
+        let (simulated, exact) = (
+            1.0 - metric(&run_with(&text, &[], &mut ()), "calls.incoming.answered"),
+            chain.blocking(),
+        );
+        assert!((simulated - exact).abs() < 0.015, "{simulated} against {exact} for\n{text}");
+        largest_gain = largest_gain.max(Chain { reserved: 0, ..chain }.blocking() - exact);
     }
+    assert!(largest_gain > 0.03, "the test must tell reserved lines from others");
 }
