@@ -545,7 +545,9 @@ pub enum Annotation {
     NeverDelivered(Settlement, Time),
     /// Accompanies [`TraceEvent::Duplicated`].
     Duplicate {
+        /// The fax.
         job: JobId,
+        /// Its direction.
         direction: Direction,
         /// Whether only the result report was duplicated.
         is_result_only: bool,

@@ -4,8 +4,9 @@
 use crate::base::ids::{JobId, Part, ServerId};
 use crate::base::units::{Bytes, Span};
 
+/// The state of a site over a whole run.
 #[derive(Clone, Debug)]
-pub(crate) struct StateHistory {
+pub struct StateHistory {
     /// The start of the run as an offset from Monday 00:00, if the scenario has one.
     pub(crate) start: Option<Span>,
     /// The time up to which the state is known.
@@ -18,14 +19,14 @@ pub(crate) struct StateHistory {
     /// The name of each bridge, and the indices of the LANs that it joins.
     pub(crate) bridges: Vec<(String, Vec<usize>)>,
     /// The servers, followed by the shared queue if there is one.
-    pub(crate) servers: Vec<ServerHistory>,
+    pub servers: Vec<ServerHistory>,
     pub(crate) trunks: Vec<TrunkHistory>,
     /// Sorted by their start.
     pub(crate) impairments: Vec<ImpairedPeriod>,
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct ServerHistory {
+pub struct ServerHistory {
     pub(crate) name: String,
     /// An index into [`StateHistory::lans`].
     pub(crate) lan: usize,
@@ -33,13 +34,13 @@ pub(crate) struct ServerHistory {
     /// The disk is low on space if no more than this is free.
     pub(crate) low_water: Bytes,
     /// The server's part of the backlog.
-    pub(crate) waiting: Track<u32>,
+    pub waiting: Track<u32>,
     /// The waiting faxes of the server's clients that no server has taken from them.
-    pub(crate) at_clients: Track<u32>,
+    pub at_clients: Track<u32>,
     /// The waiting faxes for the server's clients that no server has received from their callers.
-    pub(crate) at_callers: Track<u32>,
+    pub at_callers: Track<u32>,
     pub(crate) disk: Track<DiskLevel>,
-    pub(crate) lines: Vec<Track<LineUse>>,
+    pub lines: Vec<Track<LineUse>>,
 }
 
 #[derive(Clone, Debug)]
@@ -56,8 +57,10 @@ pub(crate) struct DiskLevel {
     pub(crate) is_low: bool,
 }
 
+/// The use of a line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum LineUse {
+#[expect(missing_docs, reason = "only tests see it from outside the crate")]
+pub enum LineUse {
     #[default]
     Idle,
     /// The line sends a fax. `home` is the first server of the fax's client.
@@ -109,13 +112,13 @@ pub(crate) enum ImpairmentKind {
 
 /// A value over time. It has its default before the first change.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Track<T> {
+pub struct Track<T> {
     changes: Vec<(u64, T)>,
 }
 
 impl<T: Copy + Default + PartialEq> Track<T> {
     /// Returns the time and the new value of each change.
-    pub(crate) fn changes(&self) -> &[(u64, T)] {
+    pub fn changes(&self) -> &[(u64, T)] {
         &self.changes
     }
 
@@ -125,7 +128,7 @@ impl<T: Copy + Default + PartialEq> Track<T> {
 
     /// Sets the value from `at` on, and returns whether it has changed. Only the last value of a
     /// millisecond is kept.
-    pub(crate) fn set(&mut self, at: u64, value: T) -> bool {
+    pub fn set(&mut self, at: u64, value: T) -> bool {
         if value == self.latest() {
             return false;
         }

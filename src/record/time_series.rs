@@ -7,7 +7,7 @@ use crate::base::units::Time;
 
 /// The time series of a run after its warm-up, divided into intervals of equal length.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct TimeSeries {
+pub struct TimeSeries {
     /// The start of the first interval, in seconds since the start of the run.
     pub from: f64,
     /// The interval length, in seconds.
@@ -28,7 +28,7 @@ pub(crate) struct TimeSeries {
 
 /// The time series of a server.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct ServerSeries {
+pub struct ServerSeries {
     /// The server's name.
     pub name: String,
     /// The mean number of busy lines in each interval.
@@ -45,7 +45,7 @@ pub(crate) struct ServerSeries {
 
 /// The time series of a LAN.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct LanSeries {
+pub struct LanSeries {
     /// The LAN's name.
     pub name: String,
     /// The fax system's mean payload in each interval, as a fraction of the LAN's bandwidth.
@@ -55,7 +55,7 @@ pub(crate) struct LanSeries {
 /// The time series of a trunk.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
-pub(crate) struct TrunkSeries {
+pub struct TrunkSeries {
     /// The trunk's name.
     pub name: String,
     /// The number of channels.
@@ -71,7 +71,7 @@ pub(crate) struct TrunkSeries {
 
 /// A period in which a component was down or slow, or a server was drained for a planned stop.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct OutagePeriod {
+pub struct OutagePeriod {
     /// The name of the affected server, LAN, bridge, trunk or remote fax machine.
     pub of: String,
     /// The kind of outage: `drain`, `slow imaging`, or the failed component, such as `server`,

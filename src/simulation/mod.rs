@@ -31,7 +31,7 @@ pub(crate) mod faxes;
 pub(crate) mod handle;
 mod lans;
 mod limits;
-mod metrics;
+pub(crate) mod metrics;
 mod observer;
 mod reachability;
 mod recorder;

@@ -79,7 +79,7 @@ pub(crate) fn help(topic: &str) -> Option<String> {
 
 /// The exemptions that the faxes of one run, or of one state, have needed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(crate) struct ExemptionUses(BTreeSet<(Exemption, JobId)>);
+pub struct ExemptionUses(BTreeSet<(Exemption, JobId)>);
 
 impl ExemptionUses {
     /// Records the exemption, if there is one, for a `job` that would otherwise violate an

@@ -12,10 +12,10 @@ thread_local! {
 
 /// The message of a crash, in one line.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Crash(pub(crate) Box<str>);
+pub struct Crash(pub Box<str>);
 
 /// Calls `operation`, which may leave its data half changed if it crashes.
-pub(crate) fn catch<T>(operation: impl FnOnce() -> T) -> Result<T, Crash> {
+pub fn catch<T>(operation: impl FnOnce() -> T) -> Result<T, Crash> {
     let was_caught = IS_CAUGHT.replace(true);
     let result = catch_unwind(AssertUnwindSafe(operation));
     IS_CAUGHT.set(was_caught);

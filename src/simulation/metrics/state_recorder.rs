@@ -351,8 +351,8 @@ impl Core<'_, '_> {
 }
 
 impl<O: Observer> Simulation<'_, O> {
-    /// Starts to record the state, unless the site has more than [`MAX_DRAWN_SERVERS`].
-    pub(crate) fn record_state(&mut self) {
+    /// Starts to record the state, unless the site has more than `MAX_DRAWN_SERVERS`.
+    pub fn record_state(&mut self) {
         let run = self.core_mut();
         if run.servers.len() <= MAX_DRAWN_SERVERS {
             run.state_recorder = Some(Box::new(StateRecorder::new(run.context.scenario)));
@@ -362,12 +362,12 @@ impl<O: Observer> Simulation<'_, O> {
     }
 
     /// Returns whether further events would add to the history.
-    pub(crate) fn is_recording_state(&self) -> bool {
+    pub fn is_recording_state(&self) -> bool {
         self.state.state_recorder.as_ref().is_some_and(|recorder| !recorder.history.is_truncated)
     }
 
     /// Ends the recording that [`Self::record_state`] has started.
-    pub(crate) fn take_state_history(&mut self) -> Option<StateHistory> {
+    pub fn take_state_history(&mut self) -> Option<StateHistory> {
         let mut history = self.state.state_recorder.take()?.history;
         for period in &mut history.impairments {
             period.until = period.until.min(history.end + 1);
@@ -381,10 +381,9 @@ impl<O: Observer> Simulation<'_, O> {
     }
 }
 
-#[cfg(test)]
 impl<O: Observer> Simulation<'_, O> {
     /// Asserts that the recorder has missed no change, by looking at every fax, server and line.
-    pub(crate) fn assert_history_is_current(&self) {
+    pub fn assert_history_is_current(&self) {
         let run = self.core();
         let recorder = run.state_recorder.as_ref().expect("the state is being recorded");
         for job in run.faxes.iter() {

@@ -171,7 +171,7 @@ fn interval_means(
 }
 
 /// Runs a scenario and returns its results and time series. `observer` receives every event.
-pub(crate) fn results_with_time_series(
+pub fn results_with_time_series(
     scenario: &Scenario,
     observer: &mut dyn Observer,
     progress: Progress,
@@ -180,7 +180,7 @@ pub(crate) fn results_with_time_series(
 }
 
 /// Like [`results_with_time_series`], with the history of the site's state unless the site is too large.
-pub(crate) fn results_with_state_history(
+pub fn results_with_state_history(
     scenario: &Scenario,
     observer: &mut dyn Observer,
     progress: Progress,

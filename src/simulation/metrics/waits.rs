@@ -13,10 +13,11 @@ use crate::simulation::telephony::trunks::ChannelsInUse;
 use crate::simulation::{Access, Core, Simulation};
 
 /// A read-only view of a run's waiting faxes and idle resources.
-pub(crate) struct WaitFacts<'r, 's>(&'r Core<'s, 'r>);
+pub struct WaitFacts<'r, 's>(&'r Core<'s, 'r>);
 
 impl<'r, 's> WaitFacts<'r, 's> {
-    pub(crate) fn of(run: &'r Simulation<'s, impl Observer>) -> Self {
+    /// Returns the facts of `run` as it is now.
+    pub fn of(run: &'r Simulation<'s, impl Observer>) -> Self {
         Self(run.core())
     }
 
@@ -61,7 +62,7 @@ impl<'r, 's> WaitFacts<'r, 's> {
 
     /// Returns the faxes that lack only a line or a channel of `server`: those in its queue for a
     /// line, and those that are queued for a number that has become free.
-    pub(crate) fn faxes_awaiting_line(&self, server: ServerId) -> Vec<JobId> {
+    pub fn faxes_awaiting_line(&self, server: ServerId) -> Vec<JobId> {
         let (faxes, scenario) = (&self.0.faxes, self.0.context.scenario);
         let destinations = &self.0.servers.controlling_site(server).station.destinations;
         let mut waiting = destinations.jobs_where(|(dialler, _)| *dialler == server);

@@ -2,8 +2,8 @@
 //! totals. Also tests the bridge utilisation metric.
 
 use super::super::{results_in_batches, run};
-use super::scenario_options::{OUTGOING, office_scenario};
 use crate::record::Record;
+use crate::scenario::{self, Overrides};
 
 const BATCHES: u32 = 7;
 
@@ -13,8 +13,10 @@ fn assert_near(actual: f64, expected: f64) {
 
 #[test]
 fn batches_add_up_to_the_run() {
-    let traffic = format!("{OUTGOING}rate = \"200 /h\"\n");
-    let scenario = office_scenario(&traffic, &["length=10 h", "warm-up=50 min", "policy=patent"]);
+    let site = "policy = 'patent'\nlength = '10 h'\nwarm-up = '50 min'\nservers.s.count = 2\nservers.s.lines = 1\n\
+        clients.pc.server = 's1'\ndocuments.call = { pages = ['itu1', 'itu4'], holding-time = '60 s' }\n\
+        traffic = [{ rate = '200 /h' }]";
+    let scenario = scenario::parse("office.toml", site, &Overrides::default()).unwrap().scenario;
     let full_run = crate::simulation::results_without_following(&scenario).unwrap().record;
     let batches = results_in_batches(&scenario, BATCHES, &mut |_| true).unwrap();
     let batches: Vec<_> = batches.into_iter().map(|results| results.record).collect();

@@ -11,8 +11,6 @@ mod handovers;
 mod heartbeats;
 mod pages;
 mod reservations;
-mod scenario_options;
-mod time_series;
 
 use super::observer::{Observer, TraceEvent};
 use super::{FollowUp, Simulation};

@@ -117,7 +117,7 @@ pub fn plan(network: &BaseNetwork, seed: u64) -> FuzzPlan {
 }
 
 /// Returns the scenario of the [`plan`] for `seed`, which it parses only once.
-pub(super) fn scenario(network: &BaseNetwork, seed: u64) -> Result<Scenario, ScenarioError> {
+pub fn scenario(network: &BaseNetwork, seed: u64) -> Result<Scenario, ScenarioError> {
     network.apply_what_fits(&mut draw(network, seed))
 }
 

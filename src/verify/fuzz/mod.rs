@@ -17,16 +17,14 @@ mod evidence;
 pub(crate) mod generator;
 pub(crate) mod invariants;
 mod monitor;
-mod observer;
+pub(crate) mod observer;
 pub(crate) mod omissions;
 pub(crate) mod plan;
-mod random;
+pub(crate) mod random;
 mod redundancy;
 pub(crate) mod retiming;
 pub(crate) mod saved_run;
 pub(crate) mod scenario_trial;
 pub(crate) mod shrink;
 mod situations;
-#[cfg(test)]
-mod tests;
 pub(crate) mod trial;

@@ -21,7 +21,7 @@ pub(crate) type ObservedRun<'s> = Simulation<'s, InvariantObserver>;
 /// Records the facts about a run that the invariants need.
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 #[derive(Clone, Debug)]
-pub(crate) struct InvariantObserver {
+pub struct InvariantObserver {
     /// The number of disks that store each accepted job.
     pub copies: u32,
     /// The number of disk failures so far.
@@ -93,7 +93,7 @@ const CRASH_LOOP_THRESHOLD: u32 = 10;
 
 impl InvariantObserver {
     /// Creates an observer for a run of `scenario`.
-    pub(crate) fn new(scenario: &Scenario) -> Self {
+    pub fn new(scenario: &Scenario) -> Self {
         let policy = scenario.policy_named(scenario.policy);
         let settings = policy.as_ref().and_then(Policy::hardened);
         let assumptions = policy.map_or_default(|policy| policy.assumptions());

@@ -92,7 +92,7 @@ impl BaseNetwork {
     }
 
     /// Checks that plans can be generated for this network. The error names the missing table.
-    pub(crate) fn check_fuzzable(&self) -> Result<(), String> {
+    pub fn check_fuzzable(&self) -> Result<(), String> {
         let Scenario { clients, documents, .. } = &self.scenario;
         let missing = match (clients.is_empty(), documents.is_empty()) {
             (true, _) => "clients",
@@ -159,7 +159,7 @@ pub struct FuzzPlan {
 
 impl FuzzPlan {
     /// Applies this plan to the `network` table and returns the resulting scenario table.
-    pub(super) fn apply_to_table(&self, network: Table, title: &str) -> Table {
+    pub fn apply_to_table(&self, network: Table, title: &str) -> Table {
         let mut root = Table::new();
         root.insert("title".to_owned(), title.into());
         root.insert("seed".to_owned(), Value::Integer(self.seed.cast_signed()));

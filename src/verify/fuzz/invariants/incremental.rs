@@ -19,8 +19,9 @@ const SCANNED_JOBS_PER_EVENT: u64 = 25;
 /// With up to this many jobs, waste is looked for after every event.
 const ALWAYS_SCANNED_JOBS: u64 = 100;
 
+/// Checks the safety invariants of one run, event by event.
 #[derive(Debug, Default)]
-pub(in crate::verify::fuzz) struct SafetyChecker {
+pub struct SafetyChecker {
     /// The jobs of the latest check.
     jobs: Vec<JobId>,
     /// The open jobs of which no copy remains. Such a job is lost as soon as its result is no longer in
@@ -40,7 +41,7 @@ pub(in crate::verify::fuzz) struct SafetyChecker {
 
 impl SafetyChecker {
     /// Checks the state after an event, and adds the exemptions that it needs to `uses`.
-    pub(in crate::verify::fuzz) fn check_event(
+    pub fn check_event(
         &mut self,
         run: &mut ObservedRun<'_>,
         uses: &mut ExemptionUses,
@@ -100,8 +101,8 @@ impl SafetyChecker {
         }
     }
 
-    #[cfg(test)]
-    pub(in crate::verify::fuzz) const fn queueing_servers(&self) -> &BTreeSet<ServerId> {
+    /// Returns the servers at which a fax may wait for a line.
+    pub const fn queueing_servers(&self) -> &BTreeSet<ServerId> {
         &self.queueing_servers
     }
 
@@ -116,10 +117,7 @@ impl SafetyChecker {
     }
 
     /// Checks all jobs and servers, at the end of a run.
-    pub(in crate::verify::fuzz) fn check_all(
-        run: &ObservedRun<'_>,
-        uses: &mut ExemptionUses,
-    ) -> Result<(), Violation> {
+    pub fn check_all(run: &ObservedRun<'_>, uses: &mut ExemptionUses) -> Result<(), Violation> {
         let servers = waste::servers(run).collect();
         let scope = CheckScope {
             jobs: None,

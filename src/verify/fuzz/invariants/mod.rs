@@ -8,13 +8,13 @@ mod calls;
 mod delivered_once;
 pub(super) mod durability;
 mod failure_detection;
-pub(super) mod incremental;
+pub(crate) mod incremental;
 mod quiescence;
 mod reported_once;
 mod result_reported;
 pub(super) mod starvation;
 mod valid_requests;
-pub(super) mod waste;
+pub(crate) mod waste;
 
 use std::collections::BTreeSet;
 

@@ -29,9 +29,8 @@ pub(in crate::verify::fuzz) const NO_STRANDED_CLIENT: &str = "no client waits at
 /// The time allowed for the messages in which a server reports an idle line and gets a fax.
 const MESSAGE_ALLOWANCE: Span = Span::from_secs(10);
 
-pub(in crate::verify::fuzz) fn servers(
-    run: &ObservedRun<'_>,
-) -> impl Iterator<Item = ServerId> + use<> {
+/// Returns all servers of `run`.
+pub fn servers(run: &ObservedRun<'_>) -> impl Iterator<Item = ServerId> + use<> {
     (0..run.scenario().servers.len()).map(ServerId::from)
 }
 
@@ -55,10 +54,7 @@ fn possible_calls(run: &ObservedRun<'_>, server: ServerId, channels_per_call: u3
 }
 
 /// Describes a fax that waits for a line at one of `servers` although that could dial it, if there is one.
-pub(in crate::verify::fuzz) fn find_idle_line(
-    run: &ObservedRun<'_>,
-    servers: &BTreeSet<ServerId>,
-) -> Option<String> {
+pub fn find_idle_line(run: &ObservedRun<'_>, servers: &BTreeSet<ServerId>) -> Option<String> {
     let facts = WaitFacts::of(run);
     for &server in servers {
         let is_withdrawn = run.observer().is_pool && !facts.accepts_jobs(server);
@@ -80,7 +76,7 @@ pub(in crate::verify::fuzz) fn find_idle_line(
 /// Describes a client that waits for a server that cannot take its fax although its own server
 /// could, if there is one. A client may wait for space on any working disk, and for the one server
 /// that is large enough for its fax. In a pool, it waits for space on any server.
-pub(in crate::verify::fuzz) fn find_stranded_client(run: &ObservedRun<'_>) -> Option<String> {
+pub fn find_stranded_client(run: &ObservedRun<'_>) -> Option<String> {
     let facts = WaitFacts::of(run);
     let takes_uploads = |server| facts.accepts_jobs(server) && facts.has_working_disk(server);
     let mut routes = Routes::of(run);
@@ -212,7 +208,7 @@ fn reachable_lans(run: &ObservedRun<'_>, start: LanId) -> Vec<LanId> {
 
 /// Checks that no fax stays in a shared queue while a server could send it.
 #[derive(Debug, Default)]
-pub(in crate::verify::fuzz) struct SharedQueueMonitor {
+pub struct SharedQueueMonitor {
     /// For each server that could take a waiting fax: since when it could, without interruption.
     idle_since: BTreeMap<ServerId, Time>,
 }
@@ -224,10 +220,7 @@ impl SharedQueueMonitor {
 
     /// Describes a server that has been left idle for too long, if there is one. While there is an idle
     /// server, call this after every event.
-    pub(in crate::verify::fuzz) fn find_idle_line(
-        &mut self,
-        run: &ObservedRun<'_>,
-    ) -> Option<String> {
+    pub fn find_idle_line(&mut self, run: &ObservedRun<'_>) -> Option<String> {
         if !run.observer().has_queue {
             return None;
         }

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 
 use toml::{Table, Value};
 
-use crate::base::ids::Part;
-use crate::scenario::{self, Fault, Overrides};
-use crate::verify::fuzz::generator;
-use crate::verify::fuzz::plan::BaseNetwork;
+use faxsim::internals::outline::Outline;
+use faxsim::internals::verify::fuzz::generator;
+use faxsim::internals::verify::fuzz::plan::BaseNetwork;
+use faxsim::scenario::{self, Overrides};
 
 // The reasons for exemptions. Each continues the sentence "The key ...".
 const REPORTS: &str = "only changes what is measured or reported";
@@ -86,7 +86,7 @@ const NETWORK: &str = "[lans.a]\n[lans.b]\n[bridges.ab]\njoins = ['a', 'b']\n[se
     [clients.pc]\nlan = 'b'\nserver = 's1'\n[facsimiles.far]\n[documents.letter]\npages = ['itu1']\n";
 
 /// Adds each key in `file` to `keys`, paired with its table name in the form used by
-/// [`scenario::keys`].
+/// `keys`.
 pub(super) fn add_keys(file: &Table, keys: &mut BTreeSet<(String, String)>) {
     let mut add = |table: String, value: &Value| {
         let names = value.as_table().into_iter().flat_map(Table::keys);
@@ -103,36 +103,7 @@ pub(super) fn add_keys(file: &Table, keys: &mut BTreeSet<(String, String)>) {
     }
 }
 
-/// Numbers the fault kinds. `is_queue` says whether the fault is on the node that holds the shared
-/// queue.
-///
-/// The match is exhaustive, so a new variant of `Part` (a component that can fail) must be added
-/// here. Once the count in the test below is raised, the test fails until the generator produces
-/// that fault.
-const fn fault_kind_index(fault: &Fault, is_queue: bool) -> u32 {
-    match fault.part {
-        Part::Server(_) if is_queue => 0,
-        Part::Server(_) if fault.hangs => 1,
-        Part::Server(_) => 2,
-        Part::Line(_) if fault.hangs => 3,
-        Part::Line(_) => 4,
-        Part::Imaging(_) if fault.slows_to.is_some() => 5,
-        Part::Imaging(_) => 6,
-        Part::Modem(_) => 7,
-        Part::Hook(_) => 8,
-        Part::Disk(_) => 9,
-        Part::Lan(_) => 10,
-        Part::Bridge(_) => 11,
-        Part::Trunk(_) if fault.hangs => 14,
-        Part::Balancer(_) => 15,
-        Part::Client(_) => 16,
-        Part::Trunk(_) => 12,
-        Part::Facsimile(_) => 13,
-    }
-}
-
 #[test]
-#[ignore = "takes many seconds"]
 fn every_key_and_fault_is_generated_or_exempt() {
     let (mut generated_keys, mut generated_fault_kinds) = (BTreeSet::new(), BTreeSet::new());
     for policy in ["hardened", "shared-queue"] {
@@ -144,10 +115,7 @@ fn every_key_and_fault_is_generated_or_exempt() {
         for seed in 0..200 {
             let plan = generator::plan(&network, seed);
             let scenario = network.apply_plan(&plan).unwrap();
-            let is_queue = |fault: &Fault| fault.part.server() == Some(scenario.queue_id());
-            generated_fault_kinds.extend(
-                scenario.faults.iter().map(|fault| fault_kind_index(fault, is_queue(fault))),
-            );
+            generated_fault_kinds.extend(Outline::of(&scenario).fault_kinds);
             add_keys(&plan.apply_to_table(Table::new(), ""), &mut generated_keys);
         }
     }
@@ -160,7 +128,8 @@ pub(super) fn assert_generated_or_exempt(
     generated_keys: &BTreeSet<(String, String)>,
     exemptions: &[Exemption],
 ) {
-    let keys: Vec<_> = scenario::keys().into_iter().map(|key| (key.table, key.name)).collect();
+    let keys: Vec<_> =
+        faxsim::internals::scenario::keys().into_iter().map(|key| (key.table, key.name)).collect();
     let covers = |(table, names, _): &Exemption, key: &(String, String)| {
         *table == key.0 && (names.is_empty() || names.split(' ').any(|name| name == key.1))
     };

@@ -5,15 +5,17 @@ use std::fmt::Write as _;
 use std::ops::Range;
 
 use super::sites::Site;
-use crate::base::engine::RandomStreams;
-use crate::base::units::Time;
-use crate::scenario::{self, Overrides, Scenario};
-use crate::simulation::{self, Simulation};
-use crate::tests::seeds::experiment_seeds;
-use crate::tests::size::quick_or_full;
-use crate::verify::fuzz::invariants::waste::{self, SharedQueueMonitor};
-use crate::verify::fuzz::observer::InvariantObserver;
-use crate::verify::fuzz::random::Sampler;
+use crate::simulation::redundancy::metric;
+use crate::support::seeds::experiment_seeds;
+use crate::support::size::quick_or_full;
+use faxsim::internals::engine::RandomStreams;
+use faxsim::internals::simulation::Simulation;
+use faxsim::internals::verify::fuzz::InvariantObserver;
+use faxsim::internals::verify::fuzz::Sampler;
+use faxsim::internals::verify::fuzz::waste::{self, SharedQueueMonitor};
+use faxsim::scenario::{self, Overrides, Scenario};
+use faxsim::simulation;
+use faxsim::units::Time;
 
 fn find_waste(scenario: &Scenario) -> Option<String> {
     let mut run = Simulation::new(scenario, InvariantObserver::new(scenario));
@@ -74,8 +76,7 @@ fn batch_is_sent_on_all_lines_and_channels() {
         let scenario =
             scenario::parse("batch.toml", &text, &Overrides::default()).unwrap().scenario;
         let run = simulation::run(&scenario, &mut (), &mut |_| true).unwrap();
-        let values = run.results(&scenario).values_of(&["outgoing.delivery_time.max"]);
-        let seconds = values[0].value.unwrap();
+        let seconds = metric(&run.results(&scenario), "outgoing.delivery_time.max");
         // `patent` asks its peer for help only once for each fax, and so may use either's lines.
         let usable_lines = match policy {
             "conventional" => [lines, lines],
@@ -95,7 +96,7 @@ fn shared_queue_assigns_nothing_to_a_server_whose_empty_disk_has_failed() {
         faults = [{ part = 'b.disk', at = '1 min' }]";
     let scenario = scenario::parse("site.toml", text, &Overrides::default()).unwrap().scenario;
     let run = simulation::run(&scenario, &mut (), &mut |_| true).unwrap();
-    assert_eq!(run.results(&scenario).values_of(&["delivered"])[0].value, Some(2.0));
+    assert_eq!(run.results(&scenario).record.jobs().delivered, 2);
 }
 
 /// Situations that few generated sites have.

@@ -6,12 +6,13 @@ use std::ops::Range;
 
 use super::relations::{self, Agreement, Relation, SitePair, replace_all};
 use super::sites::Site;
-use crate::base::engine::RandomStreams;
-use crate::scenario::Scenario;
-use crate::simulation;
-use crate::tests::seeds::first_seed;
-use crate::tests::size::{first_if_quick, quick_or_full};
-use crate::verify::fuzz::random::Sampler;
+use crate::support::seeds::first_seed;
+use crate::support::size::{first_if_quick, quick_or_full};
+use faxsim::internals::engine::RandomStreams;
+use faxsim::internals::outline::Outline;
+use faxsim::internals::verify::fuzz::Sampler;
+use faxsim::scenario::Scenario;
+use faxsim::simulation;
 
 /// Each relation, with the number of sites on which to try it.
 const RELATIONS: [(&str, Relation, usize); 9] = [
@@ -196,7 +197,7 @@ fn changes_that_cannot_matter_change_nothing() {
 fn both_kinds_of_comparison_detect_a_change_that_matters() {
     fn add_load(site: &Site, scenario: &Scenario, rng: &mut Sampler) -> Option<SitePair> {
         let mut pair = relations::split_source(site, scenario, rng)?;
-        pair.after.0.insert("load".into(), (scenario.load * 1.3).into());
+        pair.after.0.insert("load".into(), (Outline::of(scenario).load * 1.3).into());
         Some(pair)
     }
     fn add_setup_time(site: &Site, scenario: &Scenario, rng: &mut Sampler) -> Option<SitePair> {

@@ -7,10 +7,11 @@
 use std::ops::Range;
 
 use super::sites::Site;
-use crate::scenario::{self, Overrides};
-use crate::simulation;
-use crate::tests::seeds::experiment_seeds;
-use crate::tests::size::quick_or_full;
+use crate::support::seeds::experiment_seeds;
+use crate::support::size::quick_or_full;
+use faxsim::internals::outline::Outline;
+use faxsim::scenario::{self, Overrides};
+use faxsim::simulation;
 
 /// The fraction of faxes by which chance may favour the crash.
 const TOLERANCE: f64 = 0.05;
@@ -21,8 +22,9 @@ const RUNS: [u32; 2] = [4, 40];
 /// Moves the first server of `site` behind a link of its own. Returns the fraction of its client's
 /// faxes that are on time while that link is down, while the server is, and while neither is.
 fn on_time_fractions(mut site: Site, runs: u32) -> [f64; 3] {
-    let original = site.load().unwrap().scenario;
-    let (server, lan) = (&original.servers[0].name, &original.servers[0].lan);
+    let original = Outline::of(&site.load().unwrap().scenario);
+    let server = &original.servers[0].name;
+    let lan = &original.lans[original.servers[0].lan.index()];
     site.0.retain(|key, _| !["drains", "disturbances", "load", "warm-up"].contains(&key));
     [("link", true), (server, true), (server, false)].map(|(part, is_active)| {
         let set = vec![
@@ -32,7 +34,7 @@ fn on_time_fractions(mut site: Site, runs: u32) -> [f64; 3] {
             format!("{lan}.ideal=false"),
             format!("bridges.link={{ joins = ['island', '{lan}'] }}"),
             format!("{server}.lan=island"),
-            format!("{}.lan={lan}", original.queues[0].name),
+            format!("{}.lan={lan}", original.queues[0]),
             format!("clients.sender={{ lan = '{lan}', server = '{server}' }}"),
             "facsimiles.recipient={ lines = 50, ecm = true }".to_owned(),
             "traffic=[{ from = 'sender', to = 'recipient', documents = 'document-a', stages = [\

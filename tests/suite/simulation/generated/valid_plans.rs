@@ -1,9 +1,9 @@
 //! Checks that the fuzzer accepts every valid site.
 
 use super::sites::Site;
-use crate::tests::size::quick_or_full;
-use crate::verify::fuzz::generator;
-use crate::verify::fuzz::plan::BaseNetwork;
+use crate::support::size::quick_or_full;
+use faxsim::internals::verify::fuzz::generator;
+use faxsim::internals::verify::fuzz::plan::BaseNetwork;
 
 #[test]
 fn plans_fit_generated_sites() {

@@ -1,6 +1,8 @@
 //! The private items that faxsim's own tests, benchmarks and WebAssembly module need. They are no part
 //! of the API, and may change in any release.
 
+pub mod outline;
+
 pub mod engine {
     pub use crate::base::engine::{
         Digest, DigestLevel, Distribution, EventKey, EventQueue, RandomStream, RandomStreams,
@@ -24,6 +26,13 @@ pub mod experiment {
 }
 
 pub mod record {
+    pub use crate::record::events::Annotation;
+    pub use crate::record::time_series::TimeSeries;
+
+    pub mod state_history {
+        pub use crate::record::state_history::{LineUse, StateHistory, Track};
+    }
+
     pub mod causes {
         pub use crate::record::causes::{Cause, FailureReason, LatencyBreakdown};
     }
@@ -73,6 +82,10 @@ pub mod scenario {
 pub mod simulation {
     pub use crate::simulation::accounts::ledger::Ledger;
     pub use crate::simulation::handle::Simulation;
+    pub use crate::simulation::metrics::time_series::{
+        results_with_state_history, results_with_time_series,
+    };
+    pub use crate::simulation::metrics::waits::WaitFacts;
 }
 
 pub mod statistics {
@@ -100,9 +113,15 @@ pub mod statistics {
 pub mod systems {
     pub use crate::node::systems::built_in::BUILT_IN_POLICIES;
     pub use crate::node::systems::registry::entries;
+
+    pub mod crash {
+        pub use crate::node::systems::crash::{Crash, catch};
+    }
 }
 
 pub mod verify {
+    pub use crate::verify::exemptions::ExemptionUses;
+
     pub mod check {
         pub use crate::verify::check::system::{State, Step, timeless};
 
@@ -112,6 +131,16 @@ pub mod verify {
     }
 
     pub mod fuzz {
+        pub use crate::verify::fuzz::invariants::incremental::SafetyChecker;
+        pub use crate::verify::fuzz::observer::InvariantObserver;
+        pub use crate::verify::fuzz::random::Sampler;
+
+        pub mod waste {
+            pub use crate::verify::fuzz::invariants::waste::{
+                SharedQueueMonitor, find_idle_line, find_stranded_client, servers,
+            };
+        }
+
         pub mod campaign {
             pub use crate::verify::fuzz::campaign::{
                 CampaignConfig, CampaignResult, DETERMINISM, run, run_seed,
@@ -119,7 +148,7 @@ pub mod verify {
         }
 
         pub mod generator {
-            pub use crate::verify::fuzz::generator::{append_random_actions, plan};
+            pub use crate::verify::fuzz::generator::{append_random_actions, plan, scenario};
         }
 
         pub mod plan {

@@ -9,11 +9,11 @@ use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 use super::key_coverage::{Exemption, add_keys, assert_generated_or_exempt};
-use crate::base::engine::RandomStreams;
-use crate::scenario::Scenario;
-use crate::scenario::{self, LoadedScenario, Overrides, ScenarioError};
-use crate::verify::fuzz::edits::names;
-use crate::verify::fuzz::random::Sampler;
+use faxsim::internals::engine::RandomStreams;
+use faxsim::internals::outline::{Outline, routing_names};
+use faxsim::internals::verify::fuzz::Sampler;
+use faxsim::scenario::Scenario;
+use faxsim::scenario::{self, LoadedScenario, Overrides, ScenarioError};
 
 /// The keys that sites do not have, with the reason.
 const EXEMPT: &[Exemption] = &[
@@ -328,9 +328,11 @@ impl SiteGenerator {
     }
 
     fn add_offices(&mut self, scenario: &Scenario) {
-        let (lans, balancers, trunks) =
-            (names(&scenario.lans), names(&scenario.load_balancers), names(&scenario.trunks));
-        let numbers = [names(&scenario.servers), balancers.clone()].concat();
+        let Outline { lans, bridges, servers, load_balancers: balancers, trunks, .. } =
+            Outline::of(scenario);
+        let servers: Vec<_> = servers.into_iter().map(|server| server.name).collect();
+        let trunks: Vec<_> = trunks.into_iter().map(|trunk| trunk.name).collect();
+        let numbers = [servers.clone(), balancers.clone()].concat();
         for kind in ["servers", "trunks", "load-balancers"] {
             let Some(Value::Table(mut parts)) = self.file.get(kind).cloned() else { continue };
             for keys in parts.iter_mut().filter_map(|(_, keys)| keys.as_table_mut()) {
@@ -351,10 +353,10 @@ impl SiteGenerator {
             }
             self.file.insert(kind.into(), parts.into());
         }
-        let mut parts =
-            [lans, names(&scenario.bridges), balancers, trunks.clone(), names(&scenario.clients)]
-                .concat();
-        let office = self.rng.choose_subset(&[parts.clone(), names(&scenario.servers)].concat());
+        let bridges = bridges.into_iter().map(|bridge| bridge.name).collect();
+        let clients = scenario.clients.iter().map(|client| client.name.clone()).collect();
+        let mut parts = [lans, bridges, balancers, trunks.clone(), clients].concat();
+        let office = self.rng.choose_subset(&[parts.clone(), servers].concat());
         self.add(
             "failure-domains",
             "domain-z",
@@ -509,7 +511,7 @@ impl SiteGenerator {
         }
         let mut keys = self.optional_keys(LOAD_BALANCER);
         let members = self.rng.choose_subset(primaries);
-        let routing = self.rng.choose(&scenario::Routing::NAMES).0;
+        let routing = self.rng.choose(&routing_names());
         if routing.starts_with("weighted") {
             let weights: Vec<_> = members.iter().map(|_| 1 + self.rng.below(3)).collect();
             keys.insert("weights".into(), weights.into());
@@ -676,7 +678,6 @@ impl SiteGenerator {
 }
 
 #[test]
-#[ignore = "takes many seconds"]
 fn every_key_is_generated_or_exempt() {
     let mut generated_keys = BTreeSet::new();
     for seed in 0..1_000 {

@@ -1,16 +1,21 @@
 //! Compares the history that the animation draws with the events and metrics of the same run, on generated sites.
 
 use super::sites::Site;
-use crate::base::units::Time;
-use crate::record::events::Annotation;
-use crate::record::state_history::{LineUse, StateHistory, Track};
-use crate::scenario::Scenario;
-use crate::simulation::{self, FinishedCall, Observer, Simulation, TraceEvent};
-use crate::tests::seeds::first_seed;
-use crate::tests::size::quick_or_full;
+use crate::support::seeds::first_seed;
+use crate::support::size::quick_or_full;
+use faxsim::internals::record::Annotation;
+use faxsim::internals::record::state_history::{LineUse, StateHistory, Track};
+use faxsim::internals::simulation::{self, Simulation};
+use faxsim::scenario::Scenario;
+use faxsim::simulation::{FinishedCall, Observer, TraceEvent};
+use faxsim::units::Time;
 
 fn site_count() -> u64 {
     quick_or_full(16, 120)
+}
+
+fn ceil_millis(time: Time) -> u64 {
+    time.since(Time::ZERO).as_nanos().div_ceil(1_000_000)
 }
 
 /// Collects the backlog and the calls from the events of a run.
@@ -29,7 +34,7 @@ impl Observer for Witness {
 
     fn annotate(&mut self, now: Time, annotation: &Annotation) {
         if let Annotation::Backlog(level) = *annotation {
-            self.backlog.set(now.ceil_millis(), level);
+            self.backlog.set(ceil_millis(now), level);
         }
     }
 }
@@ -69,8 +74,8 @@ fn piles_add_up_to_the_backlog_and_lines_carry_the_calls() {
         }
         for (call, end) in witness.calls {
             let line = &history.servers[call.server.index()].lines[call.line as usize];
-            if call.dialled.ceil_millis() < end.ceil_millis() {
-                for at in [call.dialled.ceil_millis(), end.ceil_millis() - 1] {
+            if ceil_millis(call.dialled) < ceil_millis(end) {
+                for at in [ceil_millis(call.dialled), ceil_millis(end) - 1] {
                     let line_use = value_at(line, at);
                     let is_shown = matches!(line_use, LineUse::Outgoing { job, .. } | LineUse::Incoming { job } if job == call.job);
                     assert!(is_shown, "{line_use:?} for {call:?} at {at} ms of\n{}", site.0);

@@ -4,14 +4,16 @@
 use std::collections::BTreeMap;
 
 use super::sites::Site;
-use crate::base::ids::{JobId, LanId, Part, TrunkId};
-use crate::base::units::{Span, Time};
-use crate::protocol::Node;
-use crate::record::events::Annotation;
-use crate::scenario::{Arrivals, Route, Scenario};
-use crate::simulation::{self, Direction, FinishedCall, Observer, TraceEvent};
-use crate::tests::seeds::experiment_seeds;
-use crate::tests::size::quick_or_full;
+use crate::simulation::redundancy::metric;
+use crate::support::seeds::experiment_seeds;
+use crate::support::size::quick_or_full;
+use faxsim::ids::{JobId, LanId, Part, TrunkId};
+use faxsim::internals::outline::{Outline, without_faults};
+use faxsim::internals::record::Annotation;
+use faxsim::internals::scenario::Arrivals;
+use faxsim::protocol::Node;
+use faxsim::simulation::{self, Direction, FinishedCall, Observer, TraceEvent};
+use faxsim::units::{Span, Time};
 
 #[derive(Default)]
 struct Trace {
@@ -69,18 +71,16 @@ impl Observer for Trace {
     }
 }
 
-fn reachable_lans(scenario: &Scenario, from: LanId, down: &[Part]) -> Vec<LanId> {
+fn reachable_lans(outline: &Outline, from: LanId, down: &[Part]) -> Vec<LanId> {
     let (mut reached, mut frontier) = (Vec::new(), vec![from]);
     while let Some(lan) = frontier.pop() {
         if reached.contains(&lan) || down.contains(&Part::Lan(lan)) {
             continue;
         }
         reached.push(lan);
-        for (index, bridge) in scenario.bridges.iter().enumerate() {
-            if bridge.joins.iter().any(|end| end.id() == lan)
-                && !down.contains(&Part::Bridge(index.into()))
-            {
-                frontier.extend(bridge.joins.iter().map(crate::scenario::Name::id));
+        for (index, bridge) in outline.bridges.iter().enumerate() {
+            if bridge.joins.contains(&lan) && !down.contains(&Part::Bridge(index.into())) {
+                frontier.extend(&bridge.joins);
             }
         }
     }
@@ -96,31 +96,31 @@ fn permits(keys: &toml::Value, key: &str, name: &str) -> bool {
 fn failed_clients_change_no_other_traffic() {
     let (mut not_submitted, mut postponed) = (0, 0);
     for seed in 0..quick_or_full(40, 500) {
-        let scenario =
-            Scenario { warm_up: Span::ZERO, ..Site::with_offices(seed).load().unwrap().scenario };
+        let mut site = Site::with_offices(seed);
+        site.0.remove("warm-up");
+        let scenario = site.load().unwrap().scenario;
         // The next fax of a circulation or a finite population waits for the end of the last.
-        let waits = |traffic: &crate::scenario::Traffic| {
-            matches!(traffic.arrivals, Arrivals::Sources { .. })
-                || matches!(
-                    traffic.mix().unwrap().route,
-                    Route::ToAll(crate::scenario::Service::Circulation, ..)
-                )
-        };
-        if scenario.traffic.iter().any(waits) {
+        if scenario
+            .traffic
+            .iter()
+            .any(|traffic| matches!(traffic.arrivals, Arrivals::Sources { .. }))
+            || Outline::of(&scenario).traffic.iter().any(|traffic| traffic.circulates)
+        {
             continue;
         }
-        let (mut intact, mut usual, mut actual) =
-            (scenario.clone(), Trace::default(), Trace::default());
-        intact.set_faults(Vec::new());
+        let intact = without_faults(&scenario);
+        let mut usual = Trace::default();
+        let mut actual = Trace::default();
         simulation::run(&intact, &mut usual, &mut |_| true).unwrap();
         let results =
             simulation::run(&scenario, &mut actual, &mut |_| true).unwrap().results(&scenario);
+        let withheld = metric(&results, "not_submitted") as u64;
         assert_eq!(
-            actual.offered.len() as u64 + results.record.not_submitted,
+            actual.offered.len() as u64 + withheld,
             usual.offered.len() as u64,
             "site {seed}"
         );
-        not_submitted += results.record.not_submitted;
+        not_submitted += withheld;
         for (job, &(source, time)) in &actual.offered {
             assert_eq!(source, usual.offered[job].0, "site {seed}");
             if time != usual.offered[job].1 {
@@ -145,8 +145,9 @@ mod experiments {
             let (scenario, mut trace) = (site.load().unwrap().scenario, Trace::default());
             simulation::run(&scenario, &mut trace, &mut |_| true).unwrap();
             assert_eq!(trace.messages_from_failed_clients, 0, "site {seed}");
+            let outline = Outline::of(&scenario);
             for &(call, trunk, end) in &trace.calls {
-                let server = &scenario.servers[call.server.index()];
+                let server = &outline.servers[call.server.index()];
                 let mut path = Vec::from_iter(trunk.map(|trunk| ("trunks", Part::Trunk(trunk))));
                 if call.direction == Direction::Outgoing {
                     let dials = trace.calls.iter().filter(|(other, _, until)| {
@@ -154,14 +155,10 @@ mod experiments {
                             && (other.dialled..*until).contains(&call.dialled)
                     });
                     assert!(
-                        dials.count() as u32 + scenario.line_use(call.server).incoming_only
-                            <= server.lines,
+                        dials.count() as u32 + server.incoming_only <= server.lines,
                         "site {seed}: {call:?}"
                     );
-                } else if scenario.traffic[trace.offered[&call.job].0 as usize]
-                    .other_numbers
-                    .is_empty()
-                {
+                } else if !outline.traffic[trace.offered[&call.job].0 as usize].has_other_numbers {
                     let client =
                         scenario.clients[call.client.index()].name.trim_end_matches(['1', '2']);
                     let number = site.0["clients"][client]["number"].as_str().unwrap();
@@ -185,18 +182,18 @@ mod experiments {
                 );
                 timeouts += u32::from(is_timeout);
                 for down in trace.states(call.dialled, end) {
-                    let lans = reachable_lans(&scenario, server.lan.id(), down);
+                    let lans = reachable_lans(&outline, server.lan, down);
                     for (kind, part) in &path {
                         let keys = &site.0[*kind][part.owner(&scenario)];
-                        let is_reached = lans
-                            .iter()
-                            .any(|lan| permits(keys, "lan", &scenario.lans[lan.index()].name));
+                        let is_reached =
+                            lans.iter().any(|lan| permits(keys, "lan", &outline.lans[lan.index()]));
                         assert!(
                             is_reached && (is_timeout || !down.contains(part)),
                             "site {seed}: {call:?} until {end:?} uses {part:?} despite {down:?}"
                         );
-                        calls_in_network_outages +=
-                            u32::from(down.iter().any(|part| part.is_network()));
+                        calls_in_network_outages += u32::from(
+                            down.iter().any(|part| matches!(part, Part::Lan(_) | Part::Bridge(_))),
+                        );
                     }
                 }
             }

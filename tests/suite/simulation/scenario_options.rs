@@ -3,11 +3,11 @@
 //! own clients. These are full runs with real protocols. In the overrides, `policy=patent` selects the
 //! patent's protocol, and `policy=conventional` servers without load sharing.
 
-use super::super::observer::{Observer, TraceEvent};
-use crate::base::units::Time;
-use crate::record::Record;
-use crate::scenario::{self, Overrides, Scenario};
-use crate::simulation;
+use faxsim::record::Record;
+use faxsim::scenario::{self, Overrides, Scenario};
+use faxsim::simulation;
+use faxsim::simulation::{Observer, TraceEvent};
+use faxsim::units::Time;
 
 /// Two servers with one line each, a client PC and a remote fax machine, simulated for an hour.
 /// Every call takes 60 s, and the LAN and image processing take practically no time.
@@ -105,22 +105,16 @@ fn call_to_a_busy_number_occupies_the_line_only_during_setup() {
 #[test]
 fn ideal_lan_takes_no_time_unless_it_is_down() {
     let traffic = format!("{OUTGOING}at = \"10 s\"\n");
-    assert_near(run_office(&traffic, &[]).mean_outgoing_delivery_time(), 60.0);
-    let slow_lan_delivery_time = run_office(&traffic, &["lan.ideal=false", "lan.rate=1 Mbit/s"])
-        .mean_outgoing_delivery_time();
+    assert_near(run_office(&traffic, &[]).delivery_time.outgoing.mean, 60.0);
+    let slow_lan_delivery_time =
+        run_office(&traffic, &["lan.ideal=false", "lan.rate=1 Mbit/s"]).delivery_time.outgoing.mean;
     assert!(slow_lan_delivery_time > 64.0, "{slow_lan_delivery_time}");
     // The LAN is down from 5 s to 65 s, so the fax submitted at 10 s waits 55 s before its call.
     let fault = "[[faults]]\npart = \"lan\"\nat = \"5 s\"\nrepair-after = \"1 min\"\n";
     assert_near(
-        run_office(&format!("{traffic}{fault}"), &[]).mean_outgoing_delivery_time(),
+        run_office(&format!("{traffic}{fault}"), &[]).delivery_time.outgoing.mean,
         55.0 + 60.0,
     );
-}
-
-impl Record {
-    fn mean_outgoing_delivery_time(&self) -> f64 {
-        self.delivery_time.outgoing.mean
-    }
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Tests of the outages recorded in a run's time series.
 
-use super::super::results_with_time_series;
 use super::scenario_options::{OUTGOING, office_scenario};
-use crate::record::time_series::TimeSeries;
+use faxsim::internals::record::TimeSeries;
+use faxsim::internals::simulation::results_with_time_series;
 
 /// Runs one hour of outgoing traffic on the servers `s0` and `s1`, with the TOML `tables` added,
 /// and returns the time series.

@@ -4,9 +4,10 @@
 use toml::{Table, Value};
 
 use super::sites::{Site, value};
-use crate::base::ids::Part;
-use crate::scenario::Scenario;
-use crate::verify::fuzz::random::Sampler;
+use faxsim::ids::Part;
+use faxsim::internals::outline::Outline;
+use faxsim::internals::verify::fuzz::Sampler;
+use faxsim::scenario::Scenario;
 
 /// Returns two sites that must have the same outcomes.
 pub(super) type Relation = fn(&Site, &Scenario, &mut Sampler) -> Option<SitePair>;
@@ -124,7 +125,7 @@ pub(super) fn rename_parts(site: &Site, scenario: &Scenario, _: &mut Sampler) ->
     if !selects_peers || site.policy().ends_with("/listed-order") {
         kinds.push("servers");
     }
-    if scenario.trunks.iter().all(|trunk| trunk.background_stages(scenario.start).is_none()) {
+    if Outline::of(scenario).trunks.iter().all(|trunk| !trunk.has_other_traffic) {
         kinds.push("trunks");
     }
     Some(rename(site, &kinds, Agreement::Exact))
@@ -154,26 +155,24 @@ fn has_trunk_fault(site: &Site, scenario: &Scenario) -> bool {
 }
 
 fn max_channels_per_call(scenario: &Scenario) -> u32 {
-    scenario.traffic.iter().map(|traffic| traffic.channels).max().unwrap_or(1)
+    Outline::of(scenario).traffic.iter().map(|traffic| traffic.channels_per_call).max().unwrap_or(1)
 }
 
 /// Splits a trunk into two that serve the same servers. The trunk has no voice traffic, reserved
 /// channels or limit on new calls, no trunk fails, and no call takes several channels, which could be left on
 /// different trunks. Only the metrics of trunks may differ.
 pub(super) fn split_trunk(site: &Site, scenario: &Scenario, rng: &mut Sampler) -> Option<SitePair> {
-    if scenario.trunks.is_empty()
-        || has_trunk_fault(site, scenario)
-        || max_channels_per_call(scenario) > 1
-    {
+    let trunks = Outline::of(scenario).trunks;
+    if trunks.is_empty() || has_trunk_fault(site, scenario) || max_channels_per_call(scenario) > 1 {
         return None;
     }
-    let index = rng.below(scenario.trunks.len() as u32) as usize;
+    let index = rng.below(trunks.len() as u32) as usize;
     let mut after = site.clone();
     let first = after.entries("trunks").swap_remove(index);
     if SHARED_CAPACITY_KEYS.iter().any(|key| first.contains_key(*key)) {
         return None;
     }
-    let channels = scenario.trunks[index].channels;
+    let channels = trunks[index].channels;
     let first_channels = 1 + rng.below(channels - 1);
     let mut second = first.clone();
     first.insert("channels".into(), first_channels.into());
@@ -189,13 +188,9 @@ pub(super) fn split_trunk(site: &Site, scenario: &Scenario, rng: &mut Sampler) -
 /// removes its voice traffic, reservations and limits on new calls.
 fn with_channels_for_all_lines(site: &Site, scenario: &Scenario, factor: u32) -> Site {
     let mut site = site.clone();
-    for (index, trunk) in site.entries("trunks").into_iter().enumerate() {
-        let mut lines = 0;
-        for (server, spec) in scenario.servers.iter().enumerate() {
-            if scenario.trunks_of(server.into()).any(|trunk| trunk.index() == index) {
-                lines += spec.lines;
-            }
-        }
+    for (trunk, outline) in site.entries("trunks").into_iter().zip(Outline::of(scenario).trunks) {
+        let lines: u32 =
+            outline.servers.iter().map(|server| scenario.servers[server.index()].lines).sum();
         trunk.retain(|key, _| !SHARED_CAPACITY_KEYS.contains(&key));
         trunk.insert("channels".into(), (lines * max_channels_per_call(scenario) * factor).into());
     }
@@ -207,7 +202,8 @@ fn with_channels_for_all_lines(site: &Site, scenario: &Scenario, factor: u32) ->
 pub(super) fn add_channels(site: &Site, scenario: &Scenario, _: &mut Sampler) -> Option<SitePair> {
     let [before, after] = [1, 5].map(|factor| with_channels_for_all_lines(site, scenario, factor));
     let pair = SitePair::new(&before, after, Agreement::Exact);
-    (!scenario.trunks.is_empty()).then_some(SitePair { ignored: &["trunk-", "events"], ..pair })
+    (!Outline::of(scenario).trunks.is_empty())
+        .then_some(SitePair { ignored: &["trunk-", "events"], ..pair })
 }
 
 /// Removes trunks that have enough channels for all their lines, carry V.34, cause no errors and
@@ -247,7 +243,9 @@ pub(super) fn add_unused_parts(
     _: &mut Sampler,
 ) -> Option<SitePair> {
     let servers: Vec<_> = scenario.servers.iter().map(|server| server.name.clone()).collect();
-    let (server, lan) = (&servers[0], &scenario.servers[0].lan);
+    let outline = Outline::of(scenario);
+    let server = &servers[0];
+    let lan = &outline.lans[outline.servers[0].lan.index()];
     let client = &scenario.clients[0];
     let home = &servers[client.servers[0].index()];
     let mut after = site.clone();
@@ -268,7 +266,7 @@ pub(super) fn add_unused_parts(
     after.list("faults").insert(0, value(&fault));
     let has_groups = site.names("servers") != servers;
     if ["shared-queue", "ideal-pool"].contains(&site.policy())
-        || scenario.neighbours.is_some()
+        || outline.has_neighbours
         || has_groups
         || site.0["settings"]["hardened"].get("copies").is_some()
     {

@@ -1,18 +1,18 @@
 //! Compares the checks of the touched jobs and servers with those of all, in generated runs.
 
 use super::sites::Site;
-use crate::base::units::Time;
-use crate::node::systems::crash::{self, Crash};
-use crate::protocol::hardened::Mutant;
-use crate::scenario::{self, Overrides};
-use crate::simulation::{Simulation, WaitFacts};
-use crate::tests::size::quick_or_full;
-use crate::verify::exemptions::ExemptionUses;
-use crate::verify::fuzz::generator;
-use crate::verify::fuzz::invariants::incremental::SafetyChecker;
-use crate::verify::fuzz::invariants::waste;
-use crate::verify::fuzz::observer::InvariantObserver;
-use crate::verify::fuzz::plan::BaseNetwork;
+use crate::support::size::quick_or_full;
+use faxsim::internals::simulation::{Simulation, WaitFacts};
+use faxsim::internals::systems::crash::{self, Crash};
+use faxsim::internals::verify::ExemptionUses;
+use faxsim::internals::verify::fuzz::InvariantObserver;
+use faxsim::internals::verify::fuzz::SafetyChecker;
+use faxsim::internals::verify::fuzz::generator;
+use faxsim::internals::verify::fuzz::plan::BaseNetwork;
+use faxsim::internals::verify::fuzz::waste;
+use faxsim::protocol::Mutant;
+use faxsim::scenario::{self, Overrides};
+use faxsim::units::Time;
 
 const NETWORK: &str = include_str!("../../../../scenarios/study/holes.toml");
 const MAX_EVENTS: u64 = 4_000;
