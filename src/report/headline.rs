@@ -256,41 +256,6 @@ pub(crate) fn describe_time_breakdown(findings: &RunFindings) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::units::Span;
-
-    #[test]
-    fn summary_lists_harm_first_in_order_of_severity() {
-        let summarise_faxes = |faxes: &FaxCounts| {
-            fax_sentences(
-                faxes,
-                &LateLimits { late_after: Span::from_secs(1_800), deadlines: Vec::new() },
-            )
-            .join(" ")
-        };
-        let all_delivered = FaxCounts { offered: 30, delivered: 30, ..FaxCounts::default() };
-        assert_eq!(summarise_faxes(&all_delivered), "All 30 faxes were delivered.");
-        let summary_with_duplicates =
-            summarise_faxes(&FaxCounts { duplicates: 24, ..all_delivered });
-        assert_eq!(
-            summary_with_duplicates,
-            "24 duplicates were delivered. All 30 faxes were delivered."
-        );
-        let counts = FaxCounts {
-            delivered: 20,
-            unread: 4,
-            not_due: 1,
-            lost: 3,
-            rejected: 1,
-            failed: 1,
-            late: 1,
-            ..all_delivered
-        };
-        assert_eq!(
-            summarise_faxes(&counts),
-            "5 faxes were undelivered (3 of them lost) and 1 fax was late (over 30 min). \
-             20 of 30 faxes were delivered; 4 are stored but unread and 1 is not due yet."
-        );
-    }
 
     #[test]
     fn thousands_are_separated_by_commas() {

@@ -28,6 +28,8 @@ pub(crate) mod page;
 pub(crate) mod regressions;
 mod reruns;
 pub(crate) mod run_summary;
+#[cfg(test)]
+mod run_tests;
 mod scoreboard;
 pub(crate) mod screen;
 pub(crate) mod sequence;

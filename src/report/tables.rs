@@ -484,91 +484,10 @@ impl MetricTables {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::record;
-    use crate::record::TimeStats;
     use crate::record::metrics::all;
-    use crate::report::sample_record;
-
-    fn plain_text(record: &Record) -> String {
-        let tables = render_tables(record, &MetricTables::new(record.values()));
-        anstream::adapter::strip_str(&tables).to_string()
-    }
 
     #[test]
-    fn missing_values_show_a_dash_and_empty_tables_say_none() {
-        let mut record = sample_record();
-        let text = plain_text(&record);
-        let result_row =
-            text.lines().find_map(|line| line.strip_prefix("outgoing result")).unwrap();
-        assert!(result_row.split_whitespace().all(|cell| cell == "-"), "{text}");
-        assert!(text.contains("including a warm-up of 1 min\n"), "{text}");
-        assert!(!text.contains("lower cost"), "{text}");
-        // The sample record has a single takeover.
-        record.takeovers[0].cause = "lower cost";
-        assert!(plain_text(&record).contains(", imaging 0, lower cost 1; "), "{text}");
-        record.takeovers.clear();
-        record.lans.clear();
-        let text = plain_text(&record);
-        assert!(text.contains("\nTakeovers: none\n\nLANs: none\n"), "{text}");
-    }
-
-    #[test]
-    fn outages_table_lists_only_servers_with_downtime() {
-        let mut record = sample_record();
-        assert!(!plain_text(&record).contains("Outages"));
-        record.servers.push(record::ServerRecord {
-            name: "down".to_owned(),
-            running: 0.75,
-            ..record.servers[0].clone()
-        });
-        // As if only the shared queue had been down: no summary line follows the table.
-        let table_only = "\nOutages  availability\ndown           75.0 %\n\nTakeovers";
-        assert!(plain_text(&record).contains(table_only), "{}", plain_text(&record));
-        record.servers_up = record::ServersUp { none: 0.0, one: 0.25, all: 0.75 };
-        let text = plain_text(&record);
-        let with_summary = "\nOutages  availability\ndown           75.0 %\n\
-                     all servers up 75.0 % of the time, all down 0.0 %\n";
-        assert!(text.contains(with_summary), "{text}");
-        record.down_time = TimeStats { count: 2, mean: 60.0, max: 90.0, ..TimeStats::default() };
-        let text = plain_text(&record);
-        let with_downtime = ", all down 0.0 %; mean downtime 1 min 00 s, longest 1 min 30 s\n";
-        assert!(text.contains(with_downtime), "{text}");
-    }
-
-    #[test]
-    fn last_line_shows_event_count_and_digest() {
-        let text = plain_text(&sample_record());
-        let last = "events 99, digest 0000000000000001 0000000000000002 0000000000000003 \
-                    0000000000000abc";
-        assert_eq!(text.lines().last(), Some(last));
-    }
-
-    #[test]
-    fn takeovers_are_sorted_by_frequency_and_truncated() {
-        let mut record = sample_record();
-        let template = record.takeovers[0].clone();
-        record.takeovers = (1..=30)
-            .map(|count| {
-                let asker = format!("server{count}");
-                crate::record::TakeoverCount { asker, count, ..template.clone() }
-            })
-            .collect();
-        let text = plain_text(&record);
-        let start = text.find("\nTakeovers").unwrap();
-        let rows: Vec<_> = text[start + 1..].lines().collect();
-        assert!(rows[1].starts_with("server30 ") && rows[1].ends_with(" 30"), "{text}");
-        assert!(rows[20].starts_with("server11 "), "{text}");
-        assert_eq!(rows[21], "and 10 less frequent rows");
-        assert!(rows[22].starts_with("total 465: disk 0, line 465,"), "{text}");
-    }
-
-    #[test]
-    fn names_are_never_split_and_metric_definitions_are_wrapped() {
-        let mut record = sample_record();
-        record.servers[0].name = "radiology-in-the-new-building-behind-the-old-chapel".to_owned();
-        assert!(
-            plain_text(&record).contains("\nradiology-in-the-new-building-behind-the-old-chapel  ")
-        );
+    fn metric_definitions_are_wrapped() {
         let narrow = anstream::adapter::strip_str(&metrics(all(), 72)).to_string();
         assert!(narrow.lines().all(|line| line.chars().count() <= 72), "{narrow}");
         assert!(all().all(|metric| narrow.contains(metric.name)), "{narrow}");
