@@ -4,15 +4,17 @@ use std::fs;
 
 use serde_json::{Value, json};
 
+use super::{lines_naming, numbers, page_text};
 use crate::cli::TestDir;
+use crate::support::folders::read_table;
 use crate::support::repository;
+use crate::support::size::quick_or_full;
 
 fn fixture(name: &str) -> TestDir {
     TestDir::new(
         &fs::read_to_string(repository().join(format!("tests/fixtures/causes/{name}.toml")))
             .unwrap(),
     )
-    .with_details()
 }
 
 fn run(dir: &TestDir, options: &str) -> Value {
@@ -36,6 +38,19 @@ fn causes(run: &Value) -> Vec<String> {
     found
 }
 
+/// Returns the rerun whose only change is of this `kind`.
+fn rerun<'r>(run: &'r Value, kind: &str) -> &'r Value {
+    let mut reruns = run["causes"]["reruns"].as_array().unwrap().iter();
+    let found = reruns.find(|it| it["changes"][0]["kind"] == kind && it["changes"][1].is_null());
+    found.unwrap_or_else(|| panic!("no {kind} in {}", run["causes"]))
+}
+
+/// Returns the effect of `rerun` on one `harm`, which only one direction has.
+fn effect<'r>(rerun: &'r Value, harm: &str) -> &'r Value {
+    let mut effects = rerun["effects"].as_array().unwrap().iter();
+    effects.find(|effect| effect["harm"] == harm).unwrap_or_else(|| panic!("no {harm} in {rerun}"))
+}
+
 #[test]
 fn harmless_crash_is_not_blamed_for_a_small_trunk_in_any_output() {
     let dir = fixture("small-trunk");
@@ -48,18 +63,31 @@ fn harmless_crash_is_not_blamed_for_a_small_trunk_in_any_output() {
     );
     let [ample, healthy] = ["sip.channels=192", "faults=[]"]
         .map(|set| run(&dir, &format!("--causes none --set {set}"))["faxes"]["rejected"].clone());
-    let text = dir.faxsim("run office.toml --report out").stdout;
-    let [page, data] = ["out/index.html", "out/data/reruns.csv"]
+    let text = dir.faxsim("run office.toml --all --report out").stdout;
+    let [page, summary] = ["out/index.html", "out/summary.json"]
         .map(|file| fs::read_to_string(dir.path(file)).unwrap());
-    for sentence in [
-        format!("With more channels on sip, {ample} faxes are undelivered instead of {failed}."),
-        format!("Without the outage of server fax2, {healthy} faxes are still undelivered."),
-    ] {
-        assert!(text.contains(&sentence) && page.contains(&sentence), "{sentence}\n{text}");
+    let table = read_table(&dir.path("out/data/reruns.csv"));
+    for (kind, part, remaining, helps) in
+        [("channels", "sip", ample, true), ("fault", "fax2", healthy, false)]
+    {
+        let effect = effect(rerun(&found, kind), "undelivered");
+        assert_eq!([&effect["before"], &effect["after"]], [failed, &remaining]);
+        assert_eq!(effect["verdict"] == "helps", helps);
+
+        let row = table.iter().find(|row| row["change"].contains(part)).unwrap();
+        assert_eq!(
+            [&row["undelivered"], &row["helps"]],
+            [&remaining.to_string(), &helps.to_string()]
+        );
+        let sentence = lines_naming(&text, &[&row["change"]])[0];
+        assert_eq!(numbers(sentence).first().copied(), remaining.as_f64(), "{sentence}");
+        assert!(page_text(&page).contains(sentence), "{sentence}");
     }
-    assert!(data.contains(&format!("With more channels on sip,{ample},0,0,true")), "{data}");
     assert!(page.contains("href=\"data/reruns.csv\""));
-    assert_eq!(run(&dir, "--all --report out"), found);
+    let summary: Value = summary.parse().unwrap();
+    for (field, value) in found.as_object().unwrap() {
+        assert_eq!(summary[field], *value, "{field}");
+    }
 }
 
 #[test]
@@ -86,24 +114,22 @@ fn shortages_that_hide_each_other_are_removed_together() {
 
 #[test]
 fn largest_harm_comes_first() {
-    let dir = fixture("hidden-cause").with_details();
-    let (late, text) = (&run(&dir, "")["faxes"]["late"], dir.faxsim("run office.toml").stdout);
-    assert!(
-        text.lines().nth(1).unwrap().starts_with(&format!("{late} outgoing faxes were late")),
-        "{text}"
-    );
+    let dir = fixture("hidden-cause");
+    let faxes = &run(&dir, "--causes none")["faxes"];
+    let text = dir.faxsim("run office.toml --all --causes none").stdout;
+    let first_finding = text.lines().nth(1).unwrap();
+    assert_eq!(numbers(first_finding).first().copied(), faxes["late"].as_f64(), "{text}");
 }
 
 #[test]
 fn batch_is_named_with_its_server_and_time() {
-    let text = fixture("morning-batch").faxsim("run office.toml").stdout;
-    for words in [
-        " of statements",
-        "submitted to fax1; Tue 07:00 to ",
-        "Without the batch statements, 0 faxes are late",
-    ] {
-        assert!(text.contains(words), "{words}\n{text}");
-    }
+    let dir = fixture("morning-batch");
+    let text = dir.faxsim("run office.toml --all --out out").stdout;
+    assert_eq!(lines_naming(&text, &["statements", "fax1", "Tue 07:00"]).len(), 1, "{text}");
+    let found: Value = fs::read_to_string(dir.path("out/summary.json")).unwrap().parse().unwrap();
+    let batch = rerun(&found, "batch");
+    assert_eq!(batch["changes"][0]["names"], json!(["statements"]));
+    assert_eq!(effect(batch, "late")["after"], 0);
 }
 
 #[test]
@@ -111,9 +137,13 @@ fn voice_calls_are_a_cause_and_are_not_drawn_as_faxes() {
     let dir = fixture("morning-voice");
     let found = run(&dir, "--report out");
     assert_eq!(causes(&found)[0], "voice");
-    assert!(
-        fs::read_to_string(dir.path("out/charts/timeline.svg")).unwrap().contains("voice calls")
-    );
+    // The timeline draws the channels of voice calls in the colour `other`.
+    let has_voice = |folder: &str| {
+        let chart = fs::read_to_string(dir.path(folder).join("charts/timeline.svg")).unwrap();
+        chart.contains("class=\"f other\"")
+    };
+    run(&dir, "--causes none --set sip.other-traffic=0erlang --report quiet");
+    assert!(has_voice("out") && !has_voice("quiet"));
     // A fax call holds a line for at least as long as a channel, and there are as many of each.
     let lines = ["fax1", "fax2"]
         .map(|server| found["metrics"][format!("{server}.lines_busy.share")].as_f64().unwrap());
@@ -138,11 +168,21 @@ fn budget_decides_whether_causes_are_tested() {
         run(&dir, "--set sip.channels=60 --set fax.lines=30 --set fault1.at=08:00")["causes"]["runs"],
         0
     );
-    let text = dir.faxsim("run office.toml --set length=20d").stdout;
-    assert!(
-        text.contains("`--causes all` makes the reruns") && !text.contains("With more"),
-        "{text}"
-    );
+}
+
+#[test]
+fn large_run_gets_no_reruns_but_a_hint() {
+    let dir = fixture("small-trunk");
+    let text = dir.faxsim("run office.toml --set length=10d").stdout;
+    assert!(text.contains("`--causes all`"), "{text}");
+}
+
+#[test]
+#[ignore = "repeats a run of 20 days"]
+fn all_reruns_of_a_large_run_can_be_requested() {
+    let dir = fixture("small-trunk");
+    let over_budget = json!({ "status": "over_budget", "runs": 0, "reruns": [] });
+    assert_eq!(run(&dir, "--set length=20d")["causes"], over_budget);
     assert_eq!(causes(&run(&dir, "--set length=20d --causes all")), ["channels"]);
 }
 
@@ -150,7 +190,7 @@ fn budget_decides_whether_causes_are_tested() {
 fn chance_is_no_cause() {
     // The other server has a line for every channel, so the drain only reorders the calls.
     let dir = fixture("small-trunk");
-    for seed in 0..10 {
+    for seed in 0..quick_or_full(2, 10) {
         let drain = "--set faults=[] --set drains=[{server='fax2',at='09:00',for='2h'}]";
         let found = run(
             &dir,
@@ -165,10 +205,11 @@ fn chance_is_no_cause() {
 
 #[test]
 fn gain_comes_with_its_price() {
-    let text = fixture("court").faxsim("run office.toml --causes all --all").stdout;
-    let line =
-        text.lines().find(|line| line.starts_with("With more lines on crime, ")).expect(&text);
-    assert!(line.split_once(", but ").expect(line).1.contains("undelivered"), "{line}");
+    let found = run(&fixture("court"), "--causes all");
+    let more_lines = rerun(&found, "lines");
+    assert_eq!(more_lines["changes"][0]["parts"], json!(["crime.line"]));
+    assert_eq!(effect(more_lines, "late")["verdict"], "helps");
+    assert_eq!(effect(more_lines, "undelivered")["verdict"], "harms");
 }
 
 #[test]
@@ -178,23 +219,30 @@ fn reservations_and_far_ends_are_causes() {
         causes(&run(&dir, &format!("{sound} --set remote.lines=1")))
             .contains(&"far_end".to_owned())
     );
-    let text = dir.faxsim(&format!("run office.toml {sound} --set sip.outgoing-only=19")).stdout;
-    assert!(text.contains("With `--set trunks.sip.outgoing-only=0`, "), "{text}");
+    let found = run(&dir, &format!("{sound} --set sip.outgoing-only=19"));
+    let setting = rerun(&found, "setting");
+    assert_eq!(setting["changes"][0]["names"], json!(["trunks.sip.outgoing-only=0"]));
+    assert_eq!(effect(setting, "undelivered")["verdict"], "helps");
 }
 
 #[test]
-fn observations_name_no_outage_that_merely_coincides() {
-    let text = fixture("mine")
-        .faxsim("run office.toml --set carrier.active=true --set power.active=false")
-        .stdout;
-    assert!(text.lines().all(|line| !(line.contains("drained") && line.contains("fax"))), "{text}");
-    assert!(text.contains("Without the outage of trunk sip, "), "{text}");
+fn drain_that_merely_coincides_is_not_blamed_for_an_outage() {
+    let found = run(&fixture("mine"), "--set carrier.active=true --set power.active=false");
+    assert_eq!(causes(&found)[0], "fault");
+    assert_eq!(rerun(&found, "fault")["changes"][0]["parts"], json!(["sip"]));
+    // The drained server may turn away a few callers after the trunk is back, but it has no outgoing faxes.
+    let mut harms = found["harms"].as_array().unwrap().clone();
+    harms.retain(|harm| harm["reason"] != "caller_blocked");
+    assert!(
+        !harms.is_empty() && harms.iter().all(|harm| harm["failed_part"] == "sip"),
+        "{harms:?}"
+    );
 }
 
 #[test]
 fn batch_changes_no_fax_of_an_unrelated_server() {
     let dir = fixture("resort");
-    for seed in 1..=3 {
+    for seed in 1..=quick_or_full(1, 3) {
         let found = run(&dir, &format!("--seed {seed}"));
         let mut reruns = found["causes"]["reruns"].as_array().unwrap().iter();
         let batch = reruns.find(|rerun| rerun["changes"][0]["kind"] == "batch").unwrap();

@@ -8,6 +8,7 @@ use super::user_files::{contents, finish};
 use crate::cli::{TestDir, file_names};
 use crate::support::folders::write_file;
 use crate::support::repository;
+use crate::support::size::first_if_quick;
 
 pub(super) const SITE: &str = "policy = 'conventional'\nlength = '15 min'\n\
                                servers.fax = { count = 2, lines = 2 }\n\
@@ -77,7 +78,7 @@ fn fax_records_have_no_further_columns_but_varied_keys() {
 
 #[test]
 fn edited_result_stops_a_study_before_its_runs() {
-    for study in [&format!("{COMPARE} --vary load=1,2"), FAILOVER] {
+    for study in first_if_quick(1, [&format!("{COMPARE} --vary load=1,2"), FAILOVER]) {
         let dir = TestDir::new(SITE);
         let command = format!("{study} --report study --replications");
         finish(&dir, &format!("{command} 2"));
@@ -85,7 +86,7 @@ fn edited_result_stops_a_study_before_its_runs() {
         let hashes: Json = serde_json::from_slice(&before[".faxsim/result-hashes.json"]).unwrap();
         let names: Vec<_> = hashes.as_object().unwrap().keys().collect();
         assert!(names.len() >= 5, "{names:?}");
-        for name in names {
+        for name in first_if_quick(2, names) {
             let path = format!("study/{name}");
             let mut edited = read(&dir, &path);
             edited.insert(edited.rfind(char::is_numeric).unwrap(), '1');
@@ -133,7 +134,7 @@ fn results_of_earlier_releases_need_their_exact_form() {
         for (name, bytes) in contents(&repository().join("tests/stored").join(source)) {
             fs::write(dir.path("old").join(name), bytes).unwrap();
         }
-        for name in names {
+        for name in first_if_quick(1, names) {
             let path = dir.path("old").join(name);
             let edited = fs::read_to_string(&path).unwrap().replace('\n', ",note\n");
             let other = TestDir::new(SITE);

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use super::{assert_refused, assert_succeeded, observe};
 use crate::cli::TestDir;
 
 const SITE: &str = "policy = \"conventional\"\nlength = \"30 min\"\n[servers.fax]\ncount = 2\n\
@@ -15,11 +16,10 @@ fn site_with_fault(part: &str, more: &str) -> TestDir {
 
 #[test]
 fn failed_lan_is_not_called_congested() {
-    let dir = site_with_fault("lan", "").with_details();
+    let dir = site_with_fault("lan", "");
     let animation = dir.faxsim("trace office.toml --format animation").expect_success();
     assert!(animation.contains("▨ failed") && !animation.contains("congested"));
-    let tables = dir.faxsim("run office.toml --report out").expect_success();
-    assert!(tables.contains("congested or down"), "{tables}");
+    assert_eq!(observe(&dir, "office.toml --report out")["outages"][0]["part"], "lan");
     assert!(!fs::read_to_string(dir.path("out/film.html")).unwrap().contains("congested"));
     // Congestion that outlasts the repair is real.
     let load =
@@ -50,15 +50,17 @@ fn chrome_trace_names_each_kind_of_outage() {
 #[test]
 fn study_page_says_which_runs_its_means_cover() {
     let dir = TestDir::new(&SITE.replace("at = [\"1 min\", \"12 min\"]", "rate = \"20 /h\""));
-    for (options, label) in [
-        ("conventional,hardened --vary load=1..14", "<h2>Means with load="),
-        ("conventional --vary load=1,2", "<b>load=2</b>"),
-        ("conventional,hardened", "<h2>Means</h2>"),
+    // With many values, the table of means has only one of them, which its heading names.
+    for (options, start, is_named) in [
+        ("conventional,hardened --vary load=1..14", "<h2>", true),
+        ("conventional --vary load=1,2", "<b>", true),
+        ("conventional,hardened", "<h2>", false),
     ] {
         let command = "compare office.toml --replications 2 --metric offered --force --report page";
-        dir.faxsim(&format!("{command} --policy {options}")).expect_success();
+        assert_succeeded(&dir.faxsim(&format!("{command} --policy {options}")));
         let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
-        assert!(page.contains(label), "{options}");
+        let mut labels = page.split(start).skip(1).filter_map(|rest| rest.split('<').next());
+        assert_eq!(labels.any(|label| label.contains("load=")), is_named, "{options}");
     }
 }
 
@@ -77,5 +79,5 @@ fn oversized_file_is_refused_with_the_limit_of_its_kind() {
         let stderr = dir.faxsim("explain big").expect_error(2);
         assert!(stderr.contains(limit), "{stderr}");
     }
-    assert!(dir.faxsim("run office.toml").expect_error(2).contains("256 MB for an image"));
+    assert_refused(dir.faxsim("run office.toml"), "office.toml:3:8: ", &["256 MB"]);
 }

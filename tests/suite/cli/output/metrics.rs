@@ -4,8 +4,9 @@
 
 use std::fs;
 
+use super::{assert_message, assert_refused, numbers};
 use crate::cli::{OFFICE, TestDir};
-use crate::support::folders::read_table;
+use crate::support::folders::{Row, read_table};
 
 /// Ten faxes are submitted at once for a single line, and each needs a one-hour call.
 const TEN_CALLS: &str = r#"
@@ -66,6 +67,14 @@ fn metric_values<const N: usize>(
     })
 }
 
+/// Runs `faxsim test` on a scenario with one expectation. Returns the exit code and the row of `checks.csv`.
+fn only_check(dir: &TestDir) -> (i32, Row) {
+    let output = dir.faxsim("test office.toml --report checks");
+    let mut rows = read_table(&dir.path("checks/data/checks.csv"));
+    assert_eq!(rows.len(), 1, "{output:?}");
+    (output.code, rows.remove(0))
+}
+
 fn parse_number(text: &str) -> f64 {
     text.parse().unwrap_or_else(|_| panic!("`{text}` is not a number"))
 }
@@ -109,17 +118,14 @@ fn incoming_fax_is_in_time_once_durably_stored() {
 fn test_compare_and_plan_accept_any_within_duration() {
     let dir = TestDir::new(&format!("{TEN_CALLS}[[expect]]\nthat = \"within(61 min) == 10 %\"\n"))
         .with_details();
-    let test_output = dir.faxsim("test office.toml").expect_success();
-    assert!(
-        test_output.starts_with("ok    office.toml: within(61 min) == 10 %: 10 %\n"),
-        "{test_output}"
-    );
+    let (code, check) = only_check(&dir);
+    assert_eq!((code, check["seen"].as_str()), (0, "10 %"));
     let study = ["compare", "office.toml", "--policy", "patent", "--replications", "2"];
     let metric = ["--metric", "outgoing.within(3660 s)", "--out", "out"];
-    let text = dir.run(study.into_iter().chain(metric)).expect_success();
-    assert!(text.contains("outgoing.within(61 min): 0.100 in every run\n"), "{text}");
-    let summary = fs::read_to_string(dir.path("out/data/summary.csv")).unwrap();
-    assert!(summary.contains("outgoing.within(61 min)"), "{summary}");
+    dir.run(study.into_iter().chain(metric)).expect_success();
+    let summary = read_table(&dir.path("out/data/summary.csv"));
+    let row = summary.iter().find(|row| row["metric"] == "outgoing.within(61 min)");
+    assert_eq!(row.unwrap_or_else(|| panic!("{summary:?}"))["mean"], "0.1");
     let target = ["--target", "within(61 min) >= 95 %", "--choose", "s.lines=8..12"];
     let text = dir.run(["plan", "office.toml"].into_iter().chain(target)).expect_success();
     assert!(text.contains("\ns.lines = 10 is the minimum"), "{text}");
@@ -148,12 +154,8 @@ fn comparing_a_count_with_a_percentage_is_rejected() {
     let expectation = "[[expect]]\nthat = \"late < 5 %\"\n";
     let dir = TestDir::new(&format!("late-after = \"10 min\"{OFFICE}{expectation}"));
     let line = OFFICE.lines().count() + 2;
-    let stderr = dir.faxsim("run office.toml").expect_error(2);
-    let expected = format!("office.toml:{line}:16: `late` is a number, but 5 % is a percentage; ");
-    assert!(
-        stderr.starts_with(&expected) && stderr.contains("`within(10 min) >= 95 %`"),
-        "{stderr}"
-    );
+    let names = ["`late`", "5 %", "`within(10 min) >= 95 %`"];
+    assert_refused(dir.faxsim("run office.toml"), &format!("office.toml:{line}:16: "), &names);
     let dir = TestDir::new(OFFICE);
     for (target, suggestion) in [
         ("outgoing.rejected < 1 %", "outgoing.within(1 h)"),
@@ -204,22 +206,23 @@ fn lan_load_includes_background_traffic() {
         "{fax_load} and {total_load}"
     );
     let tables = TestDir::new(&office).with_details().faxsim("run office.toml").expect_success();
-    assert!(tables.contains("with other traffic\n"), "{tables}");
+    let row = tables.lines().find(|line| line.starts_with("lan1 ")).expect(&tables);
+    assert!((numbers(row)[2] - 100.0 * total_load).abs() < 0.1, "{row}");
 }
 
 #[test]
 fn reports_use_time_of_day_when_start_is_set() {
     let dir = TestDir::new(&format!("start = \"Tue 08:00\"{OFFICE}")).with_details();
     let tables = dir.faxsim("run office.toml --report page").expect_success();
-    assert!(tables.contains("\nfrom Tue 08:00 to Tue 08:20\n"), "{tables}");
+    assert!(tables.contains("Tue 08:00") && tables.contains("Tue 08:20"), "{tables}");
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
     for expected in
-        ["Tue 08:00 to Tue 08:20", "offered Tue 08:10", "Tue 08:00         0.000 s  ", ">08:15<"]
+        ["Tue 08:20</span>", "Tue 08:10</summary>", "Tue 08:00         0.000 s  ", ">08:15<"]
     {
         assert!(page.contains(expected), "{expected}");
     }
     let tables = TestDir::new(OFFICE).with_details().faxsim("run office.toml").expect_success();
-    assert!(!tables.contains("\nfrom "), "{tables}");
+    assert!(!tables.contains("00:20"), "{tables}");
 }
 
 #[test]
@@ -253,15 +256,12 @@ fn deferred_documents_are_timed_from_their_earliest_send_time() {
 #[test]
 fn trivially_met_limit_is_flagged() {
     let dir = TestDir::new(&format!("{TEN_CALLS}[[expect]]\nthat = \"blocked < 1\"\n"));
-    let warning =
-        "every result except 100 % meets blocked < 1: 1 means 100 %; for one per cent, write `1 %`";
-    let test_output = dir.faxsim("test office.toml").expect_success();
-    assert!(
-        test_output
-            .starts_with(&format!("ok    office.toml: blocked < 1: 0 (warning: {warning})\n"))
-    );
+    // The warning offers the spelling of one per cent.
+    let (code, check) = only_check(&dir);
+    assert_eq!(code, 0);
+    assert_message(&check["seen"], "0 (", &["blocked < 1", "`1 %`"]);
     let plan = ["plan", "office.toml", "--target", "blocked < 1", "--choose", "s.lines=1..2"];
-    assert_eq!(dir.run(plan).expect_error(2), format!("error: --target blocked < 1: {warning}\n"));
+    assert_refused(dir.run(plan), "error: --target blocked < 1: ", &["`1 %`"]);
 }
 
 #[test]
@@ -282,6 +282,6 @@ fn plan_without_offered_traffic_is_vacuous() {
 fn values_are_printed_precisely_enough_to_compare_with_limits() {
     let dir =
         TestDir::new(&format!("{TEN_CALLS}[[expect]]\nthat = \"within(61 min) > 10.00001 %\"\n"));
-    let output = dir.faxsim("test office.toml");
-    assert!(output.stdout.contains("\n  seen      10 %\n"), "{output:?}");
+    let (code, check) = only_check(&dir);
+    assert_eq!((code, check["seen"].as_str()), (1, "10 %"));
 }

@@ -6,6 +6,7 @@ use std::path::Path;
 use serde_json::Value as Json;
 use tempfile::TempDir;
 
+use super::{lines_naming, numbers};
 use crate::support::folders::read_table;
 use crate::support::programs::faxsim;
 
@@ -32,37 +33,40 @@ fn output(folder: &Path, command: &str) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// Returns the words after `label` in the line of `text` that starts with it.
-fn row<'t>(text: &'t str, label: &str) -> Vec<&'t str> {
-    let rest = text.lines().find_map(|line| line.trim_start().strip_prefix(label));
-    rest.unwrap_or_else(|| panic!("no {label} in\n{text}")).split_whitespace().collect()
+/// Returns the numbers in each line of `text`.
+fn rows(text: &str) -> Vec<Vec<f64>> {
+    text.lines().map(numbers).collect()
 }
 
 #[test]
 fn screen_tables_and_page_of_a_run_tell_the_same_account() {
     let folder = folder_with_site();
     let text = output(folder.path(), "run site.toml --report out");
-    assert!(text.contains("Server main was down for 1 h from Mon 10:00."), "{text}");
-    assert_eq!(row(&text, "service back")[..3], ["10:00:30", "after", "30"]);
-    assert!(text.contains("`--set settings.hardened.copies=2`"), "{text}");
+    for names in [
+        &["main", "1 h", "Mon 10:00"][..],
+        &["10:00:30", "30 s"],
+        &["`--set settings.hardened.copies=2`"],
+    ] {
+        assert_eq!(lines_naming(&text, names).len(), 1, "{names:?}: {text}");
+    }
 
     let [outage] = &read_table(&folder.path().join("out/data/outages.csv"))[..] else {
         panic!("one outage")
     };
     let faxes = read_table(&folder.path().join("out/data/faxes.csv"));
-    for (group, label) in [
-        ("waiting", "waiting at the failure"),
-        ("in_call", "in a call"),
-        ("during_outgoing", "outgoing during it"),
-    ] {
-        let count = faxes.iter().filter(|fax| fax["outage_group"] == group).count().to_string();
-        assert_eq!(outage[group], count);
-        assert_eq!(row(&text, label)[0], count);
+    let columns = ["part", "down_s", "up_s", "service_back_after_s"];
+    assert_eq!(columns.map(|column| &outage[column]), ["main", "3600", "7200", "30"]);
+    for group in ["waiting", "in_call", "during_outgoing"] {
+        let count = faxes.iter().filter(|fax| fax["outage_group"] == group).count();
+        assert_eq!(outage[group], count.to_string());
+        // The row of a group starts with its faxes, the delivered ones and the others.
+        let counts = [count as f64, count as f64, 0.0];
+        assert!(rows(&text).iter().any(|row| row.starts_with(&counts)), "{group}: {text}");
     }
     let page = fs::read_to_string(folder.path().join("out/index.html")).unwrap();
     assert!(page.contains("href=\"film.html#3630\""), "the return of service links to its moment");
     let picture = fs::read_to_string(folder.path().join("out/charts/outage.svg")).unwrap();
-    assert!(picture.contains("service back after 30 s") && !picture.contains("href"));
+    assert!(picture.contains(" 30 s<") && !picture.contains("href"));
 }
 
 #[test]
@@ -70,8 +74,8 @@ fn comparison_shows_the_means_of_the_accounts() {
     let folder = folder_with_site();
     let command = "compare site.toml --policy conventional,hardened --replications 3";
     let text = output(folder.path(), &format!("{command} --report out"));
-    assert_eq!(row(&text, "noticed by a peer after")[0], "never");
-    assert_eq!(row(&text, "service back after"), ["30", "s", "30", "s"]);
+    // Under both policies, service is back after the `failover-time`.
+    assert!(rows(&text).contains(&vec![30.0, 30.0]), "{text}");
 
     let mut held = 0.0;
     for seed in 1..=3 {
@@ -83,19 +87,20 @@ fn comparison_shows_the_means_of_the_accounts() {
             .as_f64()
             .unwrap();
     }
-    assert_eq!(row(&text, "held at the failure")[..2], [&format!("{:.0}", held / 3.0), "±"]);
-    assert_eq!(read_table(&folder.path().join("out/data/outages.csv")).len(), 2);
+    let mean_held = format!(" {:.0} ±", held / 3.0);
+    assert!(text.contains(&mean_held), "{mean_held}: {text}");
+    let accounts = read_table(&folder.path().join("out/data/outages.csv"));
+    let noticers: Vec<_> =
+        accounts.iter().map(|row| [&row["policy"], &row["noticed_by"]]).collect();
+    assert_eq!(noticers, [["conventional", ""], ["hardened", "lab"]]);
     let picture = fs::read_to_string(folder.path().join("out/charts/outage.svg")).unwrap();
-    assert!(
-        picture.contains("conventional: noticed never")
-            && picture.contains("hardened: noticed after")
-    );
+    assert!(picture.contains(">conventional<") && picture.contains(">hardened<"));
 
     let text = output(
         folder.path(),
         "failover site.toml --part main --at 10:00 --policy conventional,hardened --replications 3",
     );
-    assert_eq!(row(&text, "service back after"), ["30", "s", "30", "s"]);
+    assert!(rows(&text).contains(&vec![30.0, 30.0]), "{text}");
 }
 
 #[test]

@@ -10,9 +10,9 @@ use std::process::{Command, Stdio};
 
 use crate::cli::{CommandOutput, endless_office};
 use crate::cli::{OFFICE, TestDir, file_names};
-use crate::support::folders::entry_names;
 #[cfg(unix)]
 use crate::support::folders::write_file;
+use crate::support::folders::{entry_names, read_table};
 #[cfg(unix)]
 use crate::support::programs;
 
@@ -77,10 +77,7 @@ fn a_killed_run_cleans_up() {
         }
         let kill = Command::new("kill").args([signal, &child.id().to_string()]).status();
         assert!(kill.unwrap().success());
-        assert_eq!(
-            CommandOutput::from(child.wait_with_output().unwrap()).expect_error(130),
-            "interrupted\n"
-        );
+        CommandOutput::from(child.wait_with_output().unwrap()).expect_error(130);
         assert_eq!(dir.file_names(), ["office.toml", "there"]);
         assert_eq!(entry_names(&dir.path("there")), [""; 0]);
     }
@@ -154,7 +151,7 @@ fn signal_that_is_ignored_at_the_start_stays_ignored() {
     let output = crate::cli::interrupt(child);
     let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:")).unwrap();
     assert_eq!(u64::from_str_radix(ignored.trim(), 16).unwrap() & SIGHUP_BIT, SIGHUP_BIT);
-    assert_eq!(output.expect_error(130), "interrupted\n");
+    output.expect_error(130);
     assert_eq!(dir.file_names(), ["office.toml"]);
 }
 
@@ -183,16 +180,17 @@ fn finished_study_is_shown_from_a_read_only_folder() {
         }
         CommandOutput::from(command.output().unwrap())
     };
-    let note = "note: study is read-only; its files are unchanged\n";
     let rerun = run(study);
-    assert_eq!((rerun.code, rerun.stdout, &*rerun.stderr), (0, text.clone(), note));
+    assert_eq!((rerun.code, &rerun.stdout), (0, &text));
+    assert_eq!(super::lines_naming(&rerun.stderr, &["note: study "]).len(), 1, "{rerun:?}");
     let merged = run("merge study --all");
-    let (tables, _) = text.split_once("\nPlots and report: ").unwrap();
-    assert_eq!((merged.code, merged.stdout), (0, tables.to_owned()));
+    // The last paragraph names the page.
+    let (tables, _) = text.rsplit_once("\n\n").unwrap();
+    assert_eq!((merged.code, merged.stdout.trim_end()), (0, tables));
     let other_metric = run(&format!("{study} --metric offered"));
     assert!(other_metric.code == 0 && other_metric.stdout.contains("offered"), "{other_metric:?}");
     let stderr = run(&study.replace("replications 2", "replications 3")).expect_error(6);
-    assert!(stderr.contains("cannot write study/.faxsim/journal-0-of-1.csv"), "{stderr}");
+    assert!(stderr.contains("study/.faxsim/journal-0-of-1.csv"), "{stderr}");
     chmod(dir.path("study"), 0o755);
 }
 
@@ -209,7 +207,9 @@ fn scenarios_in_output_folders_are_not_tested() {
     let compare = "compare site/office.toml --policy patent --replications 2 --out";
     dir.faxsim(&format!("{compare} studies/one/study")).expect_success();
     assert!(dir.path("studies/one/study/scenario.toml").exists());
-    assert_eq!(dir.faxsim("test").expect_success().lines().last(), Some("1 passed"));
+    assert_eq!(dir.faxsim("test --report checks").code, 0);
+    let checks = read_table(&dir.path("checks/data/checks.csv"));
+    assert!(checks.len() == 1 && checks[0]["file"].ends_with("office.toml"), "{checks:?}");
     // An output folder is still tested if it is named explicitly.
     dir.faxsim("test studies/one/study").expect_verdict(0);
 }

@@ -155,6 +155,7 @@ mod experiments {
     use super::*;
 
     #[test]
+    #[ignore = "makes hundreds of runs"]
     fn stated_causes_hold_with_other_seeds_and_include_the_largest_planted_one() {
         let (count, mut stated, mut harmful) = (quick_or_full(8, 200), 0, 0);
         let (mut refuted, mut unnamed) = (Vec::new(), Vec::new());

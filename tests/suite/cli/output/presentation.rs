@@ -4,8 +4,6 @@ use std::fs;
 
 use crate::cli::{OFFICE, TestDir};
 
-const BUSY_OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");
-
 #[test]
 fn diagram_replaces_only_a_diagram() {
     let dir = TestDir::new(OFFICE);
@@ -54,11 +52,7 @@ fn policy_option_stands_for_the_key() {
     for command in ["run", "trace", "explain", "test", "fuzz --runs 3", "plan --replications 4"] {
         let run = |options: &str| {
             let output = dir.faxsim(&format!("{command} office.toml {options}"));
-            // `test` ends with the time that it took.
-            (
-                output.code,
-                output.stdout.lines().filter(|it| !it.contains(" passed")).collect::<String>(),
-            )
+            (output.code, output.stdout)
         };
         assert_eq!(run("--policy conventional"), run("--set policy=conventional"), "{command}");
     }
@@ -72,13 +66,17 @@ fn policy_option_stands_for_the_key() {
 
 #[test]
 fn commands_name_the_page_that_they_write() {
+    let site = format!("{OFFICE}[[expect]]\nthat = 'lost == 0'\n");
     for command in [
         "trace office.toml --job 1",
         "test office.toml",
         "fuzz office.toml --runs 1",
         "check --policy patent --losses 0 --faults 0",
     ] {
-        let output = TestDir::new(BUSY_OFFICE).faxsim(&format!("{command} --report page"));
-        assert!(output.stdout.ends_with("page/index.html\n"), "{command}: {output:?}");
+        let output = TestDir::new(&site).faxsim(&format!("{command} --report page"));
+        assert!(
+            output.stdout.lines().last().is_some_and(|line| line.contains("page/index.html")),
+            "{command}: {output:?}"
+        );
     }
 }

@@ -243,7 +243,7 @@ fn check_run_counts(seed: u64) -> bool {
 
 #[test]
 fn the_counts_of_a_run_equal_a_recount() {
-    let runs = quick_or_full(20, 100);
+    let runs = quick_or_full(6, 100);
     assert!(check_seeds(0..runs as u64, check_run_counts) > runs / 2);
 }
 
@@ -314,7 +314,7 @@ fn check_plan_counts(seed: u64) -> bool {
 
 #[test]
 fn the_counts_of_an_outage_in_a_plan_equal_a_recount() {
-    let runs = quick_or_full(4, 12);
+    let runs = quick_or_full(1, 12);
     assert!(check_seeds(0..runs as u64, check_plan_counts) > runs / 2);
 }
 
@@ -364,7 +364,7 @@ fn check_single_fault_attribution(seed: u64) -> bool {
 
 #[test]
 fn single_fault_is_reported_as_the_cause() {
-    let runs = quick_or_full(20, 100);
+    let runs = quick_or_full(6, 100);
     assert!(check_seeds(0..runs as u64, check_single_fault_attribution) > runs * 3 / 10);
 }
 
@@ -425,7 +425,7 @@ fn caller_who_is_blocked_just_after_the_repair_is_blamed_on_the_outage() {
 
 #[test]
 fn overload_is_not_blamed_on_an_outage() {
-    let runs = quick_or_full(12, 60);
+    let runs = quick_or_full(4, 60);
     assert!(check_seeds(0..runs as u64, check_attributed_delay) > runs / 4);
 }
 

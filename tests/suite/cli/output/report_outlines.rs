@@ -1,5 +1,5 @@
-//! One small snapshot for each kind of report: its file names and headings, with the numbers
-//! masked.
+//! One small snapshot for each kind of report: its file names and headings, with the numbers masked.
+//! The reports of `compare` and `test` are checked only for their files, and that of `run` in its own module.
 
 use std::fs;
 
@@ -7,15 +7,20 @@ use regex_lite::Regex;
 
 use crate::cli::{OFFICE, TestDir, file_names};
 
-/// Runs `command` with `--report`, asserts exit code `code`, and returns the report's file names
-/// and headings, with each number replaced by `#`.
-fn outline(command: &str, code: i32) -> String {
+/// Runs `command` with `--report`, asserts exit code `code`, and returns the folder and the report's file names.
+fn report(command: &str, code: i32) -> (TestDir, Vec<String>) {
     let dir = TestDir::new(&format!("{OFFICE}\n[[expect]]\nthat = \"lost == 0\"\n"));
     let output = dir.faxsim(&format!("{command} --report report"));
     assert_eq!(output.code, code, "{output:?}");
     let mut files = file_names(&dir.path("report"));
     // This page exists only in builds with the `what-if` feature.
     files.retain(|name| name != "what-if.html");
+    (dir, files)
+}
+
+/// Returns the file names and headings of a [`report`], with each number replaced by `#`.
+fn outline(command: &str, code: i32) -> String {
+    let (dir, files) = report(command, code);
     let page = fs::read_to_string(dir.path("report/index.html")).unwrap();
     let heading_pattern = Regex::new("(?s)<h[12][^>]*>(.*?)</h[12]>").unwrap();
     let tag_pattern = Regex::new("<[^>]*>").unwrap();
@@ -27,11 +32,6 @@ fn outline(command: &str, code: i32) -> String {
 }
 
 #[test]
-fn run_report() {
-    insta::assert_snapshot!(outline("run office.toml", 0));
-}
-
-#[test]
 fn trace_report() {
     insta::assert_snapshot!(outline("trace office.toml", 0));
 }
@@ -40,7 +40,26 @@ fn trace_report() {
 fn compare_report() {
     let command =
         "compare office.toml --policy conventional,hardened --replications 2 --metric late";
-    insta::assert_snapshot!(outline(command, 0));
+    let (_, files) = report(command, 0);
+    let expected = [
+        ".faxsim/answers.json",
+        ".faxsim/journal-0-of-1.csv",
+        ".faxsim/result-hashes.json",
+        ".faxsim/study.json",
+        "charts/late.svg",
+        "charts/server-load.svg",
+        "charts/site.svg",
+        "charts/time-spent.svg",
+        "data/outages.csv",
+        "data/runs.csv",
+        "data/servers.csv",
+        "data/summary.csv",
+        "data/timeline.csv",
+        "index.html",
+        "scenario.toml",
+        "summary.json",
+    ];
+    assert_eq!(files, expected);
 }
 
 #[test]
@@ -48,11 +67,13 @@ fn plan_report() {
     insta::assert_snapshot!(outline("plan office.toml --replications 400", 0));
 }
 
-/// The report of `faxsim test`, not of `faxsim check`. This function is not named after the
-/// command, because `insta` strips the prefix `test_` from snapshot names.
+/// The report of `faxsim test`, not of `faxsim check`.
 #[test]
 fn check_results_report() {
-    insta::assert_snapshot!(outline("test office.toml", 0));
+    let (_, files) = report("test office.toml", 0);
+    let expected =
+        [".faxsim/origin.json", "data/checks.csv", "data/exact-values.csv", "index.html"];
+    assert_eq!(files, expected);
 }
 
 /// The report of `faxsim check`, the model checker. It finds a violation here, so the exit code

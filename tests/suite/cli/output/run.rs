@@ -9,6 +9,7 @@ use std::io::pipe;
 #[cfg(unix)]
 use std::process::Stdio;
 
+use super::{assert_message, assert_refused, lines_naming, numbers, observe, unwrapped, warnings};
 use crate::cli::{CommandOutput, OFFICE, TestDir, file_names, native, svg_body};
 #[cfg(unix)]
 use crate::cli::{endless_office, interrupt};
@@ -24,34 +25,37 @@ fn read_files(dir: &TestDir, folder: &str) -> BTreeMap<String, Vec<u8>> {
 }
 
 #[test]
-fn tables_show_the_run() {
-    let dir = TestDir::new(OFFICE);
-    insta::assert_snapshot!(dir.faxsim("run office.toml").expect_success());
+fn screen_has_the_counts_of_the_run() {
+    let text = TestDir::new(OFFICE).faxsim("run office.toml").expect_success();
+    let row = |label: &str| numbers(text.lines().find(|it| it.starts_with(label)).expect(&text));
+    assert_eq!(numbers(text.lines().next().unwrap()), [3.0], "{text}");
+    assert_eq!([row("outgoing ")[0], row("incoming ")[0]], [2.0, 1.0], "{text}");
+    // The columns after the lines and their utilisation: sent, received, and calls not answered.
+    assert_eq!(row("server14 ")[2..], [1.0, 1.0, 0.0], "{text}");
+    assert_eq!(row("server15 ")[2..], [1.0, 0.0, 0.0], "{text}");
 }
 
 #[test]
 fn seed_and_set_change_the_run() {
-    let dir = TestDir::new(OFFICE).with_details();
-    let text = dir.faxsim("run office.toml --seed 7 --set server15.lines=6").expect_success();
-    assert!(text.contains("seed 7,"), "{text}");
-    assert!(text.contains("\nserver15      6 "), "{text}");
+    let dir = TestDir::new(OFFICE);
+    let run = observe(&dir, "office.toml --seed 7 --set server15.lines=6 --out out");
+    assert_eq!(run["seed"], 7);
+    let servers = read_table(&dir.path("out/data/servers.csv"));
+    assert_eq!([&servers[0]["lines"], &servers[1]["lines"]], ["1", "6"]);
 }
 
 #[test]
 fn outage_without_failover_suggests_the_failover_key() {
     let dir = TestDir::new(&format!("{OFFICE}\n[[faults]]\npart = \"server14\"\nat = \"9 min\"\n"));
-    let expected =
-        "1 fax waited or failed at a server that was down while another was up; `failover = true` ";
-    for command in ["run office.toml", "run office.toml --all"] {
-        let text = dir.faxsim(command).expect_success().replace('\n', " ");
-        assert!(text.contains(expected), "{text}");
+    for (options, stranded) in [("", 1), ("--set failover=true", 0)] {
+        let metrics = &observe(&dir, &format!("office.toml {options}"))["metrics"];
+        assert_eq!(metrics["stranded"], f64::from(stranded));
+        assert!(stranded > 0 || metrics["incoming.delivered"] == 1.0);
+        for view in ["", "--all"] {
+            let text = dir.faxsim(&format!("run office.toml {options} {view}")).expect_success();
+            assert_eq!(text.contains("`failover = true`"), stranded > 0, "{text}");
+        }
     }
-    let dir = dir.with_details();
-    let text = dir.faxsim("run office.toml --set failover=true").expect_success();
-    assert!(
-        !text.contains("failover") && text.contains("\nincoming        1          1 "),
-        "{text}"
-    );
 }
 
 #[test]
@@ -75,10 +79,7 @@ fn invalid_command_line_is_a_usage_error() {
 fn run_without_offered_faxes_is_vacuous() {
     let dir = TestDir::new(OFFICE);
     let stderr = dir.faxsim("run office.toml --set warm-up=15min --out out").expect_error(4);
-    assert_eq!(
-        stderr,
-        "error: no faxes were offered in this run of 20 min after the warm-up of 15 min\n"
-    );
+    assert_message(&stderr, "error: ", &["20 min", "15 min"]);
     assert_eq!(dir.file_names(), ["office.toml"]);
 }
 
@@ -89,15 +90,16 @@ fn full_disk_is_attributed_to_the_bottleneck() {
          policy = \"conventional\"\nlength = \"2 h\"\n[servers.fax]\nlines = 60\n\
          [documents.flyer]\npages = [\"itu1\"]\nholding-time = \"30 s\"\n\
          [[traffic]]\nat = \"0 s\"\nbatch = 3000\n",
-    )
-    .with_details();
+    );
     let blames_rendering = |options: &[&str]| {
         let command = ["run", "office.toml", "--json", "--causes", "none"];
         dir.run(command.iter().chain(options)).json()["disks_filled_by"] == "coding"
     };
     assert!(blames_rendering(&[]));
-    let text = dir.faxsim("run office.toml").expect_success();
-    assert!(text.lines().nth(2).unwrap().starts_with("With faster rendering on fax, "), "{text}");
+    let best_change =
+        &dir.faxsim("run office.toml --json").json()["causes"]["reruns"][0]["changes"];
+    assert_eq!(best_change[0]["kind"], "rendering");
+    assert_eq!(best_change[0]["parts"][0], "fax.imaging");
     assert!(!blames_rendering(&["--set", "fax.imaging-rate=1 Gbit/s"]), "the lines are the limit");
     assert!(!blames_rendering(&["--set", "fax.disk=10 GiB"]), "the disk is not full");
 }
@@ -105,8 +107,11 @@ fn full_disk_is_attributed_to_the_bottleneck() {
 #[test]
 fn internal_documents_count_as_offered() {
     let dir = TestDir::new(include_str!("../../../../scenarios/services/mail.toml"));
+    let run = observe(&dir, "office.toml");
+    assert!(run["metrics"]["internal.offered"].as_f64().unwrap() > 0.0);
+    assert_eq!(run["metrics"]["offered"], run["metrics"]["internal.offered"]);
     let tables = dir.faxsim("run office.toml").expect_success();
-    assert!(tables.contains("internal"), "{tables}");
+    assert!(tables.contains("\ninternal "), "{tables}");
 }
 
 #[test]
@@ -177,8 +182,8 @@ fn output_folder_contains_the_result_files() {
 fn report_is_self_contained_and_comes_with_its_data() {
     let dir = TestDir::new(OFFICE).with_details();
     let stdout = dir.faxsim("run office.toml --report page").expect_success();
-    let location = native("\nPlots and report: page/index.html\n");
-    assert_eq!(stdout, dir.faxsim("run office.toml").expect_success() + &location);
+    let location = stdout.strip_prefix(&dir.faxsim("run office.toml").expect_success());
+    assert!(location.expect(&stdout).contains(&native("page/index.html")), "{stdout}");
     let files = read_files(&dir, "page");
     let inlined_charts = ["server-load"];
     let charts = inlined_charts.iter().chain(&["timeline", "delivery-time", "time-spent", "site"]);
@@ -198,15 +203,13 @@ fn report_is_self_contained_and_comes_with_its_data() {
         );
     }
     let headline = stdout.lines().next().unwrap();
-    assert!(
-        page.contains("<h1>All 3\u{a0}faxes were delivered.</h1>")
-            && headline == "All 3 faxes were delivered."
-    );
+    assert!(page.replace('\u{a0}', " ").contains(&format!("<h1>{headline}</h1>")), "{headline}");
     for name in inlined_charts {
         assert!(page.contains(svg_body(&read_text(&format!("charts/{name}.svg")))), "{name}");
     }
-    assert!(page.contains("job 1, <b>delivered</b>"), "a slow job is listed");
-    assert!(page.contains("and asks server15 (i, round 1)"), "the slow job's story is shown");
+    let event_log = dir.faxsim("trace office.toml --job 2 --format story").expect_success();
+    let last_event = event_log.lines().last().unwrap();
+    assert!(page.contains(last_event), "the page has the log of a slow fax: {last_event}");
     // The mean of each time series equals the corresponding metric.
     let series_mean = |series: &str| {
         let mut rows = read_table(&dir.path("page/data/timeline.csv"));
@@ -245,9 +248,13 @@ fn skipped_log_records_are_noted() {
     let log = include_str!("../../../fixtures/xferfaxlog");
     fs::write(dir.path("log"), log.replacen("SEND", "POLL", 1)).unwrap();
     let output = dir.faxsim("run office.toml");
-    let expected = "note: traffic1: the run ends before 2 of the 3 faxes in its log; remove `length` to replay them all\n\
-                note: traffic1: skipped in its log: 1 POLL record (polled faxes)\n";
-    assert_eq!((output.code, &*output.stderr), (0, expected));
+    assert_eq!(output.code, 0);
+    let [late, skipped] = output.stderr.lines().collect::<Vec<_>>()[..] else {
+        panic!("{output:?}")
+    };
+    assert_message(late, "note: traffic1: ", &["`length`"]);
+    assert_message(skipped, "note: traffic1: ", &["POLL"]);
+    assert_eq!([numbers(late), numbers(skipped)], [vec![2.0, 3.0], vec![1.0]]);
 }
 
 #[test]
@@ -261,9 +268,15 @@ fn faults_and_drains_after_the_end_are_noted() {
     let dir = TestDir::new(&format!("start = \"Tue 08:00\"\n{OFFICE}{faults_and_drains}"));
     let output = dir.faxsim("run office.toml");
     assert_eq!((output.code, &*output.stderr), (0, ""));
-    let text = output.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
-    let late = "start of fault1 (at Wed 07:00), drain1 (at Tue 08:21), drain2 (at Tue 08:20).";
-    assert!(text.contains(late), "{text}");
+    let run = observe(&dir, "office.toml");
+    let [warning] = warnings(&run)[..] else { panic!("{}", run["warnings"]) };
+    assert_message(
+        warning,
+        "",
+        &["fault1", "Wed 07:00", "drain1", "Tue 08:21", "drain2", "Tue 08:20"],
+    );
+    assert!(!warning.contains("fault2"), "{warning}");
+    assert!(unwrapped(&output.stdout).contains(warning), "{output:?}");
 }
 
 #[test]
@@ -299,30 +312,30 @@ fn foreign_files_are_never_replaced() {
     let stderr = dir.faxsim("run office.toml --report out").expect_error(2);
     assert!(stderr.contains("outages.csv"), "{stderr}");
     assert_eq!(fs::read(dir.path("out/data/outages.csv")).unwrap(), b"mine");
-    let stderr = dir.faxsim("run office.toml --out office.toml").expect_error(2);
-    assert!(stderr.contains("not a folder"), "{stderr}");
+    assert_refused(dir.faxsim("run office.toml --out office.toml"), "error: ", &["office.toml"]);
     assert_eq!(fs::read_to_string(dir.path("office.toml")).unwrap(), OFFICE);
 }
 
 #[test]
 fn large_full_mesh_suggests_the_neighbours_key() {
     let dir = TestDir::new("length = \"1 s\"\nservers.s.count = 501\n[[traffic]]\nat = \"0 s\"\n");
-    let note = "note: each of the 501 servers monitors all the others; with `neighbours = 8` ";
     let run =
         |options: &str| dir.faxsim(&format!("run office.toml --set policy=hardened {options}"));
-    assert!(run("").stderr.starts_with(note));
+    assert_message(&run("").stderr, "note: ", &["501", "`neighbours = 8`"]);
     run("--set neighbours=8").expect_success();
 }
 
 #[test]
 fn overloaded_lan_is_noted_before_the_run() {
     let dir = TestDir::new(
-        "length = \"1 min\"\nlans.lan.rate = \"1 Mbit/s\"\n[servers.s]\n[[traffic]]\nrate = \"1 /s\"\n",
+        "length = '1 min'\nlans.backbone.rate = '1 Mbit/s'\n[servers.s]\n[[traffic]]\nrate = '1 /s'\n",
     );
-    let output = dir.faxsim("run office.toml");
-    assert!(output.stderr.starts_with("note: faxes need "), "{}", output.stderr);
-    assert!(output.stderr.contains(" times the capacity of lan, so "), "{}", output.stderr);
-    dir.faxsim("run office.toml --set lans.lan.rate=1Gbit/s").expect_success();
+    let output = dir.faxsim("run office.toml --causes none");
+    let [note] = lines_naming(&output.stderr, &["note: ", "backbone"])[..] else {
+        panic!("{output:?}")
+    };
+    assert!(numbers(note)[0] > 1.0, "{note}");
+    dir.faxsim("run office.toml --causes none --set backbone.rate=1Gbit/s").expect_success();
 }
 
 #[test]
@@ -338,7 +351,7 @@ fn dangling_symlink_is_not_replaced() {
 fn unwritable_folder_has_its_own_exit_code() {
     let dir = TestDir::new(OFFICE);
     let stderr = dir.faxsim("run office.toml --out office.toml/out").expect_error(6);
-    assert!(stderr.contains("cannot write ") && stderr.contains("office.toml: "), "{stderr}");
+    assert_message(&stderr, "error: ", &["office.toml: "]);
     assert_eq!(dir.file_names(), ["office.toml"]);
 }
 
@@ -355,7 +368,7 @@ fn a_file_that_cannot_be_written_leaves_no_folder() {
     shell.args(["-c", script]).arg(faxsim.get_program());
     shell.current_dir(faxsim.get_current_dir().unwrap());
     let stderr = CommandOutput::from(shell.output().unwrap()).expect_error(6);
-    assert!(stderr.contains("cannot write ") && stderr.contains("xferfaxlog: "), "{stderr}");
+    assert_message(&stderr, "error: ", &["xferfaxlog: "]);
     assert_eq!(dir.file_names(), ["office.toml"]);
 }
 
@@ -367,7 +380,8 @@ fn stdout_write_error_is_reported() {
         let full_device = fs::File::create("/dev/full").unwrap();
         let output = dir.command(command_line.split(' ')).stdout(full_device).output().unwrap();
         let stderr = CommandOutput::from(output).expect_error(6);
-        assert!(stderr.starts_with("error: cannot write to standard output"), "{stderr}");
+        // Error 28 is ENOSPC.
+        assert_message(&stderr, "error: ", &["os error 28"]);
     }
 }
 
@@ -394,10 +408,6 @@ fn an_interrupt_leaves_nothing_half_written() {
     while dir.file_names() == ["office.toml"] {
         std::thread::yield_now();
     }
-    let output = interrupt(child);
-    assert_eq!(
-        (output.code, output.stdout.as_str(), output.stderr.as_str()),
-        (130, "", "interrupted\n")
-    );
+    interrupt(child).expect_error(130);
     assert_eq!(dir.file_names(), ["office.toml"]);
 }

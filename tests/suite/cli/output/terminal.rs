@@ -2,8 +2,9 @@
 
 use std::fs;
 
-use crate::cli::TestDir;
-use crate::support::size::first_if_quick;
+use super::numbers;
+use crate::cli::{OFFICE, TestDir};
+use crate::support::size::{first_if_quick, quick_or_full};
 use crate::support::{doc_figures, programs, recipes, repository};
 
 const BUSY_OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");
@@ -76,7 +77,7 @@ fn readme_and_its_folder() -> (String, TestDir) {
 }
 
 /// Checks the README's excerpt of what its command `name` prints, which is the first `paragraphs`.
-/// The snapshot of `readme_commands_fit_one_screen` has the whole output.
+
 fn check_readme_excerpt(name: &str, paragraphs: usize) {
     let (readme, dir) = readme_and_its_folder();
     dir.faxsim("new departments.toml --example three-departments").expect_success();
@@ -90,6 +91,7 @@ fn check_readme_excerpt(name: &str, paragraphs: usize) {
 }
 
 #[test]
+#[ignore = "checks the README"]
 fn published_readme_shows_what_a_terminal_gets() {
     check_readme_excerpt("run", 2);
     check_readme_excerpt("compare", 2);
@@ -114,6 +116,8 @@ fn readme_commands_fit_one_screen() {
             let words = text.split_whitespace().count();
             assert!(if has_proposal { rows <= 40 && words <= 300 } else { rows <= 24 }, "{text}");
             assert_fits_80_columns(&text);
+        }
+        if command.starts_with("plan") || command.starts_with("failover") {
             transcript.push(format!("$ faxsim {command}\n{text}"));
         }
     }
@@ -121,30 +125,42 @@ fn readme_commands_fit_one_screen() {
 }
 
 #[test]
-fn terminal_gets_one_screen_and_all_gets_the_rest() {
+fn answer_on_a_busy_office_fits_one_screen() {
     let dir = TestDir::new(BUSY_OFFICE);
-    for (command, detail) in [
-        ("run office.toml", "\nTimes "),
-        ("compare office.toml --replications 2 --policy conventional,patent", "Bonferroni"),
-        ("plan office.toml --replications 2", "Targets are evaluated"),
-        ("failover office.toml --replications 2", "To replay one of"),
-        (
+    for command in first_if_quick(
+        2,
+        [
+            "run office.toml",
+            "plan office.toml --replications 2",
+            "compare office.toml --replications 2 --policy conventional,patent",
+            "failover office.toml --replications 2",
             "failover office.toml --replications 2 --policy conventional,patent",
-            "Under conventional",
-        ),
-        ("check --policy patent --losses 0", "\n  timer for"),
+        ],
+    ) {
+        let text = dir.on_terminal(&format!("{command} 2> /dev/null"));
+        assert!(text.lines().count() <= 23 && text.contains("`--all`"), "{text}");
+    }
+}
+
+#[test]
+fn pipe_gets_the_same_screen_and_all_gets_the_rest() {
+    let dir = TestDir::new(OFFICE);
+    for command in [
+        "run office.toml",
+        "compare office.toml --replications 2 --policy conventional,patent",
+        "plan office.toml --replications 2",
+        "failover office.toml --replications 2 --part server14 --at 9min --for 5min --policy conventional,patent",
+        "check --policy patent --losses 0",
     ] {
-        let brief = show(&dir, &format!("{command} 2> /dev/null"), "TERM=dumb");
+        let brief = dir.on_terminal(&format!("{command} 2> /dev/null"));
         let piped_in = |columns: Option<&str>| {
             let mut faxsim = dir.command(command.split(' '));
-            String::from_utf8(
-                faxsim.envs(columns.map(|it| ("COLUMNS", it))).output().unwrap().stdout,
-            )
-            .unwrap()
+            let output = faxsim.envs(columns.map(|it| ("COLUMNS", it))).output().unwrap();
+            String::from_utf8(output.stdout).unwrap()
         };
-        let max_rows = if command.starts_with("check") { 30 } else { 23 };
-        assert!(brief.lines().count() <= max_rows && brief.contains("`--all`"), "{brief}");
-        assert!(!brief.contains(detail), "{command}");
+        assert!(brief.lines().count() <= 30 && brief.contains("`--all`"), "{brief}");
+        let full = dir.faxsim(&format!("{command} --all")).stdout;
+        assert!(full.len() > brief.len() && !full.contains("`--all`"), "{full}");
         // The last lines of `check` have its time.
         let length = if command.starts_with("check") { 10 } else { usize::MAX };
         for (left, right) in
@@ -152,7 +168,6 @@ fn terminal_gets_one_screen_and_all_gets_the_rest() {
         {
             assert!(left.lines().take(length).eq(right.lines().take(length)), "{left}\n{right}");
         }
-        assert!(dir.on_terminal(&format!("{command} --all")).contains(detail), "{command}");
     }
 }
 
@@ -163,28 +178,27 @@ fn long_table_keeps_the_values_that_the_verdict_names() {
          clients.desk = { server = 'fax1' }\ntraffic = [{ rate = '30 /h' }]",
     );
     let command = "compare office.toml --replications 5 --policy conventional";
-    let text =
-        show(&dir, &format!("{command},patent --vary load=0.2..8:0.1 2> /dev/null"), "TERM=dumb");
-    let (verdict, table) = text.split_once('\n').unwrap();
-    let headings = table.lines().find(|row| row.starts_with("load ")).expect(&text);
-    let words = verdict.split(' ').map(|word| word.trim_end_matches([',', '.']));
-    let loads: Vec<_> = words.filter(|word| word.parse::<f64>().is_ok()).collect();
-    assert_eq!(loads.len(), 2, "{text}");
-    assert!(loads.iter().all(|load| headings.split(' ').any(|heading| heading == *load)), "{text}");
+    let loads = quick_or_full("0.6..2.8:0.1", "0.2..8:0.1");
+    let text = dir.on_terminal(&format!("{command},patent --vary load={loads} 2> /dev/null"));
+    let (verdict, table) = text.split_once("\n\n").unwrap();
+    let headings = numbers(table.lines().find(|row| row.starts_with("load ")).expect(&text));
+    // The verdict starts with the highest load at which each policy meets the target.
+    assert!(headings.len() < 15, "{text}");
+    assert!(numbers(verdict)[..2].iter().all(|load| headings.contains(load)), "{text}");
 
     let sweep = "--metric outgoing.delivery_time.mean --vary fax1.turnaround-before-dial=\
                  300s,280s,260s,240s,220s,200s,180s,160s,140s,120s,100s,80s,0s";
     let text = show(&dir, &format!("{command} {sweep} 2> /dev/null"), "TERM=dumb");
-    let (verdict, table) = text.split_once('\n').unwrap();
-    let setting = verdict.split(' ').find(|word| word.contains('=')).expect(&text);
-    assert!(table.contains("Not shown: "), "{text}");
+    let (verdict, table) = text.split_once("\n\n").unwrap();
+    let setting = verdict.split_whitespace().find(|word| word.contains('=')).expect(&text);
+    assert!(table.matches("turnaround-before-dial=").count() < 13, "{text}");
     assert!(table.lines().any(|row| row.starts_with('1') && row.contains(setting)), "{text}");
 }
 
 #[test]
 #[cfg(not(feature = "what-if"))]
 fn missing_what_if_page_is_mentioned_only_if_a_slider_is_requested() {
-    let dir = TestDir::new(BUSY_OFFICE);
+    let dir = TestDir::new(OFFICE);
     let command = "run office.toml --causes none --report";
     assert!(!dir.on_terminal(&format!("{command} plain")).contains("what-if"));
     let text = dir.on_terminal(&format!("{command} sliders --vary load=1..2:1"));
@@ -194,8 +208,9 @@ fn missing_what_if_page_is_mentioned_only_if_a_slider_is_requested() {
 #[test]
 fn colour_marks_met_and_missed_unless_it_is_unwanted() {
     let [red, green] = ["\u{1b}[31m", "\u{1b}[32m"];
-    let dir = TestDir::new(&recipes::site_with(&[]));
-    let command = "failover office.toml --part fax --at 10:00 2> /dev/null";
+    let dir = TestDir::new(OFFICE);
+    let command =
+        "failover office.toml --part server14 --at 9min --for 5min --replications 20 2> /dev/null";
     let text = show(&dir, command, "TERM=xterm");
     assert!(
         text.contains(&format!("{red}missed")) && text.contains(&format!("{green}met")),

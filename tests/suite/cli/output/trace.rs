@@ -337,7 +337,8 @@ fn sequence_chart_shows_what_triggers_each_request_and_answer() {
     let cited = fs::read_to_string(dir.path("office.letters")).unwrap().matches("# [00").count();
     assert_eq!(chart.matches(">[00").count(), cited);
     let page = fs::read_to_string(dir.path("out/index.html")).unwrap();
-    assert!(page.contains("through the PSTN.") && page.contains("and lan11 was congested."));
+    let header = page.split_once("<h1>").unwrap().1.split_once("</header>").unwrap().0;
+    assert!(header.contains("PSTN") && header.contains("lan11"), "{header}");
     assert!(!page.contains("Expected sequence"));
     for format in ["mermaid", "text", "json"] {
         let other = dir.faxsim(&format!("trace office.toml --format {format}")).expect_success();
@@ -467,12 +468,12 @@ fn chart_is_limited_to_a_thousand_rows() {
     let note = "note: the chart shows the first 1000 of ";
     for (format, footer) in [("svg", " more rows not shown</text>"), ("mermaid", " more not shown")]
     {
-        let trace = format!("trace office.toml --set length=30000min --format {format}");
+        let trace = format!("trace office.toml --set length=1d --format {format}");
         let output = dir.faxsim(&trace);
         assert!(output.code == 0 && output.stderr.starts_with(note), "{}", output.stderr);
         assert!(output.stdout.contains(footer), "{}", output.stdout);
     }
-    let output = dir.faxsim("trace office.toml --set length=30000min --report page");
+    let output = dir.faxsim("trace office.toml --set length=1d --report page");
     assert!(output.code == 0 && output.stderr.starts_with(note), "{}", output.stderr);
 }
 
@@ -499,10 +500,8 @@ fn control_characters_in_a_title_stay_out_of_svg_and_html() {
 #[test]
 fn report_shows_the_chart_and_the_expected_sequence() {
     let dir = TestDir::new(OFFICE);
-    assert_eq!(
-        dir.faxsim("trace office.toml --report page").expect_success(),
-        native("Plots and report: page/index.html\n")
-    );
+    let stdout = dir.faxsim("trace office.toml --report page").expect_success();
+    assert!(stdout.lines().count() == 1 && stdout.contains(&native("page/index.html")), "{stdout}");
     let files = [
         ".faxsim/origin.json",
         "charts/sequence.svg",

@@ -3,9 +3,11 @@
 use std::fs;
 use std::os::unix::fs::{MetadataExt as _, symlink};
 
+use super::assert_succeeded;
 use super::edited_files::{COMPARE, SITE};
 use crate::cli::{CommandOutput, TestDir};
 use crate::support::programs;
+use crate::support::size::quick_or_full;
 
 /// Runs faxsim with `arguments` in a shell, after the commands `setup`.
 fn in_shell(dir: &TestDir, setup: &str, arguments: &str) -> CommandOutput {
@@ -19,7 +21,7 @@ fn files_respect_the_umask_and_never_become_more_readable() {
     let compare = format!("{COMPARE} --replications 2 --out study --fax-records faxes.csv");
     for (umask, expected) in [("002", 0o664), ("077", 0o600), ("022", 0o600)] {
         for command in [&compare, "run office.toml --out run", "test office.toml --junit out.xml"] {
-            in_shell(&dir, &format!("umask {umask}"), command).expect_success();
+            assert_succeeded(&in_shell(&dir, &format!("umask {umask}"), command));
         }
         for name in ["faxes.csv", "study/data/runs.csv", "run/data/faxes.csv", "out.xml"] {
             assert_eq!(dir.path(name).metadata().unwrap().mode() & 0o777, expected, "{name}");
@@ -50,15 +52,17 @@ fn junit_goes_through_links_and_pipes() {
 #[test]
 fn study_may_have_more_shards_than_open_files() {
     let dir = TestDir::new(SITE);
-    for number in 0..24 {
-        let shard = format!("{COMPARE} --replications 24 --out study --shard {number}/24");
-        in_shell(&dir, "ulimit -n 20", &shard).expect_success();
+    let open_files = quick_or_full(12, 20);
+    let limit = format!("ulimit -n {open_files}");
+    let shards = open_files + quick_or_full(1, 4);
+    for number in 0..shards {
+        let shard =
+            format!("{COMPARE} --replications {shards} --out study --shard {number}/{shards}");
+        assert_succeeded(&in_shell(&dir, &limit, &shard));
     }
-    in_shell(&dir, "ulimit -n 20", "merge study --report").expect_success();
-    assert_eq!(
-        fs::read_to_string(dir.path("study/data/runs.csv")).unwrap().lines().count(),
-        1 + 24
-    );
+    assert_succeeded(&in_shell(&dir, &limit, "merge study --report"));
+    let runs = fs::read_to_string(dir.path("study/data/runs.csv")).unwrap();
+    assert_eq!(runs.lines().count(), 1 + shards);
 }
 
 #[test]

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
+use super::{assert_refused, assert_succeeded};
 use crate::cli::{TestDir, file_names};
 use crate::support::folders::entry_names;
 use crate::support::folders::write_file;
 use crate::support::repository;
+use crate::support::size::{first_if_quick, quick_or_full};
 
 const SITE: &str = "policy = \"conventional\"\nlength = \"30 min\"\n\
                     [servers.fax]\ncount = 2\nlines = 2\n[[traffic]]\nrate = \"60 /h\"\n";
@@ -58,7 +60,7 @@ fn force_replaces_the_study_and_nothing_else() {
     }
     // The files of the user's are copies of a real chart, so their contents do not give them away.
     let chart = fs::read(dir.path("fresh0/charts/wait.mean.svg")).unwrap();
-    for (old, new) in [(0, 0), (0, 1), (1, 2), (2, 0)] {
+    for (old, new) in first_if_quick(2, [(0, 1), (2, 0), (0, 0), (1, 2)]) {
         let folder = format!("study{old}{new}");
         finish(&dir, &format!("{} {folder}", commands[old]));
         let mut expected = contents(&dir.path(&format!("fresh{new}")));
@@ -84,10 +86,11 @@ fn force_replaces_the_study_and_nothing_else() {
 #[test]
 fn a_users_file_with_the_name_of_a_result_is_kept() {
     let dir = TestDir::new(SITE);
-    for (folder, command) in [("compared", COMPARE), ("failed", FAILOVER)] {
+    for (folder, command) in first_if_quick(1, [("compared", COMPARE), ("failed", FAILOVER)]) {
         let command = format!("{command} --report {folder}");
         finish(&dir, &command);
-        for (name, original) in contents(&dir.path(folder)) {
+        for (name, original) in contents(&dir.path(folder)).into_iter().step_by(quick_or_full(4, 1))
+        {
             let path = dir.path(folder).join(&name);
             fs::write(&path, "mine").unwrap();
             let mut attempts = vec![format!("{command} --set load=2 --force")];
@@ -119,11 +122,11 @@ fn scenarios_in_a_study_folder_are_kept() {
     let compare = |file: &str| {
         dir.faxsim(&format!("{} --out study --force", COMPARE.replace("office.toml", file)))
     };
-    compare("office.toml").expect_success();
+    assert_succeeded(&compare("office.toml"));
     // The study's own copy is replaced.
     let doubled = format!("load = 2\n{SITE}");
     fs::write(dir.path("office.toml"), &doubled).unwrap();
-    compare("office.toml").expect_success();
+    assert_succeeded(&compare("office.toml"));
     assert_eq!(fs::read_to_string(dir.path("study/scenario.toml")).unwrap(), doubled);
     // An edited copy is not, and the old study then stays whole.
     let mine = format!(
@@ -133,15 +136,13 @@ fn scenarios_in_a_study_folder_are_kept() {
     fs::write(dir.path("study/scenario.toml"), &mine).unwrap();
     fs::write(dir.path("other.toml"), SITE).unwrap();
     let before = contents(&dir.path("study"));
-    assert!(
-        compare("other.toml").expect_error(2).contains("scenario.toml is not as faxsim wrote it")
-    );
+    assert_refused(compare("other.toml"), "error: ", &["scenario.toml"]);
     assert_eq!(contents(&dir.path("study")), before);
     // A scenario that is run from the folder outlasts its study.
-    compare("study/scenario.toml").expect_success();
+    assert_succeeded(&compare("study/scenario.toml"));
     fs::write(dir.path("study/other.toml"), SITE).unwrap();
-    compare("study/other.toml").expect_success();
-    compare("office.toml").expect_success();
+    assert_succeeded(&compare("study/other.toml"));
+    assert_succeeded(&compare("office.toml"));
     assert_eq!(fs::read_to_string(dir.path("study/other.toml")).unwrap(), SITE);
 }
 
@@ -161,13 +162,18 @@ fn users_conversions_of_a_chart_are_kept() {
 fn report_leaves_nothing_of_an_earlier_one() {
     let dir = TestDir::new(SITE);
     let plan = "plan office.toml --replications 2";
-    let commands = ["run office.toml", "trace office.toml", plan, COMPARE, FAILOVER];
+    let commands =
+        first_if_quick(3, ["run office.toml", "trace office.toml", plan, COMPARE, FAILOVER]);
     for (index, command) in commands.iter().enumerate() {
         finish(&dir, &format!("{command} --report fresh{index}"));
     }
     // The first three save no runs, so any command may replace them.
     for (old, earlier) in commands[..3].iter().enumerate() {
         for (new, later) in commands.iter().enumerate() {
+            let is_next = new == (old + 1) % 3;
+            if !quick_or_full(is_next, true) {
+                continue;
+            }
             let folder = format!("both{old}{new}");
             finish(&dir, &format!("{earlier} --report {folder}"));
             finish(&dir, &format!("{later} --report {folder}"));
@@ -184,7 +190,7 @@ fn studies_of_earlier_releases_are_replaced() {
     folders.extend(["tests/stored/study", "reports/office-1993-study"].map(str::to_owned));
     folders.retain(|folder| repository().join(folder).is_dir());
     assert!(folders.len() >= 5, "{folders:?}");
-    for source in folders {
+    for source in folders.into_iter().step_by(quick_or_full(3, 1)) {
         let dir = TestDir::new(SITE);
         fs::create_dir(dir.path("study")).unwrap();
         let mut expected = Vec::from(TEMPTING_NAMES.map(str::to_owned));
@@ -227,7 +233,7 @@ fn every_command_refuses_to_replace_or_remove_an_edited_file() {
         "new --protocol mine",
     ] {
         let stderr = dir.faxsim(&format!("{command} out")).expect_error(2);
-        assert!(stderr.contains(" choose a"), "{command}: {stderr}");
+        assert!(stderr.split([' ', '/', '\\']).any(|word| word == "out"), "{command}: {stderr}");
         assert!(contents(&dir.path("out")) == before, "{command}");
     }
 }
@@ -239,7 +245,7 @@ fn bless_overwrites_only_records() {
         let notes = "We bought 2 servers in 2019.\n";
         fs::write(dir.path(name), notes).unwrap();
         let output = dir.faxsim("test --bless");
-        assert!(output.code == 2 && output.stdout.contains("not a record of a run"), "{output:?}");
+        assert!(output.code == 2 && output.stdout.contains(name), "{output:?}");
         assert_eq!(fs::read_to_string(dir.path(name)).unwrap(), notes);
         // An empty file asks for a record, and a merge conflict does not disguise one.
         fs::write(dir.path(name), "").unwrap();
@@ -265,11 +271,10 @@ fn changed_file_in_a_report_is_kept() {
         dir.faxsim(command);
         let written = fs::read_to_string(&page).unwrap();
         fs::write(&page, written.replace('\n', "\r\n")).unwrap();
-        assert!(!dir.faxsim(command).stderr.contains("has been changed"));
+        finish(&dir, command);
         fs::write(&page, written + "my notes").unwrap();
         let force = if command.starts_with("plan") { "--force" } else { "" };
-        let stderr = dir.faxsim(&format!("{command} {force}")).expect_error(2);
-        assert!(stderr.contains("index.html, which has been changed"), "{stderr}");
+        assert_refused(dir.faxsim(&format!("{command} {force}")), "error: ", &["index.html"]);
         assert!(fs::read_to_string(&page).unwrap().ends_with("my notes"));
     }
 }

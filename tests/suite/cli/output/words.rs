@@ -1,11 +1,13 @@
 //! No command prints or writes an older word, even for a scenario that has them.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
 use regex_lite::Regex;
 
 use crate::cli::TestDir;
+use crate::support::size::quick_or_full;
 
 const SITE: &str = "length = '2 h'\nrules = 'seed'\nservers.fax = { count = 2, lines = 2, storage = '20 MiB' }\n\
     traffic = [{ rate = '40 /h' }, { from = 'remote', rate = '60 /h', redials = 0 }]\n\
@@ -63,12 +65,23 @@ fn collect_files(folder: &Path, texts: &mut Vec<(String, String)>) {
     }
 }
 
+/// Removes the links whose address holds the scenario.
+fn without_embedded_scenarios(line: &str) -> String {
+    let mut parts = line.split("href=\"data:");
+    let mut text = parts.next().unwrap_or_default().to_owned();
+    text.extend(parts.map(|part| part.split_once('"').map_or(part, |(_, rest)| rest)));
+    text
+}
+
 #[test]
 fn no_output_has_an_older_word() {
     let dir = TestDir::new(SITE);
     let mut texts = Vec::new();
     for command in COMMANDS {
-        let output = dir.faxsim(command);
+        // Trying every part takes half of this test's time.
+        let is_slow = command.ends_with("--report failover");
+        let options = if is_slow { quick_or_full("--part fax1.unit,fax2.storage", "") } else { "" };
+        let output = dir.faxsim(&format!("{command} {options}"));
         assert!(output.code != 2, "{command}: {output:?}");
         texts.push((command.to_owned(), output.stdout + &output.stderr));
     }
@@ -77,12 +90,15 @@ fn no_output_has_an_older_word() {
 
     let pattern = Regex::new(OLDER_WORD).unwrap();
     let mut findings = Vec::new();
-    let embedded_scenario = Regex::new(r#"href="data:[^"]*""#).unwrap();
+    // The pages share their styles and scripts, which are searched only once.
+    let mut searched = BTreeSet::new();
     for (origin, text) in &texts {
-        let text = &embedded_scenario.replace_all(text, "");
-        if let Some(found) = pattern.find(text) {
-            let context: String = text[found.start()..].chars().take(60).collect();
-            findings.push(format!("{origin}: {context}"));
+        for line in text.lines().filter(|line| searched.insert(*line)) {
+            let line = without_embedded_scenarios(line);
+            if let Some(found) = pattern.find(&line) {
+                let context: String = line[found.start()..].chars().take(60).collect();
+                findings.push(format!("{origin}: {context}"));
+            }
         }
     }
     assert!(findings.is_empty(), "{}", findings.join("\n"));
