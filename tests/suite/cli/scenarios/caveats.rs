@@ -1,6 +1,7 @@
 //! Faults that never happen, and trunks that do not act as expected.
 
 use crate::cli::TestDir;
+use crate::cli::output::{assert_message, observe, warnings};
 
 const SITE: &str = "policy = 'conventional'\nlength = '1 h'\nservers.fax = { count = 2, lines = 24 }\n\
     documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
@@ -8,13 +9,15 @@ const SITE: &str = "policy = 'conventional'\nlength = '1 h'\nservers.fax = { cou
 
 #[test]
 fn late_faults_and_bypassed_trunks_get_a_warning() {
-    for (keys, warning) in [
-        ("faults = [{ part = 'fax1', at = '1 h' }]", "fault1 (at 1 h)"),
-        ("faults = [{ part = 'fax1', at = ['50 min', '2 h'] }]", "1 of its 2 times, from 2 h"),
-        ("trunks.sip = { channels = 2, servers = ['fax1'] }", "calls of fax2 bypass"),
+    for (keys, names) in [
+        ("faults = [{ part = 'fax1', at = '1 h' }]", ["fault1", "1 h"]),
+        ("faults = [{ part = 'fax1', at = ['50 min', '2 h'] }]", ["fault1", "2 h"]),
+        ("trunks.sip = { channels = 2, servers = ['fax1'] }", ["fax2", "`servers`"]),
     ] {
-        let output = TestDir::new(&format!("{SITE}{keys}")).faxsim("run office.toml --json");
-        assert!(output.stderr.contains(warning), "{}", output.stderr);
+        let dir = TestDir::new(&format!("{SITE}{keys}"));
+        let output = dir.faxsim("run office.toml --json --causes none");
+        assert_message(&output.stderr, "note: ", &names);
+        assert_message(warnings(&output.json())[0], "", &names);
     }
 }
 
@@ -27,8 +30,7 @@ fn faults_whose_trigger_is_not_reached_are_counted() {
         ("part = 'fax1.hook', at = '59 min'", 1.0),
     ] {
         let dir = TestDir::new(&format!("{SITE}faults = [{{ {fault} }}]"));
-        let output = dir.faxsim("run office.toml --json");
-        let results: serde_json::Value = serde_json::from_str(&output.stdout).unwrap();
+        let results = observe(&dir, "office.toml");
         assert_eq!(results["metrics"]["untriggered_faults"], count, "{fault}");
     }
 }

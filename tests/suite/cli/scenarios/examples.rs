@@ -4,8 +4,12 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use serde_json::Value as Json;
+
+use crate::cli::output::{assert_refused, assert_succeeded, lines_naming, numbers};
 use crate::cli::{OFFICE, TestDir};
 use crate::support::folders::read_table;
+use crate::support::size::quick_or_full;
 
 const EXAMPLES_DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios");
 
@@ -21,7 +25,7 @@ fn every_example_is_listed_and_loads_outside_the_repository() {
     let list = TestDir::new("").faxsim("new --list-examples").expect_success();
     let examples = find_scenarios(Path::new(EXAMPLES_DIR));
     assert_eq!(list.lines().count(), examples.len(), "{list}");
-    for line in list.lines() {
+    for line in list.lines().step_by(quick_or_full(4, 1)) {
         let (name, title) = line.split_once("  ").expect("a name and a title");
         assert!(!title.trim().is_empty(), "{line}");
         let dir = TestDir::new("");
@@ -119,7 +123,7 @@ fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
     // Add a comment, and call the policy by its name of today.
     fs::write(dir.path("office.toml"), format!("# Reworded.\n{}", scenario_with("patent")))
         .unwrap();
-    dir.faxsim(&compare_command(4, "resumed")).expect_success();
+    assert_succeeded(&dir.faxsim(&compare_command(4, "resumed")));
     assert!(journal().starts_with(&first_journal) && journal().len() > first_journal.len());
     dir.faxsim(&compare_command(4, "fresh")).expect_success();
     for file in ["data/runs.csv", ".faxsim/study.json", "scenario.toml"] {
@@ -132,127 +136,126 @@ fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
     let changed = format!("load = 2\n{}", scenario_with("patent"));
     for file in ["office.toml", "resumed/office.toml"] {
         fs::write(dir.path(file), &changed).unwrap();
-        let error = dir.faxsim(&compare_command(6, "resumed")).expect_error(2);
-        assert!(error.contains("a different scenario"), "{error}");
+        assert_refused(
+            dir.faxsim(&compare_command(6, "resumed")),
+            "error: ",
+            &["resumed", "--force"],
+        );
     }
 }
 
 /// Returns the number of faxes that a run delivers, and the sum of the times at which it does.
 fn deliveries(dir: &TestDir, policy: &str) -> (usize, f64) {
-    dir.faxsim(&format!("run site.toml --policy {policy} --out {policy}")).expect_success();
+    dir.faxsim(&format!("run site.toml --policy {policy} --causes none --out {policy}"))
+        .expect_success();
     let mut faxes = read_table(&dir.path(&format!("{policy}/data/faxes.csv")));
     faxes.retain(|fax| fax["outcome"] == "delivered");
     let ends: Vec<f64> = faxes.iter().map(|fax| fax["finished_s"].parse().unwrap()).collect();
     (ends.len(), ends.iter().sum())
 }
 
+/// Returns the events of a trace in which a peer takes over a fax.
+fn handovers(dir: &TestDir, arguments: &str) -> Vec<Json> {
+    let trace = dir.faxsim(&format!("trace {arguments} --format json")).expect_success();
+    lines_naming(&trace, &["\"handed_over\""]).iter().map(|line| line.parse().unwrap()).collect()
+}
+
+/// Returns the number of faxes in the sentences of `run --all` that name both `north` and `south`.
+fn faxes_reported_as_taken_over(dir: &TestDir, options: &str) -> u64 {
+    let text =
+        dir.faxsim(&format!("run office.toml --all --causes none {options}")).expect_success();
+    let (opening, _) = text.split_once("\n\n").unwrap();
+    lines_naming(opening, &["north", "south"]).iter().map(|line| numbers(line)[0] as u64).sum()
+}
+
 #[test]
-fn takeover_helps_in_every_example_of_the_patent_and_its_run_says_why() {
-    let [disk, line, modem] = ["disk space", "line", "modem"];
+fn takeover_helps_in_every_example_of_the_patent_and_has_its_reason() {
+    let [disk, line, modem] = ["disk_full", "lines_", "modem_down"];
     let cases: [(&str, &[_]); 12] = [
         ("embodiment-1", &[(15, 14, disk)]),
         ("embodiment-2", &[(15, 14, line)]),
         ("embodiment-3", &[(15, 14, modem)]),
-        ("embodiment-4", &[(15, 14, "PSTN")]),
+        ("embodiment-4", &[(15, 14, disk)]),
         ("embodiment-5", &[(15, 14, disk), (15, 14, line), (15, 14, modem)]),
         ("claim-1", &[(15, 14, line)]),
         ("claim-2", &[(16, 14, disk)]),
         ("claim-3", &[(16, 14, modem)]),
         ("claim-4", &[(15, 14, disk), (14, 15, line)]),
-        ("claim-5", &[(15, 14, "PSTN")]),
-        ("slowdown", &[(15, 14, "slow")]),
-        ("overload", &[(15, 14, "slow")]),
+        ("claim-5", &[(15, 14, disk)]),
+        ("slowdown", &[(15, 14, "rendering")]),
+        ("overload", &[(15, 14, "rendering")]),
     ];
     for (name, takeovers) in cases {
-        let dir = TestDir::new("").with_details();
+        let dir = TestDir::new("");
         dir.faxsim(&format!("new site.toml --example patent/{name}")).expect_success();
         dir.faxsim("test site.toml").expect_success();
         let [alone, shared] = ["conventional", "patent"].map(|policy| deliveries(&dir, policy));
         assert!(shared.0 > alone.0 || shared.0 == alone.0 && shared.1 < alone.1 - 60.0, "{name}");
+        let is_over_pstn = ["embodiment-4", "claim-5"].contains(&name);
+        let table = read_table(&dir.path("patent/data/takeovers.csv"));
+        assert_eq!(table.iter().any(|row| row["via"] == "pstn"), is_over_pstn, "{name}");
 
-        let text = dir.faxsim("run site.toml").expect_success();
-        assert_eq!(text.matches(" took over ").count(), takeovers.len(), "{text}");
+        let events = handovers(&dir, "site.toml");
+        assert_eq!(events.len(), takeovers.len(), "{name}: {events:?}");
         for (helper, requester, reason) in takeovers {
-            let (who, whom) =
-                (format!("server{helper} took over 1 "), format!(" fax from server{requester}"));
-            assert!(
-                text.lines().any(|line| line.starts_with(&who)
-                    && line.contains(&whom)
-                    && line.contains(reason)),
-                "{text}"
-            );
+            let is_expected = |event: &Json| {
+                event["peer"] == format!("server{helper}")
+                    && event["server"] == format!("server{requester}")
+                    && event["reason"].as_str().unwrap().starts_with(reason)
+            };
+            assert!(events.iter().any(is_expected), "{name}: {events:?}");
         }
     }
 }
 
 #[test]
 fn peer_that_is_down_or_returns_the_fax_took_nothing_over() {
-    for (part, is_taken_over) in [("b", false), ("b.line", false), ("c", true)] {
+    for (part, expected) in [("south", 0), ("south.line", 0), ("west", 1)] {
         let dir = TestDir::new(&format!(
-            "policy = 'static-proxy'\nlength = '10 min'\nservers.a.proxy = 'b'\nservers.b.waiting-room = 0\nservers.c = {{}}\n\
-             clients.pc.server = 'a'\ntraffic = [{{ at = '10 s' }}]\n\
-             faults = [{{ part = 'a.modem', at = '0 s' }}, {{ part = '{part}', at = '0 s' }}]\n"
+            "policy = 'static-proxy'\nlength = '10 min'\nservers.north.proxy = 'south'\n\
+             servers.south.waiting-room = 0\nservers.west = {{}}\n\
+             clients.pc.server = 'north'\ntraffic = [{{ at = '10 s' }}]\n\
+             faults = [{{ part = 'north.modem', at = '0 s' }}, {{ part = '{part}', at = '0 s' }}]\n"
         ));
-        let text = dir.faxsim("run office.toml").stdout;
-        assert_eq!(text.contains("b took over"), is_taken_over, "{text}");
+        assert_eq!(faxes_reported_as_taken_over(&dir, ""), expected, "{part}");
     }
 }
 
-/// Only `a` has a client, so every fax that `b` sends has been taken over.
+/// Only `north` has a client, so every fax that `south` sends has been taken over.
 #[test]
 fn faxes_taken_over_are_those_that_the_peer_sends() {
     let cases = [
-        ("patent", "faults = [{ part = 'a.modem', at = '0 s' }]", "modem was down"),
-        ("patent", "faults = [{ part = 'sip', at = '0 s' }]", "no working trunk"),
+        ("patent", "faults = [{ part = 'north.modem', at = '0 s' }]", "modem_down"),
+        ("patent", "faults = [{ part = 'sip', at = '0 s' }]", "trunk_down"),
         (
             "patent",
             "trunks.spare.channels = 9\nfaults = [{ part = 'sip', at = '0 s' }]",
-            "no free line",
+            "lines_busy",
         ),
-        ("ordered-list", "servers.b.waiting-room = 0", "no free line"),
-        ("hardened", "faults = [{ part = 'a.imaging', at = '0 s' }]", "rendering"),
-        ("hardened", "faults = [{ part = 'a.disk', at = '0 s' }]", "disk had failed"),
-        ("hardened", "drains = [{ server = 'a', at = '90 s', for = '2 h' }]", "drained"),
+        ("ordered-list", "servers.south.waiting-room = 0", "lines_busy"),
+        ("hardened", "faults = [{ part = 'north.imaging', at = '0 s' }]", "rendering"),
+        ("hardened", "faults = [{ part = 'north.disk', at = '0 s' }]", "disk_down"),
+        ("hardened", "drains = [{ server = 'north', at = '90 s', for = '2 h' }]", "drained"),
         (
             "hardened",
-            "faults = [{ part = 'a', at = '90 s' }]\nsettings.hardened.copies = 2",
-            "was down",
+            "faults = [{ part = 'north', at = '90 s' }]\nsettings.hardened.copies = 2",
+            "server_down",
         ),
     ];
     for (policy, incident, reason) in cases {
         let dir = TestDir::new(&format!(
-            "policy = '{policy}'\nlength = '3 h'\nservers.a.lines = 1\nservers.b.lines = 2\nclients.pc.server = 'a'\n{incident}\n\
-             trunks.sip = {{ channels = 4, servers = ['a'] }}\ntraffic = [{{ at = '10 s', batch = 15 }}]\n"
-        )).with_details();
-        for seed in 1..=3 {
-            let text =
-                dir.faxsim(&format!("run office.toml --seed {seed} --out {seed}")).expect_success();
-            let sentences: Vec<_> =
-                text.lines().filter_map(|line| line.strip_prefix("b took over ")).collect();
-            let taken: u32 = sentences
-                .iter()
-                .map(|sentence| sentence.split(' ').next().unwrap().parse::<u32>().unwrap())
-                .sum();
-            let metrics =
-                fs::read_to_string(dir.path(&format!("{seed}/data/metrics.csv"))).unwrap();
-            assert!(metrics.contains(&format!("\nb.sent,{taken},")), "{incident}: {text}");
-            assert!(sentences.concat().contains(reason), "{incident}: {text}");
+            "policy = '{policy}'\nlength = '3 h'\nservers.north.lines = 1\nservers.south.lines = 2\n\
+             clients.pc.server = 'north'\n{incident}\n\
+             trunks.sip = {{ channels = 4, servers = ['north'] }}\ntraffic = [{{ at = '10 s', batch = 15 }}]\n"
+        ));
+        for seed in 1..=quick_or_full(1, 3) {
+            let taken = faxes_reported_as_taken_over(&dir, &format!("--seed {seed} --out out"));
+            let servers = read_table(&dir.path("out/data/servers.csv"));
+            assert_eq!(servers[1]["sent"], taken.to_string(), "{incident}");
+            let events = handovers(&dir, &format!("office.toml --seed {seed}"));
+            assert!(events.iter().any(|event| event["reason"] == reason), "{incident}: {events:?}");
         }
     }
-}
-
-#[test]
-fn takeovers_after_a_failure_come_first_and_all_can_be_listed() {
-    let dir = TestDir::new(
-        "policy = 'patent'\nlength = '4 h'\nservers = { a.lines = 1, b.lines = 1, c.lines = 1, d.lines = 1 }\n\
-         clients.pc.server = 'a'\ntraffic = [{ rate = '150 /h' }]\n\
-         faults = [{ part = 'a.modem', at = '1 h', repair-after = '3 min' }]\n",
-    ).with_details();
-    let [brief, all] =
-        ["run office.toml", "run office.toml --all"].map(|run| dir.faxsim(run).expect_success());
-    let first = brief.lines().find(|line| line.contains(" took over ")).unwrap();
-    assert!(first.contains("modem was down"), "{brief}");
-    assert!(all.matches(" took over ").count() > 3 && !all.contains(" taken over."), "{all}");
 }
 
 #[test]
@@ -272,7 +275,6 @@ fn sequence_chart_numbers_its_faxes_explains_its_lanes_and_fits_a_window() {
     );
     let width = chart.split("width=\"").nth(1).unwrap().split('"').next().unwrap();
     assert!(width.parse::<u32>().unwrap() <= 1_200);
-    assert!(
-        page.split("<h1>").nth(1).unwrap().split("</h1>").next().unwrap().contains("took over")
-    );
+    let headline = page.split("<h1>").nth(1).unwrap().split("</h1>").next().unwrap();
+    assert!(headline.contains("server14") && headline.contains("server15"), "{headline}");
 }

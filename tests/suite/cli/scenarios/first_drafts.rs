@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use crate::cli::TestDir;
+use crate::cli::output::assert_refused;
 
 const FIRST_DRAFT: &str = r#"title = "Campus"
 duration = "8h"
@@ -49,18 +50,18 @@ fn first_draft_runs_after_the_suggested_corrections() {
     for error in errors.lines().filter_map(|line| line.strip_prefix("office.toml:")) {
         let number: usize = error.split(':').next().unwrap().parse().unwrap();
         let line = &mut lines[number - 1];
-        *line = match error.split_once("did you mean `") {
-            Some((_, suggestion)) => {
-                let key = suggestion.split('`').next().unwrap();
+        // The error of an unknown key names first that key, and then the one that is meant.
+        *line = match error.split('`').nth(3) {
+            Some(key) if !line.starts_with("rate") => {
                 format!("{key} ={}", line.split_once('=').unwrap().1)
             }
-            None => line.replace("30", "\"30/h\""),
+            _ => line.replace("30", "\"30/h\""),
         };
         numbers.push(number);
     }
     assert_eq!(numbers, [2, 5, 7, 10, 11, 12, 33], "{errors}");
     fs::write(dir.path("office.toml"), lines.join("\n")).unwrap();
-    assert_eq!(dir.faxsim("run office.toml").code, 0, "{lines:?}");
+    assert_eq!(dir.faxsim("run office.toml --causes none").code, 0, "{lines:?}");
 }
 
 /// Returns the metrics of a run of `scenario`.
@@ -116,8 +117,8 @@ fn options_take_the_same_spellings_as_files() {
     let plain = run(["length=90 min", "out.rate=40 /h", "fax.disk=1000 GB", "start=Mon 14:30"]);
     assert!(!typed.is_null());
     assert_eq!(typed, plain);
-    let error = dir.run(["run", "office.toml", "--set", "length=1,500 s"]).expect_error(2);
-    assert!(error.contains("1.500 or 1500"), "{error}");
+    let output = dir.run(["run", "office.toml", "--set", "length=1,500 s"]);
+    assert_refused(output, "--set length=1,500 s: ", &["1.500", "1500"]);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The sentence that names the keys which a policy ignores.
 
 use crate::cli::TestDir;
+use crate::cli::output::{assert_message, page_text, unwrapped, warnings};
 
 const SITE: &str = "policy = 'conventional'\nlength = '1 h'\n\
     servers.a.lines = 2\nservers.b.lines = 2\nservers.c.lines = 2\n\
@@ -10,8 +11,7 @@ const SITE: &str = "policy = 'conventional'\nlength = '1 h'\n\
 fn answer(keys: &str, command: &str) -> String {
     let output = TestDir::new(&format!("{SITE}{keys}")).faxsim(command);
     assert!(!output.stdout.is_empty(), "{}", output.stderr);
-    let text = format!("{} {}", output.stdout, output.stderr);
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
+    unwrapped(&format!("{} {}", output.stdout, output.stderr))
 }
 
 #[test]
@@ -23,7 +23,7 @@ fn every_command_names_an_ignored_key() {
         "compare office.toml --policy hardened,ranked --replications 2",
     ] {
         let text = answer("servers.a.own-lines = 1", command);
-        assert_eq!(text.matches("ranked ignores `own-lines`.").count(), 1, "{command}: {text}");
+        assert_eq!(text.matches("`own-lines`").count(), 1, "{command}: {text}");
     }
 }
 
@@ -34,25 +34,30 @@ fn the_page_of_a_comparison_names_all_ignored_keys_in_one_sentence() {
     let output = dir.faxsim(
         "compare office.toml --policy hardened,ranked,ideal-pool --replications 2 --report out --json",
     );
-    let sentence = "ranked and ideal-pool ignore `own-lines`; \
-        ideal-pool ignores `failover-time` and `health-check`.";
-    assert!(output.stdout.contains(sentence), "{}", output.stdout);
+    let answer = output.json();
+    let [sentence] = warnings(&answer)[..] else { panic!("{}", answer["warnings"]) };
+    let (common, own) = sentence.split_once("`own-lines`").expect(sentence);
+    assert_message(common, "", &["ranked", "ideal-pool"]);
+    assert_message(own, "", &["ideal-pool", "`failover-time`", "`health-check`"]);
+    assert!(!sentence.contains("hardened") && !own.contains("ranked"), "{sentence}");
     let page = std::fs::read_to_string(dir.path("out/index.html")).unwrap();
-    assert!(page.contains("ranked and ideal-pool ignore"));
+    assert!(page_text(&page).contains(sentence));
 }
 
 #[test]
 fn a_parameter_of_one_policy_is_named_only_if_no_policy_uses_it() {
-    for (keys, user) in [
-        ("servers.a.proxy = 'c'", "static-proxy"),
-        ("servers.a.call-cost = '1 min'", "ranked"),
-        ("servers.a.own-lines = 1", "hardened"),
-        ("queues.q.disk = '1 GiB'", "shared-queue"),
-        ("faults = [{ part = 'queue', at = '9 min' }]", "shared-queue"),
+    for (keys, name, user) in [
+        ("servers.a.proxy = 'c'", "`proxy`", "static-proxy"),
+        ("servers.a.call-cost = '1 min'", "`call-cost`", "ranked"),
+        ("servers.a.own-lines = 1", "`own-lines`", "hardened"),
+        ("queues.q.disk = '1 GiB'", "queue", "shared-queue"),
+        ("faults = [{ part = 'queue', at = '9 min' }]", "queue", "shared-queue"),
     ] {
-        assert!(answer(keys, "run office.toml").contains("conventional ignores"), "{keys}");
-        let command = format!("compare office.toml --policy conventional,{user} --replications 2");
-        assert!(!answer(keys, &command).contains("ignore"), "{keys}");
+        let dir = TestDir::new(&format!("{SITE}{keys}"));
+        assert_message(&dir.faxsim("run office.toml").stderr, "note: ", &["conventional", name]);
+        let command =
+            format!("compare office.toml --policy conventional,{user} --replications 2 --json");
+        assert_eq!(warnings(&dir.faxsim(&command).json()), [""; 0], "{keys}");
     }
 }
 
@@ -64,7 +69,9 @@ fn default_values_are_not_named() {
         servers.a.slow-imaging-after = '30 s'\nservers.a.redial-after-broken = '60 s'\n\
         load-balancers.lb = { servers = ['a', 'b'], routing = 'ordered', overflow = true }";
     for policy in ["conventional", "shared-queue", "ideal-pool"] {
-        let text = answer(keys, &format!("run office.toml --set policy={policy}"));
-        assert!(!text.contains("ignore"), "{text}");
+        let dir = TestDir::new(&format!("{SITE}{keys}"));
+        let notes = dir.faxsim(&format!("run office.toml --set policy={policy}")).stderr;
+        // Nobody dials the load balancer, which gets a warning of its own.
+        assert!(notes.lines().all(|line| !line.starts_with("note: ")), "{notes}");
     }
 }

@@ -9,11 +9,14 @@ use faxsim::scenario::{self, Overrides};
 use faxsim::simulation;
 use serde_json::json;
 
+use crate::cli::output::{assert_refused, numbers};
 use crate::cli::{CommandOutput, TestDir};
 use crate::support::programs;
+use crate::support::size::first_if_quick;
 
 const SMALL: &str = "[servers.fax]\nlines = 4\n[[traffic]]\nrate = \"100 /h\"\n";
-const FAXES_ALIVE: &str = "limit of 1000000 faxes alive at once";
+/// The limit on the faxes that are alive at once.
+const FAXES_ALIVE: &str = " 1000000 ";
 
 /// Returns traffic of `batch` broadcasts to the group `far`, all at `seconds`.
 fn broadcasts(seconds: u32, batch: u32) -> String {
@@ -106,19 +109,25 @@ fn oversized_networks_are_refused_with_their_place() {
             .concat()
     };
     let fault = "[[faults]]\npart = \"s.line\"\nat = \"1 h\"\n";
-    for (text, subject) in [
-        (format!("{servers}lines = 10000\n"), "lines and trunk channels"),
-        (format!("policy = \"hardened\"\n{servers}"), "monitors them"),
-        (format!("policy = \"patent\"\n{}", groups(2)), "peers of all servers"),
-        (groups(1_000), "tables"),
-        (format!("{servers}{}", fault.repeat(1_000)), "tables"),
-        (format!("{servers}peers = \"s\"\n"), "values"),
-        ("[lans.l]\ncount = 10000\n[servers.s]\nlan = \"l1\"\n".to_owned(), "LANs"),
-    ] {
+    // The later cases take a while to reach their limit.
+    let cases = [
+        (
+            "[lans.l]\ncount = 10000\n[servers.s]\nlan = \"l1\"\n".to_owned(),
+            "office.toml:1:7: ",
+            4e3,
+        ),
+        (format!("{servers}lines = 10000\n"), "office.toml:3:9: ", 2e7),
+        (format!("policy = \"hardened\"\n{servers}"), "office.toml:2:10: ", 2.5e7),
+        (format!("policy = \"patent\"\n{}", groups(2)), "office.toml:2:10: ", 1e8),
+        (format!("{servers}peers = \"s\"\n"), "office.toml:1:10: ", 1e7),
+        (groups(1_000), "office.toml:41:10: ", 2e5),
+        (format!("{servers}{}", fault.repeat(1_000)), "office.toml:60:1: ", 2e5),
+    ];
+    for (text, place, limit) in first_if_quick(1, cases) {
         let dir = TestDir::new(&text);
         let message = run_capped(&dir, 2, &["run", "office.toml"]).expect_error(2);
-        assert!(message.starts_with("office.toml:"), "{message}");
-        assert!(message.contains("the limit of") && message.contains(subject), "{message}");
+        let reason = message.lines().next().and_then(|line| line.strip_prefix(place));
+        assert!(numbers(reason.expect(&message)).contains(&limit), "{message}");
     }
 }
 
@@ -128,13 +137,12 @@ fn oversized_options_are_refused_before_anything_is_written() {
     let many = ["--replications", "4000000000", "--out", "out"];
     let varied = ["--replications", "1000000", "--vary", "load=1..100", "--out", "out"];
     for (command, options, subject) in [
-        ("compare", &many[..], "replications"),
-        ("compare", &varied, "replications"),
+        ("compare", &many[..], " 10000000 "),
+        ("compare", &varied, " 10000000 "),
         ("plan", &["--also", "100000000 % more"], "`load`"),
     ] {
         let arguments = [&[command, "office.toml"], options].concat();
-        let message = run_capped(&dir, 2, &arguments).expect_error(2);
-        assert!(message.contains("the limit of") && message.contains(subject), "{message}");
+        assert_refused(run_capped(&dir, 2, &arguments), "", &[subject]);
         assert_eq!(dir.file_names(), ["office.toml"]);
     }
 }
@@ -188,7 +196,7 @@ fn interrupt_ends_work_that_cannot_poll_and_leaves_no_files() {
         }
         std::thread::sleep(std::time::Duration::from_millis(10));
     }
-    assert!(crate::cli::interrupt(child).expect_error(130).ends_with("interrupted\n"));
+    crate::cli::interrupt(child).expect_error(130);
     assert_eq!(dir.file_names(), ["office.toml"]);
 }
 

@@ -3,6 +3,7 @@
 
 use std::fs;
 
+use crate::cli::output::observe;
 use crate::cli::{OFFICE, TestDir};
 
 /// Returns the fully resolved scenario, as printed by `faxsim explain`.
@@ -25,7 +26,7 @@ fn scenario_is_generated_from_site_parameters() {
     );
     assert_eq!(site["documents"]["letter"]["count"]["geometric"].as_float(), Some(2.5));
     assert_eq!(site["traffic"][0]["rate"].as_str(), Some("3000/day"));
-    let run_output = dir.faxsim("run my.toml").expect_success();
+    let run_output = dir.faxsim("run my.toml --causes none").expect_success();
     assert!(
         run_output.contains("\nfax1 ")
             && run_output.contains("\nfax2 ")
@@ -124,7 +125,7 @@ fn short_scenario_may_refer_to_implicit_defaults() {
 
 #[test]
 fn one_command_generates_a_trunk_site_with_two_way_traffic() {
-    let dir = TestDir::new(OFFICE).with_details();
+    let dir = TestDir::new(OFFICE);
     let options = "--servers 3 --channels 30 --faxes 1600/day --received 2400/day --pages 2.2";
     let stdout = dir.faxsim(&format!("new my.toml {options}")).expect_success();
     let title = "3 fax servers on 30 channels, 1600 faxes sent and 2400 received a day";
@@ -137,8 +138,10 @@ fn one_command_generates_a_trunk_site_with_two_way_traffic() {
     assert!((31..=45).contains(&server["lines"].as_integer().unwrap()), "{server}");
     // The generated scenario must not use the patent's policy.
     assert_ne!(site["policy"].as_str(), Some("patent"));
-    let run_output = dir.faxsim("run my.toml").expect_success();
-    assert!(run_output.contains("\nTrunks ") && run_output.contains("\nreceived "), "{run_output}");
+    let metrics = &observe(&dir, "my.toml")["metrics"];
+    for metric in ["trunk.channels_busy.max", "sent.offered", "received.offered"] {
+        assert!(metrics[metric].as_f64().unwrap() > 0.0, "{metric}");
+    }
     let text = dir.faxsim("new --received 100/day").expect_success();
     assert!(!text.contains("\"sent\"") && text.contains("\"received\""), "{text}");
 }

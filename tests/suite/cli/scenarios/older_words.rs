@@ -7,6 +7,8 @@ use faxsim::internals::verify::fuzz::plan::BaseNetwork;
 use faxsim::scenario::{self, Overrides};
 
 use crate::cli::TestDir;
+use crate::cli::output::{assert_message, assert_refused, assert_succeeded, numbers};
+use crate::support::size::quick_or_full;
 
 const SITE: &str = r#"
 policy = "conventional"
@@ -68,7 +70,7 @@ fn generated_scenarios_are_equal_in_both_spellings() {
     let example = include_str!("../../../../scenarios/two-data-centres.toml");
     let network =
         BaseNetwork::new("a", &scenario::parse("a", example, &Overrides::default()).unwrap());
-    for seed in 0..50 {
+    for seed in 0..quick_or_full(10, 50) {
         let text = network.text(&generator::plan(&network, seed), "generated");
         let older = in_older_words(&text).replace("\"duplicated\"", "\"doubled\"");
         assert!(text != older && load(&text, &[]).unwrap() == load(&older, &[]).unwrap(), "{text}");
@@ -93,11 +95,9 @@ fn commands_print_the_same_data_in_both_spellings() {
             (older.code, older.stdout, older.stderr)
         );
     }
-    assert!(
-        dir.faxsim("test office.toml --policy patent --filter duplicates")
-            .stdout
-            .contains("1 passed")
-    );
+    let output = dir.faxsim("test office.toml --policy patent --filter duplicates");
+    assert_eq!(output.code, 0, "{output:?}");
+    assert_eq!(numbers(output.stdout.lines().last().unwrap()), [1.0], "one check passes");
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn sections_may_mix_the_spellings_but_a_value_has_one() {
     assert_eq!(load(site, &[]).unwrap(), load(&in_older_words(site), &[]).unwrap());
     assert!(load(&site.replace(".b]", ".a]"), &[]).unwrap_err().starts_with("a.toml:3:"));
     let error = load(&format!("policy = 'patent'\nrules = 'hardened'\n{site}"), &[]).unwrap_err();
-    assert!(error.starts_with("a.toml:2:1: `policy` and `rules` are the same key"), "{error}");
+    assert_message(&error, "a.toml:2:1: ", &["`policy`", "`rules`"]);
 }
 
 #[test]
@@ -156,10 +156,10 @@ fn study_continues_with_its_file_in_other_words() {
     let dir = TestDir::new(&in_older_words(&site));
     dir.faxsim("compare office.toml --replications 2 --out study").expect_success();
     fs::write(dir.path("office.toml"), &site).unwrap();
-    dir.faxsim("compare office.toml --replications 3 --out study").expect_success();
+    assert_succeeded(&dir.faxsim("compare office.toml --replications 3 --out study"));
     fs::write(dir.path("office.toml"), site.replace("\"fax.disk\"", "\"fax.modem\"")).unwrap();
     let output = dir.faxsim("compare office.toml --replications 4 --out study");
-    assert!(output.stderr.contains("a different scenario"), "{output:?}");
+    assert_refused(output, "error: ", &["study", "--force"]);
 }
 
 #[test]

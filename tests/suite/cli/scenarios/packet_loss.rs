@@ -1,7 +1,8 @@
 //! Tests of the commands' output for a trunk with packet loss.
 
 use crate::cli::TestDir;
-use crate::support::size::first_if_quick;
+use crate::cli::output::{assert_message, numbers, observe, page_text, unwrapped, warnings};
+use crate::support::size::{first_if_quick, quick_or_full};
 
 const SITE: &str = "policy = 'conventional'\nlength = '8 h'\n\
     servers.fax = { lines = 40, disk = '1 GiB', imaging-rate = '1 Gbit/s' }\n\
@@ -10,7 +11,10 @@ const SITE: &str = "policy = 'conventional'\nlength = '8 h'\n\
     [[traffic]]\nrate = '100 /h'\n\
     [trunks.sip]\nchannels = 30\ntransport = 'g711'\npacket-loss = 0.01\n";
 
-const CAVEAT: &str = "one software fax implementation";
+/// The caveat on the loss model names the implementation that was measured.
+const CAVEAT: &str = "spandsp";
+/// A run that is long enough for notes and warnings.
+const SHORT: &str = "--set length=20min";
 
 fn all_output(dir: &TestDir, arguments: &[&str]) -> String {
     let output = dir.run(arguments);
@@ -23,13 +27,14 @@ fn every_answer_that_depends_on_the_loss_model_says_so() {
     for command in
         ["run", "compare --replications 2", "plan --replications 5", "failover --replications 2"]
     {
-        let arguments: Vec<_> = command.split(' ').chain(["office.toml"]).collect();
+        let arguments: Vec<_> =
+            command.split(' ').chain(["office.toml"]).chain(SHORT.split(' ')).collect();
         assert!(all_output(&dir, &arguments).contains(CAVEAT), "{command}");
         let without_loss = [&arguments[..], &["--set", "sip.packet-loss=0"]].concat();
         assert!(!all_output(&dir, &without_loss).contains(CAVEAT), "{command}");
     }
     let study = "compare office.toml --replications 2 --set sip.packet-loss=0 --vary sip.packet-loss=0,0.01";
-    assert!(dir.faxsim(study).stderr.contains(CAVEAT));
+    assert!(dir.faxsim(&format!("{study} {SHORT}")).stderr.contains(CAVEAT));
 }
 
 #[test]
@@ -40,19 +45,29 @@ fn reports_carry_the_caveat_too() {
     for (command, folder) in
         [("run office.toml --set sip.packet-loss=0.1", "day"), (study, "study")]
     {
-        dir.faxsim(&format!("{command} --report {folder}"));
-        let page = std::fs::read_to_string(dir.path(folder).join("index.html")).unwrap();
-        assert!(page.contains(CAVEAT) && page.contains("outside the measured range"), "{command}");
+        let answer = dir.faxsim(&format!("{command} {SHORT} --json --report {folder}")).json();
+        let page =
+            page_text(&std::fs::read_to_string(dir.path(folder).join("index.html")).unwrap());
+        assert!(page.contains(CAVEAT), "{command}");
+        // Such a high loss is beyond the measured range, which takes further warnings.
+        let measured =
+            dir.faxsim(&format!("{} {SHORT} --json", command.replace("0.1", "0.01"))).json();
+        assert!(warnings(&answer).len() > warnings(&measured).len(), "{command}");
+        for warning in warnings(&answer) {
+            assert!(page.contains(warning), "{command}: {warning}");
+        }
     }
 }
 
 #[test]
 fn damaged_faxes_are_in_the_headline_and_plan_warns_of_them() {
     let dir = TestDir::new(&SITE.replace("ecm = true, coding = 'MMR'", "ecm = false"));
-    let results = dir.faxsim("run office.toml").stdout;
-    assert!(results.lines().next().unwrap().contains("faxes were damaged"), "{results}");
+    let damaged =
+        observe(&dir, &format!("office.toml {SHORT}"))["metrics"]["damaged"].as_f64().unwrap();
+    let text = dir.faxsim(&format!("run office.toml {SHORT} --causes none")).stdout;
+    assert!(damaged > 0.0 && numbers(text.lines().next().unwrap()).contains(&damaged), "{text}");
     assert!(
-        dir.faxsim("plan office.toml --replications 5")
+        dir.faxsim(&format!("plan office.toml --replications 5 {SHORT}"))
             .stdout
             .contains("packet loss damages pages")
     );
@@ -61,16 +76,17 @@ fn damaged_faxes_are_in_the_headline_and_plan_warns_of_them() {
 #[test]
 fn values_outside_the_measured_range_or_without_effect_get_a_warning() {
     let dir = TestDir::new(SITE);
-    assert!(!dir.faxsim("run office.toml").stderr.contains("warning"));
-    for (option, warning) in [
-        ("sip.packet-loss=0.06", "not measured above 5 %"),
-        ("sip.loss-burst=200 ms", "not measured in bursts"),
-        ("far.modem=4800 V.27ter", "not measured below 9600 bit/s"),
-        ("sip.redundancy=2", "`redundancy` has no effect"),
-        ("sip.transport=circuit", "office.toml:11:15: `packet-loss` has no effect"),
+    let notes =
+        |option| dir.run(["run", "office.toml", "--set", "length=20min", "--set", option]).stderr;
+    assert_eq!(notes("sip.packet-loss=0.01"), "");
+    for (option, place, name) in [
+        ("sip.packet-loss=0.06", "--set sip.packet-loss=0.06", "5 %"),
+        ("sip.loss-burst=200 ms", "--set sip.loss-burst=200 ms", "120 ms"),
+        ("far.modem=4800 V.27ter", "office.toml:11:15", "9600 bit/s"),
+        ("sip.redundancy=2", "--set sip.redundancy=2", "`redundancy`"),
+        ("sip.transport=circuit", "office.toml:11:15", "`packet-loss`"),
     ] {
-        let output = all_output(&dir, &["run", "office.toml", "--set", option]);
-        assert!(output.contains(warning), "{option}: {output}");
+        assert_message(&notes(option), &format!("warning: {place}: "), &[name]);
     }
 }
 
@@ -79,7 +95,8 @@ fn plan_names_the_loss_as_the_bottleneck_and_its_remedy_works() {
     for lines in first_if_quick(1, [40, 4]) {
         let dir = TestDir::new(&SITE.replace("lines = 40", &format!("lines = {lines}")));
         let plan = ["plan", "office.toml", "--target", "outgoing.within(15 min) > 95 %"];
-        let output = all_output(&dir, &plan);
+        let runs = quick_or_full(&["--replications", "5"][..], &[]);
+        let output = unwrapped(&all_output(&dir, &[&plan, runs].concat()));
         let remedy = "--set trunks.sip.transport=t38 --set trunks.sip.redundancy=3";
         assert!(
             output.contains("packet loss on trunk sip drops calls") && output.contains(remedy),
@@ -93,10 +110,11 @@ fn plan_names_the_loss_as_the_bottleneck_and_its_remedy_works() {
 fn erlang_figure_of_plan_is_the_load_that_the_trunk_carries() {
     for holding_time in first_if_quick(1, ["", ", holding-time = '1 min'"]) {
         let dir = TestDir::new(&SITE.replace("count = 3", &format!("count = 3{holding_time}")));
-        let carried = dir.faxsim("run office.toml --set length=200h --json").json();
+        let carried =
+            observe(&dir, &format!("office.toml --set length={}h", quick_or_full(50, 200)));
         let carried = carried["metrics"]["sip.channels_busy.mean"].as_f64().unwrap();
         let plan =
-            dir.run(["plan", "office.toml", "--target", "calls.busy < 1 %", "--json"]).json();
+            dir.faxsim("plan office.toml --target calls.busy<1% --replications 2 --json").json();
         let erlangs = plan["formula"]["erlangs"].as_f64().unwrap_or_else(|| panic!("{plan}"));
         assert!(
             (erlangs / carried - 1.0).abs() < 0.05,

@@ -4,7 +4,9 @@
 use std::fmt::Write as _;
 use std::fs;
 
+use crate::cli::output::{assert_message, assert_refused};
 use crate::cli::{CommandOutput, TestDir};
+use crate::support::size::first_if_quick;
 use crate::support::tiff::tiff;
 use crate::support::tools;
 
@@ -67,11 +69,7 @@ fn explain_reports_encoded_page_sizes() {
 
     let stderr = dir.faxsim("explain bill.pbm --seed 2").expect_error(2);
     assert_eq!(stderr, "error: --seed and --set do not apply to an image file; remove them\n");
-    let stderr = dir.faxsim("run bill.pbm").expect_error(2);
-    assert!(
-        stderr.starts_with("bill.pbm: this is a PBM file, but a scenario must be text; "),
-        "{stderr}"
-    );
+    assert_refused(dir.faxsim("run bill.pbm"), "bill.pbm: ", &["PBM"]);
 }
 
 #[test]
@@ -120,41 +118,27 @@ fn study_folder_keeps_the_page_sizes() {
     dir.faxsim("run study/scenario.toml").expect_success();
     let stderr = dir.faxsim("run office.toml").expect_error(2);
     let snippet = "6 | file = \"bill.pbm\"\n  |        ^^^^^^^^^^\n";
-    let message = "file not found; name a TIFF, PDF or PBM file, relative to the scenario file";
-    assert_eq!(stderr, format!("office.toml:6:8: {message}\n{snippet}"));
+    assert_message(&stderr, "office.toml:6:8: ", &[]);
+    assert!(stderr.ends_with(snippet), "{stderr}");
     // With different page images, the same command counts as a different study, so it cannot reuse
     // the folder.
     fs::write(dir.path("bill.pbm"), b"P1 1 1 1").unwrap();
     let study =
         "compare office.toml --vary load=1 --policy conventional --replications 2 --out study";
-    assert!(dir.faxsim(study).expect_error(2).contains("a study with a different scenario"));
+    assert_refused(dir.faxsim(study), "error: ", &["study", "--force"]);
 }
 
 #[test]
 fn page_type_needs_either_a_file_or_sizes() {
-    let error_with = |page_keys: &str| {
-        dir_with_bill(&OFFICE.replace("file = \"bill.pbm\"", page_keys))
-            .faxsim("run office.toml")
-            .expect_error(2)
-    };
-    for (page_keys, expected) in [
-        (
-            "",
-            "5:8: this page type has no content; add `file = ...` with the path of a TIFF, PDF or PBM file",
-        ),
-        ("file = 5", "6:8: expected the path of a TIFF, PDF or PBM file, found a whole number"),
-        (
-            "file = \"a\\nb\"",
-            "6:8: invalid table of page sizes; expected the path of a TIFF, PDF or PBM file",
-        ),
-        (
-            "file = \"office.toml\"",
-            "6:8: this is not a TIFF, PDF or PBM file; save it as a PDF or TIFF",
-        ),
-        ("file = \"bill.pbm\"\nmh = \"2 kB\"", "7:6: the page sizes come from `file`; remove `mh`"),
+    for (page_keys, place, name) in [
+        ("", "5:8", "`file = ...`"),
+        ("file = 5", "6:8", "TIFF"),
+        ("file = \"a\\nb\"", "6:8", "TIFF"),
+        ("file = \"office.toml\"", "6:8", "TIFF"),
+        ("file = \"bill.pbm\"\nmh = \"2 kB\"", "7:6", "`mh`"),
     ] {
-        let error = error_with(page_keys);
-        assert_eq!(error.lines().next(), Some(format!("office.toml:{expected}").as_str()));
+        let dir = dir_with_bill(&OFFICE.replace("file = \"bill.pbm\"", page_keys));
+        assert_refused(dir.faxsim("run office.toml"), &format!("office.toml:{place}: "), &[name]);
     }
 }
 
@@ -173,15 +157,16 @@ fn notes_on_a_file_are_printed_once_by_every_command_that_reads_it() {
         (tiff(1, 10, 8, 1, &vec![30; 17_280]), "page 1 is greyscale or colour"),
     ] {
         fs::write(dir.path("bill.tif"), file).unwrap();
-        assert_eq!(dir.faxsim("explain bill.tif").stdout, clean);
+        let explained = dir.faxsim("explain bill.tif");
+        assert_eq!(explained.stdout, clean);
+        assert_message(&explained.stderr, "note: bill.tif: ", &[note]);
         for command in [
-            "explain bill.tif",
             "explain office.toml",
             "run office.toml",
             "compare office.toml --vary load=1,2 --policy conventional --replications 2",
         ] {
             let CommandOutput { code, stderr, .. } = dir.faxsim(command);
-            let count = stderr.matches(&format!("note: bill.tif: {note}")).count();
+            let count = stderr.matches(&explained.stderr).count();
             assert_eq!((code, count), (0, 1), "{command}: {stderr}");
         }
     }
@@ -241,7 +226,10 @@ fn pdf_has_the_sizes_of_the_same_pages_as_bitmaps_whatever_its_name() {
     let black_page = [b"P4 1728 98\n".as_slice(), &vec![0xFF; 98 * 216]].concat();
     fs::write(dir.path("bill.pbm"), black_page.repeat(2)).unwrap();
     let expected = dir.faxsim("explain bill.pbm").expect_success();
-    for name in ["bill.pdf", "-dNOSAFER", "@bill", "%stdin", "|touch x", "a \"b\" %d.pdf"] {
+    for name in first_if_quick(
+        2,
+        ["-dNOSAFER", "a \"b\" %d.pdf", "bill.pdf", "@bill", "%stdin", "|touch x"],
+    ) {
         if cfg!(unix) || !name.contains(['|', '"']) {
             fs::write(dir.path(name), pdf(BLACK_PAGE)).unwrap();
             let stdout = explain_tidily(&dir, name).expect_success();
@@ -278,7 +266,7 @@ fn without_ghostscript_the_error_gives_a_command_that_yields_the_same_sizes() {
     for arguments in [["explain", "bill.pdf"], ["run", "office.toml"]] {
         let output = dir.command(arguments).env("PATH", dir.path("nothing")).output().unwrap();
         let stderr = CommandOutput::from(output).expect_error(2);
-        assert!(stderr.contains("is not on the PATH") && stderr.contains(command), "{stderr}");
+        assert!(stderr.contains("PATH") && stderr.contains(command), "{stderr}");
     }
     if tools::is_installed("gs") {
         let command = command.replace("FILE", "bill.pdf");

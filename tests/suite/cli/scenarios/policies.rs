@@ -5,6 +5,7 @@
 
 use std::fs;
 
+use crate::cli::output::assert_refused;
 use crate::cli::{OFFICE, TestDir, endless_office, file_names};
 
 const STRATEGY_TABLE: &str =
@@ -12,64 +13,44 @@ const STRATEGY_TABLE: &str =
 
 #[test]
 fn policy_can_be_defined_and_compared_in_one_command() {
-    let dir = TestDir::new(&endless_office().replace("36500 d", "3 h")).with_details();
+    let dir = TestDir::new(&endless_office().replace("36500 d", "3 h"));
     let strategy = "policies.by-idle-share.highest=idle_lines * 1000 / lines";
     let command = "compare office.toml --replications 2 --metric takeovers --report found --policy \
                    hardened/by-idle-share,hardened/most-free --set";
-    let text = dir.run(command.split_whitespace().chain([strategy])).expect_success();
-    assert!(text.contains("vs hardened/by-idle-share\n"), "{text}");
+    let answer = dir.run(command.split_whitespace().chain([strategy, "--json"])).json();
+    assert_eq!(answer["baseline"], "hardened/by-idle-share");
     let plot = fs::read_to_string(dir.path("found/charts/takeovers.svg")).unwrap();
     assert!(plot.contains("hardened/by-idle-share"), "{plot}");
-    let stderr = dir.faxsim("compare office.toml --policy hardened/by-idle-share").expect_error(2);
-    assert!(
-        stderr.contains("there is no such policy; define a selection strategy with --set"),
-        "{stderr}"
-    );
+    let output = dir.faxsim("compare office.toml --policy hardened/by-idle-share");
+    assert_refused(output, "error: --policy hardened/by-idle-share: ", &["--set", "policies."]);
 }
 
 #[test]
 fn expression_errors_are_reported_with_their_location() {
-    let error_for = |strategy_keys: &str| {
-        let dir = TestDir::new(&format!("{OFFICE}\n[policies.mine]\n{strategy_keys}\n"));
-        dir.faxsim("run office.toml").expect_error(2)
-    };
-    let line = OFFICE.lines().count() + 3;
-    let located =
-        |column: usize, message: &str| format!("office.toml:{line}:{column}: {message}\n");
-    for (strategy_keys, column, message) in [
-        (
-            "highest = \"10 * idle_line\"",
-            17,
-            "unknown fact `idle_line`; did you mean `idle_lines`?",
-        ),
-        ("lowest = '-same-lan'", 12, "unknown fact `same-lan`; did you mean `same_lan`?"),
-        ("lowest = \"free &&load\"", 16, "`&&` is not supported; use `and`"),
-        ("lowest = \"\\u0066ree +\"", 10, "a name or a number is missing at the end"),
-        (
-            "highest = 5",
-            11,
-            "expected an expression such as \"idle_lines * 1000 / lines\", found a whole number",
-        ),
-        ("highest = '1'\nlowest = '1'", 0, "`highest` and `lowest` are both set; keep only one"),
-        ("ties = \"first\"", 0, "`highest` or `lowest` is missing; "),
+    let header = OFFICE.lines().count() + 2;
+    for (strategy_keys, line, column, names) in [
+        ("highest = \"10 * idle_line\"", 1, 17, &["`idle_line`", "`idle_lines`"][..]),
+        ("lowest = '-same-lan'", 1, 12, &["`same-lan`", "`same_lan`"]),
+        ("lowest = \"free &&load\"", 1, 16, &["`&&`", "`and`"]),
+        ("lowest = \"\\u0066ree +\"", 1, 10, &[]),
+        ("highest = 5", 1, 11, &[]),
+        ("highest = '1'\nlowest = '1'", 2, 10, &["`highest`", "`lowest`"]),
+        ("ties = \"first\"", 0, 11, &["`highest`", "`lowest`"]),
     ] {
-        let stderr = error_for(strategy_keys);
-        // Column 0 in the table above means that the location is not checked.
-        let expected = if column > 0 { located(column, message) } else { message.to_owned() };
-        assert!(stderr.contains(&expected), "{stderr}");
+        let dir = TestDir::new(&format!("{OFFICE}\n[policies.mine]\n{strategy_keys}\n"));
+        let place = format!("office.toml:{}:{column}: ", header + line);
+        assert_refused(dir.faxsim("run office.toml"), &place, names);
     }
     let dir = TestDir::new(&format!("{OFFICE}{STRATEGY_TABLE}"));
-    let error_with_set =
-        |option: &str| dir.run(["run", "office.toml", "--set", option]).expect_error(2);
-    assert!(
-        error_with_set("policy=hardened/by-idle").contains("unknown policy `hardened/by-idle`; ")
-    );
-    let stderr = error_with_set("policy=patent/by-idle-shares");
-    assert!(stderr.contains("did you mean `patent/by-idle-share`?"), "{stderr}");
-    let stderr = error_with_set("policies.by-idle-shre.highest=1");
-    assert!(stderr.contains("did you mean `by-idle-share`?"), "{stderr}");
-    let stderr = error_with_set("policies.random.highest=1");
-    assert!(stderr.contains("`random` is a built-in selection strategy"), "{stderr}");
+    for (option, name) in [
+        ("policy=hardened/by-idle", "`hardened/by-idle`"),
+        ("policy=patent/by-idle-shares", "`patent/by-idle-share`"),
+        ("policies.by-idle-shre.highest=1", "`by-idle-share`"),
+        ("policies.random.highest=1", "`random`"),
+    ] {
+        let output = dir.run(["run", "office.toml", "--set", option]);
+        assert_refused(output, &format!("--set {option}: "), &[name]);
+    }
 }
 
 #[test]
@@ -114,9 +95,13 @@ fn identical_policies_get_a_hint_on_the_distinguishing_setting() {
     .with_details();
     let command = "compare office.toml --policy hardened/shortest,hardened/longest --replications 2 --metric wait.mean";
     let text = dir.faxsim(command).expect_success();
-    assert!(text.contains("identical in every run"), "{text}");
     let setting = "settings.hardened.waits-at=\"shortest-queue\"";
     assert!(text.contains(setting), "{text}");
-    let text = dir.run(command.split_whitespace().chain(["--set", setting])).expect_success();
-    assert!(!text.contains("identical in every run") && !text.contains("waits-at"), "{text}");
+    let changed = format!("{command} --set {setting}");
+    let text = dir.faxsim(&changed).expect_success();
+    assert!(!text.contains("waits-at"), "{text}");
+    for (command, is_identical) in [(command, true), (&changed, false)] {
+        let answer = dir.faxsim(&format!("{command} --json")).json();
+        assert_eq!(answer["findings"]["comparison"]["result"] == "identical", is_identical);
+    }
 }

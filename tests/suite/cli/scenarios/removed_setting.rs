@@ -3,6 +3,7 @@
 use std::fs;
 
 use crate::cli::TestDir;
+use crate::cli::output::assert_message;
 
 const SITE: &str = "policy = 'hardened'\nlength = '1 h'\nservers.fax.count = 2\n\
                     traffic = [{ at = '1 min', batch = 5 }]\n";
@@ -14,8 +15,8 @@ fn assert_one_note(further_lines: &str, command: &str, place: &str) {
     let output = dir.faxsim(command);
     let notes = output.stderr;
     assert_eq!(output.code, 0, "{notes}");
-    assert_eq!(notes.matches("is ignored").count(), 1, "{notes}");
-    assert!(notes.contains(&format!("note: {place}: `ask-in-turn`")), "{notes}");
+    assert_eq!(notes.matches("`ask-in-turn`").count(), 1, "{notes}");
+    assert_message(&notes, &format!("note: {place}: "), &["`ask-in-turn`"]);
 }
 
 #[test]

@@ -9,7 +9,9 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use crate::cli::TestDir;
+use crate::cli::output::lines_naming;
 use crate::support::repository;
+use crate::support::size::quick_or_full;
 
 /// The server `a` has the client and a standby. The server `b` has no work of its own.
 const SITE: &str = r#"
@@ -65,16 +67,13 @@ fn every_command_warns_once_on_standard_error() {
     let dir = TestDir::new(&format!("{SITE}{EXPECTATION}"));
     for command in COMMANDS {
         let output = dir.faxsim(&format!("{command} --set office.number=a"));
-        assert_eq!(output.stderr.matches("can never be used").count(), 1, "{command}: {output:?}");
+        let found = lines_naming(&output.stderr, &["warning: office.toml:10:17: ", "`main`"]);
+        assert_eq!(found.len(), 1, "{command}: {output:?}");
         // The load balancer has only the server `a`, so the verdict is the same.
         let usable = dir.faxsim(command);
         assert!(!usable.stderr.contains("warning"), "{command}: {usable:?}");
         assert_eq!(output.code, usable.code);
-        assert_eq!(
-            output.stdout.contains("never be used"),
-            command.contains("--json"),
-            "{command}"
-        );
+        assert_eq!(output.stdout.contains("`main`"), command.contains("--json"), "{command}");
     }
     // A study may leave the part out of some variations.
     let output = dir.faxsim(&format!("{} --vary office.number=a,main", COMMANDS[6]));
@@ -162,14 +161,20 @@ fn generate_site(seed: u64) -> String {
 fn simulation_confirms_the_warnings_on_generated_sites() {
     let dir = TestDir::new("");
     let mut confirmed = [0; 3];
-    for seed in 0..60 {
+    let sites = quick_or_full(12, 60);
+    for seed in 0..sites {
         let site = generate_site(seed);
         fs::write(dir.path("office.toml"), &site).unwrap();
-        let output = dir.faxsim("run office.toml --json");
+        let output = dir.faxsim("run office.toml --json --causes none");
         let metrics = &output.json()["metrics"];
-        let is_unusable = |name: &str| output.stderr.contains(&format!("`{name}` can never"));
+        let is_unusable = |name: &str| {
+            // A warning is about the first part that it names.
+            let warnings = lines_naming(&output.stderr, &["warning: "]);
+            warnings.iter().any(|warning| warning.split('`').nth(1) == Some(name))
+        };
         if is_unusable("main") {
-            let moved = dir.faxsim("run office.toml --json --set main.servers=[\"c\",\"b\"]");
+            let moved =
+                dir.faxsim("run office.toml --json --causes none --set main.servers=[\"c\",\"b\"]");
             for metric in ["delivered", "delivery_time.mean", "calls.incoming.made"] {
                 assert_eq!(moved.json()["metrics"][metric], metrics[metric], "{metric}: {site}");
             }
@@ -186,7 +191,7 @@ fn simulation_confirms_the_warnings_on_generated_sites() {
             }
         }
     }
-    assert!(confirmed.iter().all(|&count| count >= 5), "{confirmed:?}");
+    assert!(confirmed.iter().all(|&count| count >= sites / 12), "{confirmed:?}");
 }
 
 #[test]

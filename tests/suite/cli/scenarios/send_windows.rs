@@ -22,7 +22,7 @@ fn note_offers_a_spelling_for_each_reading() {
     let run_with = |hours: &str| {
         let text = WEEKEND_FIRST.replace("Sat, Sun, Mon-Fri 17:00-08:30", hours);
         let output = TestDir::new(&text).faxsim("run office.toml");
-        assert!(!output.stderr.contains("HylaFAX"), "{output:?}");
+        assert!(!output.stderr.contains("office.toml:7:9"), "{output:?}");
         output.stdout
     };
     assert_eq!(run_with(ours), output.stdout);
@@ -37,9 +37,9 @@ fn each_command_prints_the_note_once() {
         "explain office.toml",
         "test office.toml",
         "compare office.toml --vary fax.lines=1,2 --replications 2",
-        "plan office.toml --choose fax.lines=1..2",
+        "plan office.toml --choose fax.lines=1..2 --replications 2",
     ] {
         let output = dir.faxsim(command);
-        assert_eq!(output.stderr.matches("HylaFAX's `TimeOfDay`").count(), 1, "{output:?}");
+        assert_eq!(output.stderr.matches("note: office.toml:7:9: ").count(), 1, "{output:?}");
     }
 }

@@ -2,6 +2,8 @@
 
 use faxsim::scenario::{self, LoadedScenario, Overrides, ScenarioError};
 
+use crate::cli::output::assert_message;
+
 fn parse(text: &str, options: &[&str]) -> Result<LoadedScenario, ScenarioError> {
     let set = options.iter().map(|&option| option.to_owned()).collect();
     scenario::parse("site.toml", text, &Overrides { seed: None, set })
@@ -9,13 +11,11 @@ fn parse(text: &str, options: &[&str]) -> Result<LoadedScenario, ScenarioError> 
 
 #[test]
 fn invalid_targets_are_located() {
-    for (target, message) in [
-        ("lost == 0", "1:12: a target must be"),
-        ("blocked <= 2", "1:12: every result meets"),
-        ("lst < 1", "1:13: unknown metric"),
-    ] {
+    for (target, column, name) in
+        [("lost == 0", 12, "<="), ("blocked <= 2", 12, "`2 %`"), ("lst < 1", 13, "`lst`")]
+    {
         let error = parse(&format!("targets = ['{target}']\n[servers.fax]"), &[]).unwrap_err();
-        assert!(error.to_string().starts_with(&format!("site.toml:{message}")), "{error}");
+        assert_message(&error.to_string(), &format!("site.toml:1:{column}: "), &[name]);
     }
 }
 

@@ -14,6 +14,8 @@ use faxsim::simulation::{self, FinishedCall, Observer, TraceEvent};
 use faxsim::units::Time;
 
 use crate::cli::TestDir;
+use crate::cli::output::{assert_message, assert_refused};
+use crate::support::size::first_if_quick;
 
 const MINIMAL: &str =
     "length = \"2 h\"\n[servers.fax]\nlines = 4\n[[traffic]]\nrate = \"100 /h\"\n";
@@ -219,7 +221,7 @@ fn overflow_trunk_decides_for_its_own_calls() {
 
 #[test]
 fn offered_load_has_the_call_times_of_a_run() {
-    for option in ["sip.v34=true", "sip.v34=false", "remote.v34-share=0.5"] {
+    for option in first_if_quick(1, ["remote.v34-share=0.5", "sip.v34=true", "sip.v34=false"]) {
         let set = [option, "length=1 d", "load=5"];
         let load = offered(&parse(SITE, &set), &mut || true).unwrap()[0];
         let calls = calls(SITE, &set).complete;
@@ -269,9 +271,8 @@ fn v34_without_error_correction_is_rejected() {
         ["old.modem=33600 V.34", "seed=1"],
         ["old.v34-share=0.1", "seed=1"],
     ] {
-        let error =
-            dir.run(["run", "office.toml", "--set", set[0], "--set", set[1]]).expect_error(2);
-        assert!(error.contains("V.34 needs error correction"), "{error}");
+        let output = dir.run(["run", "office.toml", "--set", set[0], "--set", set[1]]);
+        assert_refused(output, &format!("--set {}: ", set[0]), &["`ecm = true`"]);
     }
 }
 
@@ -283,20 +284,26 @@ fn assumed_or_ineffective_v34_gets_a_note() {
         assert_eq!(output.code, 0, "{output:?}");
         output.stderr
     };
-    for (text, set, expected) in [
-        (MINIMAL, &[SERVER_V34][..], "assumed to have V.34"),
-        (MINIMAL, &[SERVER_V34, "remote.modem=14400 V.17"], "assumed to have V.34"),
-        (MINIMAL, &[SERVER_V34, "remote.modem=9600 V.29"], "none has it"),
-        (MINIMAL, &[SERVER_V34, "trunks.sip={channels=4,transport='t38'}"], "default for T.38"),
-        (MINIMAL, &[SERVER_V34, "remote.ecm=false", "remote.coding=MH"], "none has it"),
-        (SITE, &["remote.v34-share=0"], "none has it"),
-        (SITE, &["fax.modem=14400 V.17"], "no server has it"),
-        (SITE, &["sip.v34=false"], "`v34 = false`"),
-        (SITE, &["order.holding-time=1 min"], "`holding-time`"),
+    let option = format!("--set {SERVER_V34}");
+    let share = "`remote.v34-share=0.7`";
+    for (text, set, place, name) in [
+        (MINIMAL, &[SERVER_V34][..], option.as_str(), share),
+        (MINIMAL, &[SERVER_V34, "remote.modem=9600 V.29"], &option, share),
+        (MINIMAL, &[SERVER_V34, "trunks.sip={channels=4,transport='t38'}"], &option, "T.38"),
+        (SITE, &["remote.v34-share=0"], "office.toml:8:9", share),
+        (SITE, &["fax.modem=14400 V.17"], "office.toml:13:9", "`modem = \"33600 V.34\"`"),
+        (SITE, &["sip.v34=false"], "office.toml:8:9", "`v34 = false`"),
+        (SITE, &["order.holding-time=1 min"], "office.toml:8:9", "`holding-time`"),
     ] {
-        let note = note(text, set);
-        assert!(note.starts_with("note: ") && note.contains(expected), "{set:?}: {note}");
+        assert_message(&note(text, set), &format!("note: {place}: "), &[name]);
     }
+    // One note says that a share is assumed, and another that no remote machine has V.34.
+    let assumed = note(MINIMAL, &[SERVER_V34]);
+    let ineffective = note(MINIMAL, &[SERVER_V34, "remote.v34-share=0"]);
+    assert_ne!(assumed, ineffective);
+    assert_eq!(note(MINIMAL, &[SERVER_V34, "remote.modem=14400 V.17"]), assumed);
+    assert_eq!(note(MINIMAL, &[SERVER_V34, "remote.modem=9600 V.29"]), ineffective);
+    assert_eq!(note(MINIMAL, &[SERVER_V34, "remote.ecm=false", "remote.coding=MH"]), ineffective);
     assert_eq!(note(MINIMAL, &[]), "");
     assert_eq!(note(MINIMAL, &[SERVER_V34, "remote.v34-share=0.7"]), "");
     assert_eq!(note(SITE, &[]), "");
@@ -309,7 +316,7 @@ fn study_gets_a_note_only_if_no_variation_uses_v34() {
         let vary = ["--vary", "fax.modem=14400 V.17,33600 V.34", "--replications", "2"];
         let output = dir.run(["compare", "office.toml", "--set", share].into_iter().chain(vary));
         assert_eq!(output.code, 0, "{output:?}");
-        output.stderr.matches("V.34 has no effect").count()
+        output.stderr.matches("`remote.v34-share=0.7`").count()
     };
     assert_eq!([notes("remote.v34-share=0"), notes("remote.v34-share=0.5")], [1, 0]);
 }
