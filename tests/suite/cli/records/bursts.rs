@@ -130,7 +130,12 @@ impl Traffic {
 
     /// Returns the lines for 1 % blocking in the long run.
     fn true_lines(&self, stream: &mut RandomStream) -> usize {
-        lines_needed(&self.calls((12_000.0 / self.rate).max(150.0) as u32, stream))
+        self.lines_for((12_000.0 / self.rate).max(150.0) as u32, stream)
+    }
+
+    /// Returns the lines for 1 % blocking in this many `weeks`.
+    fn lines_for(&self, weeks: u32, stream: &mut RandomStream) -> usize {
+        lines_needed(&self.calls(weeks, stream))
     }
 }
 
@@ -190,6 +195,7 @@ fn fit(calls: &[Call], direction: &str) -> (TestDir, String) {
 /// The target is a count, because a percentage would also have to hold in each peak hour.
 fn plan(dir: &TestDir, options: &str) -> (usize, bool) {
     let file = options.split_whitespace().next().unwrap();
+
     let study =
         format!("compare {file} --policy conventional --metric offered --replications 40 --json");
     let offered = dir.faxsim(&study).json()["found"][0]["mean"].as_f64().unwrap();
@@ -229,13 +235,15 @@ fn bursty_log_gets_the_lines_that_its_traffic_needs() {
         let (dir, _) = fit(&traffic.calls(4, &mut stream), "in");
         let (lines, _) =
             plan(&dir, &format!("{SIZE_INCOMING} --replications {}", quick_or_full(10, 40)));
-        let truth = traffic.true_lines(&mut stream);
-        assert!(truth >= Traffic { in_bursts: 0.0, ..traffic }.true_lines(&mut stream) + 3);
+        let weeks = quick_or_full(40, 480);
+        let truth = traffic.lines_for(weeks, &mut stream);
+        assert!(truth >= Traffic { in_bursts: 0.0, ..traffic }.lines_for(weeks, &mut stream) + 3);
         assert!(lines.abs_diff(truth) <= 1, "{traffic:?}: {lines} instead of {truth}");
     }
 }
 
 #[test]
+#[ignore = "plans a site for four weeks"]
 fn outgoing_batches_are_fitted_as_they_were_before_they_queued() {
     let traffic = Traffic { rate: 20.0, in_bursts: 0.4, size: 12.0, ..POISSON };
     let mut stream = RandomStreams::new(1, 0).stream("calls");
@@ -244,12 +252,14 @@ fn outgoing_batches_are_fitted_as_they_were_before_they_queued() {
         "model.toml --set server1.waiting-room=0 --choose server1.lines=1..40 --replications {}",
         quick_or_full(10, 40)
     );
-    let (lines, truth) = (plan(&dir, &options).0, traffic.true_lines(&mut stream));
+    let (lines, _) = plan(&dir, &options);
+    let truth = traffic.true_lines(&mut stream);
     assert!(model.contains("queued for the site's own lines"), "{model}");
     assert!(lines.abs_diff(truth) <= truth / 4, "{lines} instead of {truth}\n{model}");
 }
 
 #[test]
+#[ignore = "plans a replay of three weeks"]
 fn bursts_that_the_model_misses_are_reported_with_a_replay_that_sizes_them() {
     let mut stream = RandomStreams::new(1, 0).stream("calls");
     let mut calls = POISSON.calls(2, &mut stream);

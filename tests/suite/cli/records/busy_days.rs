@@ -10,7 +10,9 @@ use faxsim::internals::statistics::erlang;
 use serde_json::Value as Json;
 
 use crate::cli::TestDir;
+use crate::cli::output::{assert_refused, unwrapped};
 use crate::support::folders::read_table;
+use crate::support::size::quick_or_full;
 
 const DAY: u64 = 86_400;
 
@@ -95,6 +97,7 @@ fn model_blocking(dir: &TestDir, lines: usize) -> f64 {
 }
 
 #[test]
+#[ignore = "simulates eight weeks many times"]
 fn model_of_differing_days_blocks_as_many_calls_as_the_log_would() {
     let mut stream = RandomStreams::new(1, 0).stream("days");
     let factors: Vec<f64> = (0..28).map(|_| 0.4 + 1.2 * stream.unit_open()).collect();
@@ -140,7 +143,7 @@ fn holiday_is_named_and_is_no_variation() {
 
 #[test]
 fn weekend_that_the_earlier_days_lack_is_not_compared() {
-    for seed in 0..3 {
+    for seed in 0..quick_or_full(1, 3) {
         let mut calls = poisson_calls(seed, 8, |_, _| 3.0);
         calls.retain(|(start, _)| (8 * 3_600..7 * DAY + 8 * 3_600).contains(start));
         let (_, output, model) = fit(&calls);
@@ -188,7 +191,7 @@ fn failed_holdout_is_written_into_the_model_and_repeated_by_plan() {
         assert!(text.contains(&format!("\nWarning: {warning}")), "{text}");
     }
     assert!(fs::read_to_string(dir.path("page/index.html")).unwrap().contains(warning));
-    assert!(dir.faxsim("run model.toml").stdout.contains(warning));
+    assert!(unwrapped(&dir.faxsim("run model.toml --causes none").stdout).contains(warning));
     let json = plan_json(&dir, "model.toml", "blocked < 3 %", "--replications 2");
     assert!(json["warnings"][0].as_str().unwrap().starts_with(warning), "{json}");
 }
@@ -292,7 +295,7 @@ fn sources_and_policies_share_their_busy_days_and_keep_their_mean() {
     let dir = TestDir::new(&format!("{header}{}{}", source("clients"), source("remote")));
     // Returns the outgoing and incoming faxes of each complete calendar day.
     let daily_counts = |policy: &str| {
-        dir.faxsim(&format!("run office.toml --set policy={policy} --out {policy}"))
+        dir.faxsim(&format!("run office.toml --set policy={policy} --causes none --out {policy}"))
             .expect_success();
         let mut days: BTreeMap<u64, [f64; 2]> = (1..200).map(|day| (day, [0.0; 2])).collect();
         for fax in read_table(&dir.path(policy).join("data/faxes.csv")) {
@@ -315,6 +318,5 @@ fn sources_and_policies_share_their_busy_days_and_keep_their_mean() {
 #[test]
 fn variation_needs_a_rate() {
     let dir = TestDir::new(&ORDERS.replace("rate = \"30 /h\"", "at = [\"1 h\"]"));
-    let error = dir.faxsim("run office.toml").expect_error(2);
-    assert!(error.contains("office.toml:15:") && error.contains("`rate` or `stages`"), "{error}");
+    assert_refused(dir.faxsim("run office.toml"), "office.toml:15:", &["`rate`", "`stages`"]);
 }

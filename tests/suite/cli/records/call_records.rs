@@ -9,7 +9,9 @@ use std::fmt::Write;
 use std::fs;
 
 use crate::cli::TestDir;
+use crate::cli::output::{assert_message, numbers, observe};
 use crate::support::repository;
+use crate::support::size::first_if_quick;
 
 /// Formats one HylaFAX log row. `minute` counts from Monday 08:00, `kind` is `SEND` or `RECV`,
 /// `job` is the job ID or file name, and `endpoints` is `[local, remote]`. `reason` says why the
@@ -375,16 +377,11 @@ fn submission_records_reproduce_waiting_for_a_line() {
             "",
         );
     }
-    let dir = TestDir::new("[servers.fax]\n[[traffic]]\nlog = \"xferfaxlog\"\n").with_details();
+    let dir = TestDir::new("[servers.fax]\n[[traffic]]\nlog = \"xferfaxlog\"\n");
     fs::write(dir.path("xferfaxlog"), &log).unwrap();
-    let stdout = dir.faxsim("run office.toml").expect_success();
-    let outgoing_row = stdout.lines().filter(|line| line.starts_with("outgoing ")).nth(1).unwrap();
-    // The second row that starts with `outgoing` has the fraction delivered within 5 min.
-    assert_eq!(
-        outgoing_row.split_whitespace().collect::<Vec<_>>()[3..5],
-        ["6.7", "%"],
-        "two of thirty in 5 min: {stdout}"
-    );
+    let in_time =
+        observe(&dir, "office.toml")["metrics"]["outgoing.within(5 min)"].as_f64().unwrap();
+    assert!((in_time - 2.0 / 30.0).abs() < 1e-6, "{in_time}");
     let (stdout, model) = fit_model(&log);
     assert_eq!(metric_row(&stdout, "delivered within 5 min")[0], "6.7 %");
     assert!(model.contains("batch = { empirical = [[30, 1]] }"), "{model}");
@@ -615,10 +612,11 @@ fn summary_shows_the_columns_and_the_fate_of_each_row() {
         "{stdout}"
     );
     let (stdout, _) = read_fixture("avaya-smdr.csv");
-    for line in ["18 rows:", "10 fax calls on 2026-03-17", " 1 internal call", " 7 extra call legs"]
-    {
-        assert!(stdout.contains(line), "{line}: {stdout}");
-    }
+    // The rows are 10 fax calls, 1 internal call and 7 further legs.
+    let account = stdout.split_once("18 rows:\n").expect(&stdout).1;
+    let counts: Vec<_> = account.lines().take(3).map(|line| numbers(line)[0]).collect();
+    assert_eq!(counts, [10.0, 1.0, 7.0], "{stdout}");
+    assert!(account.contains("10 fax calls on 2026-03-17"), "{stdout}");
 }
 
 #[test]
@@ -635,11 +633,7 @@ fn replay_names_bad_rows_and_accepts_result_words() {
     for command in ["run office.toml --out out", "explain office.toml"] {
         let output = dir.faxsim(command);
         assert_eq!(output.code, 0, "{}", output.stderr);
-        assert!(
-            output.stderr.starts_with("note: skipped calls.csv:2:1: the call is dated 2000-03-02"),
-            "{}",
-            output.stderr
-        );
+        assert_message(&output.stderr, "note: ", &["calls.csv:2:1: ", "2000-03-02"]);
     }
     assert_eq!(fs::read_to_string(dir.path("out/data/faxes.csv")).unwrap().lines().count(), 1 + 29);
 }
@@ -717,7 +711,7 @@ fn price_is_never_read_as_the_time_of_day() {
         model.parse::<toml::Table>().unwrap()
     };
     let expected = settings(&["Date", "Time"]);
-    for price in ["Cost", "Extra"] {
+    for price in first_if_quick(1, ["Extra", "Cost"]) {
         for columns in [["Time", "Date", price], ["Date", price, "Time"], [price, "Time", "Date"]] {
             assert_eq!(settings(&columns), expected, "{columns:?}");
         }

@@ -180,7 +180,13 @@ fn assert_model_predicts_site_with_format(
     let folder = tempfile::tempdir().expect("a temporary folder can be created");
     let dir = folder.path();
     fs::write(dir.join("site.toml"), fault_free_scenario(name)).expect("the file can be written");
-    faxsim(dir, &format!("run site.toml --set length={}d --out site", training_days + test_days));
+    faxsim(
+        dir,
+        &format!(
+            "run site.toml --set length={}d --causes none --out site",
+            training_days + test_days
+        ),
+    );
     let text = fs::read_to_string(dir.join("site/data/xferfaxlog")).expect("the run wrote a log");
     let all_rows = parse_rows(&text);
     let first_minute = all_rows.iter().map(|row| row.minute).fold(f64::INFINITY, f64::min);
@@ -206,7 +212,9 @@ fn assert_model_predicts_site_with_format(
             let out = format!("run{seed}");
             faxsim(
                 dir,
-                &format!("run model.toml --seed {seed} --set length={test_days}d --out {out}"),
+                &format!(
+                    "run model.toml --seed {seed} --set length={test_days}d --causes none --out {out}"
+                ),
             );
             let log = fs::read_to_string(dir.join(&out).join("data/xferfaxlog"))
                 .expect("the run wrote a log");
@@ -312,7 +320,7 @@ fn phone_numbers_stay_out_of_the_model() {
             && summary.contains("Not in the log: page counts"),
         "{summary}"
     );
-    faxsim(folder.path(), "run site.toml");
+    faxsim(folder.path(), "run site.toml --causes none");
 }
 
 mod before_release {

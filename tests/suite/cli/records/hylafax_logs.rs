@@ -9,6 +9,7 @@ use faxsim::internals::engine::RandomStreams;
 use serde_json::Value as Json;
 
 use crate::cli::TestDir;
+use crate::cli::output::{observe, unwrapped, warnings};
 use crate::support::repository;
 
 const POLICIES: [&str; 5] = ["conventional", "patent", "hardened", "shared-queue", "ideal-pool"];
@@ -57,7 +58,7 @@ fn replay(log: &str, lines: u32, policy: &str) -> (Json, String) {
          [[traffic]]\nlog = 'xferfaxlog'\n"
     ));
     fs::write(dir.path("xferfaxlog"), log).unwrap();
-    let output = dir.faxsim("run office.toml --json --out out");
+    let output = dir.faxsim("run office.toml --json --causes none --out out");
     assert_eq!(output.code, 0, "{}", output.stderr);
     let written = fs::read_to_string(dir.path("out/data/xferfaxlog")).unwrap();
     (serde_json::from_str(&output.stdout).unwrap(), written)
@@ -203,10 +204,24 @@ fn replay_of_a_generated_log_makes_the_same_calls() {
 fn times_without_queueing_are_not_presented_as_delivery_times() {
     let dir = TestDir::new("[servers.fax]\nlines = 2\n[[traffic]]\nlog = 'xferfaxlog'\n");
     fs::write(dir.path("xferfaxlog"), real_log("a-batch")).unwrap();
+    let run = observe(&dir, "office.toml");
+    let [warning] = warnings(&run)[..] else { panic!("{}", run["warnings"]) };
     for command in ["run office.toml", "plan office.toml --replications 2"] {
         let text = dir.faxsim(command).stdout;
-        assert!(text.contains("Warning: The replayed log has no submission times"), "{text}");
+        assert!(unwrapped(&text).contains(warning), "{text}");
     }
+    // The same log with submission times needs no warning.
+    let mut submissions = String::new();
+    for row in real_log("a-batch").lines().filter(|row| row.contains("\tSEND\t")) {
+        let fields: Vec<_> = row.split('\t').collect();
+        let _ = writeln!(
+            submissions,
+            "{}\tSUBMIT\t\t\t{}\t\"\"\tann\t{}",
+            fields[0], fields[4], fields[7]
+        );
+    }
+    fs::write(dir.path("xferfaxlog"), submissions + &real_log("a-batch")).unwrap();
+    assert_eq!(warnings(&observe(&dir, "office.toml")), [""; 0]);
     let (output, _) = fit(&real_log("a-batch"));
     assert!(output.contains("\ndelivered within 5 min of first attempt "), "{output}");
     assert!(output.contains("does not confirm the delivery times"), "{output}");

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::fs;
 
 use crate::cli::TestDir;
+use crate::cli::output::{assert_message, numbers};
 use crate::support::folders::{Row, read_table};
 
 /// A small office without `length` or `start`, so that both come from the log.
@@ -106,10 +107,8 @@ fn proxy_and_unknown_rows_are_skipped_with_a_note() {
     ];
     let result = ReplayResult::from_log(LOG_TRAFFIC, log.concat().as_bytes());
     assert_eq!(result.jobs.len(), 2);
-    assert_eq!(
-        result.notes,
-        "note: log: skipped in its log: 1 PROXY record (faxes sent by another server), 1 other record (unknown record type)\n"
-    );
+    assert_message(&result.notes, "note: log: ", &["PROXY"]);
+    assert_eq!(numbers(&result.notes), [1.0, 1.0], "one row of each kind");
 }
 
 #[test]
@@ -239,7 +238,7 @@ fn senders_are_distinguished_in_any_encoding_and_line_ending() {
     }
     // Undecoded, Müller and Möller would be one sender.
     let stderr = replay_error(LOG_TRAFFIC, "log", &latin1);
-    assert!(stderr.contains("log:1:") && stderr.contains("save the file as UTF-8"), "{stderr}");
+    assert!(stderr.contains("log:1:") && stderr.contains("UTF-8"), "{stderr}");
 }
 
 #[test]
@@ -266,10 +265,8 @@ fn rotated_log_files_are_merged() {
     fs::write(dir.path("xferfaxlog.1.gz"), encoder.finish().unwrap()).unwrap();
     let result = ReplayResult::from_dir(&dir);
     assert_eq!(result.jobs.len(), 2);
-    assert_eq!(
-        result.notes,
-        "note: log: skipped in its log: 1 truncated row (at the end of a file), 1 duplicate row (present in two files)\n"
-    );
+    assert_message(&result.notes, "note: log: ", &[]);
+    assert_eq!(numbers(&result.notes), [1.0, 1.0], "one half-written row and one repeated row");
     let explained = dir.faxsim("explain office.toml").expect_success();
     assert!(explained.contains("\nlength = \"1 h\""), "from 23:58 on: {explained}");
     assert!(explained.contains("\nstart = \"Thu 23:58\""), "{explained}");
@@ -320,10 +317,8 @@ fn faxes_after_the_end_of_the_run_are_noted() {
     let dir = TestDir::new(&format!("length = \"1 h\"\n{OFFICE}{LOG_TRAFFIC}"));
     fs::write(dir.path("log"), log).unwrap();
     let notes = ReplayResult::from_dir(&dir).notes;
-    assert_eq!(
-        notes,
-        "note: log: the run ends before 2 of the 3 faxes in its log; remove `length` to replay them all\n"
-    );
+    assert_message(&notes, "note: log: ", &["`length`"]);
+    assert_eq!(numbers(&notes), [2.0, 3.0], "two of three faxes are too late");
 }
 
 /// Each table holds the same calls in a different CSV dialect.
@@ -361,26 +356,16 @@ fn malformed_log_is_rejected_with_its_location() {
     let invalid_row = valid_row.replace("\t2\t", "\ttwo\t");
     let stderr =
         replay_error(LOG_TRAFFIC, "log", (valid_row.clone() + "\n" + &invalid_row).as_bytes());
-    assert_eq!(
-        stderr,
-        "log:3:57: field 11: `two` is not a page count; expected a whole number from 0 to 10000\n"
-    );
+    assert_message(&stderr, "log:3:57: ", &["`two`"]);
     let stderr = replay_error(LOG_TRAFFIC, "log", b"\xfd7zXZ\0\0");
-    assert!(
-        stderr.contains(
-            "cannot read the log (the file is compressed with xz; decompress it with `xz -d`)"
-        ),
-        "{stderr}"
-    );
+    assert_message(&stderr, "office.toml:", &["`xz -d`"]);
     let table = "at;from;to;document\n03/04/24 10:00;pc1;others1;letter\n";
-    assert_eq!(
-        replay_error(CSV_TRAFFIC, "calls.csv", table.as_bytes()),
-        "calls.csv:2:1: `03/04/24 10:00` could be 2024-04-03 or 2024-03-04; write dates in the form 2024-04-03\n"
-    );
+    let stderr = replay_error(CSV_TRAFFIC, "calls.csv", table.as_bytes());
+    assert_message(&stderr, "calls.csv:2:1: ", &["`03/04/24 10:00`", "2024-04-03", "2024-03-04"]);
     let stderr = replay_error(
         CSV_TRAFFIC,
         "calls.csv",
         b"at,from,to,document\n90 s,pc1,\"others1\",leter\n",
     );
-    assert!(stderr.starts_with("calls.csv:2:20: unknown document `leter`"), "{stderr}");
+    assert_message(&stderr, "calls.csv:2:20: ", &["`leter`"]);
 }

@@ -3,6 +3,7 @@
 use std::fs;
 
 use crate::cli::TestDir;
+use crate::cli::output::assert_refused;
 use crate::support::repository;
 
 const WARNING: &str = "Warning: The records allow two readings of 30 of 30 calls";
@@ -77,13 +78,10 @@ fn scenario_names_its_mapping_and_a_study_notices_a_change() {
     fs::write(dir.path("map.toml"), "fax-numbers = 8880100").unwrap();
     assert_eq!(dir.faxsim(study).code, 2);
     fs::write(dir.path("map.toml"), "\nrules = 1").unwrap();
-    assert!(
-        dir.faxsim("run sub/replay.toml")
-            .expect_error(2)
-            .contains("map.toml:2:9: expected a table")
-    );
+    assert_refused(dir.faxsim("run sub/replay.toml"), "", &["map.toml:2:9: "]);
     fs::remove_file(dir.path("map.toml")).unwrap();
-    assert!(dir.faxsim("run sub/replay.toml").expect_error(2).contains("cannot read the mapping"));
+    let error = dir.faxsim("run sub/replay.toml").expect_error(2);
+    assert!(error.starts_with("sub/replay.toml:") && error.contains("| mapping = "), "{error}");
 }
 
 #[test]

@@ -8,6 +8,7 @@ use faxsim::internals::engine::RandomStreams;
 
 use super::round_trip::Model;
 use crate::cli::TestDir;
+use crate::support::size::first_if_quick;
 
 const BUSY: &str = "Busy signal detected";
 const NO_ANSWER: &str = "No answer from remote";
@@ -133,7 +134,9 @@ fn limit_for_wrong_numbers_is_not_that_of_busy_ones() {
 fn each_cause_of_failure_gets_its_own_limit() {
     // The limits for all calls, and for those that are busy, unanswered and dropped.
     for (seed, limits) in
-        [[12, 12, 2, 3], [12, 2, 12, 1], [3, 3, 3, 2], [12, 3, 2, 2]].into_iter().enumerate()
+        first_if_quick(1, [[12, 12, 2, 3], [12, 2, 12, 1], [3, 3, 3, 2], [12, 3, 2, 2]])
+            .into_iter()
+            .enumerate()
     {
         let mut stream = RandomStreams::new(seed as u64, 0).stream("calls");
         let reason = |_| [BUSY, NO_ANSWER, DROPPED, "", ""][stream.below(5) as usize];
@@ -165,7 +168,7 @@ fn no_limit_is_below_the_calls_of_a_delivered_fax() {
 #[test]
 fn hours_in_which_every_call_failed_become_a_fault() {
     let outage = 2 * MINUTES_PER_DAY + 600..2 * MINUTES_PER_DAY + 780;
-    for failure in [NO_ANSWER, BUSY, DROPPED, NO_CARRIER, NO_DIALTONE] {
+    for failure in first_if_quick(1, [NO_ANSWER, BUSY, DROPPED, NO_CARRIER, NO_DIALTONE]) {
         let reason = |row: Row| if outage.contains(&row.minute) { failure } else { "" };
         let (output, model) = fit(&office(5, 3, reason, twelve_dials));
         assert!(

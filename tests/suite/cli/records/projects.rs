@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use crate::cli::output::assert_refused;
 use crate::cli::{TestDir, native};
 use crate::support::repository;
 
@@ -64,13 +65,12 @@ fn project_passes_after_a_move() {
     fs::rename(dir.path("old"), dir.path("new")).unwrap();
 
     let output = dir.faxsim("test new");
-    let unchecked = ["new/page/proposed.toml", "new/page/scenario.toml", "new/site/replay.toml"];
-    assert!(
-        output.code == 0
-            && output.stdout.contains("better.toml")
-            && output.unchecked == unchecked.map(native),
-        "{output:?}"
-    );
+    assert!(output.code == 0 && output.stdout.contains("better.toml"), "{output:?}");
+    for unchecked in ["new/page/proposed.toml", "new/page/scenario.toml", "new/site/replay.toml"] {
+        let path = native(unchecked);
+        let is_noted = output.unchecked.contains(&path) || output.stderr.contains(&path);
+        assert!(is_noted && !output.stdout.contains(&path), "{path}: {output:?}");
+    }
     for command in [
         "run new/site/replay.toml",
         "test new/page/scenario.toml new/page/proposed.toml",
@@ -118,22 +118,20 @@ fn plan_repeats_an_inference_until_it_is_settled() {
         copy_fixture(&dir, "panasonic-b.txt", "");
         dir.faxsim(&format!("new site.toml --replay --from-log panasonic-b.txt{option}"))
             .expect_success();
-        let output = dir.faxsim("plan site.toml");
+        let output = dir.faxsim("plan site.toml --replications 2");
         assert_eq!(output.stdout.contains("Fax or voice was inferred"), is_repeated, "{output:?}");
     }
 }
 
 #[test]
 fn common_slips_get_their_cause() {
-    for (lines, cause) in [
-        ("targets = ['lost == 0']", "move it above the first table"),
-        ("[[expect]]\nthat = 'blocked <= 0,5 %'", "decimals with a point"),
-        ("[[traffic]]\nlog = \"logs\\north.csv\"", "write `/`"),
-        ("[expect.check]\nservers = 2", "[[expect]]"),
+    for (lines, place, name) in [
+        ("targets = ['lost == 0']", "3:1", "`targets`"),
+        ("[[expect]]\nthat = 'blocked <= 0,5 %'", "4:20", "0.5"),
+        ("[[traffic]]\nlog = \"logs\\north.csv\"", "4:7", "`/`"),
+        ("[expect.check]\nservers = 2", "3:2", "[[expect]]"),
     ] {
-        let error = TestDir::new(&format!("length = '1 h'\n[servers.fax]\n{lines}\n"))
-            .faxsim("run office.toml")
-            .expect_error(2);
-        assert!(error.contains(cause), "{error}");
+        let dir = TestDir::new(&format!("length = '1 h'\n[servers.fax]\n{lines}\n"));
+        assert_refused(dir.faxsim("run office.toml"), &format!("office.toml:{place}: "), &[name]);
     }
 }

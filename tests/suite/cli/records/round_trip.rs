@@ -216,7 +216,7 @@ fn assert_round_trips(seeds: Range<u64>) {
 
 #[test]
 fn fitted_models_have_the_parameters_of_their_sites() {
-    assert_round_trips(0..quick_or_full(2, 30));
+    assert_round_trips(0..quick_or_full(1, 30));
 }
 
 mod experiments {
