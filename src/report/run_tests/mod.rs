@@ -61,13 +61,12 @@ fn page(record: &Record) -> String {
     report.html(&report.charts(), &command, &["summary.json"])
 }
 
-/// Returns the text of a page, with a line for each block. A chart is replaced by its description.
+/// Returns the text of a page, with a line for each block. Charts are left out.
 fn page_text(html: &str) -> String {
     let mut text = html.split_once("<body>").unwrap().1.replace('\u{a0}', " ");
     for (pattern, replacement) in [
         (r"(?s)<script.*?</script>|<style.*?</style>", ""),
         (r#"(?s)<div class="get">.*?</div>|<text.*?</text>|<title>.*?</title>"#, ""),
-        (r#"<svg[^>]* aria-label="([^"]*)"[^>]*>"#, "\n[$1]\n"),
         (r"<h[123][^>]*>", "\n# "),
         (r"</(h[123]|p|li|tr|dd|div|pre|summary|figure)>", "\n"),
         (r"</(td|th|dt)>", " | "),
