@@ -136,7 +136,7 @@ mod tests {
     fn all_forms_of_an_outage_give_the_same_run() {
         const PARTS: [&str; 7] = ["fax1", "fax2.modem", "fax1.disk", "sip", "lan", "fax", "rack"];
         let mut random = ChaCha8Rng::seed_from_u64(1);
-        for _ in 0..quick_or_full(5, 40) {
+        for _ in 0..quick_or_full(2, 40) {
             let policy = ["conventional", "hardened", "shared-queue"].choose(&mut random).unwrap();
             let text = format!(
                 "policy = '{policy}'\nstart = 'Tue 23:00'\nlength = '3 h'\nlans.lan = {{}}\n\

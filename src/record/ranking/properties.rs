@@ -13,6 +13,7 @@ use crate::record::conclusion::{DEFAULT_BALANCE, DEFAULT_METRICS, FindingsTable}
 use crate::record::metrics::{self, DELIVERED_SHARE};
 use crate::record::study::{Finding, StudyMetric, StudyPlan, Variation};
 use crate::record::study_targets::{Bound, StudyTarget};
+use crate::tests::size::quick_or_full;
 
 const RUNS: usize = 20;
 const FAXES: f64 = 1_000.0;
@@ -158,7 +159,7 @@ fn generate_study(noise: f64, random: &mut ChaCha8Rng) -> (Vec<Means>, Vec<Alter
 fn no_third_policy_or_other_order_swaps_two_policies_or_changes_their_reason() {
     let mut random = ChaCha8Rng::seed_from_u64(1);
     let mut shared_places = 0;
-    for _ in 0..150 {
+    for _ in 0..quick_or_full(15, 150) {
         let (_, runs) = generate_study(2.0, &mut random);
         let ranking = rank(&Vec::from_iter(&runs));
         let mut shuffled: Vec<_> = (0..runs.len()).collect();
@@ -190,7 +191,7 @@ fn no_third_policy_or_other_order_swaps_two_policies_or_changes_their_reason() {
 #[test]
 fn policy_that_is_nowhere_worse_and_clearly_better_never_ranks_lower() {
     let mut random = ChaCha8Rng::seed_from_u64(2);
-    for _ in 0..300 {
+    for _ in 0..quick_or_full(30, 300) {
         let (means, mut runs) = generate_study(2.0, &mut random);
         let mut worse = means[0];
         match random.random_range(0..4) {
@@ -213,8 +214,9 @@ fn policy_that_is_nowhere_worse_and_clearly_better_never_ranks_lower() {
 #[test]
 fn meeting_the_target_never_ranks_below_missing_it_without_a_loss_of_faxes() {
     let mut random = ChaCha8Rng::seed_from_u64(3);
+    let studies = quick_or_full(30, 300);
     let mut pairs = 0;
-    for _ in 0..300 {
+    for _ in 0..studies {
         let (means, runs) = generate_study(0.0, &mut random);
         let ranking = rank(&Vec::from_iter(&runs));
         for (meeting, own) in means.iter().enumerate().filter(|(_, means)| means.meets_target()) {
@@ -229,10 +231,11 @@ fn meeting_the_target_never_ranks_below_missing_it_without_a_loss_of_faxes() {
             }
         }
     }
-    assert!(pairs > 300, "{pairs}");
+    assert!(pairs > studies, "{pairs}");
 }
 
 #[test]
+#[ignore = "needs hundreds of studies to tell a rate of 5 %"]
 fn true_means_seldom_overturn_a_sole_winner() {
     let mut random = ChaCha8Rng::seed_from_u64(4);
     let mut sole_winners = 0;
