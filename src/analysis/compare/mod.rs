@@ -9,6 +9,8 @@ pub(crate) mod results;
 mod saved_baseline;
 mod steady_state;
 pub(crate) mod targets;
+#[cfg(all(test, feature = "cli"))]
+mod tests;
 
 use std::path::PathBuf;
 

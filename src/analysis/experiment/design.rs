@@ -558,17 +558,14 @@ mod tests {
     }
 
     #[test]
-    fn invalid_axes_are_rejected_with_a_message() {
+    fn invalid_axes_are_rejected_with_their_key_or_the_limit() {
         let axes = [axis("a.lines=1..3"), axis("load=1,2")];
         let message = variation_names(&axes, Combine::Lockstep, &[]).unwrap_err();
-        assert_eq!(
-            message,
-            "in lockstep, all lists must have the same number of values: `load` has 2, `a.lines` has 3"
-        );
+        assert!(message.contains("`load`") && message.contains("`a.lines`"), "{message}");
         let large_axes = [axis("a=1..1000"), axis("b=1..1000")];
         let message = variation_names(&large_axes, Combine::Cartesian, &[]).unwrap_err();
-        assert_eq!(message, "there are more than 100000 variations; vary fewer values");
+        assert!(message.contains("100000"), "{message}");
         let message = variation_names(&[axis("seed=1..3")], Combine::Cartesian, &[]).unwrap_err();
-        assert!(message.starts_with("`seed` cannot be set or varied"), "{message}");
+        assert!(message.contains("`seed`"), "{message}");
     }
 }

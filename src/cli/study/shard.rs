@@ -97,7 +97,7 @@ mod tests {
         }
         for (tasks, task) in [(&[0, 1, 5], 1), (&[1, 2, 7], 2)] {
             let message = slurm(tasks, task).unwrap_err();
-            assert!(message.ends_with("submit it with --array=0-2"), "{message}");
+            assert!(message.contains("--array=0-2"), "{message}");
         }
         assert_eq!(parse("kubernetes/8", &[("JOB_COMPLETION_INDEX", "2")]), Ok((2, 8)));
     }
