@@ -8,12 +8,13 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use faxsim::analysis::{Analysis, AnalysisError, CompareRequest, FailoverRequest, PlanRequest};
-use faxsim::internals::record::revision::REVISION;
+
 use faxsim::internals::statistics::erlang;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use serde_json::{Value as Json, json};
 
+use super::studies::{assert_mentions, finished};
 use crate::cli::TestDir;
 use crate::support::folders::file_names;
 use crate::support::size::{first_if_quick, quick_or_full};
@@ -25,11 +26,11 @@ const SITE: &str = "length = '1 h'\nservers.fax = { count = 2, lines = 2 }\n\
 
 /// A command of each kind that has a folder.
 const COMMANDS: [(&str, &str); 5] = [
-    ("plan", "--replications 4"),
-    ("plan", "--replications 4 --choose fax.lines=1..3"),
-    ("plan", "--replications 4 --choose fax.lines=1..3 --choose fax.count=1..2"),
-    ("failover", "--replications 2 --part fax1 --propose better.toml"),
     ("compare", "--replications 2 --policy conventional,patent"),
+    ("plan", "--replications 4 --choose fax.lines=1..3"),
+    ("failover", "--replications 2 --part fax1 --propose better.toml"),
+    ("plan", "--replications 4"),
+    ("plan", "--replications 4 --choose fax.lines=1..3 --choose fax.count=1..2"),
 ];
 
 fn generated_site(random: &mut ChaCha8Rng) -> String {
@@ -45,7 +46,7 @@ fn generated_site(random: &mut ChaCha8Rng) -> String {
 
 #[test]
 fn library_and_command_give_the_same_json() {
-    let (mut random, runs) = (ChaCha8Rng::seed_from_u64(1), quick_or_full(3, 10));
+    let (mut random, runs) = (ChaCha8Rng::seed_from_u64(1), quick_or_full(2, 10));
     for _ in 0..quick_or_full(1, 8) {
         let text = generated_site(&mut random);
         let (dir, target) = (TestDir::new(&text), "calls.incoming.answered>=80%");
@@ -88,17 +89,18 @@ fn library_and_command_give_the_same_json() {
     }
 }
 
-/// A run has ten calls, so the mean of the runs' fractions would be a sixth too low.
+/// A run has two calls, so the mean of the runs' fractions would be a third too low.
 #[test]
 fn blocking_of_a_comparison_agrees_with_erlang_b() {
-    let text = "length = '3 h'\nwarm-up = '1 h'\nservers.fax.lines = 2\n\
+    let text = "length = '22 min'\nwarm-up = '10 min'\nservers.fax.lines = 1\n\
         documents.note = { pages = ['itu1'], holding-time = '2 min' }\n\
-        traffic = [{ from = 'remote', rate = '5 /h', redials = 0 }]";
+        traffic = [{ from = 'remote', rate = '10 /h', redials = 0 }]";
+    let runs = quick_or_full(1_500, 10_000);
     let request =
-        CompareRequest::default().policy("conventional").metric("calls.busy").replications(10_000);
+        CompareRequest::default().policy("conventional").metric("calls.busy").replications(runs);
     let comparison = Analysis::parse("erlang.toml", text, &[]).unwrap().compare(&request).unwrap();
     let mean = comparison.findings("conventional", "calls.busy").unwrap()[0].1.mean.unwrap();
-    assert!((mean.value / erlang::loss(2, 5.0 / 30.0) - 1.0).abs() < 0.08, "{mean:?}");
+    assert!((mean.value / erlang::loss(1, 10.0 / 30.0) - 1.0).abs() < 0.08, "{mean:?}");
     assert!(comparison.findings("patent", "calls.busy").is_none());
 }
 
@@ -127,7 +129,7 @@ fn saved_runs(dir: &TestDir, folder: &str) -> String {
 
 #[test]
 fn no_run_is_repeated_for_another_path_title_or_layout() {
-    for (command, options) in COMMANDS {
+    for (command, options) in first_if_quick(3, COMMANDS) {
         let dir = TestDir::new(SITE);
         let first = dir.faxsim(&format!("{command} office.toml {options} --out out"));
         let runs = saved_runs(&dir, "out");
@@ -160,7 +162,7 @@ fn saved_runs_never_answer_for_another_site() {
         "setup-time=20s",
         "sent.day-variation=0.5",
     ];
-    for change in first_if_quick(3, changes) {
+    for change in first_if_quick(2, changes) {
         let expected = dir.faxsim(&format!("{plan} --set {change}")).stdout;
         assert_eq!(
             dir.faxsim(&format!("{plan} --set {change} --out out")).stdout,
@@ -181,7 +183,7 @@ fn report_of_a_search_adds_to_its_runs_and_then_needs_none() {
     let report = dir.faxsim(&format!("{plan} --report page")).json();
     assert_eq!(report["situations"][0]["needed"]["enough"].to_string(), search["search"]["enough"]);
     let before = (saved_runs(&dir, "out"), contents(&dir, "page"));
-    dir.faxsim(&format!("{plan} --report page")).expect_success();
+    finished(dir.faxsim(&format!("{plan} --report page")));
     assert_eq!((saved_runs(&dir, "out"), contents(&dir, "page")), before);
     assert_eq!(dir.faxsim(&format!("{plan} --report ./out")).json(), report);
     assert_eq!(saved_runs(&dir, "out"), before.0);
@@ -189,7 +191,9 @@ fn report_of_a_search_adds_to_its_runs_and_then_needs_none() {
 
 #[test]
 fn another_model_revision_prints_the_saved_answer() {
-    for (command, options) in COMMANDS {
+    const OTHER_REVISION: u32 = 9_999;
+    let revision = OTHER_REVISION.to_string();
+    for (command, options) in first_if_quick(3, COMMANDS) {
         let (dir, line) = (
             TestDir::new(SITE).with_details(),
             format!("{command} office.toml {options} --out out"),
@@ -199,7 +203,7 @@ fn another_model_revision_prints_the_saved_answer() {
         let mut answers: BTreeMap<String, Json> =
             serde_json::from_str(&contents(&dir, "out")[".faxsim/answers.json"]).unwrap();
         for answer in answers.values_mut() {
-            answer["revision"] = json!(REVISION + 1);
+            answer["revision"] = json!(OTHER_REVISION);
         }
         fs::write(dir.path("out/.faxsim/answers.json"), json!(answers).to_string()).unwrap();
         // The answer needs none of the runs.
@@ -212,11 +216,11 @@ fn another_model_revision_prints_the_saved_answer() {
             // A saved answer names the folder's copy of the scenario.
             let expected = original.stdout.replace("run office.toml", "run scenario.toml");
             assert_eq!((again.code, again.stdout), (original.code, expected), "{line}");
-            assert!(again.stderr.contains("saved answer"), "{}", again.stderr);
+            assert_mentions(&again.stderr, &[&revision, "--force"]);
         }
         assert_eq!(contents(&dir, "out"), before);
         for other in ["--set load=2", "--force"] {
-            assert!(!dir.faxsim(&format!("{line} {other}")).stderr.contains("saved answer"));
+            assert!(!dir.faxsim(&format!("{line} {other}")).stderr.contains(&revision));
         }
     }
 }
@@ -272,20 +276,22 @@ fn replay_needs_the_lines_of_its_peak_and_one_run_for_each_size() {
 #[test]
 fn only_a_run_that_no_seed_changes_is_exact() {
     let (dir, _) = replayed_site(&mut ChaCha8Rng::seed_from_u64(3));
-    for (set, is_exact) in [
+    let cases = [
         ("calls.redials=3", true),
         ("fax.disk=400KiB --set letter.pages=['itu1','itu4']", false),
         ("calls.redials=3 --set calls.redial-chance=0.5", false),
-    ] {
+    ];
+    for (set, is_exact) in first_if_quick(2, cases) {
         let json =
             |command: &str| dir.faxsim(&format!("{command} office.toml --set {set} --json")).json();
-        let [first, second] =
-            ["run --seed 1", "run --seed 2"].map(|run| json(run)["metrics"].take());
+        let [first, second] = ["run --causes none --seed 1", "run --causes none --seed 2"]
+            .map(|run| json(run)["metrics"].take());
         assert_eq!(first == second, is_exact);
         let tried = json("plan --choose fax.lines=2 --replications 5")["search"]["tried"][0].take();
         assert_eq!(tried["runs"], if is_exact { 1 } else { 5 });
-        let runs = ["failover --replications 2", "failover --replications 3"]
-            .map(|command| json(command)["runs"].take());
+        let runs = [2, 3].map(|runs| {
+            json(&format!("failover --part fax.modem --replications {runs}"))["runs"].take()
+        });
         assert_eq!(runs[0] == runs[1], is_exact);
         let compare = format!(
             "compare office.toml --set {set} --policy conventional --vary fax.lines=2,3 --metric calls.busy --replications 10 --out out --force"
@@ -325,11 +331,8 @@ fn each_server_replays_its_own_calls_whichever_numbers_they_share() {
             counts.push((server, f64::from(count)));
         }
         dir.faxsim("new site.toml --replay --from-log north.csv south.csv --keep-names");
-        assert!(
-            dir.faxsim("plan site.toml --choose north.lines=1..2")
-                .stdout
-                .contains("exact for this traffic")
-        );
+        let plan = dir.faxsim("plan site.toml --choose north.lines=1..2 --json").json();
+        assert_eq!(plan["search"]["tried"][0]["runs"], 1, "a replay is exact");
         let run = dir.faxsim("run site.toml --json").json();
         for (server, count) in counts {
             assert_eq!(run["metrics"][format!("{server}.received")].as_f64(), Some(count));

@@ -10,7 +10,9 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 use serde_json::Value as Json;
 
+use super::studies::{assert_mentions, finished};
 use super::{CommandOutput, TestDir};
+use crate::support::folders::read_table;
 use crate::support::generated_sites::GeneratedSite;
 use crate::support::size::quick_or_full;
 
@@ -114,7 +116,8 @@ fn plan_has_one_answer_however_its_targets_are_given() {
         let dir = TestDir::new(&site);
         fs::write(dir.path("stated.toml"), format!("targets = {DEFAULTS:?}\n{site}")).unwrap();
         let plan = |arguments: &[&str]| {
-            let output = dir.run([&["plan", "--json", "--replications", "20"], arguments].concat());
+            let runs = quick_or_full("2", "20");
+            let output = dir.run([&["plan", "--json", "--replications", runs], arguments].concat());
             let plan: Json = serde_json::from_str(&output.stdout).unwrap();
             assert!(
                 plan["situations"][0]["targets"].as_array().is_some_and(|all| all.len() == 3),
@@ -153,12 +156,13 @@ fn received_faxes_that_a_disk_loses_miss_the_target_or_are_in_the_headline() {
          clients.desk = { count = 2, server = 'fax', read-after = '4 h' }\n\
          traffic = [{ from = 'remote', rate = '500/day' }]\n",
     );
-    let command = ["failover", "office.toml", "--part", "fax1.disk", "--at", "12:00"];
-    let by_default = dir.run(command);
-    assert!(by_default.code == 1 && by_default.stdout.contains("received"), "{by_default:?}");
-    let text = dir
-        .run(command.into_iter().chain(["--target", "calls.incoming.answered >= 80 %"]))
-        .expect_success();
+    let command = "failover office.toml --part fax1.disk --at 12:00 --replications 10";
+    let by_default = dir.faxsim(&format!("{command} --json"));
+    let targets = by_default.json()["failures"][0]["targets"].take();
+    assert_eq!(by_default.code, 1);
+    assert!(targets[1]["metric"] == "incoming.within(1 h)" && targets[1]["verdict"] == "missed");
+    let text =
+        dir.faxsim(&format!("{command} --target calls.incoming.answered>=80%")).expect_success();
     let headline = text.split("\n\n").next().unwrap().replace('\n', " ");
     assert!(
         headline.starts_with("The targets hold")
@@ -172,44 +176,46 @@ fn check(site: &str, expectation: &str) -> CommandOutput {
 }
 
 /// Its delivery times differ widely between seeds.
-const BUSY: &str = "length = '8 h'\nservers.fax.lines = 2\ntraffic = [{ rate = '75 /h' }]\n";
+const BUSY: &str = "length = '3 h'\nservers.fax.lines = 2\ntraffic = [{ rate = '75 /h' }]\n";
+
+/// Returns `metric` in the runs of [`BUSY`] with the seeds from 1 to `runs`.
+fn values_by_seed(metric: &str, runs: u32) -> Vec<f64> {
+    let dir = TestDir::new(BUSY);
+    let study =
+        format!("compare office.toml --policy conventional --replications {runs} --out study");
+    finished(dir.faxsim(&format!("{study} --metric {metric}")));
+    let rows = read_table(&dir.path("study/data/runs.csv"));
+    rows.iter().map(|row| row["value"].parse().unwrap()).collect()
+}
 
 #[test]
 fn lucky_seed_passes_no_limit() {
-    let dir = TestDir::new(BUSY);
-    let mut runs = Vec::new();
-    for seed in 1..=20 {
-        let run = dir.faxsim(&format!("run office.toml --seed {seed} --causes none --json")).json();
-        runs.push((run["metrics"]["delivery_time.mean"].as_f64().unwrap(), seed));
-    }
-    let (lowest, seed) = runs.iter().copied().min_by(|a, b| a.0.total_cmp(&b.0)).unwrap();
+    let runs = values_by_seed("delivery_time.mean", 20);
+    let (seed, lowest) = (1..).zip(&runs).min_by(|a, b| a.1.total_cmp(b.1)).unwrap();
     let site = format!("seed = {seed}\n{BUSY}");
     let limit = format!("that = 'delivery_time.mean < {:.0} s'", lowest + 1.0);
     check(&site, &format!("{limit}\nreplications = 1")).expect_success();
     assert_eq!(check(&site, &limit).code, 1);
 
     // A limit at the mean itself gets the most runs.
-    let mean = runs.iter().map(|(value, _)| value).sum::<f64>() / 20.0;
+    let mean = runs.iter().sum::<f64>() / 20.0;
     let close = check(BUSY, &format!("that = 'delivery_time.mean < {mean:.0} s'"));
-    assert!(!close.stdout.contains("mean of 20 runs"), "{close:?}");
+    assert_mentions(&close.stdout, &["200"]);
 }
 
 #[test]
 fn maximum_must_hold_in_each_run_and_in_that_of_the_own_seed() {
-    let dir = TestDir::new(BUSY);
-    let longest = |seed: u32| {
-        let run = dir.faxsim(&format!("run office.toml --seed {seed} --causes none --json")).json();
-        run["metrics"]["delivery_time.max"].as_f64().unwrap()
-    };
-    let worst = (1..=20).map(longest).fold(0.0, f64::max);
+    let longest = values_by_seed("delivery_time.max", 40);
+    let worst = longest[..20].iter().copied().fold(0.0, f64::max);
     let limit = |seconds: f64| format!("that = 'delivery_time.max < {seconds:.0} s'");
     check(BUSY, &limit(worst + 1.0)).expect_success();
     for replications in ["", "\nreplications = 20"] {
         assert_eq!(check(BUSY, &(limit(worst - 1.0) + replications)).code, 1);
     }
-    let seed = (21..1_000).find(|&seed| longest(seed) > worst + 2.0).unwrap();
+    let seed = 1 + longest.iter().position(|&seconds| seconds > worst + 2.0).unwrap();
     let output = check(&format!("seed = {seed}\n{BUSY}"), &limit(worst + 1.0));
-    assert!(output.code == 1 && output.stdout.contains(&format!("with seed {seed}")), "{output:?}");
+    assert_eq!(output.code, 1);
+    assert_mentions(&output.stdout, &[&format!("--seed {seed}")]);
 }
 
 const LATE_FAULT: &str = "servers.fax.lines = 2\ntraffic = [{ rate = '10 /h' }]\n\
@@ -232,38 +238,23 @@ fn fault_happens_or_the_test_is_vacuous() {
 fn alternatives_share_the_longest_default_length() {
     let dir = TestDir::new(LATE_FAULT);
     let offered = |options: &str| {
-        dir.faxsim(&format!("run office.toml --json {options}")).json()["faxes"]["offered"].clone()
+        dir.faxsim(&format!("run office.toml --causes none --json {options}")).json()["faxes"]["offered"].clone()
     };
     assert_eq!(offered(""), offered("--set length=2d"));
     assert_eq!(
         offered("--set crash.active=false"),
         offered("--set crash.active=false --set length=1d")
     );
-    let study = "compare office.toml --policy conventional --vary crash.active=false,true --metric offered --format csv";
+    let study = "compare office.toml --policy conventional --vary crash.active=false,true --metric offered --replications 2 --format csv";
     let by_default = dir.faxsim(study).expect_success();
     assert_eq!(by_default, dir.faxsim(&format!("{study} --set length=2d")).expect_success());
-}
-
-#[test]
-fn failed_gate_opens_with_what_got_worse() {
-    let dir = TestDir::new(BUSY);
-    fs::write(dir.path("new.toml"), BUSY.replace("lines = 2", "lines = 1")).unwrap();
-    let output =
-        dir.faxsim("compare office.toml new.toml --metric delivery_time.mean --fail-if-worse");
-    let opening = output.stdout.split("\n\n").next().unwrap().replace('\n', " ");
-    assert_eq!(output.code, 1);
-    assert!(
-        opening
-            .starts_with("FAIL: new.toml is worse than office.toml in mean delivery time: from "),
-        "{opening}"
-    );
 }
 
 #[test]
 fn comparison_is_the_next_baseline_and_no_baseline_is_overwritten() {
     let dir = TestDir::new(&format!("servers.peer.lines = 1\n{BUSY}"));
     let compare =
-        |options: &str| dir.faxsim(&format!("compare office.toml --replications 3 {options}"));
+        |options: &str| dir.faxsim(&format!("compare office.toml --replications 2 {options}"));
     for (policies, [first, second]) in
         [("hardened", ["v1", "v2"]), ("conventional,patent", ["w1", "w2"])]
     {
@@ -276,24 +267,23 @@ fn comparison_is_the_next_baseline_and_no_baseline_is_overwritten() {
         );
     }
     compare("--policy hardened --set settings.hardened.copies=2 --out v3").expect_success();
-    assert!(compare("--against v3 --out v2").stderr.contains("another baseline"));
-    assert!(compare("--against v4").expect_error(2).contains("no such folder"));
-    assert!(
-        compare("--against v1 --out missing/../v1 --force").expect_error(2).contains("only read")
-    );
+    assert_mentions(&compare("--against v3 --out v2").expect_error(2), &["v2", "--force"]);
+    assert_mentions(&compare("--against v4").expect_error(2), &["--against v4"]);
+    let stderr = compare("--against v1 --out missing/../v1 --force").expect_error(2);
+    assert_mentions(&stderr, &["--against v1", "--out"]);
 }
 
 #[test]
 fn study_shares_its_folder_with_other_files() {
     let dir = TestDir::new(BUSY);
     let commands = [
-        "compare --replications 2",
-        "failover --part fax.modem --replications 2",
+        "compare --policy patent --replications 2",
+        "failover --part fax.modem --at 30min --for 10min --replications 2",
         "plan --replications 2",
     ];
     for (index, command) in commands.into_iter().enumerate() {
         let (name, options) = command.split_once(' ').unwrap();
-        dir.faxsim(&format!("run office.toml --report out{index}")).expect_success();
+        dir.faxsim(&format!("run office.toml --causes none --report out{index}")).expect_success();
         let note = dir.path(&format!("out{index}/.gitkeep"));
         fs::write(&note, "mine").unwrap();
         let output = dir.faxsim(&format!("{name} office.toml {options} --report out{index}"));

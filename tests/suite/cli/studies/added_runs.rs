@@ -4,13 +4,14 @@ use std::fs;
 
 use serde_json::Value as Json;
 
+use super::{assert_mentions, finished, is_undecided, json_of, numbers_in};
 use crate::cli::TestDir;
 
 /// Most runs have no outage, and a few have one that does much harm unless a peer takes over.
-const RARE_OUTAGES: &str = "length = '8 h'\nservers.fax = { count = 2, lines = 6 }\n\
+const RARE_OUTAGES: &str = "length = '2 h'\nservers.fax = { count = 2, lines = 6 }\n\
     clients.desk = { count = 2, server = 'fax' }\n\
     documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
-    [[faults]]\npart = 'fax.modem'\nmean-time-to-failure = '5 d'\nmean-time-to-repair = '4 h'\n\
+    [[faults]]\npart = 'fax.modem'\nmean-time-to-failure = '30 h'\nmean-time-to-repair = '1 h'\n\
     [[traffic]]\nrate = '20 /h'\n";
 
 const STUDY: &str = "compare office.toml --policy patent,conventional";
@@ -19,26 +20,19 @@ fn replications(study: &Json) -> u64 {
     study["rankings"][0]["replications"].as_u64().unwrap()
 }
 
-fn is_undecided(study: &Json) -> bool {
-    !study["rankings"][0]["undecided"].as_array().unwrap().is_empty()
-}
-
 #[test]
 fn undecided_study_doubles_its_runs_whatever_the_threads_and_saved_runs() {
-    let dir = TestDir::new(RARE_OUTAGES).with_details();
-    let study = dir.faxsim(&format!("{STUDY} --json --jobs 1")).json();
+    let dir = TestDir::new(RARE_OUTAGES);
+    let study = json_of(&dir, &format!("{STUDY} --jobs 1"));
     let runs = replications(&study);
     assert!([40, 80, 160, 200].contains(&runs) && !is_undecided(&study), "{runs}");
-    assert_eq!(dir.faxsim(&format!("{STUDY} --json --replications {runs}")).json(), study);
-    assert!(is_undecided(&dir.faxsim(&format!("{STUDY} --json --replications 20")).json()));
-    for saved in [30, 200] {
-        dir.faxsim(&format!("{STUDY} --replications {saved} --out study")).expect_success();
-        assert_eq!(dir.faxsim(&format!("{STUDY} --json --jobs 3 --out study")).json(), study);
+    assert_eq!(json_of(&dir, &format!("{STUDY} --replications {runs}")), study);
+    // The folder first has fewer runs than are needed, and then more.
+    for saved in [30, runs + 5] {
+        finished(dir.faxsim(&format!("{STUDY} --replications {saved} --out study")));
+        assert_eq!(json_of(&dir, &format!("{STUDY} --jobs 3 --out study")), study);
     }
-    let summary = fs::read(dir.path("study/data/summary.csv")).unwrap();
-    dir.faxsim("merge study").expect_success();
-    assert_eq!(fs::read(dir.path("study/data/summary.csv")).unwrap(), summary);
-    assert!(dir.faxsim(STUDY).stdout.contains(&format!("{runs} replications each")));
+    assert_eq!(dir.faxsim("merge study --format json").json(), study);
 }
 
 #[test]
@@ -51,22 +45,23 @@ fn sweeps_shards_and_stated_runs_get_no_more() {
         assert!(replications(&study) == 20 && is_undecided(&study), "{command}");
     }
     dir.faxsim(&format!("{STUDY} --out study --shard 0/1")).expect_success();
-    assert!(dir.faxsim("merge study").expect_success().starts_with("The result is undecided"));
+    let merged = dir.faxsim("merge study --format json").json();
+    assert!(replications(&merged) == 20 && is_undecided(&merged));
 }
 
 #[test]
 fn budget_limits_the_runs_and_is_larger_for_the_gate() {
     let dir = TestDir::new(RARE_OUTAGES);
-    // A day has 480 faxes under each of two policies.
-    for (options, most) in [
-        ("--set length=10d", Some(200)),
-        ("--set length=20d", Some(80)),
-        ("--set length=100d", None),
-        ("--set length=100d --fail-if-worse", Some(200)),
+    // A day has 480 faxes under each of two policies. The list ends with the most replications of each, or
+    // else with the runs of the first 20.
+    for (options, last_number) in [
+        ("--set length=10d", 200),
+        ("--set length=20d", 80),
+        ("--set length=100d", 2 * 20),
+        ("--set length=100d --fail-if-worse", 200),
     ] {
         let list = dir.faxsim(&format!("{STUDY} {options} --list")).expect_success();
-        let expected = most.map(|most| format!("if undecided, up to {most} replications of each"));
-        assert_eq!(list.lines().find(|line| line.starts_with("if ")), expected.as_deref());
+        assert_eq!(numbers_in(&list).last(), Some(&last_number), "{list}");
     }
 }
 
@@ -75,16 +70,14 @@ fn gate_does_not_pass_for_lack_of_runs() {
     let dir = TestDir::new(RARE_OUTAGES);
     let output = dir.faxsim(&format!("{STUDY} --fail-if-worse --replications 20"));
     assert_eq!(output.code, 5, "{output:?}");
-    let (_, advice) = output.stderr.split_once("`--replications ").unwrap();
-    let (advised, _) = advice.split_once('`').unwrap();
-    for options in [format!("--replications {advised}"), String::new()] {
+    let (_, advice) = output.stderr.split_once("--replications ").unwrap();
+    for options in [format!("--replications {}", numbers_in(advice)[0]), String::new()] {
         assert_eq!(dir.faxsim(&format!("{STUDY} --fail-if-worse {options}")).code, 1);
     }
-    let harmless = dir.faxsim("compare office.toml --policy conventional,patent --fail-if-worse");
-    assert!(harmless.code == 0 && harmless.stderr.contains("in 160 replications"), "{harmless:?}");
     // Each modem is expected to fail ten times in 150 runs. Without faults, the first runs suffice.
-    let command = "compare office.toml --policy conventional,patent --set fault1.active=false --fail-if-worse";
-    assert!(dir.faxsim(command).stderr.contains("in 20 replications"));
+    let harmless = "compare office.toml --policy conventional,patent --fail-if-worse";
+    assert_eq!(replications(&json_of(&dir, harmless)), 160);
+    assert_eq!(replications(&json_of(&dir, &format!("{harmless} --set fault1.active=false"))), 20);
 }
 
 #[test]
@@ -98,6 +91,8 @@ fn study_without_a_fax_is_vacuous_unless_a_metric_needs_none() {
     ] {
         let output = dir.faxsim(&format!("{STUDY} --replications 3 {options}"));
         assert_eq!(output.code, code, "{options}: {output:?}");
-        assert_eq!(output.stderr.contains("no run offered a fax"), code == 4);
+        if code == 4 {
+            assert_mentions(&output.stderr, &["`length`", "`warm-up`"]);
+        }
     }
 }

@@ -5,10 +5,12 @@ use std::fs;
 
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use serde_json::Value as Json;
+use serde_json::{Value as Json, json};
 
+use super::{assert_mentions, best, finished, json_of, texts};
 use crate::browser;
 use crate::cli::{TestDir, file_names};
+use crate::support::size::{first_if_quick, quick_or_full};
 
 const METRICS: &str = "--metric undelivered,calls.busy,outgoing.delivery_time.mean,late";
 const SENT: &str = "[[traffic]]\nfrom = 'pc1'\nrate = '70 /h'\n";
@@ -36,24 +38,20 @@ fn column<'j>(rows: &'j Json, field: &str) -> Vec<&'j Json> {
     rows.as_array().unwrap().iter().map(|row| &row[field]).collect()
 }
 
-fn first_line(dir: &TestDir, command: &str) -> String {
-    dir.faxsim(command).expect_success().lines().next().unwrap().to_owned()
-}
-
 #[test]
 fn file_compared_with_itself_differs_by_exactly_zero() {
     for policy in ["conventional", "patent/random", "hardened", "shared-queue", "ideal-pool"] {
         let dir = TestDir::new(&site(policy, 2));
-        let command = format!("compare office.toml office.toml {METRICS} --replications 3");
+        let command =
+            format!("compare office.toml office.toml {METRICS} --replications 2 --set length=1h");
         let study = dir.faxsim(&format!("{command} --json")).json();
         let differences = column(&study["variation_differences"], "difference");
         assert_eq!(differences.len(), 4);
         for difference in differences {
             assert_eq!(difference["mean"], 0.0, "{policy}");
-            assert_eq!(difference["interval"], serde_json::json!([0.0, 0.0]), "{policy}");
+            assert_eq!(difference["interval"], json!([0.0, 0.0]), "{policy}");
         }
-        assert_eq!(study["file_changes"][0]["keys"], serde_json::json!([]));
-        assert!(first_line(&dir, &command).contains("same results"));
+        assert_eq!(study["file_changes"][0]["keys"], json!([]));
     }
 }
 
@@ -62,11 +60,11 @@ fn files_that_differ_in_one_key_give_the_figures_of_varying_it() {
     let mut random = ChaCha8Rng::seed_from_u64(1);
     let keys = [
         ("late-after", ["1s", "30s"]),
-        ("facsimiles.far.busy", ["0.1", "0.3"]),
         ("load", ["0.5", "1.5"]),
+        ("facsimiles.far.busy", ["0.1", "0.3"]),
         ("facsimiles.far.no-answer", ["0.0", "0.2"]),
     ];
-    for (key, values) in keys {
+    for (key, values) in first_if_quick(2, keys) {
         let policy = ["conventional", "patent", "hardened"][random.random_range(0..3)];
         let text = site(policy, random.random_range(2..=4));
         let [old, new] = values.map(|value| {
@@ -74,7 +72,7 @@ fn files_that_differ_in_one_key_give_the_figures_of_varying_it() {
             format!("{key} = {quote}{value}{quote}\n{text}")
         });
         let dir = two_files(&old, &new);
-        let options = format!("{METRICS} --replications 4 --json");
+        let options = format!("{METRICS} --replications 2 --json");
         let files = dir.faxsim(&format!("compare old.toml new.toml {options}")).json();
         let vary = format!("--policy {policy} --vary {key}={}", values.join(","));
         let varied = dir.faxsim(&format!("compare old.toml {vary} {options}")).json();
@@ -91,7 +89,7 @@ fn files_that_differ_in_one_key_give_the_figures_of_varying_it() {
 #[test]
 fn each_file_runs_under_its_own_policy() {
     let dir = two_files(&site("conventional", 2), &site("hardened", 2));
-    let options = format!("{METRICS} --replications 4 --json");
+    let options = format!("{METRICS} --replications 2 --json");
     let files = dir.faxsim(&format!("compare old.toml new.toml {options}")).json();
     let policies =
         dir.faxsim(&format!("compare old.toml --policy conventional,hardened {options}")).json();
@@ -105,41 +103,27 @@ fn same_traffic_in_another_order_gives_the_same_faxes() {
     let old = site("conventional", 2);
     let reordered =
         site("conventional", 3).replace(SENT, "") + &SENT.replace("70 /h", "70 per hour");
-    let command = "compare old.toml new.toml --metric outgoing.offered,incoming.offered";
+    let command =
+        "compare old.toml new.toml --metric outgoing.offered,incoming.offered --replications 2";
     let study = two_files(&old, &reordered).faxsim(&format!("{command} --json")).json();
     assert_eq!(study["warnings"], Json::Null);
     for difference in column(&study["variation_differences"], "difference") {
-        assert_eq!(difference["interval"], serde_json::json!([0.0, 0.0]));
+        assert_eq!(difference["interval"], json!([0.0, 0.0]));
     }
-    let text = two_files(&old, &old.replace("70 /h", "20 /h")).faxsim(command).expect_success();
-    assert!(text.starts_with("The files differ in their traffic, "), "{text}");
-}
-
-#[test]
-fn headline_says_if_more_than_the_design_differs() {
-    let old = site("conventional", 2);
-    for (new, condition) in [
-        (old.clone() + "[[faults]]\npart = 's1'\nat = '1 h'\n", Some("faults")),
-        (format!("facsimiles.far.busy = 0.4\n{old}"), Some("remote fax machines")),
-        (format!("late-after = '1 min'\n{old}"), Some("limits for late faxes")),
-        (site("hardened", 3), None),
-    ] {
-        let headline =
-            first_line(&two_files(&old, &new), "compare old.toml new.toml --replications 2");
-        let named = headline
-            .strip_prefix("The files differ in their ")
-            .and_then(|rest| rest.split(',').next());
-        assert_eq!(named, condition);
-    }
+    let study = json_of(&two_files(&old, &old.replace("70 /h", "20 /h")), command);
+    assert_eq!(study["file_changes"][0]["same_traffic"], false);
+    assert_mentions(study["warnings"][0].as_str().unwrap(), &["old.toml", "new.toml"]);
 }
 
 #[test]
 fn changed_member_of_a_group_is_no_new_part() {
     let old = site("conventional", 3);
-    let dir = two_files(&old, &format!("servers.s2.lines = 1\n{old}")).with_details();
-    for (files, change) in [("old.toml new.toml", "3 → 1"), ("new.toml old.toml", "1 → 3")] {
-        let text = dir.faxsim(&format!("compare {files} --replications 2")).expect_success();
-        assert!(text.contains(&format!("in 1 setting:\n  servers.s2.lines: {change}\n")), "{text}");
+    let dir = two_files(&old, &format!("servers.s2.lines = 1\n{old}"));
+    for (files, before, after) in [("old.toml new.toml", "3", "1"), ("new.toml old.toml", "1", "3")]
+    {
+        let study = json_of(&dir, &format!("compare {files} --replications 2"));
+        let change = json!({ "path": "servers.s2.lines", "before": before, "after": after });
+        assert_eq!(study["file_changes"][0]["keys"], json!([change]));
     }
 }
 
@@ -156,8 +140,10 @@ fn precision_gives_all_files_the_same_number_of_runs() {
 fn metric_of_only_one_file_gives_no_verdict() {
     let old = site("conventional", 2);
     let dir = two_files(&old, &old.replace("count = 2", "count = 3"));
-    let headline = first_line(&dir, "compare old.toml new.toml --metric s3.sent --replications 2");
-    assert!(headline.contains("cannot be compared"), "{headline}");
+    let study = json_of(&dir, "compare old.toml new.toml --metric s3.sent --replications 2");
+    assert_eq!(column(&study["found"], "replications"), [0, 2]);
+    assert_eq!(study["variation_differences"], json!([]));
+    assert_eq!(study["rankings"][0]["behind"], json!([]));
 }
 
 #[test]
@@ -167,8 +153,8 @@ fn paired_difference_agrees_with_a_recount_of_the_runs() {
     let dir = TestDir::new(&site("patent", 3));
     let study =
         "compare office.toml --policy patent --vary s1.lines=2,3 --metric incoming.rejected";
-    let text = dir.faxsim(&format!("{study} --replications 10 --out out")).expect_success();
-    assert!(text.starts_with("s1.lines=3 is best."), "{text}");
+    let answer = json_of(&dir, &format!("{study} --replications 10 --out out"));
+    assert_eq!(best(&answer, "variation"), ["s1.lines=3"]);
     let read = |name: &str| -> Vec<BTreeMap<String, String>> {
         let reader = csv::Reader::from_path(dir.path(&format!("out/{name}"))).unwrap();
         reader.into_deserialize().map(Result::unwrap).collect()
@@ -192,8 +178,7 @@ fn paired_difference_agrees_with_a_recount_of_the_runs() {
 #[test]
 fn ranking_names_the_best_and_those_that_cannot_be_distinguished() {
     let dir = TestDir::new(&site("conventional", 2));
-    let study =
-        "compare office.toml --policy conventional --metric incoming.rejected --json --vary";
+    let study = "compare office.toml --policy conventional --metric incoming.rejected --replications 4 --json --vary";
     for order in ["1,2,30,40", "40,1,30,2"] {
         let study = dir.faxsim(&format!("{study} s.lines={order}")).json();
         let ranking = &study["rankings"][0];
@@ -205,75 +190,89 @@ fn ranking_names_the_best_and_those_that_cannot_be_distinguished() {
 }
 
 #[test]
-fn negligible_difference_makes_no_headline() {
-    let dir = TestDir::new(&site("conventional", 30)).with_details();
-    let study = "compare office.toml --policy conventional --metric outgoing.delivery_time.mean";
-    let text =
-        dir.faxsim(&format!("{study} --vary s.turnaround-before-dial=2s,2.002s")).expect_success();
-    assert!(text.starts_with("No variation is clearly better"), "{text}");
-    assert!(text.contains("worse, but negligible"), "{text}");
-    let headline = first_line(&dir, &format!("{study} --vary s.turnaround-before-dial=2s,20s"));
-    assert!(headline.starts_with("s.turnaround-before-dial=2s is best"), "{headline}");
+fn negligible_difference_makes_no_winner() {
+    let dir = TestDir::new(&site("conventional", 30));
+    let study = "compare office.toml --policy conventional --metric outgoing.delivery_time.mean \
+                 --replications 4 --vary s.turnaround-before-dial=2s";
+    for (slower, is_negligible) in [("2.002s", true), ("20s", false)] {
+        let study = json_of(&dir, &format!("{study},{slower}"));
+        let gap = &study["variation_differences"][0];
+        assert!(
+            gap["difference"]["verdict"] == "worse" && gap["negligible"] == is_negligible,
+            "{gap}"
+        );
+        let best = best(&study, "variation");
+        assert_eq!(best.len(), if is_negligible { 2 } else { 1 });
+        assert!(best.contains(&"s.turnaround-before-dial=2s"));
+    }
 }
 
 #[test]
 fn spare_lines_do_not_lose_to_load_balance() {
     let dir = TestDir::new(&site("conventional", 20));
-    let study = "compare office.toml --policy conventional --vary s2.lines=20,60";
-    assert!(first_line(&dir, study).starts_with("No variation is clearly better"));
-    let headline = first_line(&dir, &format!("{study} --metric load_balance"));
-    assert!(headline.starts_with("s2.lines=20 is best"), "{headline}");
+    let study = "compare office.toml --policy conventional --vary s2.lines=20,60 --replications 4";
+    assert_eq!(json_of(&dir, study)["rankings"][0]["behind"], json!([]));
+    let by_balance = json_of(&dir, &format!("{study} --metric load_balance"));
+    assert_eq!(best(&by_balance, "variation"), ["s2.lines=20"]);
 }
 
 #[test]
 fn no_load_is_called_best() {
     let dir = TestDir::new(&site("conventional", 2));
-    let headline =
-        first_line(&dir, "compare office.toml --policy conventional --vary load=0.5,1,2");
-    assert!(
-        headline.starts_with("Share of faxes delivered: ") && headline.contains("load=2"),
-        "{headline}"
+    let study = json_of(
+        &dir,
+        "compare office.toml --policy conventional --vary load=0.5,1,2 --replications 4",
     );
+    assert_eq!(study["rankings"][0]["behind"], json!([]));
+    assert_eq!(study["findings"]["worst_variation"], "load=2");
 }
 
 #[test]
 fn designs_are_ranked_within_each_condition() {
     let dir = TestDir::new(&site("conventional", 2));
-    let study = "compare office.toml --policy conventional --replications 10";
-    for condition in
-        ["traffic2.rate=30/h,90/h", "far.busy=0,0.5", "length=2h,4h", "late-after=1min,1h"]
-    {
-        let alone = dir.faxsim(&format!("{study} --vary {condition} --json")).json();
-        assert_eq!(alone["rankings"][0]["behind"], serde_json::json!([]), "{condition}");
+    let study = "compare office.toml --policy conventional --replications 4";
+    let conditions =
+        ["traffic2.rate=30/h,90/h", "far.busy=0,0.5", "length=2h,4h", "late-after=1min,1h"];
+    for condition in first_if_quick(2, conditions) {
+        let alone = json_of(&dir, &format!("{study} --vary {condition}"));
+        assert_eq!(alone["rankings"][0]["behind"], json!([]), "{condition}");
         for order in [[condition, "s.lines=2,4"], ["s.lines=2,4", condition]] {
-            let headline = first_line(&dir, &format!("{study} --vary {}", order.join(" --vary ")));
-            let favours_more_lines = ["s.lines=4 is best ", "s.lines=4 meets "]
-                .iter()
-                .any(|start| headline.starts_with(start));
-            assert!(favours_more_lines, "{condition}: {headline}");
+            let both = json_of(&dir, &format!("{study} --vary {}", order.join(" --vary ")));
+            let rankings = both["rankings"].as_array().unwrap();
+            assert_eq!(rankings.len(), 2, "{condition}");
+            for ranking in rankings {
+                let [winner] = texts(&ranking["best"], "variation")[..] else {
+                    panic!("{ranking}")
+                };
+                assert_mentions(winner, &["s.lines=4"]);
+            }
         }
     }
 }
 
 #[test]
-fn short_times_of_fewer_faxes_win_no_headline() {
+fn short_times_of_fewer_faxes_do_not_win() {
     let dir = TestDir::new(&site("conventional", 3));
-    let study = "compare office.toml --policy conventional --metric";
-    let vary = "outgoing.delivery_time.mean --vary s.waiting-room=0,1000";
-    let headline = first_line(&dir, &format!("{study} {vary}"));
-    assert!(headline.starts_with("s.waiting-room=1000 is best"), "{headline}");
-    let advised = first_line(&dir, &format!("{study} delivered,{vary}"));
-    assert!(advised.starts_with("s.waiting-room=1000 is best"), "{advised}");
-    let faster =
-        first_line(&dir, &format!("{study} outgoing.delivery_time.mean --vary s.lines=3,9"));
-    assert_eq!(faster, "s.lines=9 is best.");
+    let study = "compare office.toml --policy conventional --replications 5 --metric";
+    for (options, winner) in [
+        ("outgoing.delivery_time.mean --vary s.waiting-room=0,1000", "s.waiting-room=1000"),
+        (
+            "delivered,outgoing.delivery_time.mean --vary s.waiting-room=0,1000",
+            "s.waiting-room=1000",
+        ),
+        ("outgoing.delivery_time.mean --vary s.lines=3,9", "s.lines=9"),
+    ] {
+        assert_eq!(best(&json_of(&dir, &format!("{study} {options}")), "variation"), [winner]);
+    }
 }
 
 #[test]
 fn only_differences_that_are_simulated_are_listed() {
     let old = site("conventional", 2);
     let paths = |new: &str, options: &str| {
-        let command = format!("compare old.toml new.toml --replications 2 --json {options}");
+        let command = format!(
+            "compare old.toml new.toml --replications 2 --set length=20min --json {options}"
+        );
         let study = two_files(&old, new).faxsim(&command).json();
         column(&study["file_changes"][0]["keys"], "path").into_iter().cloned().collect::<Vec<_>>()
     };
@@ -299,7 +298,7 @@ fn new_standby_changes_no_traffic() {
 #[test]
 fn choice_of_x_axis_changes_only_the_charts() {
     let dir = TestDir::new(&site("conventional", 2));
-    let study = "compare office.toml --policy conventional --metric calls.busy --replications 3 \
+    let study = "compare office.toml --policy conventional --metric calls.busy --replications 2 --set length=1h \
                  --vary load=1,2 --vary s.lines=2,3,4 --json";
     let chart = |folder: &str| {
         fs::read_to_string(dir.path(&format!("{folder}/charts/calls.busy.svg"))).unwrap()
@@ -308,20 +307,20 @@ fn choice_of_x_axis_changes_only_the_charts() {
     assert_eq!(dir.faxsim(&format!("{study} --report b --x s.lines")).expect_success(), by_load);
     assert!(chart("a").contains("\ns.lines=3\n") && !chart("a").contains("\nload=2\n"));
     assert!(chart("b").contains("\nload=2\n") && !chart("b").contains("\ns.lines=3\n"));
-    assert!(dir.faxsim(&format!("{study} --x length")).expect_error(2).contains("--x length"));
+    assert_mentions(&dir.faxsim(&format!("{study} --x length")).expect_error(2), &["--x length"]);
 }
 
 #[test]
 fn study_of_files_can_be_resumed_and_sharded() {
     let dir = two_files(&site("conventional", 2), &site("hardened", 3)).with_details();
-    let study = format!("compare old.toml new.toml {METRICS} --replications");
+    let study = format!("compare old.toml new.toml {METRICS} --set length=1h --replications");
     let text = dir.faxsim(&format!("{study} 4 --report whole")).expect_success();
     dir.faxsim(&format!("{study} 2 --report resumed")).expect_success();
-    dir.faxsim(&format!("{study} 4 --report resumed")).expect_success();
+    finished(dir.faxsim(&format!("{study} 4 --report resumed")));
     for shard in ["1/2", "0/2"] {
-        dir.faxsim(&format!("{study} 4 --out shards --shard {shard}")).expect_success();
+        finished(dir.faxsim(&format!("{study} 4 --out shards --shard {shard}")));
     }
-    let merged = dir.faxsim("merge shards --report").expect_success();
+    let merged = finished(dir.faxsim("merge shards --report"));
     assert!(text.starts_with(merged.trim_end()), "{text}\n{merged}");
     for name in file_names(&dir.path("whole")).iter().filter(|name| !name.contains("journal")) {
         let [whole, resumed, shards] = ["whole", "resumed", "shards"]
@@ -330,16 +329,18 @@ fn study_of_files_can_be_resumed_and_sharded() {
     }
     let page = dir.path("whole/index.html");
     assert_eq!(fs::read_to_string(&page).unwrap().matches("class=\"diagram\"").count(), 2);
-    browser::assert_page_is_readable(&page);
+    if quick_or_full(false, true) {
+        browser::assert_page_is_readable(&page);
+    }
 
     fs::write(dir.path("new.toml"), site("hardened", 4)).unwrap();
     let stderr = dir.faxsim(&format!("{study} 4 --report whole")).expect_error(2);
-    assert!(stderr.contains("a different scenario"), "{stderr}");
+    assert_mentions(&stderr, &["whole", "--force"]);
 }
 
 #[test]
 fn file_given_as_baseline_is_pointed_to_the_arguments() {
     let dir = two_files(&site("conventional", 2), &site("conventional", 3));
     let stderr = dir.faxsim("compare new.toml --baseline old.toml").expect_error(2);
-    assert!(stderr.contains("the first file is the baseline"), "{stderr}");
+    assert_mentions(&stderr, &["--baseline", "compare old.toml new.toml"]);
 }

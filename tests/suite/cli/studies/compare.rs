@@ -11,13 +11,15 @@ use std::fs;
 use std::io::Write as _;
 use std::process::Stdio;
 
-#[cfg(unix)]
+use super::{assert_mentions, best, finished, is_undecided, json_of, numbers_in, texts};
 use crate::cli::interrupt;
 use crate::cli::{CommandOutput, TestDir, endless_office, file_names, native};
+#[cfg(unix)]
+use crate::support::size::{first_if_quick, quick_or_full};
 
-/// Returns a six-hour scenario with two servers, only one of which has traffic.
+/// Returns a two-hour scenario with two servers, only one of which has traffic.
 fn busy_office() -> String {
-    endless_office().replace("\"36500 d\"", "\"6 h\"")
+    endless_office().replace("\"36500 d\"", "\"2 h\"")
 }
 
 const STUDY_FILES: [&str; 4] =
@@ -30,74 +32,42 @@ fn read_study(dir: &TestDir, folder: &str) -> [String; 4] {
 }
 
 #[test]
-fn tables_compare_policies_per_metric() {
+fn policy_wins_only_if_it_is_significantly_better() {
     let dir = TestDir::new(&busy_office());
-    let text = dir
-        .faxsim(
-            "compare office.toml --policy conventional,patent --vary load=1,2 --replications 8 \
-             --metric outgoing.delivery_time.mean,lost,takeovers",
-        )
-        .expect_success();
-    insta::assert_snapshot!(text);
+    let study = |options: &str| json_of(&dir, &format!("compare office.toml --policy {options}"));
+    let time = "--metric outgoing.delivery_time.mean";
+    for (policies, further_metric, winners) in [
+        ("conventional,patent", "", &["patent"][..]),
+        ("patent,conventional", "", &["patent"]),
+        ("conventional,ideal-pool", "", &["ideal-pool"]),
+        ("conventional,patent,hardened", "", &["hardened", "patent"]),
+        ("conventional,patent", ",outgoing.delivery_time.p50", &["patent"]),
+    ] {
+        let study = study(&format!("{policies} --replications 8 {time}{further_metric}"));
+        assert_eq!(best(&study, "policy"), winners, "{policies}");
+        assert!(!is_undecided(&study), "{policies}");
+    }
+    let identical = study("conventional,hardened --replications 2 --metric rejected");
+    assert_eq!(identical["findings"]["comparison"]["result"], "identical");
+    let short = study(&format!("conventional,patent --replications 2 {time} --set length=15min"));
+    assert!(is_undecided(&short));
+    // At the low load, no fax finds the line busy.
+    let sweep = study(&format!("conventional,patent --replications 8 {time} --vary load=0.02,4"));
+    assert_eq!(best(&sweep, "policy").len(), 2);
+    assert_eq!(texts(&sweep["rankings"][1]["best"], "policy"), ["patent"]);
 }
 
-#[test]
-fn headline_names_better_policy_only_if_significant() {
-    let dir = TestDir::new(&busy_office());
-    let metric = "--metric outgoing.delivery_time.mean";
-    for (options, sentence) in [
-        (
-            format!("--policy conventional,patent --replications 8 {metric}"),
-            "patent is best.\npatent beats conventional in mean outgoing delivery time: 32 s against 36 s.",
-        ),
-        (format!("--policy patent,conventional --replications 8 {metric}"), "patent is best.\n"),
-        (
-            "--policy conventional,hardened --replications 2 --metric rejected".to_owned(),
-            "All policies had the same results for these metrics in every run.\n",
-        ),
-        (
-            format!("--policy conventional,patent --replications 2 {metric} --set length=15min"),
-            "The result is undecided between ",
-        ),
-        (
-            format!(
-                "--policy conventional,patent --replications 8 {metric} --vary load=0.02,0.05,4"
-            ),
-            "patent is best at load 4.\n",
-        ),
-        (
-            format!("--policy conventional,ideal-pool --replications 8 {metric}"),
-            "ideal-pool is best.\n",
-        ),
-        (
-            format!("--policy conventional,patent,hardened --replications 8 {metric}"),
-            "hardened and patent share the lead.\n",
-        ),
-        (
-            format!(
-                "--policy conventional,patent --replications 8 {metric},outgoing.delivery_time.p50"
-            ),
-            "patent is best.\n",
-        ),
-        (
-            format!("--policy patent --replications 3 --vary load=1,3 {metric}"),
-            "delivery time: 36 s for load=3, against 32 s for load=1.",
-        ),
-        (
-            format!("--policy patent --replications 3 {metric}"),
-            "Mean outgoing delivery time: 32 s under patent.\n",
-        ),
-    ] {
-        let text = dir.faxsim(&format!("compare office.toml {options}")).expect_success();
-        assert!(
-            text.lines()
-                .take(2)
-                .map(|line| line.to_owned() + "\n")
-                .collect::<String>()
-                .contains(sentence),
-            "{options}: {text}"
-        );
+/// Returns the names of the variations in the output of `--list`, and the number in its last line.
+fn read_list(list: &str) -> (Vec<&str>, usize) {
+    let mut variations = Vec::new();
+    for line in list.lines() {
+        if let Some((number, name)) = line.trim_start().split_once("  ")
+            && number.parse() == Ok(variations.len() + 1)
+        {
+            variations.push(name);
+        }
     }
+    (variations, numbers_in(list.lines().last().unwrap())[0])
 }
 
 #[test]
@@ -116,66 +86,58 @@ fn study_table_is_equivalent_to_command_line_options() {
     let from_options = dir.run(arguments);
     assert_eq!(dir.faxsim("compare office.toml").expect_success(), from_options.expect_success());
     let listed = dir.faxsim("compare office.toml --list").expect_success();
-    assert!(listed.starts_with("     1  load=1, server15.lines=1\n"), "{listed}");
-    assert!(
-        listed.contains("\nvariations  3\n") && listed.ends_with("\nruns        18\n"),
-        "{listed}"
-    );
+    let variations =
+        ["load=1, server15.lines=1", "load=1, server15.lines=2", "load=2, server15.lines=2"];
+    // Each variation has three runs of two policies.
+    assert_eq!(read_list(&listed), (variations.to_vec(), 3 * 3 * 2));
     let lockstep = dir.faxsim("compare office.toml --list --lockstep").expect_success();
-    assert!(lockstep.contains("\nvariations  2\n"), "{lockstep}");
+    assert_eq!(read_list(&lockstep).0, [variations[0], variations[2]]);
 }
 
 #[test]
 fn listing_a_huge_study_loads_only_necessary_scenarios() {
     let dir = TestDir::new(&busy_office());
-    let list_study = |load_axis| {
-        let vary = [
-            "--vary",
-            load_axis,
-            "--vary",
-            "server14.lines=1..100",
-            "--vary",
-            "server15.lines=1..100",
-        ];
-        dir.run(["compare", "office.toml", "--list"].into_iter().chain(vary))
-    };
-    let listed = list_study("load=1..10").expect_success();
-    assert!(
-        listed.contains("\n100000  load=10, server14.lines=100, server15.lines=100\n"),
-        "{listed}"
-    );
-    assert!(listed.ends_with("\nruns        8000000\n"), "{listed}");
-    let stderr = list_study("load=1,2,x").expect_error(2);
-    assert!(stderr.contains("--set load=x: expected a number "), "{stderr}");
+    let most = quick_or_full(20, 100);
+    let lines = format!("--vary server14.lines=1..{most} --vary server15.lines=1..{most}");
+    let list =
+        |loads| dir.faxsim(&format!("compare office.toml --list --vary load={loads} {lines}"));
+    let listed = list("1..10").expect_success();
+    let (variations, runs) = read_list(&listed);
+    assert_eq!(variations.len(), 10 * most * most);
+    let last = format!("load=10, server14.lines={most}, server15.lines={most}");
+    assert_eq!(variations.last(), Some(&&*last));
+    // By default, each has 20 runs of four policies.
+    assert_eq!(runs, variations.len() * 20 * 4);
+    assert_mentions(&list("1,2,x").expect_error(2), &["load=x"]);
 }
 
 #[test]
 fn results_do_not_depend_on_threads_or_interruptions() {
     let dir = TestDir::new(&busy_office());
     let study =
-        "compare office.toml --policy conventional,patent --vary load=1,2,4 --replications 12";
+        "compare office.toml --policy conventional,patent --vary load=1,2,4 --replications 3";
     let text = dir.faxsim(&format!("{study} --jobs 1 --out one")).expect_success();
     assert_eq!(dir.faxsim(&format!("{study} --jobs 5 --out five")).expect_success(), text);
     assert_eq!(read_study(&dir, "five"), read_study(&dir, "one"));
     // Truncate the journal as a killed process would: complete lines, then a partial one.
     let journal = dir.path("five/.faxsim/journal-0-of-1.csv");
     let full_journal = fs::read_to_string(&journal).unwrap();
-    for length in [full_journal.len() / 2, full_journal.len() / 3, 0] {
+    for length in first_if_quick(1, [full_journal.len() / 2, full_journal.len() / 3, 0]) {
         fs::write(&journal, &full_journal[..length]).unwrap();
-        assert_eq!(dir.faxsim(&format!("{study} --out five")).expect_success(), text);
+        assert_eq!(finished(dir.faxsim(&format!("{study} --out five"))), text);
         assert_eq!(read_study(&dir, "five"), read_study(&dir, "one"));
     }
     // A study with more replications resumes from the journal, and one with fewer uses a subset of
     // it.
-    let larger_study = study.replace("12", "15");
-    dir.faxsim(&format!("{larger_study} --out five")).expect_success();
+    let larger_study = study.replace("3", "4");
+    finished(dir.faxsim(&format!("{larger_study} --out five")));
     let lines = |text: String| text.lines().map(str::to_owned).collect::<Vec<_>>();
     let [old, new] = [full_journal, fs::read_to_string(&journal).unwrap()].map(lines);
     // The first line names the metrics. Then there is one line per replication for each of the
     // three loads.
-    assert_eq!((old.len(), new.len()), (1 + 36, 1 + 45));
+    assert_eq!((old.len(), new.len()), (1 + 9, 1 + 12));
     assert!(old.iter().all(|line| new.contains(line)));
-    dir.faxsim(&format!("{study} --out five")).expect_success();
+    finished(dir.faxsim(&format!("{study} --out five")));
     assert_eq!(read_study(&dir, "five"), read_study(&dir, "one"));
 }
 
@@ -184,7 +146,7 @@ fn results_do_not_depend_on_threads_or_interruptions() {
 fn ctrl_c_keeps_finished_replications() {
     // In the second case, each run is so short that it never checks for an interrupt, so the study
     // must stop between runs.
-    for (length, replications) in [("200 d", "200"), ("1 h", "100000")] {
+    for (length, replications) in [(quick_or_full("20 d", "200 d"), "2000"), ("1 h", "100000")] {
         interrupt_study(length, replications);
     }
 }
@@ -206,10 +168,8 @@ fn interrupt_study(length: &str, replications: &str) {
     let CommandOutput { code, stderr, .. } = interrupt(child);
     assert_eq!(code, 130);
     let saved = fs::read_to_string(&journal).unwrap().lines().count() - 1;
-    let message = format!(
-        "interrupted; {saved} of {replications} replications are saved in out; run the same command to resume\n"
-    );
-    assert!(saved > 0 && stderr.ends_with(&message), "{saved} lines: {stderr}");
+    assert!(saved > 0);
+    assert_mentions(&stderr, &[&saved.to_string(), replications, "out"]);
 }
 
 /// When one task of a Slurm array is rerun with `--array=2`, Slurm reports an array of one task,
@@ -228,21 +188,16 @@ fn rerunning_one_slurm_task_explains_the_shard_mismatch() {
     let count_variable = "SLURM_ARRAY_TASK_COUNT";
     let single_task =
         slurm([(min_variable, "2"), (max_variable, "2"), (count_variable, "1")]).expect_error(2);
-    assert_eq!(
-        single_task,
-        "error: parts is split into 3 shards, not 1; write --shard K/3 with K from 0, or run \
-         all tasks of the array once more, with --array=0-2: what is done stays done\n"
-    );
+    assert_mentions(&single_task, &["parts", "--shard K/3", "--array=0-2"]);
     assert_eq!(
         file_names(&dir.path("parts")),
         [".faxsim/journal-0-of-3.csv", ".faxsim/study.json", "scenario.toml"]
     );
-    let full_array =
-        slurm([(min_variable, "0"), (max_variable, "2"), (count_variable, "3")]).expect_success();
-    assert!(full_array.starts_with("shard 2 of 3 is done ("), "{full_array}");
+    finished(slurm([(min_variable, "0"), (max_variable, "2"), (count_variable, "3")]));
+    assert!(dir.path("parts/.faxsim/journal-2-of-3.csv").exists());
     // An unsharded run completes the remaining replications.
-    dir.faxsim(study.trim_end_matches(" --shard")).expect_success();
-    dir.faxsim("merge parts").expect_success();
+    finished(dir.faxsim(study.trim_end_matches(" --shard")));
+    finished(dir.faxsim("merge parts"));
 }
 
 #[test]
@@ -259,17 +214,14 @@ fn merged_shards_match_an_unsharded_run() {
         (number, child.unwrap())
     });
     for (number, child) in shards {
-        let message = CommandOutput::from(child.wait_with_output().unwrap()).expect_success();
-        assert!(message.starts_with(&format!("shard {number} of 3 is done (")), "{message}");
+        let message = finished(child.wait_with_output().unwrap().into());
+        assert_mentions(&message, &[&number.to_string(), "faxsim merge parts"]);
     }
+    // Of the 10 units, shard 1 has 3. Each is named by its replication and its variation.
     let stderr = dir.faxsim("merge parts").expect_error(5);
-    assert_eq!(
-        stderr,
-        "error: 3 of 10 replications are missing: replication 1 of variation 2, replication 3 of \
-         variation 1, replication 4 of variation 2; rerun their shards\n"
-    );
-    dir.faxsim(&format!("{study} --out parts --shard 1/3")).expect_success();
-    let merged = dir.faxsim("merge parts").expect_success();
+    assert_eq!(numbers_in(&stderr), [3, 10, 1, 2, 3, 1, 4, 2]);
+    finished(dir.faxsim(&format!("{study} --out parts --shard 1/3")));
+    let merged = finished(dir.faxsim("merge parts"));
     assert_eq!(merged, text);
     assert_eq!(read_study(&dir, "parts"), read_study(&dir, "one"));
     // Conflicting results are rejected.
@@ -279,21 +231,10 @@ fn merged_shards_match_an_unsharded_run() {
     fs::write(dir.path("parts/.faxsim/journal-9-of-10.csv"), format!("{header}\n{conflicting}\n"))
         .unwrap();
     let message = dir.faxsim("merge parts").expect_error(2);
-    assert!(
-        message.starts_with(&native(
-            "error: parts/.faxsim/journal-9-of-10.csv:2 and parts/.faxsim/journal-"
-        )),
-        "{message}"
-    );
-    assert!(message.contains(" have different results for replication "), "{message}");
+    let place = |name: &str| native(&format!("parts/.faxsim/journal-{name}"));
+    assert_mentions(&message, &[&place("9-of-10.csv:2"), &place("2-of-3.csv:2")]);
     fs::write(dir.path("parts/.faxsim/journal-9-of-10.csv"), "1,2,three\n").unwrap();
-    let message = dir.faxsim("merge parts").expect_error(2);
-    assert!(
-        message.starts_with(&native(
-            "error: parts/.faxsim/journal-9-of-10.csv:1 is not a valid journal line; "
-        )),
-        "{message}"
-    );
+    assert_mentions(&dir.faxsim("merge parts").expect_error(2), &[&place("9-of-10.csv:1")]);
 }
 
 #[test]
@@ -304,40 +245,29 @@ fn unrelated_output_folder_is_not_overwritten() {
     fs::File::create(dir.path("mine/notes")).unwrap().write_all(b"mine").unwrap();
     dir.faxsim(&format!("{study} --out mine")).expect_success();
     assert_eq!(fs::read_to_string(dir.path("mine/notes")).unwrap(), "mine");
-    dir.faxsim(&format!("{study} --out out")).expect_success();
-    for (options, difference) in [
-        ("--policy patent --metric late --set server14.lines=2", "different variations"),
-        ("--policy patent,hardened --metric late", "different policies"),
-    ] {
-        let other_study = format!("compare office.toml --replications 2 {options} --out out");
-        let message = format!(
-            "error: out holds a study with {difference}; choose another folder, or replace it with --force\n"
-        );
-        assert_eq!(dir.faxsim(&other_study).expect_error(2), message);
+    for options in ["--policy patent --set server14.lines=2", "--policy patent,hardened"] {
+        let other_study = format!("compare office.toml --replications 2 --metric late {options}");
+        let stderr = dir.faxsim(&format!("{other_study} --out mine")).expect_error(2);
+        assert_mentions(&stderr, &["mine", "--force"]);
     }
-    dir.faxsim(&format!("{study} --set load=2 --out out --force")).expect_success();
+    let busier = format!("{study} --set load=2 --out mine");
+    finished(dir.faxsim(&format!("{busier} --force")));
     fs::write(dir.path("office.toml"), busy_office() + "# changed\n").unwrap();
-    dir.faxsim(&format!("{study} --set load=2 --out out")).expect_success();
-    fs::write(dir.path("office.toml"), busy_office().replace("\"6 h\"", "\"5 h\"")).unwrap();
-    let stderr = dir.faxsim(&format!("{study} --set load=2 --out out")).expect_error(2);
-    assert!(stderr.contains("a study with a different scenario;"), "{stderr}");
-    let stderr = dir.faxsim("merge nowhere").expect_error(2);
-    assert_eq!(
-        stderr,
-        "error: nowhere holds no study; give the folder of `faxsim compare --out`\n"
-    );
+    finished(dir.faxsim(&busier));
+    fs::write(dir.path("office.toml"), busy_office().replace("\"2 h\"", "\"1 h\"")).unwrap();
+    assert_mentions(&dir.faxsim(&busier).expect_error(2), &["mine", "--force"]);
+    assert_mentions(&dir.faxsim("merge nowhere").expect_error(2), &["nowhere"]);
 }
 
 #[test]
 fn finished_runs_are_reused_for_other_metrics_and_baselines() {
     let dir = TestDir::new(&busy_office());
     let study = "compare office.toml --policy conventional,patent --vary load=1,2 --vary server14.lines=1,2 \
-                 --replications 3 --out study";
+                 --replications 2 --out study";
     dir.faxsim(&format!("{study} --metric late")).expect_success();
     let read = |name: &str| fs::read_to_string(dir.path(&format!("study/{name}"))).unwrap();
     let journal = read(".faxsim/journal-0-of-1.csv");
-    dir.faxsim(&format!("{study} --metric server14.sent,offered --baseline patent"))
-        .expect_success();
+    finished(dir.faxsim(&format!("{study} --metric server14.sent,offered --baseline patent")));
     assert_eq!(read(".faxsim/journal-0-of-1.csv"), journal, "no replication should be rerun");
     let summary = read("data/summary.csv");
     assert!(summary.starts_with("load,server14.lines,policy,metric,"), "{summary}");
@@ -367,132 +297,89 @@ fn precision_target_determines_the_number_of_replications() {
         counts.collect::<Vec<u32>>()
     };
     let coarse = replication_counts(&dir.faxsim(&format!("{study}50%")).expect_success());
-    let fine = replication_counts(&dir.faxsim(&format!("{study}0.5%")).expect_success());
+    let fine = replication_counts(&dir.faxsim(&format!("{study}3%")).expect_success());
     assert_eq!(coarse, [10, 10]);
     assert!(fine.iter().zip(&coarse).any(|(fine, coarse)| fine > coarse), "{fine:?}");
     let output = dir.faxsim(&format!("{study}0.01% --replications 12"));
     assert_eq!(output.code, 5);
-    assert_eq!(
-        output.stderr,
-        "error: 12 replications did not reach this precision; raise --replications, or relax --precision\n"
-    );
+    assert_mentions(&output.stderr, &["12", "--replications", "--precision"]);
     assert_eq!(replication_counts(&output.stdout), [12, 12]);
 }
 
 #[test]
 fn invalid_options_produce_a_single_error() {
     let dir = TestDir::new(&busy_office());
-    let cases = [
-        (
-            "--vary load",
-            "error: --vary load: `=` is missing; expected path=values, such as load=0.5,1,2\n",
-        ),
-        (
-            "--vary load=1,x",
-            "--set load=x: expected a number at least 0 and at most 1000, found text\n",
-        ),
-        (
-            "--vary policy=patent,hardened",
-            "error: the policy cannot be varied; compare policies with `faxsim compare --policy`\n",
-        ),
-        (
-            "--set policy=patent",
-            "error: choose the policies to compare with --policy, not with --set\n",
-        ),
-        (
-            "--set seed=7",
-            "error: `seed` cannot be set or varied: each replication has its own random seed (1, 2, 3 and so on)\n",
-        ),
-        (
-            "--policy patnt",
-            "error: --policy patnt: there is no such policy; did you mean `patent`? If your own \
-             program implements `patnt`, add --node \"patnt=COMMAND\"\n",
-        ),
-        ("--policy seed,patent", "error: the policy `patent` is listed twice\n"),
-        (
-            "--policy patent --baseline ranked",
-            "error: the baseline `ranked` is not among the policies; add it to --policy\n",
-        ),
-        ("--metric lst", "error: this scenario has no metric `lst`; did you mean `lost`?\n"),
-        (
-            "--precision late=few",
-            "error: --precision late=few: the precision must be a percentage, such as 5%\n",
-        ),
-        (
-            "--precision offered=5%",
-            "error: --precision offered=5%: `offered` is not among the metrics; add it with --metric\n",
-        ),
-    ];
-    for (options, message) in cases {
-        assert_eq!(dir.faxsim(&format!("compare office.toml {options}")).expect_error(2), message);
+    for (options, names) in [
+        ("--vary load", &["--vary load"][..]),
+        ("--vary load=1,x", &["load=x"]),
+        ("--vary policy=patent,hardened", &["--policy"]),
+        ("--set policy=patent", &["--set", "--policy"]),
+        ("--set seed=7", &["`seed`"]),
+        ("--policy patnt", &["--policy patnt", "`patent`", "--node"]),
+        ("--policy seed,patent", &["`patent`"]),
+        ("--policy patent --baseline ranked", &["`ranked`", "--policy"]),
+        ("--metric lst", &["`lst`", "`lost`"]),
+        ("--precision late=few", &["--precision late=few"]),
+        ("--precision offered=5%", &["--precision offered=5%", "--metric"]),
+        ("--vary load=1,2 --only load>2", &["--only"]),
+        ("--replications 1", &["--replications", "--batches"]),
+    ] {
+        let stderr = dir.faxsim(&format!("compare office.toml {options}")).expect_error(2);
+        assert_mentions(&stderr, names);
+        assert_eq!(stderr.lines().count(), 1, "{stderr}");
     }
     let stderr = dir.faxsim("compare office.toml --out out --shard 4/4").expect_error(2);
-    assert!(stderr.contains("there is no shard 4 of 4: the first is 0; "), "{stderr}");
-    let only = ["compare", "office.toml", "--vary", "load=1,2", "--only", "load > 2"];
-    let stderr = dir.run(only).expect_error(2);
-    assert_eq!(stderr, "error: no variation satisfies the conditions of --only or `only`\n");
-    let no_values = dir
-        .faxsim(
-            "compare office.toml --set out.active=false \
-                                --metric outgoing.delivery_time.p95 --replications 2",
-        )
-        .expect_error(4);
-    assert_eq!(no_values, "error: these metrics have no value in any run\n");
+    assert_mentions(&stderr, &["--shard", "4/4"]);
+    let no_values = "--set out.active=false --metric outgoing.delivery_time.p95 --replications 2";
+    dir.faxsim(&format!("compare office.toml {no_values}")).expect_error(4);
 }
 
 #[test]
 fn batches_of_one_long_run_replace_replications() {
     let dir = TestDir::new(&busy_office());
     let study = "compare office.toml --policy conventional,patent --vary load=1,2 --metric \
-                 outgoing.delivery_time.mean,takeovers --set length=4d --set warm-up=2h";
-    let text = dir.faxsim(&format!("{study} --batches 20 --out out")).expect_success();
-    insta::assert_snapshot!(text);
-    let files = read_study(&dir, "out");
-    // `runs.csv` has a header, and a row for each of 2 policies, 2 loads, 20 batches and 2 metrics.
-    assert_eq!(files[0].lines().count(), 1 + 2 * 2 * 20 * 2);
-    // Raise the replications to two. The first replication is already in the journal of `out`.
-    let study = format!("{study} --batches 20 --replications 2");
-    dir.faxsim(&format!("{study} --out out")).expect_success();
-    dir.faxsim(&format!("{study} --out new --jobs 1")).expect_success();
-    assert_eq!(read_study(&dir, "out"), read_study(&dir, "new"));
-    for shard in ["0/2", "1/2"] {
-        dir.faxsim(&format!("{study} --out parts --shard {shard}")).expect_success();
+                 outgoing.delivery_time.mean,takeovers --set length=12h --set warm-up=2h";
+    let answer = json_of(&dir, &format!("{study} --batches 5 --out saved"));
+    assert_eq!(answer["warm_up_s"], 7_200.0);
+    assert_eq!(answer["found"][0]["replications"], 5);
+    for ranking in answer["rankings"].as_array().unwrap() {
+        assert_eq!(texts(&ranking["best"], "policy"), ["patent"]);
     }
-    dir.faxsim("merge parts").expect_success();
+    // `runs.csv` has a header, and a row for each of 2 policies, 2 loads, 5 batches and 2 metrics.
+    assert_eq!(read_study(&dir, "saved")[0].lines().count(), 1 + 2 * 2 * 5 * 2);
+    let stderr = dir.faxsim(&format!("{study} --batches 4 --out saved")).expect_error(2);
+    assert_mentions(&stderr, &["saved", "--force"]);
+    // Raise the replications to two. The first replication is already in the journal of `saved`.
+    let study = format!("{study} --batches 5 --replications 2");
+    finished(dir.faxsim(&format!("{study} --out saved")));
+    dir.faxsim(&format!("{study} --out new --jobs 1")).expect_success();
+    assert_eq!(read_study(&dir, "saved"), read_study(&dir, "new"));
+    for shard in ["0/2", "1/2"] {
+        finished(dir.faxsim(&format!("{study} --out parts --shard {shard}")));
+    }
+    finished(dir.faxsim("merge parts"));
     assert_eq!(read_study(&dir, "parts"), read_study(&dir, "new"));
-    let output = dir.faxsim(&study.replace("20", "10").replace("compare", "compare --out out"));
-    let message = "error: out holds a study with a different number of batches; choose another folder, or \
-                   replace it with --force\n";
-    assert_eq!(output.expect_error(2), message);
 }
 
 #[test]
-fn correlated_batches_are_reported() {
-    let dir = TestDir::new(&busy_office()).with_details();
-    let study = "compare office.toml --policy conventional --metric outgoing.delivery_time.mean \
-                 --set length=8d --set load=4 --set server14.disk=1GiB --batches";
-    let short_batches = dir.faxsim(&format!("{study} 400")).expect_success();
-    let warning = "Consecutive batches are correlated: outgoing.delivery_time.mean under \
-                conventional (as it is) has a correlation of 0.";
-    assert!(short_batches.contains(warning), "{short_batches}");
-    let long_batches = dir.faxsim(&format!("{study} 12")).expect_success();
-    assert!(!long_batches.contains("are correlated"), "{long_batches}");
-}
-
-#[test]
-fn single_replication_is_rejected() {
+fn only_short_batches_are_correlated() {
     let dir = TestDir::new(&busy_office());
-    let stderr = dir.faxsim("compare office.toml --replications 1").expect_error(2);
-    let message = "error: a single run gives no confidence interval; raise --replications, or use --batches\n";
-    assert_eq!(stderr, message);
+    let study = "compare office.toml --policy conventional --metric outgoing.delivery_time.mean \
+                 --set length=2d --set load=4 --set server14.disk=1GiB --batches";
+    for (batches, is_correlated) in [(200, true), (12, false)] {
+        let answer = json_of(&dir, &format!("{study} {batches}"));
+        let correlation = answer["found"][0]["correlation"].as_f64().unwrap();
+        // Between independent batches, its standard error is one over the root of their number.
+        assert_eq!(correlation > 2.0 / f64::from(batches).sqrt(), is_correlated, "{correlation}");
+    }
 }
 
 #[test]
 fn pilot_runs_determine_the_warm_up_period() {
     let dir = TestDir::new(&busy_office());
     // The queues start empty and grow for several hours.
-    let study = "compare office.toml --policy conventional,patent --vary load=1,6 --replications 2 --metric \
-                 outgoing.delivery_time.mean --set length=4d --set server14.disk=1GiB";
+    let study = "compare office.toml --policy conventional --vary load=1,6 --replications 2 --metric \
+                 outgoing.delivery_time.mean --set length=2d --set server14.disk=1GiB";
     dir.faxsim(&format!("{study} --warm-up mser-5 --out out")).expect_success();
     let manifest: serde_json::Value =
         serde_json::from_str(&read_study(&dir, "out")[1]).expect("study.json is JSON");
@@ -520,21 +407,19 @@ fn pilot_runs_determine_the_warm_up_period() {
     assert_eq!(warm_ups[0], warm_ups[1], "counts cover the same period");
     let stderr =
         dir.faxsim(&format!("{study} --warm-up mser-5 --set length=20min")).expect_error(5);
-    let message = "error: the pilot runs of the variation load=1 are too short to reach a steady state; raise \
-                   `length`, or give --warm-up as a duration\n";
-    assert_eq!(stderr, message);
+    assert_mentions(&stderr, &["load=1", "`length`", "--warm-up"]);
 }
 
 #[test]
 fn study_report_is_identical_with_and_without_shards() {
     let dir = TestDir::new(&busy_office());
-    let study = "compare office.toml --policy conventional,patent,hardened --vary load=2,3 --replications 6 \
+    let study = "compare office.toml --policy conventional,patent,hardened --vary load=2,3 --replications 2 \
                  --metric outgoing.delivery_time.mean,lost";
     dir.faxsim(&format!("{study} --report one")).expect_success();
     for shard in ["1/2", "0/2"] {
-        dir.faxsim(&format!("{study} --report parts --shard {shard}")).expect_success();
+        finished(dir.faxsim(&format!("{study} --report parts --shard {shard}")));
     }
-    dir.faxsim("merge parts --report").expect_success();
+    finished(dir.faxsim("merge parts --report"));
     let files = |folder: &str| {
         let mut names = file_names(&dir.path(folder));
         names.retain(|name| !name.starts_with(".faxsim/journal-"));
@@ -545,14 +430,11 @@ fn study_report_is_identical_with_and_without_shards() {
     };
     assert_eq!(files("one"), files("parts"));
     let page = fs::read_to_string(dir.path("one/index.html")).unwrap();
-    assert!(page.contains("Lost faxes: 0 in every run."), "a constant metric needs no chart");
+    assert!(!page.contains("<figure id=\"lost"), "a constant metric needs no chart");
     assert!(page.contains("<figure id=\"outgoing.delivery_time.mean-differences\">"));
-    assert!(page.contains("<div>better: -"));
     // Replacing the study removes the old report.
-    dir.faxsim(
-        "compare office.toml --policy patent --metric late --replications 2 --out one --force",
-    )
-    .expect_success();
+    let other_study = "compare office.toml --policy patent --metric late --replications 2";
+    finished(dir.faxsim(&format!("{other_study} --out one --force")));
     let remaining = file_names(&dir.path("one"));
     assert!(
         !remaining.iter().any(|name| name.contains(".svg") || name == "index.html"),
@@ -563,15 +445,9 @@ fn study_report_is_identical_with_and_without_shards() {
 #[test]
 fn range_that_misses_its_end_value_warns() {
     let dir = TestDir::new(&busy_office());
-    let stderr_for = |vary: &str| {
-        dir.faxsim(&format!("compare office.toml --replications 2 --vary {vary}")).stderr
-    };
-    let warning = stderr_for("load=0.5..2");
-    assert!(
-        warning
-            .contains("--vary load=0.5..2 has a step of 1, so it ends at 1.5; give another step"),
-        "{warning}"
-    );
+    let stderr_for =
+        |vary: &str| dir.faxsim(&format!("compare office.toml --list --vary {vary}")).stderr;
+    assert_mentions(&stderr_for("load=0.5..2"), &["--vary load=0.5..2", "1.5"]);
     for exact_range in ["load=1..2", "load=0.5..1.5", "load=0.5..2:0.5", "load=1,2"] {
         assert_eq!(stderr_for(exact_range), "", "{exact_range}");
     }

@@ -9,7 +9,9 @@ use rand_chacha::ChaCha8Rng;
 use regex_lite::Regex;
 
 use super::alternatives::site;
+use super::{assert_mentions, finished};
 use crate::cli::{TestDir, endless_office, file_names};
+use crate::support::size::quick_or_full;
 
 /// Compares two policies by Jain's fairness index, and writes the figures to the folder `study`.
 const STUDY_COMMAND: &str = "compare office.toml --policy patent,conventional --replications 2 --vary load=1,2 --metric jain.carried --report study";
@@ -65,7 +67,7 @@ fn markers_lie_at_their_values_and_inside_the_axes() {
     const TOLERANCE: f64 = 5.0;
     const ROUTINGS: [&str; 4] = ["round-robin", "weighted", "least-busy", "random"];
     let mut random = ChaCha8Rng::seed_from_u64(1);
-    for _ in 0..4 {
+    for _ in 0..quick_or_full(1, 4) {
         let text = site("conventional", random.random_range(2..=4)).replace(
             "server = 's' }",
             "server = 's', number = 'main' }\nload-balancers.main.servers = ['s']",
@@ -127,7 +129,7 @@ fn chart_that_does_not_fit_is_split_into_parts_of_the_requested_size() {
     .map(|strategy| format!("patent/{strategy}"));
     let study = format!(
         "compare office.toml --policy {} --vary load=1,2,3 --metric wait.mean,delivery_time.p95 \
-         --replications 2 --report f",
+         --replications 2 --set length=30min --report f",
         policies.join(",")
     );
     dir.faxsim(&format!("{study} --figure-size 85x60")).expect_success();
@@ -141,9 +143,9 @@ fn chart_that_does_not_fit_is_split_into_parts_of_the_requested_size() {
     let means = fs::read_to_string(dir.path("f/charts/wait.mean.svg")).unwrap();
     assert!(policies.iter().all(|policy| means.contains(policy)), "all curves fit one figure");
     assert!(charts.contains(&"charts/server-load-part2.svg".to_owned()), "{charts:?}");
-    dir.faxsim(&format!("{study} --figure-size 60x45")).expect_success();
+    finished(dir.faxsim(&format!("{study} --figure-size 60x45")));
     assert!(dir.path("f/charts/wait.mean-part2.svg").exists());
-    dir.faxsim(&format!("{study} --figure-size 170x400")).expect_success();
+    finished(dir.faxsim(&format!("{study} --figure-size 170x400")));
     assert!(
         !dir.path("f/charts/server-load-part2.svg").exists(),
         "parts of another size are removed"
@@ -162,7 +164,7 @@ fn pdf_and_png_figures_require_the_pictures_feature() {
             assert!(fs::read(figure).unwrap().starts_with(magic_bytes));
         } else {
             let stderr = output.expect_error(2);
-            assert!(stderr.contains("cargo install --locked --features pictures"), "{stderr}");
+            assert_mentions(&stderr, &["--features pictures"]);
             assert!(!dir.path("study").exists());
         }
     }
@@ -171,7 +173,8 @@ fn pdf_and_png_figures_require_the_pictures_feature() {
 #[test]
 fn first_chart_of_varied_designs_has_them_all_under_the_policy_of_the_file() {
     let dir = TestDir::new(&site("hardened", 2));
-    let options = "--vary s.lines=1,2 --vary load=0.5,1 --metric calls.made --replications 2";
+    let options =
+        "--vary s.lines=1,2 --vary load=0.5,1 --metric calls.made --replications 2 --set length=1h";
     dir.faxsim(&format!("compare office.toml {options} --x load --report f")).expect_success();
     let svg = fs::read_to_string(dir.path("f/charts/calls.made.svg")).unwrap();
     assert!(

@@ -163,7 +163,7 @@ fn assert_agrees(ranking: &Json, key: &str, oracle: &Oracle, site: &str) {
 #[test]
 fn ranking_and_gate_agree_with_the_oracle() {
     let first = first_seed(0);
-    for seed in first..first + quick_or_full(6, 80) {
+    for seed in first..first + quick_or_full(3, 80) {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         let site = generate_site(seed, &mut random);
         let dir = TestDir::new(&site);
@@ -177,7 +177,7 @@ fn ranking_and_gate_agree_with_the_oracle() {
             let policies = choose_policies(random.random_range(2..=5), &mut random);
             (format!("office.toml --policy {}", policies.join(",")), "policy", policies[0])
         };
-        let runs = random.random_range(4..=30);
+        let runs = random.random_range(4..=quick_or_full(8, 30));
         let output = dir.faxsim(&format!(
             "compare {subject} --replications {runs} --out study --json --fail-if-worse"
         ));

@@ -8,7 +8,9 @@ use rand_chacha::ChaCha8Rng;
 use regex_lite::Regex;
 
 use super::alternatives::two_files;
+use super::{finished, json_of, texts};
 use crate::cli::{TestDir, file_names};
+use crate::support::size::first_if_quick;
 
 type Row = BTreeMap<String, String>;
 
@@ -34,36 +36,30 @@ pub(super) fn page(dir: &TestDir) -> String {
 }
 
 #[test]
-fn headline_names_the_winner_and_its_advantage_in_either_order() {
-    for policies in ["conventional,patent", "patent,conventional"] {
-        for (rate, advantage) in
-            [(75, "delivers faxes sooner"), (200, "delivers more faxes on time")]
-        {
-            let dir = TestDir::new(&one_busy_server(rate));
-            dir.faxsim(&format!(
-                "compare office.toml --policy {policies} --replications 20 --report study"
-            ))
-            .expect_success();
-            let page = page(&dir);
-            assert!(
-                page.contains(&format!("<h1>patent {advantage} than conventional.</h1>")),
-                "{page}"
-            );
-            assert_eq!(page.contains("No run had an undelivered"), rate < 120);
-            assert!(
-                !page.split("<details>").next().unwrap().contains("<table"),
-                "tables are folded"
-            );
-        }
+fn headline_names_the_winner_first_in_either_order_and_tables_are_folded() {
+    let heading = Regex::new("<h1>(.*?)</h1>").unwrap();
+    for (policies, rate, advantage) in [
+        ("conventional,patent", 75, "outgoing.delivery_time.p95"),
+        ("patent,conventional", 200, "outgoing.within(10 min)"),
+    ] {
+        let dir = TestDir::new(&one_busy_server(rate));
+        let command = format!("compare office.toml --policy {policies} --replications 5");
+        let study = json_of(&dir, &format!("{command} --report study"));
+        assert_eq!(texts(&study["rankings"][0]["behind"], "metric"), [advantage]);
+        let page = page(&dir);
+        let headline = &heading.captures(&page).unwrap()[1];
+        let positions = ["patent", "conventional"].map(|name| headline.find(name).unwrap());
+        assert!(positions.is_sorted(), "{headline}");
+        assert!(!page.split("<details>").next().unwrap().contains("<table"));
     }
 }
 
 #[test]
 fn chart_data_agree_with_the_metrics_of_the_same_runs() {
     let mut random = ChaCha8Rng::seed_from_u64(1);
-    for policy in ["patent", "hardened", "ranked"] {
+    for policy in first_if_quick(1, ["patent", "hardened", "ranked"]) {
         let dir = TestDir::new(&one_busy_server(random.random_range(80..200)));
-        let study = format!("compare office.toml --policy conventional,{policy} --replications 4");
+        let study = format!("compare office.toml --policy conventional,{policy} --replications 2");
         dir.faxsim(&format!("{study} --report study")).expect_success();
         dir.faxsim(&format!("{study} --metric waiting.mean --out plain")).expect_success();
 
@@ -96,10 +92,10 @@ fn queue_is_left_out_if_the_first_run_is_too_long_or_cannot_be_repeated() {
     let dir = TestDir::new(&one_busy_server(100));
     dir.faxsim(study).expect_success();
     let first = page(&dir);
-    dir.faxsim("merge study --report").expect_success();
+    finished(dir.faxsim("merge study --report"));
     assert!(has_queue(&dir) && page(&dir) == first);
     fs::remove_file(dir.path("study/scenario.toml")).unwrap();
-    dir.faxsim("merge study --report").expect_success();
+    finished(dir.faxsim("merge study --report"));
     assert!(!has_queue(&dir));
 }
 
@@ -113,7 +109,7 @@ fn panels_of_files_or_a_second_key_stand_side_by_side_in_one_figure() {
         let dir = two_files(&site, &site.replace("lines = 2", "lines = 3"));
         dir.faxsim(&format!(
             "compare {subject} --policy conventional,patent --vary load=0.5,1 --metric wait.mean \
-             --replications 2 --report study --figure-size 170x60"
+             --replications 2 --set length=1h --report study --figure-size 170x60"
         ))
         .expect_success();
         assert!(file_names(&dir.path("study")).iter().all(|name| !name.contains("wait.mean-part")));

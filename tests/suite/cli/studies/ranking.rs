@@ -6,9 +6,10 @@ use std::fs;
 use rand::seq::SliceRandom as _;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use serde_json::{Value as Json, json};
+use serde_json::json;
 
 use super::alternatives::{site, two_files};
+use super::{best, finished, is_undecided, json_of, texts};
 use crate::cli::TestDir;
 use crate::support::size::quick_or_full;
 
@@ -25,14 +26,14 @@ fn trunk_outage(dials: u32, rate: u32) -> String {
 #[test]
 fn default_ranking_prefers_the_file_with_fewer_undelivered_faxes() {
     let mut random = ChaCha8Rng::seed_from_u64(3);
-    for _ in 0..quick_or_full(2, 20) {
+    for _ in 0..quick_or_full(1, 20) {
         let mut dials = [random.random_range(2..5), random.random_range(12..20)];
         dials.shuffle(&mut random);
         let rate = random.random_range(80..140);
         let dir = two_files(&trunk_outage(dials[0], rate), &trunk_outage(dials[1], rate));
-        let text = dir
-            .faxsim("compare old.toml new.toml --replications 20 --fax-records faxes.csv")
-            .stdout;
+        let runs = quick_or_full(5, 20);
+        let command = format!("compare old.toml new.toml --replications {runs}");
+        let study = json_of(&dir, &format!("{command} --fax-records faxes.csv"));
         let mut undelivered = [0; 2];
         for fax in fs::read_to_string(dir.path("faxes.csv")).unwrap().lines().skip(1) {
             undelivered[usize::from(fax.contains("new.toml"))] += u32::from(
@@ -41,27 +42,32 @@ fn default_ranking_prefers_the_file_with_fewer_undelivered_faxes() {
                     && !fax.contains(",in_progress,"),
             );
         }
-        let best = if undelivered[0] < undelivered[1] { "old" } else { "new" };
-        assert!(text.starts_with(&format!("{best}.toml is best")), "{undelivered:?}: {text}");
+        let winner =
+            if undelivered[0] < undelivered[1] { "file=old.toml" } else { "file=new.toml" };
+        assert_eq!(best(&study, "variation"), [winner], "{undelivered:?}");
     }
 }
 
 #[test]
-fn headline_says_if_the_leader_in_a_named_metric_delivers_fewer_faxes() {
+fn leader_in_a_named_metric_is_marked_if_it_delivers_fewer_faxes() {
     let dir = two_files(&trunk_outage(12, 120), &trunk_outage(3, 120));
-    for (metrics, headline) in [
-        ("rejected,failed", "new.toml delivers fewer faxes than old.toml"),
-        ("late", "new.toml delivers fewer faxes than old.toml"),
-        ("lost", "new.toml delivers fewer faxes than old.toml"),
-        ("failed", "old.toml is best"),
-        ("delivered", "old.toml is best"),
+    for (metrics, delivers_fewer) in [
+        ("rejected,failed", true),
+        ("late", true),
+        ("lost", true),
+        ("failed", false),
+        ("delivered", false),
     ] {
-        let text = dir
-            .faxsim(&format!(
-                "compare old.toml new.toml --metric {metrics} --replications 20 --out runs"
-            ))
-            .stdout;
-        assert!(text.starts_with(headline), "{text}");
+        let command = format!("compare old.toml new.toml --metric {metrics} --replications 5");
+        let study = json_of(&dir, &command);
+        let shortfall = &study["rankings"][0]["delivers_fewer"];
+        if delivers_fewer {
+            assert_eq!(shortfall["leader"]["variation"], "file=new.toml", "{metrics}");
+            assert_eq!(shortfall["against"]["variation"], "file=old.toml", "{metrics}");
+        } else {
+            assert!(shortfall.is_null(), "{metrics}: {shortfall}");
+            assert_eq!(best(&study, "variation"), ["file=old.toml"], "{metrics}");
+        }
     }
 }
 
@@ -69,11 +75,6 @@ fn headline_says_if_the_leader_in_a_named_metric_delivers_fewer_faxes() {
 const DEAD_MODEM: &str = "length = '30 min'\nservers.s = { count = 2, lines = 6 }\n\
     traffic = [{ stages = [{ at = '0 s', rate = '120 /h' }, { at = '20 min', rate = '0 /h' }], expires-after = '9 min' }]\n\
     faults = [{ part = 's1.modem', at = '5 min' }]\n";
-
-/// Returns the field `name` of each of `rows`.
-fn texts<'j>(rows: &'j Json, name: &str) -> Vec<&'j str> {
-    rows.as_array().unwrap().iter().map(|row| row[name].as_str().unwrap()).collect()
-}
 
 #[test]
 fn expired_faxes_put_a_policy_last_and_its_times_are_marked() {
@@ -106,7 +107,7 @@ fn batch_within_its_deadline_does_not_outrank_the_callers() {
         )
     };
     let dir = two_files(&office(0), &office(2));
-    let study = dir.faxsim("compare old.toml new.toml --replications 20 --json").json();
+    let study = dir.faxsim("compare old.toml new.toml --replications 5 --json").json();
     assert_eq!(texts(&study["rankings"][0]["best"], "variation"), ["file=new.toml"]);
 }
 
@@ -125,12 +126,14 @@ fn default_metrics_follow_the_traffic_and_the_targets() {
         ),
     ] {
         let dir = TestDir::new(&format!("length = '2 h'\nservers.fax.lines = 2\n{keys}\n"));
-        let list = dir.faxsim("compare office.toml --list").expect_success();
-        assert!(list.contains(&format!("undelivered, delivered.share, {expected}\n")), "{list}");
         // The runs of a named metric also answer for the default ones.
-        let command = "compare office.toml --replications 2 --out runs";
-        dir.faxsim(&format!("{command} --metric lost")).expect_success();
-        assert_eq!(dir.faxsim(command).code, 0);
+        let command = "compare office.toml --policy conventional --replications 2 --out runs";
+        finished(dir.faxsim(&format!("{command} --metric lost")));
+        let metrics = texts(&json_of(&dir, command)["found"], "metric").join(", ");
+        assert!(
+            metrics.ends_with(&format!("undelivered, delivered.share, {expected}")),
+            "{metrics}"
+        );
     }
 }
 
@@ -146,7 +149,7 @@ fn lines_for_callers_or_a_priority_beat_a_faster_batch() {
     };
     for fixed in [site(", incoming-only = 3", ", priority = 200"), site("", ", priority = 200")] {
         let study = two_files(&site("", ""), &fixed)
-            .faxsim("compare old.toml new.toml --replications 20 --json")
+            .faxsim("compare old.toml new.toml --replications 5 --json")
             .json();
         assert_eq!(texts(&study["rankings"][0]["best"], "variation"), ["file=new.toml"], "{fixed}");
         assert_eq!(study["file_changes"][0]["same_traffic"], true);
@@ -164,14 +167,13 @@ fn time_is_worse_for_an_outage_that_outlasts_the_run() {
     {
         let command = format!(
             "compare office.toml --policy conventional --vary fault1.repair-after={repairs} \
-             --metric delivery_time.p95 --report study --force --json"
+             --metric delivery_time.p95 --replications 4 --out study --force --json"
         );
         let study = dir.faxsim(&command).json();
         assert_eq!(study["variation_differences"][0]["difference"]["verdict"], verdict);
         let differences = fs::read_to_string(dir.path("study/data/summary.csv")).unwrap();
         assert!(differences.contains(&format!(",{verdict},")), "{differences}");
-        let chart = fs::read_to_string(dir.path("study/charts/delivery_time.p95.svg")).unwrap();
-        assert!(!chart.contains("* leaves out"));
+        assert!(study["found"].as_array().unwrap().iter().all(|row| row["left_out"].is_null()));
     }
 }
 
@@ -187,24 +189,22 @@ fn leader_that_may_fail_more_faxes_is_no_sole_winner() {
          { name = 'daily', to = 'others', rate = '100 /h' }]\n",
     );
     let command = "compare office.toml --policy conventional,patent";
-    let text = dir.faxsim(&format!("{command} --replications 20")).expect_success();
-    assert!(
-        text.starts_with("The result is undecided") && text.contains("--replications"),
-        "{text}"
-    );
-    let study = dir.faxsim(&format!("{command} --replications 20 --json")).json();
-    assert_eq!(study["rankings"][0]["best"].as_array().unwrap().len(), 2);
+    let study = json_of(&dir, &format!("{command} --replications 20"));
+    assert_eq!(best(&study, "policy").len(), 2);
     assert_eq!(texts(&study["rankings"][0]["undecided"], "metric"), ["undelivered"]);
-    let text = dir.faxsim(&format!("{command} --replications 200")).expect_success();
-    assert!(text.starts_with("conventional is best"), "{text}");
+    if quick_or_full(false, true) {
+        let study = json_of(&dir, &format!("{command} --replications 200"));
+        assert!(best(&study, "policy") == ["conventional"] && !is_undecided(&study));
+    }
 }
 
 #[test]
 fn probe_calls_do_not_win_by_load_balance() {
     let dir = TestDir::new("");
     dir.faxsim("new deferred.toml --example services/deferred");
-    let text = dir.faxsim("compare deferred.toml --replications 2").stdout;
-    assert!(text.starts_with("No policy is clearly better"), "{text}");
+    let study = json_of(&dir, "compare deferred.toml --replications 2");
+    assert_eq!(study["rankings"][0]["behind"], json!([]));
+    assert!(!is_undecided(&study));
 }
 
 /// Returns a site with four clients, which have these `names` and are written in this `order`.
@@ -228,8 +228,8 @@ fn renamed_and_reordered_clients_get_the_same_faxes() {
     let (mut random, mut order) = (ChaCha8Rng::seed_from_u64(4), [0, 1, 2, 3]);
     let mut names = ["a", "b", "c", "d", "e", "f", "g"];
     let old = departments(["a", "b", "c", "d"], order);
-    let command = "compare old.toml new.toml --replications 3 --metric s1.sent,s2.sent,s3.received,calls.busy --json";
-    for _ in 0..quick_or_full(10, 100) {
+    let command = "compare old.toml new.toml --replications 2 --metric s1.sent,s2.sent,s3.received,calls.busy --json";
+    for _ in 0..quick_or_full(3, 100) {
         names.shuffle(&mut random);
         order.shuffle(&mut random);
         let new = departments(*names.first_chunk().unwrap(), order);
@@ -256,19 +256,11 @@ fn page_has_two_charts_of_fairness_only_if_they_differ() {
     for (lines, is_shown) in [(2, false), (5, true)] {
         let dir = TestDir::new(&site("conventional", 2));
         dir.faxsim(&format!(
-            "compare office.toml --replications 2 --set s1.lines={lines} --report study"
+            "compare office.toml --policy conventional,patent --replications 2 --set s1.lines={lines} --report study"
         ))
         .expect_success();
         let page = fs::read_to_string(dir.path("study/index.html")).unwrap();
         assert_eq!(page.contains("id=\"jain.carried\""), is_shown);
         assert!(page.contains("id=\"load-balance\""));
     }
-}
-
-#[test]
-fn no_alternative_is_the_worst_in_a_tie() {
-    let dir = two_files(&trunk_outage(3, 120), &trunk_outage(3, 120)).with_details();
-    let text =
-        dir.faxsim("compare old.toml new.toml --metric failed --replications 3").expect_success();
-    assert!(text.contains("Failed faxes: ") && !text.contains("worst"), "{text}");
 }

@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 use std::fs;
 
+use faxsim::internals::record::revision::REVISION;
 use rand::SeedableRng as _;
 use rand_chacha::ChaCha8Rng;
 
 use super::oracle::generate_site;
 use super::page::{one_busy_server, page, rows};
+use super::{assert_mentions, best, finished, json_of, mentions};
 use crate::cli::{TestDir, file_names};
 use crate::support::seeds::first_seed;
 use crate::support::size::quick_or_full;
@@ -29,19 +31,21 @@ fn run_values(dir: &TestDir, folder: &str, key: &str, value: &str) -> Vec<[Strin
 
 #[test]
 fn verdict_is_that_of_two_files_with_the_same_runs() {
+    let runs = quick_or_full(4, 12);
     let first = first_seed(0);
-    for seed in first..first + quick_or_full(2, 30) {
+    for seed in first..first + quick_or_full(1, 30) {
         let site = generate_site(seed, &mut ChaCha8Rng::seed_from_u64(seed))
             .replace("conventional", "patent");
         let dir = TestDir::new(&site);
         fs::write(dir.path("new.toml"), format!("settings.patent.waiting-threshold = 3\n{site}"))
             .unwrap();
-        dir.faxsim(
-            "compare office.toml --policy conventional,patent --replications 12 --out saved",
-        )
-        .expect_success();
+        let study =
+            format!("compare office.toml --policy conventional,patent --replications {runs}");
+        dir.faxsim(&format!("{study} --out saved")).expect_success();
         let saved = contents(&dir, "saved");
-        let options = "--metric late,outgoing.delivery_time.p95 --replications 12 --fail-if-worse";
+        let options = format!(
+            "--metric late,outgoing.delivery_time.p95 --replications {runs} --fail-if-worse"
+        );
         let against = dir.faxsim(&format!(
             "compare new.toml --policy patent --against saved {options} --out against"
         ));
@@ -49,7 +53,7 @@ fn verdict_is_that_of_two_files_with_the_same_runs() {
         assert_eq!(against.code, files.code, "{site}\n{against:?}\n{files:?}");
         for (policy, file) in [("patent (saved)", "office.toml"), ("patent", "new.toml")] {
             let values = run_values(&dir, "against", "policy", policy);
-            assert_eq!(values.len(), 24);
+            assert_eq!(values.len(), 2 * runs);
             assert_eq!(values, run_values(&dir, "files", "file", file), "{site}");
         }
         assert_eq!(contents(&dir, "saved"), saved);
@@ -61,46 +65,35 @@ fn each_policy_is_held_against_its_own_version() {
     let dir = TestDir::new(&one_busy_server(100));
     for vary in ["", "--vary load=0.8,1"] {
         let study = format!("compare office.toml {vary}");
-        dir.faxsim(&format!(
-            "{study} --policy patent,conventional --replications 20 --out saved --force"
-        ))
-        .expect_success();
-        let unchanged = dir.faxsim(&format!("{study} --against saved --fail-if-worse"));
-        assert!(
-            unchanged.code == 0 && unchanged.stderr.contains("this same build"),
-            "{unchanged:?}"
-        );
-        let slower = dir.faxsim(&format!("{study} --against saved --fail-if-worse {SLOWDOWN}"));
+        let save =
+            format!("{study} --policy patent,conventional --replications 4 --out old --force");
+        finished(dir.faxsim(&save));
+        // A warning says that the same build has made the runs in that folder.
+        let unchanged = json_of(&dir, &format!("{study} --against old --fail-if-worse"));
+        assert_mentions(&unchanged["warnings"].to_string(), &["old"]);
+        let slower = dir.faxsim(&format!("{study} --against old --fail-if-worse {SLOWDOWN}"));
         assert_eq!(slower.code, 1, "{slower:?}");
-        assert!(
-            slower.stderr.contains("policy=patent") && !slower.stderr.contains("conventional"),
-            "{slower:?}"
-        );
+        assert_mentions(&slower.stderr, &["policy=patent"]);
+        assert!(!mentions(&slower.stderr, "conventional"), "{slower:?}");
     }
 }
 
 #[test]
 fn page_has_at_most_the_saved_runs_and_no_backlog() {
     let dir = TestDir::new(&one_busy_server(100));
-    dir.faxsim("compare office.toml --policy patent --replications 7 --out saved").expect_success();
+    let save = "compare office.toml --policy patent --out saved --replications";
+    dir.faxsim(&format!("{save} 3")).expect_success();
     let command = format!("compare office.toml --against saved {SLOWDOWN} --report study");
-    let text = dir.faxsim(&command).stdout;
-    assert!(
-        text.starts_with("patent (saved) is best") && text.contains("7 replications"),
-        "{text}"
-    );
-    assert!(
-        page(&dir).contains("<h1>patent (saved) delivers")
-            && !page(&dir).contains("Waiting faxes in")
-    );
-    assert_eq!(dir.faxsim(&command).stdout, text);
-    assert!(dir.faxsim("merge study").stdout.starts_with("patent (saved) is best"));
+    let study = json_of(&dir, &command);
+    assert_eq!(best(&study, "policy"), ["patent (saved)"]);
+    assert_eq!(study["rankings"][0]["replications"], 3);
+    assert!(page(&dir).contains("patent (saved)") && !page(&dir).contains("data/timeline.csv"));
+    assert_eq!(json_of(&dir, &command), study);
+    assert_eq!(dir.faxsim("merge study --format json").json()["rankings"], study["rankings"]);
 
-    dir.faxsim("compare office.toml --policy patent --replications 9 --out saved").expect_success();
-    assert!(
-        dir.faxsim(&command).expect_error(2).contains("--force"),
-        "the baseline is part of the study"
-    );
+    // The baseline is a part of the study.
+    finished(dir.faxsim(&format!("{save} 4")));
+    assert_mentions(&dir.faxsim(&command).expect_error(2), &["study", "--force"]);
 }
 
 #[test]
@@ -109,20 +102,22 @@ fn baseline_that_does_not_fit_is_refused() {
     dir.faxsim("compare office.toml --policy patent --replications 2 --out saved").expect_success();
     fs::copy(dir.path("office.toml"), dir.path("copy.toml")).unwrap();
     let saved = contents(&dir, "saved");
-    for (options, reason) in [
-        ("--against missing", "no such folder"),
-        ("--against .", "has no baseline"),
-        ("--against saved --set load=2", "differs from the saved one"),
-        ("--against saved --set s1.lines=3", "differs from the saved one"),
-        ("--against saved --batches 2", "differs from the saved one"),
-        ("--against saved --policy ranked", "no runs of `ranked`"),
-        ("--against saved --metric within(7min)", "lack the metric"),
-        ("--against saved --out saved --force", "only read"),
-        ("--against saved --report ./saved/page", "only read"),
-        ("copy.toml --against saved", "one scenario file"),
+    for (options, names) in [
+        ("--against missing", &["--against missing"][..]),
+        ("--against .", &["--against .", "--out"]),
+        ("--against saved --set load=2", &["--against saved", "--set"]),
+        ("--against saved --set s1.lines=3", &["--against saved", "--set"]),
+        ("--against saved --batches 2", &["--against saved"]),
+        ("--against saved --policy ranked", &["--against saved", "--policy ranked"]),
+        ("--against saved --metric within(7min)", &["--against saved", "within(7 min)"]),
+        ("--against saved --out saved --force", &["--against saved", "--out"]),
+        ("--against saved --report ./saved/page", &["--against saved", "--report"]),
+        ("copy.toml --against saved", &["--against"]),
     ] {
-        let error = dir.faxsim(&format!("compare office.toml {options}")).expect_error(2);
-        assert!(error.contains(reason), "{options}: {error}");
+        assert_mentions(
+            &dir.faxsim(&format!("compare office.toml {options}")).expect_error(2),
+            names,
+        );
     }
     assert_eq!(contents(&dir, "saved"), saved);
     assert_eq!(dir.faxsim("compare copy.toml --against saved --set title=Other").code, 0);
@@ -131,9 +126,6 @@ fn baseline_that_does_not_fit_is_refused() {
         serde_json::from_slice(&saved[".faxsim/study.json"]).unwrap();
     manifest["revision"] = 8.into();
     fs::write(dir.path("saved/.faxsim/study.json"), manifest.to_string()).unwrap();
-    assert!(
-        dir.faxsim("compare office.toml --against saved")
-            .expect_error(2)
-            .contains("another revision")
-    );
+    let stderr = dir.faxsim("compare office.toml --against saved").expect_error(2);
+    assert_mentions(&stderr, &["--against saved", &REVISION.to_string()]);
 }

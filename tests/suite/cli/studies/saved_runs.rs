@@ -6,13 +6,16 @@ use std::fmt::Write as _;
 use std::fs::{self, OpenOptions};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
+use std::process::Output;
 
+use faxsim::internals::record::revision::REVISION;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use regex_lite::Regex;
 
+use super::{assert_mentions, finished, mentions, numbers_in};
 use crate::cli::{CommandOutput, TestDir, file_names};
-use crate::support::size::quick_or_full;
+use crate::support::size::{first_if_quick, quick_or_full};
 use crate::support::{programs, tools};
 
 const RING: &str = include_str!("../../../../examples/node.py");
@@ -23,9 +26,9 @@ const SITE: &str = "policy = 'patent'\nlength = '40 min'\nservers.fax = { count 
     clients.desk.server = 'fax1'\ntraffic = [{ name = 'sent', from = 'desk', rate = '50 /h' }]\n\
     targets = ['outgoing.delivery_time.mean <= 10 min']\n";
 
-/// A command of each kind that saves runs.
+/// A command of each kind that saves runs. The first two have journals, and the others a log.
 const COMMANDS: [&str; 4] = [
-    "compare office.toml --replications 2 --metric outgoing.delivery_time.mean,offered",
+    "compare office.toml --policy conventional,patent --replications 2 --metric outgoing.delivery_time.mean,offered",
     "failover office.toml --replications 2 --at 5min --for 20min --part fax1.modem",
     "plan office.toml --replications 3 --choose fax.lines=1..3",
     "plan office.toml --replications 3",
@@ -70,12 +73,24 @@ fn other_build(dir: &TestDir, program: &Path) -> PathBuf {
     copy
 }
 
+/// Takes the number of saved runs from the first note with a number, which on these sites is about them.
+fn with_saved_runs(output: Output) -> CommandOutput {
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    let mut notes = stderr.lines().filter(|line| line.starts_with("note: "));
+    let saved_runs = notes.find_map(|note| numbers_in(note).first().copied());
+    CommandOutput { saved_runs, ..output.into() }
+}
+
+fn run(dir: &TestDir, command_line: &str) -> CommandOutput {
+    run_with(dir, programs::faxsim_path().as_ref(), command_line)
+}
+
 fn run_with(dir: &TestDir, program: &Path, command_line: &str) -> CommandOutput {
     loop {
         match dir.command_for(program, command_line.split_whitespace()).output() {
             // A process that another test is starting may still hold the new copy open.
             Err(error) if error.kind() == std::io::ErrorKind::ExecutableFileBusy => {}
-            output => return output.unwrap().into(),
+            output => return with_saved_runs(output.unwrap()),
         }
     }
 }
@@ -101,7 +116,8 @@ fn set_node_limit(dir: &TestDir, limit: i32) {
 }
 
 fn run_node(dir: &TestDir, command_line: &str) -> CommandOutput {
-    dir.run(command_line.split_whitespace().chain(["--node", NODE]))
+    let mut command = dir.command(command_line.split_whitespace().chain(["--node", NODE]));
+    with_saved_runs(command.output().unwrap())
 }
 
 fn call_log(random: &mut ChaCha8Rng, calls: u32) -> String {
@@ -165,6 +181,16 @@ impl Input {
             self,
             Self::Prices | Self::PriceInOption | Self::Sizes | Self::Title | Self::Comment
         )
+    }
+
+    /// Returns the one of the [`COMMANDS`] that the quick size tries.
+    const fn quick_command(self) -> &'static str {
+        match self {
+            Self::Log | Self::PriceInOption => COMMANDS[1],
+            Self::ImageInOption | Self::Prices => COMMANDS[2],
+            Self::Sizes => COMMANDS[3],
+            _ => COMMANDS[0],
+        }
     }
 
     /// Writes a project, with this input in its first form or `edited`. Returns the options that
@@ -245,19 +271,19 @@ fn answer(output: &CommandOutput, folder: &str) -> (i32, String) {
 fn check_edit(input: Input, command: &str, seed: u64) {
     let dir = TestDir::new("");
     let has_page = !command.starts_with("plan") && seed % 2 == 1;
-    let run = |options: &str, folder: &str, force: &str| {
+    let ask = |options: &str, folder: &str, force: &str| {
         let output = if has_page { "--report" } else { "--out" };
         let line = format!("{command} {options} --json {output} {folder} {force}");
-        if input == Input::NodeModule { run_node(&dir, &line) } else { dir.faxsim(&line) }
+        if input == Input::NodeModule { run_node(&dir, &line) } else { run(&dir, &line) }
     };
     let context = format!("{input:?}, seed {seed}: {command}");
-    let first = run(&input.write_project(&dir, command, seed, false), "saved-folder", "");
+    let first = ask(&input.write_project(&dir, command, seed, false), "saved-folder", "");
     assert_ne!(first.code, 2, "{context}: {first:?}");
     let before = files_in(&dir, "saved-folder", |_| true);
 
     let options = input.write_project(&dir, command, seed, true);
-    let expected = answer(&run(&options, "empty-folder", ""), "empty-folder");
-    let mut second = run(&options, "saved-folder", "");
+    let expected = answer(&ask(&options, "empty-folder", ""), "empty-folder");
+    let mut second = ask(&options, "saved-folder", "");
     if input.is_simulated() {
         assert_ne!(answer(&first, "saved-folder"), expected, "{context}: the edit has no effect");
     } else {
@@ -282,7 +308,7 @@ fn check_edit(input: Input, command: &str, seed: u64) {
             files_in(&dir, "saved-folder", |_| true) == before,
             "{context}: a file has changed"
         );
-        second = run(&options, "saved-folder", "--force");
+        second = ask(&options, "saved-folder", "--force");
     }
     assert_eq!(answer(&second, "saved-folder"), expected, "{context}: {}", second.stderr);
     assert_eq!(results_in(&dir, "saved-folder"), results_in(&dir, "empty-folder"), "{context}");
@@ -294,14 +320,16 @@ fn second_command_answers_as_in_an_empty_folder_or_refuses() {
     let inputs = INPUTS.into_iter().filter(|input| has_python || *input != Input::NodeModule);
     for (index, input) in inputs.enumerate() {
         for seed in 0..quick_or_full(1, 4) {
-            // At the quick size, the commands take turns.
-            let commands =
-                COMMANDS.iter().cycle().skip(index).take(quick_or_full(2, COMMANDS.len()));
-            for command in commands {
+            for command in quick_or_full(vec![input.quick_command()], COMMANDS.to_vec()) {
                 check_edit(input, command, index as u64 + 100 * seed + seed % 2);
             }
         }
     }
+}
+
+/// Returns the [`COMMANDS`], or at the quick size one with a journal and one with a log.
+fn commands_of_each_store() -> Vec<&'static str> {
+    quick_or_full(vec![COMMANDS[0], COMMANDS[2]], COMMANDS.to_vec())
 }
 
 /// Changes the mean delivery times, and other fractions, in all saved runs of `folder`.
@@ -321,15 +349,15 @@ fn falsify_runs(dir: &TestDir, folder: &str) {
 
 #[test]
 fn same_build_repeats_no_saved_run_even_with_force() {
-    for command in COMMANDS {
+    for command in commands_of_each_store() {
         let dir = TestDir::new(SITE);
-        let first = dir.faxsim(&format!("{command} --json --out saved"));
+        let first = run(&dir, &format!("{command} --json --out saved"));
         assert_eq!(first.saved_runs, None);
         // A repetition would expose or replace these values.
         falsify_runs(&dir, "saved");
         let runs = files_in(&dir, "saved", has_runs);
         for force in ["", "--force"] {
-            let again = dir.faxsim(&format!("{command} --json --out saved {force}"));
+            let again = run(&dir, &format!("{command} --json --out saved {force}"));
             assert!(
                 again.code == first.code && again.stdout != first.stdout,
                 "{command}: {again:?}"
@@ -344,20 +372,20 @@ fn same_build_repeats_no_saved_run_even_with_force() {
 fn note_counts_the_saved_runs_that_were_used() {
     let dir = TestDir::new(SITE);
     let compare = "compare office.toml --policy conventional,patent --vary load=1,2 --out saved";
-    dir.faxsim(&format!("{compare} --replications 3")).expect_success();
+    run(&dir, &format!("{compare} --replications 3")).expect_success();
     // Each replication has two policies at two loads.
     for (replications, saved) in [(2, 2), (5, 3), (5, 5)] {
-        let output = dir.faxsim(&format!("{compare} --replications {replications}"));
+        let output = run(&dir, &format!("{compare} --replications {replications}"));
         assert_eq!(output.saved_runs, Some(4 * saved));
     }
-    assert_eq!(dir.faxsim("merge saved").saved_runs, Some(20));
-    for command in &COMMANDS[1..] {
+    assert_eq!(run(&dir, "merge saved").saved_runs, Some(20));
+    for command in first_if_quick(2, &COMMANDS[1..]) {
         let dir = TestDir::new(SITE);
-        dir.faxsim(&format!("{command} --out saved"));
+        run(&dir, &format!("{command} --out saved"));
         let files = files_in(&dir, "saved", has_runs);
         let runs = files.values().map(|text| text.lines().count() - 1).sum();
         assert_eq!(
-            dir.faxsim(&format!("{command} --out saved")).saved_runs,
+            run(&dir, &format!("{command} --out saved")).saved_runs,
             Some(runs),
             "{command}"
         );
@@ -368,10 +396,10 @@ fn note_counts_the_saved_runs_that_were_used() {
 fn another_build_uses_the_runs_that_it_reproduces() {
     let dir = TestDir::new(SITE);
     let other = other_build(&dir, programs::faxsim_path().as_ref());
-    for (index, command) in COMMANDS.iter().enumerate() {
+    for (index, command) in commands_of_each_store().into_iter().enumerate() {
         let folder = format!("saved{index}");
         let line = format!("{command} --json --out {folder}");
-        let first = dir.faxsim(&line);
+        let first = run(&dir, &line);
         let before = files_in(&dir, &folder, |_| true);
         let again = run_with(&dir, &other, &line);
         assert_eq!((again.code, &again.stdout), (first.code, &first.stdout), "{again:?}");
@@ -380,7 +408,7 @@ fn another_build_uses_the_runs_that_it_reproduces() {
         // The runs now look like those of a build with other code.
         falsify_runs(&dir, &folder);
         let refusal = run_with(&dir, &other, &line).expect_error(2);
-        assert!(refusal.contains("another build of faxsim made them"), "{refusal}");
+        assert_mentions(&refusal, &[&folder, "--force"]);
         let forced = run_with(&dir, &other, &format!("{line} --force"));
         assert_eq!((&forced.stdout, forced.saved_runs), (&first.stdout, Some(0)), "{command}");
         for (name, text) in files_in(&dir, &folder, |name| !has_runs(name)) {
@@ -395,7 +423,7 @@ fn sample_covers_each_policy_and_each_kind_of_failure() {
     let other = other_build(&dir, programs::faxsim_path().as_ref());
     let line = "failover office.toml --policy conventional,patent --replications 2 --at 5min \
                 --for 20min --out saved";
-    dir.faxsim(line);
+    run(&dir, line);
     let journal = read(&dir, "saved/.faxsim/journal-0-of-1.csv");
     let manifest: serde_json::Value = read(&dir, "saved/.faxsim/study.json").parse().unwrap();
     for (policy, part) in [("patent", ".modem'"), ("conventional", ".disk'"), ("patent", "fax2'")] {
@@ -410,7 +438,7 @@ fn sample_covers_each_policy_and_each_kind_of_failure() {
         }
         assert_ne!(changed, journal, "{policy}, {part}");
         write(&dir, "saved/.faxsim/journal-0-of-1.csv", changed);
-        assert!(run_with(&dir, &other, line).expect_error(2).contains("other results"));
+        assert_mentions(&run_with(&dir, &other, line).expect_error(2), &["journal-0-of-1.csv"]);
     }
 }
 
@@ -420,13 +448,12 @@ fn each_build_answers_for_the_runs_that_it_added() {
     let other = other_build(&dir, programs::faxsim_path().as_ref());
     let compare = "compare office.toml --policy patent --out saved";
     // The later runs must have this column too, although their command does not name it.
-    dir.faxsim(&format!("{compare} --replications 2 --metric within(7min)")).expect_success();
-    run_with(&dir, &other, &format!("{compare} --replications 4 --metric offered"))
-        .expect_success();
+    run(&dir, &format!("{compare} --replications 2 --metric within(7min)")).expect_success();
+    finished(run_with(&dir, &other, &format!("{compare} --replications 4 --metric offered")));
     let last = format!("{compare} --replications 4 --metric within(7min)");
-    let expected = dir.faxsim(&last.replace("saved", "empty")).expect_success();
-    assert_eq!(dir.faxsim(&last).expect_success(), expected);
-    assert_eq!(dir.faxsim(&format!("{last} --force")).saved_runs, Some(0));
+    let expected = run(&dir, &last.replace("saved", "empty")).expect_success();
+    assert_eq!(finished(run(&dir, &last)), expected);
+    assert_eq!(run(&dir, &format!("{last} --force")).saved_runs, Some(0));
 }
 
 #[test]
@@ -434,18 +461,20 @@ fn compiled_protocol_is_reused_only_by_its_build() {
     let dir = TestDir::new(&SITE.replace("patent", "ring"));
     let program = programs::example("own-protocol");
     let other = other_build(&dir, &program);
-    for (index, command) in COMMANDS.iter().enumerate() {
-        let line = format!("{command} --json --out saved{index}");
+    for (index, command) in commands_of_each_store().into_iter().enumerate() {
+        let line =
+            format!("{command} --json --out saved{index}").replace("conventional,patent", "ring");
         let first = run_with(&dir, &program, &line);
         assert!(run_with(&dir, &program, &line).saved_runs > Some(0));
         let refusal = run_with(&dir, &other, &line).expect_error(2);
-        assert!(refusal.contains("runs of `ring` from another build"), "{refusal}");
+        assert_mentions(&refusal, &[&format!("saved{index}"), "`ring`", "--force"]);
         let forced = run_with(&dir, &other, &format!("{line} --force"));
         assert_eq!((forced.stdout, forced.saved_runs), (first.stdout, Some(0)));
     }
     run_with(&dir, &program, "merge saved0").expect_error(2);
     // A program without the protocol can still show what one build has made.
-    assert!(dir.faxsim("merge saved0").stderr.contains("those of the code that made the runs"));
+    let merged = run(&dir, "merge saved0");
+    assert!(merged.code == 0 && mentions(&merged.stderr, "saved0"), "{merged:?}");
     let built_in = "compare office.toml --policy patent --replications 2 --out built-in";
     run_with(&dir, &program, built_in).expect_success();
     assert_eq!(run_with(&dir, &other, built_in).saved_runs, Some(2));
@@ -455,37 +484,37 @@ fn compiled_protocol_is_reused_only_by_its_build() {
 fn merge_accepts_shards_of_different_builds_whose_samples_agree() {
     let dir = TestDir::new(SITE);
     let other = other_build(&dir, programs::faxsim_path().as_ref());
-    for (index, command) in COMMANDS[..2].iter().enumerate() {
+    for (index, command) in first_if_quick(1, &COMMANDS[..2]).into_iter().enumerate() {
         let (whole, parts) = (format!("whole{index}"), format!("parts{index}"));
-        let code = dir.faxsim(&format!("{command} --out {whole}")).code;
-        dir.faxsim(&format!("{command} --out {parts} --shard 0/2")).expect_success();
-        run_with(&dir, &other, &format!("{command} --out {parts} --shard 1/2")).expect_success();
-        assert_eq!(dir.faxsim(&format!("merge {parts}")).code, code);
+        let code = run(&dir, &format!("{command} --out {whole}")).code;
+        run(&dir, &format!("{command} --out {parts} --shard 0/2")).expect_success();
+        finished(run_with(&dir, &other, &format!("{command} --out {parts} --shard 1/2")));
+        assert_eq!(run(&dir, &format!("merge {parts}")).code, code);
         assert_eq!(results_in(&dir, &parts), results_in(&dir, &whole));
         falsify_runs(&dir, &parts);
-        let refusal = dir.faxsim(&format!("merge {parts}")).expect_error(2);
-        assert!(refusal.contains("journal-1-of-2.csv has runs that now give other"), "{refusal}");
+        let refusal = run(&dir, &format!("merge {parts}")).expect_error(2);
+        assert_mentions(&refusal, &["journal-1-of-2.csv"]);
     }
 }
 
 #[test]
 fn forced_shard_discards_only_its_own_journal() {
     let Some(dir) = site_with_node() else { return };
-    let compare = "compare office.toml --policy ring --metric takeovers --replications 4";
+    let compare = "compare office.toml --policy ring --metric takeovers --replications 2";
     let shard = |options: &str| run_node(&dir, &format!("{compare} --out parts --shard {options}"));
-    shard("0/2").expect_success();
-    shard("1/2").expect_success();
+    finished(shard("0/2"));
+    finished(shard("1/2"));
     set_node_limit(&dir, -1);
-    assert!(shard("0/2").expect_error(2).contains("the node `ring`"));
+    assert_mentions(&shard("0/2").expect_error(2), &["`ring`"]);
     let second_journal = read(&dir, "parts/.faxsim/journal-1-of-2.csv");
-    shard("0/2 --force").expect_success();
+    finished(shard("0/2 --force"));
     assert_eq!(read(&dir, "parts/.faxsim/journal-1-of-2.csv"), second_journal);
     assert!(run_node(&dir, "merge parts").expect_error(2).contains(".faxsim/journal-1-of-2.csv"));
 
     let first_journal = read(&dir, "parts/.faxsim/journal-0-of-2.csv");
-    shard("1/2 --force").expect_success();
+    finished(shard("1/2 --force"));
     assert_eq!(read(&dir, "parts/.faxsim/journal-0-of-2.csv"), first_journal);
-    run_node(&dir, "merge parts").expect_success();
+    finished(run_node(&dir, "merge parts"));
     run_node(&dir, &format!("{compare} --out whole")).expect_success();
     assert_eq!(results_in(&dir, "parts"), results_in(&dir, "whole"));
 }
@@ -495,50 +524,51 @@ fn changed_log_gets_no_merge_and_no_answer_of_another_revision() {
     let dir = TestDir::new("");
     let options = Input::LogInOption.write_project(&dir, COMMANDS[0], 1, false);
     let line = format!("{} {options} --out saved", COMMANDS[0]);
-    dir.faxsim(&line);
-    let revision = faxsim::internals::record::revision::REVISION;
+    run(&dir, &line);
+
     let answers = read(&dir, "saved/.faxsim/answers.json");
-    let of_other_revision = answers.replace(&format!(": {revision},\n"), ": 9999,\n");
+    let of_other_revision = answers.replace(&format!(": {REVISION},\n"), ": 9999,\n");
     write(&dir, "saved/.faxsim/answers.json", of_other_revision);
-    assert!(dir.faxsim(&line).stderr.contains("saved answer"));
+    assert_mentions(&run(&dir, &line).stderr, &["9999", "saved"]);
     Input::LogInOption.write_project(&dir, COMMANDS[0], 1, true);
-    assert!(dir.faxsim(&line).expect_error(2).contains("different logs"));
+    assert_mentions(&run(&dir, &line).expect_error(2), &["saved", "--force"]);
     write(&dir, "saved/.faxsim/answers.json", answers);
-    assert!(dir.faxsim("merge saved").expect_error(2).contains("has changed since"));
+    assert_mentions(&run(&dir, "merge saved").expect_error(2), &["saved", "--force"]);
 }
 
 #[test]
 fn folder_shows_only_the_last_answer() {
     let compare = "compare office.toml --policy conventional,patent";
     let failover = "failover office.toml --at 5min --for 20min --part fax1.modem";
+    let first = "--replications 2";
     let requests = [
-        (compare, "--replications 2", "--replications 4 --metric calls.busy"),
-        (failover, "--replications 2", "--replications 3"),
+        (compare, "--replications 4 --metric calls.busy", "--report"),
+        (failover, "--replications 3", "--out"),
+        (compare, "--replications 4 --metric calls.busy", "--out"),
+        (failover, "--replications 3", "--report"),
     ];
-    for (command, first, second) in requests {
-        for output in ["--report", "--out"] {
-            let dir = TestDir::new(SITE);
-            dir.faxsim(&format!("{command} {first} --report saved"));
-            // The same request keeps its page.
-            dir.faxsim(&format!("{command} {first} --out saved"));
-            assert!(dir.path("saved/index.html").exists());
-            write(&dir, "saved/notes.txt", "mine");
-            dir.faxsim(&format!("{command} {second} {output} saved"));
-            dir.faxsim(&format!("{command} {second} {output} empty"));
-            write(&dir, "empty/notes.txt", "mine");
-            assert_eq!(results_in(&dir, "saved"), results_in(&dir, "empty"), "{command} {output}");
-        }
+    for (command, second, output) in first_if_quick(2, requests) {
+        let dir = TestDir::new(SITE);
+        run(&dir, &format!("{command} {first} --report saved"));
+        // The same request keeps its page.
+        run(&dir, &format!("{command} {first} --out saved"));
+        assert!(dir.path("saved/index.html").exists());
+        write(&dir, "saved/notes.txt", "mine");
+        run(&dir, &format!("{command} {second} {output} saved"));
+        run(&dir, &format!("{command} {second} {output} empty"));
+        write(&dir, "empty/notes.txt", "mine");
+        assert_eq!(results_in(&dir, "saved"), results_in(&dir, "empty"), "{command} {output}");
     }
 }
 
 #[test]
 fn edited_page_of_an_earlier_request_stays_with_a_note() {
     let dir = TestDir::new(SITE);
-    dir.faxsim(&format!("{} --report saved", COMMANDS[0])).expect_success();
+    run(&dir, &format!("{} --report saved", COMMANDS[0])).expect_success();
     let edited = read(&dir, "saved/index.html").replace("</h1>", "</h1>note");
     write(&dir, "saved/index.html", &edited);
-    let output = dir.faxsim(&format!("{} --out saved", COMMANDS[0].replace(" 2 ", " 3 ")));
-    assert!(output.code == 0 && output.stderr.contains("shows earlier results"), "{output:?}");
+    let output = run(&dir, &format!("{} --out saved", COMMANDS[0].replace(" 2 ", " 3 ")));
+    assert!(output.code == 0 && mentions(&output.stderr, "index.html"), "{output:?}");
     assert_eq!(read(&dir, "saved/index.html"), edited);
 }
 
@@ -563,7 +593,7 @@ fn no_command_deletes_or_replaces_its_input() {
     ];
     for (first, second, input) in cases {
         let dir = TestDir::new(SITE);
-        dir.faxsim(first);
+        run(&dir, first);
         write(&dir, "office.toml", SITE.replace("50 /h", "60 /h"));
         let (network, _) = SITE.split_once("traffic").unwrap();
         write(
@@ -572,8 +602,11 @@ fn no_command_deletes_or_replaces_its_input() {
             format!("{network}traffic = [{{ log = 'saved/data/xferfaxlog' }}]"),
         );
         let original = read(&dir, input);
-        let output = dir.faxsim(second);
-        assert!(output.code != 2 || output.stderr.contains("is an input"), "{second}: {output:?}");
+        let output = run(&dir, second);
+        assert!(
+            output.code != 2 || mentions(&output.stderr.replace('\\', "/"), input),
+            "{second}: {output:?}"
+        );
         assert_eq!(read(&dir, input), original, "{second}");
     }
 }
@@ -583,9 +616,9 @@ fn study_of_a_file_with_a_byte_order_mark_is_extended_from_its_own_copy() {
     let text = "\u{feff}length = '1 h'\nservers.fax.lines = 2\ntraffic = [{ rate = '9 /h' }]\n";
     let dir = TestDir::new(text);
     let options = "--policy conventional,patent --metric offered --out study";
-    dir.faxsim(&format!("compare office.toml {options} --replications 2")).expect_success();
+    run(&dir, &format!("compare office.toml {options} --replications 2")).expect_success();
     assert_eq!(fs::read_to_string(dir.path("study/scenario.toml")).unwrap(), text);
-    dir.faxsim(&format!("compare study/scenario.toml {options} --replications 3")).expect_success();
+    finished(run(&dir, &format!("compare study/scenario.toml {options} --replications 3")));
     let runs = fs::read_to_string(dir.path("study/data/runs.csv")).unwrap();
     assert_eq!(runs.lines().skip(1).count(), 2 * 3);
 }

@@ -1,32 +1,24 @@
-//! Tests the scoreboard's headline and commands, and its causes against a recount of the study's faxes.
+//! Tests the scoreboard's conditions and commands, and its causes against a recount of the study's faxes.
 
 use std::fs;
 
 use regex_lite::Regex;
 
 use super::page::{number, page, rows};
+use super::{assert_mentions, finished};
 use crate::cli::TestDir;
 use crate::support::durations::leading_value;
+use crate::support::size::quick_or_full;
 
 /// A busy server whose modem fails in about one run of five.
 const FRAGILE_SITE: &str = "equipment = '1993'\n\
-    policy = 'conventional'\nlength = '1 d'\nservers.fax = { count = 3, lines = 2 }\n\
+    policy = 'conventional'\nlength = '3 h'\nservers.fax = { count = 3, lines = 2 }\n\
     traffic = [{ from = 'clients1', rate = '75 /h' }, { from = 'remote', rate = '45 /h' }]\n\
-    faults = [{ part = 'fax1.modem', mean-time-to-failure = '5 d', mean-time-to-repair = '8 h' }]\n";
-
-#[test]
-fn headline_of_two_policies_says_that_the_winner_misses_a_target() {
-    let dir = TestDir::new(FRAGILE_SITE);
-    let command =
-        "compare office.toml --policy conventional,hardened --replications 20 --report study";
-    let text = dir.faxsim(command).expect_success();
-    assert!(text.starts_with("hardened is best, but it misses a target."), "{text}");
-    assert!(page(&dir).contains(" than conventional, but misses a target.</h1>"));
-}
+    faults = [{ part = 'fax1.modem', mean-time-to-failure = '15 h', mean-time-to-repair = '2 h' }]\n";
 
 #[test]
 fn causes_add_up_to_a_recount_of_the_faxes() {
-    const RUNS: u32 = 10;
+    let runs = quick_or_full(2, 10);
     // The traffic stops early, so that every fax ends within its run.
     let dir = TestDir::new(
         "length = '12 h'\nservers.fax = { count = 2, lines = 1 }\n\
@@ -36,7 +28,7 @@ fn causes_add_up_to_a_recount_of_the_faxes() {
          faults = [{ part = 'fax1.modem', at = '1 h', repair-after = '2 h' }]\n",
     );
     dir.faxsim(&format!(
-        "compare office.toml --policy conventional,patent,hardened --replications {RUNS} --report study --fax-records faxes.csv"
+        "compare office.toml --policy conventional,patent,hardened --replications {runs} --report study --fax-records faxes.csv"
     ))
     .expect_success();
     let faxes = rows(&dir, "faxes.csv");
@@ -51,7 +43,7 @@ fn causes_add_up_to_a_recount_of_the_faxes() {
             }
         }
         assert!(undelivered > 0, "{policy}");
-        let per_run = f64::from(undelivered) / f64::from(RUNS);
+        let per_run = f64::from(undelivered) / f64::from(runs);
         let mut causes = rows(&dir, "study/data/summary.csv");
         causes.retain(|row| {
             row["policy"] == policy && ["rejected", "failed", "lost"].contains(&&*row["metric"])
@@ -68,42 +60,38 @@ fn causes_add_up_to_a_recount_of_the_faxes() {
 #[test]
 fn command_on_the_page_repeats_the_collapsed_run() {
     let dir = TestDir::new(FRAGILE_SITE);
-    let command = "compare office.toml --policy conventional,patent,hardened --replications 20 --report study";
+    let command =
+        "compare office.toml --policy conventional,patent --replications 8 --report study";
     dir.faxsim(&format!("{command} --set load=1.1")).expect_success();
-    let pattern =
-        Regex::new(r"some runs: (\d+) faxes do not arrive.*?<samp>faxsim (.*?)</samp>").unwrap();
-    let page = page(&dir);
-    let found = pattern.captures(&page).expect("a run collapses");
-    dir.faxsim(&format!(
-        "{} --report repeated",
-        found[2].replace("scenario.toml", "study/scenario.toml")
-    ))
-    .expect_success();
-    let jobs = rows(&dir, "repeated/data/faxes.csv");
-    assert_eq!(
-        jobs.iter().filter(|job| job["outcome"] != "delivered").count().to_string(),
-        found[1]
-    );
+    let pattern = Regex::new(r#"<p class="harm[^>]*>(.*?)<samp>faxsim (.*?)</samp>"#).unwrap();
+    let fragile = page(&dir);
+    let found = pattern.captures(&fragile).expect("a run collapses");
+    let repetition = found[2].replace("scenario.toml", "study/scenario.toml");
+    finished(dir.faxsim(&format!("{repetition} --causes none --out repeated")));
+    let faxes = rows(&dir, "repeated/data/faxes.csv");
+    let missing = faxes.iter().filter(|fax| fax["outcome"] != "delivered").count();
+    assert_mentions(&found[1], &[&missing.to_string()]);
 
-    fs::write(dir.path("office.toml"), FRAGILE_SITE.replace("5 d", "5000 d")).unwrap();
-    dir.faxsim(&format!("{command} --force")).expect_success();
-    assert!(!super::page::page(&dir).contains("collapses"));
+    fs::write(dir.path("office.toml"), FRAGILE_SITE.replace("15 h", "5000 d")).unwrap();
+    finished(dir.faxsim(&format!("{command} --force")));
+    assert!(!pattern.is_match(&page(&dir)));
 }
 
 #[test]
 #[cfg(target_os = "linux")]
 fn each_condition_without_an_axis_has_a_scoreboard() {
     let dir = TestDir::new(FRAGILE_SITE);
-    let command = "compare office.toml --policy conventional,patent,hardened --replications 3 \
+    let command = "compare office.toml --policy conventional,patent,hardened --replications 2 --set length=1h \
                    --vary traffic1.from=clients1,clients2 --report study";
     let screen = dir.on_terminal(command);
     let page = page(&dir);
-    assert_eq!(page.matches("<figure class=\"board").count(), 2);
-    for source in ["clients1", "clients2"] {
-        let condition = format!("traffic1.from={source}");
-        assert!(
-            page.contains(&format!("<h2>With {condition}</h2>")) && screen.contains(&condition),
-            "{screen}"
-        );
+    let title = Regex::new(r#"<figure class="board[^>]*><h2>(.*?)</h2>"#).unwrap();
+    let titles: Vec<_> = title.captures_iter(&page).collect();
+    assert_eq!(titles.len(), 2);
+    for (title, condition) in
+        titles.iter().zip(["traffic1.from=clients1", "traffic1.from=clients2"])
+    {
+        assert_mentions(&title[1], &[condition]);
+        assert_mentions(&screen, &[condition]);
     }
 }

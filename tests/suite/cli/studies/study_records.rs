@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use crate::cli::TestDir;
+use crate::support::size::quick_or_full;
 
 const OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");
-const LENGTH_S: f64 = 36_000.0;
-const STUDY: &str = "compare office.toml --policy conventional,hardened --vary load=1,2 --replications 3 --metric rejected,offered";
+const LENGTH_S: f64 = 7_200.0;
+const STUDY: &str = "compare office.toml --policy conventional,hardened --vary load=1,2 --set length=2h --replications 2 --metric rejected,offered";
 
 type Row = BTreeMap<String, String>;
 
@@ -20,7 +21,8 @@ fn fax_records_add_up_to_the_metrics() {
     let dir = TestDir::new(OFFICE);
     dir.faxsim(&format!("{STUDY} --out study --fax-records faxes.csv")).expect_success();
     let (faxes, runs) = (read_rows(&dir, "faxes.csv"), read_rows(&dir, "study/data/runs.csv"));
-    assert_eq!(runs.len(), 2 * 2 * 3 * 2);
+    assert_eq!(runs.len(), 2 * 2 * 2 * 2);
+    assert!(runs.iter().any(|run| run["metric"] == "rejected" && run["value"] != "0"));
     for run in runs {
         let is_of_run =
             |fax: &&Row| ["load", "policy", "seed"].iter().all(|it| fax[*it] == run[*it]);
@@ -42,12 +44,14 @@ fn fax_records_add_up_to_the_metrics() {
 #[test]
 fn load_of_each_server_is_that_of_a_single_run() {
     let dir = TestDir::new(OFFICE);
-    dir.faxsim(&format!("{STUDY} --report study")).expect_success();
+    dir.faxsim(&format!("{STUDY} --out study")).expect_success();
     let rows = read_rows(&dir, "study/data/servers.csv");
-    assert_eq!(rows.len(), 2 * 2 * 3 * 3);
-    for servers in rows.chunks(3) {
+    assert_eq!(rows.len(), 2 * 2 * 2 * 3);
+    for servers in rows.chunks(3).step_by(quick_or_full(7, 1)) {
         let [load, policy, seed] = ["load", "policy", "seed"].map(|column| &servers[0][column]);
-        let options = format!("--seed {seed} --policy {policy} --set load={load} --causes none");
+        let options = format!(
+            "--seed {seed} --policy {policy} --set load={load} --set length=2h --causes none"
+        );
         dir.faxsim(&format!("run office.toml {options} --out run")).expect_success();
         let faxes = read_rows(&dir, "run/data/faxes.csv");
         for (in_study, in_run) in servers.iter().zip(read_rows(&dir, "run/data/servers.csv")) {

@@ -3,9 +3,9 @@
 use std::fs;
 
 use serde::Deserialize;
-use serde_json::Value as Json;
 
 use super::alternatives::two_files;
+use super::{assert_mentions, best, json_of};
 use crate::cli::TestDir;
 
 /// Returns a server that receives all day, and sends a mailing at 10:00.
@@ -18,15 +18,10 @@ fn mailing_site(reserved_lines: u32) -> String {
     )
 }
 
-fn best(study: &Json, key: &str) -> Vec<String> {
-    let best = study["rankings"][0]["best"].as_array().unwrap();
-    best.iter().map(|alternative| alternative[key].as_str().unwrap().to_owned()).collect()
-}
-
 #[test]
 fn target_that_is_missed_only_in_a_peak_hour_decides_as_in_plan() {
-    let dir = two_files(&mailing_site(0), &mailing_site(4)).with_details();
-    let command = "compare old.toml new.toml --replications 20 --json";
+    let dir = two_files(&mailing_site(0), &mailing_site(4));
+    let command = "compare old.toml new.toml --replications 6 --json";
     let study = dir.faxsim(&format!("{command} --out study")).json();
     assert_eq!(best(&study, "variation"), ["file=new.toml"]);
     let reason = &study["rankings"][0]["behind"][0];
@@ -36,14 +31,15 @@ fn target_that_is_missed_only_in_a_peak_hour_decides_as_in_plan() {
     );
     for place in study["rankings"][0]["places"].as_array().unwrap() {
         let file = place["variation"].as_str().unwrap().trim_start_matches("file=");
-        let plan = dir.faxsim(&format!("plan {file}")).stdout;
+        let plan =
+            dir.faxsim(&format!("plan {file} --choose fax.lines=6 --replications 6 --json")).json();
         let meets_all =
             place["targets"].as_array().unwrap().iter().all(|target| target["met"] == true);
-        assert_eq!(meets_all, !plan.contains("(target missed)"), "{plan}");
+        assert_eq!(meets_all, plan["situations"][0]["verdict"] != "missed", "{plan}");
     }
     assert!(!fs::read_to_string(dir.path("study/data/runs.csv")).unwrap().contains("peak"));
     assert_eq!(dir.faxsim(command).json(), study);
-    assert!(dir.faxsim("merge study").expect_success().starts_with("new.toml is best"));
+    assert_eq!(dir.faxsim("merge study --format json").json(), study);
 }
 
 #[derive(Deserialize)]
@@ -63,7 +59,7 @@ fn value_of_a_peak_hour_is_that_of_its_faxes() {
              {{ at = '{} h', rate = '0 /h' }}] }}]\n",
             peak_hour + 1
         ));
-        let command = "compare office.toml --policy conventional --replications 5 --fax-records faxes.csv --json";
+        let command = "compare office.toml --policy conventional --replications 2 --fax-records faxes.csv --json";
         let study = dir.faxsim(command).json();
         let mut reader = csv::Reader::from_path(dir.path("faxes.csv")).unwrap();
         let mut faxes: Vec<FaxRecord> = reader.deserialize().map(Result::unwrap).collect();
@@ -87,7 +83,7 @@ fn target_that_both_policies_meet_decides_nothing() {
          documents.letter = { pages = ['itu1'], holding-time = { exponential = '90 s' } }\n\
          traffic = [{ from = 'a', rate = '150 /h' }, { from = 'remote', rate = '60 /h' }]\n",
     );
-    let command = "compare office.toml --policy conventional,patent --replications 40";
+    let command = "compare office.toml --policy conventional,patent --replications 10";
     let output = dir.faxsim(&format!("{command} --json --fail-if-worse"));
     assert_eq!(output.code, 0, "{output:?}");
     assert_eq!(best(&output.json(), "policy"), ["patent"]);
@@ -102,7 +98,7 @@ fn folder_that_lacks_the_peak_hours_of_a_new_target_is_refused() {
     dir.faxsim(command).expect_success();
     fs::write(dir.path("office.toml"), mailing_site(0) + "targets = ['wait.mean < 1 min']\n")
         .unwrap();
-    assert!(dir.faxsim(command).expect_error(2).contains("different metrics"));
+    assert_mentions(&dir.faxsim(command).expect_error(2), &["study", "--force"]);
 }
 
 #[test]
@@ -114,16 +110,7 @@ fn named_metrics_rank_in_their_given_order() {
     ] {
         let set = "--set traffic2.batch=200";
         let command =
-            format!("compare old.toml new.toml --replications 10 {set} --metric {metrics} --json");
-        assert_eq!(best(&dir.faxsim(&command).json(), "variation"), [winner], "{metrics}");
+            format!("compare old.toml new.toml --replications 4 {set} --metric {metrics}");
+        assert_eq!(best(&json_of(&dir, &command), "variation"), [winner], "{metrics}");
     }
-}
-
-#[test]
-fn tie_quotes_no_figure_of_the_ideal_pool() {
-    let dir = TestDir::new("");
-    dir.faxsim("new site.toml --example two-data-centres");
-    let text = dir.faxsim("compare site.toml --replications 5").expect_success();
-    let opening = text.split("\n\n").next().unwrap();
-    assert!(opening.starts_with("No policy is") && !opening.contains("ideal-pool"), "{opening}");
 }

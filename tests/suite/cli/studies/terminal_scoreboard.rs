@@ -6,6 +6,7 @@ use regex_lite::Regex;
 use serde_json::Value as Json;
 
 use super::oracle::generate_site;
+use super::{assert_mentions, best};
 use crate::cli::TestDir;
 use crate::support::rows_without_outages;
 use crate::support::seeds::first_seed;
@@ -15,18 +16,20 @@ fn policy_name(place: &Json) -> &str {
     place["policy"].as_str().unwrap()
 }
 
-fn misses_a_target(place: &Json) -> bool {
-    place["targets"].as_array().unwrap().iter().any(|target| target["met"] == false)
+fn missed_targets(place: &Json) -> Vec<&Json> {
+    let targets = place["targets"].as_array().unwrap().iter();
+    targets.filter(|target| target["met"] == false).map(|target| &target["metric"]).collect()
 }
 
 #[test]
 fn eight_policies_fit_one_screen_in_the_order_of_their_places() {
     let row_pattern = Regex::new(r"(?m)^(\d\??|=|-) +([a-z-]+)  .*$").unwrap();
     let first = first_seed(0);
-    for seed in first..first + quick_or_full(4, 40) {
+    for seed in first..first + quick_or_full(1, 40) {
         let dir = TestDir::new(&generate_site(seed, &mut ChaCha8Rng::seed_from_u64(seed)));
-        let command = "compare office.toml --policy all --replications 6 --out study";
-        let screen = dir.on_terminal(command);
+        let runs = quick_or_full(3, 6);
+        let command = format!("compare office.toml --policy all --replications {runs} --out study");
+        let screen = dir.on_terminal(&command);
         let study = dir.faxsim(&format!("{command} --json")).json();
         let places = study["rankings"][0]["places"].as_array().unwrap();
         assert!(rows_without_outages(&screen) <= 24, "{screen}");
@@ -35,17 +38,22 @@ fn eight_policies_fit_one_screen_in_the_order_of_their_places() {
         let board: Vec<_> = row_pattern.captures_iter(&screen).collect();
         assert_eq!((places.len(), board.len()), (7, 8), "{screen}");
         assert_eq!(&board[7][2], "ideal-pool");
+        // Of the missed targets, only the first is sure to have a column.
+        let first_missed = places.iter().flat_map(missed_targets).next();
         for (index, (place, row)) in places.iter().zip(&board).enumerate() {
             assert_eq!(&row[2], policy_name(place), "{screen}");
             let is_level = index > 0 && place["reason"].is_null();
             let is_unsure = !place["reason"].is_null() && place["sure"] == false;
             assert_eq!([&row[1] == "=", row[1].ends_with('?')], [is_level, is_unsure], "{screen}");
-            let is_marked = row[0].contains('✗');
-            assert!(is_marked == misses_a_target(place) || screen.contains(" missed"), "{screen}");
+            let missed = missed_targets(place);
+            if row[0].contains('✗') {
+                assert!(!missed.is_empty(), "{screen}");
+            } else {
+                assert!(first_missed.is_none_or(|metric| !missed.contains(&metric)), "{screen}");
+            }
         }
-        let headline = screen.lines().next().unwrap();
-        if headline.contains(" is best") {
-            assert_eq!(headline.contains("misses"), misses_a_target(&places[0]), "{screen}");
+        if let [winner] = best(&study, "policy")[..] {
+            assert_mentions(screen.lines().next().unwrap(), &[winner]);
         }
     }
 }

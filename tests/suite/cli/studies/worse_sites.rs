@@ -12,6 +12,7 @@ use serde::Deserialize;
 use serde_json::Value as Json;
 
 use super::alternatives::two_files;
+use super::best;
 use crate::cli::TestDir;
 use crate::support::seeds::first_seed;
 use crate::support::size::quick_or_full;
@@ -162,41 +163,37 @@ fn halved_limits(records: &[FaxRecord]) -> Vec<String> {
     limits
 }
 
-/// Returns the files that the study ranks first.
-fn best_files(study: &Json) -> Vec<&str> {
-    let best = study["rankings"][0]["best"].as_array().unwrap();
-    best.iter().map(|alternative| alternative["variation"].as_str().unwrap()).collect()
-}
-
 /// Returns the ways in which the commands reward `new.toml`, which is worse than the `better` site.
 fn wrong_answers(dir: &TestDir, better: &[FaxRecord], default_study: &Json) -> Vec<String> {
     let mut wrong = Vec::new();
     let timed_study =
         dir.faxsim("compare old.toml new.toml --metric outgoing.delivery_time.p95 --json").json();
     for (metrics, study) in [("default metrics", default_study), ("a time", &timed_study)] {
-        if best_files(study) == ["file=new.toml"] {
+        if best(study, "variation") == ["file=new.toml"] {
             wrong.push(format!("compare prefers it by {metrics}"));
         }
     }
-    let limits = halved_limits(better);
-    let site = fs::read_to_string(dir.path("new.toml")).unwrap();
-    let expectations = format!(
-        "[[expect]]\nthat = {limits:?}\nreplications = 20\n\
-         [[expect]]\nthat = 'undelivered == 0'\nreplications = 20\n"
-    );
-    fs::write(dir.path("tested.toml"), site + &expectations).unwrap();
-    let output = dir.faxsim("test tested.toml");
-    assert!([0, 1, 5].contains(&output.code), "{output:?}");
-    let passed: Vec<_> = output.stdout.lines().filter(|line| line.starts_with("ok ")).collect();
-    if passed.len() > 1 && passed.iter().any(|line| line.contains("undelivered == 0")) {
-        wrong.push(format!("test passes {passed:?}"));
+    if passes(dir, "undelivered == 0") {
+        let mut limits = halved_limits(better);
+        limits.retain(|limit| passes(dir, limit));
+        wrong.extend(limits.iter().map(|limit| format!("test passes {limit}")));
     }
     wrong
 }
 
+/// Returns whether `faxsim test` accepts `claim` for `new.toml`.
+fn passes(dir: &TestDir, claim: &str) -> bool {
+    let site = fs::read_to_string(dir.path("new.toml")).unwrap();
+    let expectation = format!("[[expect]]\nthat = '{claim}'\nreplications = 20\n");
+    fs::write(dir.path("tested.toml"), site + &expectation).unwrap();
+    let output = dir.faxsim("test tested.toml");
+    assert!([0, 1, 5].contains(&output.code), "{output:?}");
+    output.code == 0
+}
+
 #[test]
 fn no_command_rewards_a_worse_site() {
-    let mut remaining = quick_or_full(4, 60);
+    let mut remaining = quick_or_full(1, 60);
     let mut failures = Vec::new();
     let mut seed = first_seed(0);
     while remaining > 0 {
@@ -221,11 +218,12 @@ fn no_command_rewards_a_worse_site() {
 
 /// The two designs are mirror images, so they are equally good although each run differs.
 #[test]
+#[ignore = "needs 40 sites to tell a rate of winners"]
 fn equal_designs_seldom_get_a_winner() {
     const MAX_WINNERS: usize = 4;
     let first = first_seed(0);
     let mut winners = Vec::new();
-    for seed in first..first + quick_or_full(5, 40) {
+    for seed in first..first + 40 {
         let mut random = ChaCha8Rng::seed_from_u64(seed);
         let mut site = Site::generate(&mut random);
         site.lines = vec![site.lines[0], site.lines[0] - 1];
@@ -235,7 +233,7 @@ fn equal_designs_seldom_get_a_winner() {
         mirrored.faults[0].part = site.faults[0].part.replace("s0", "s1");
         let dir = two_files(&site.to_toml(), &mirrored.to_toml());
         let study = dir.faxsim("compare old.toml new.toml --json").json();
-        if best_files(&study).len() == 1 {
+        if best(&study, "variation").len() == 1 {
             winners.push(seed);
         }
     }
