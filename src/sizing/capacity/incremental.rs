@@ -235,11 +235,11 @@ mod tests {
 
     #[test]
     fn incremental_answer_converges_to_the_batch_answer() {
-        let text = inbound_scenario(8, "120 /h", "redials = 0");
+        let text = inbound_scenario(4, "30 /h", "redials = 0");
         let expected = solve(&build_request(&text, &["calls.busy <= 5 %"], &[]));
         let mut planner = IncrementalPlanner::new(
             build_request(&text, &["calls.busy <= 5 %"], &[]),
-            vec![4, 8],
+            vec![2, 4],
             None,
         );
         assert!(planner.step().unwrap());
@@ -255,9 +255,9 @@ mod tests {
         while planner.step().unwrap() {}
         assert_eq!(planner.answer(), (expected, true));
         let [busy_signal_curve] = &planner.curves()[..] else { panic!("one target") };
-        // The points are (capacity, mean). More calls get a busy signal with 4 lines than with 8.
+        // The points are (capacity, mean). More calls get a busy signal with 2 lines than with 4.
         assert!(
-            busy_signal_curve[0].0 == 4 && busy_signal_curve[0].1 > busy_signal_curve[1].1,
+            busy_signal_curve[0].0 == 2 && busy_signal_curve[0].1 > busy_signal_curve[1].1,
             "{busy_signal_curve:?}"
         );
         // A second request for the same site needs no new runs.
@@ -265,7 +265,7 @@ mod tests {
         assert!(
             !IncrementalPlanner::new(
                 build_request(&text, &["calls.busy <= 5 %"], &[]),
-                vec![4, 8],
+                vec![2, 4],
                 Some(cache)
             )
             .step()

@@ -82,6 +82,8 @@ impl<'a> Confirmer<'a> {
             let case = CaseRuns {
                 key: peaks.case_key(),
                 scenario: peaks.scenario().clone(),
+                #[cfg(test)]
+                outline: super::tests::RunOutline::default(),
                 simulate: Box::new(|_, _, should_continue| peaks.simulate(should_continue)),
             };
             request.work_peaks = WorkPeaks::times(&runs.fetch(&case.list(1..2))?[0].value);
@@ -111,6 +113,8 @@ fn case_runs<'d>(
     CaseRuns {
         key: hash_of(&[&key, &complete_runs]),
         scenario: scenario.into_owned(),
+        #[cfg(test)]
+        outline: super::tests::RunOutline { columns: design.column_metrics(), first_seed: 0 },
         simulate: Box::new(move |_, replication, should_continue| {
             let mut values = design.run((number, replication), should_continue)?;
             if replication > complete_runs.max(PILOT_RUNS) {

@@ -39,6 +39,8 @@ mod runs;
 mod screening;
 mod sizer;
 mod sizing;
+#[cfg(test)]
+mod tests;
 mod voice;
 
 use std::rc::Rc;

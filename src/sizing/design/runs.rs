@@ -16,6 +16,8 @@ pub(super) struct CaseRuns<'r> {
     pub(super) key: String,
     pub(super) scenario: Scenario,
     pub(super) simulate: Simulate<'r>,
+    #[cfg(test)]
+    pub(super) outline: super::tests::RunOutline,
 }
 
 impl CaseRuns<'_> {
@@ -28,6 +30,13 @@ impl CaseRuns<'_> {
 pub(crate) struct SearchRun<'r> {
     case: &'r CaseRuns<'r>,
     replication: u32,
+}
+
+#[cfg(test)]
+impl SearchRun<'_> {
+    pub(super) const fn outline(&self) -> &super::tests::RunOutline {
+        &self.case.outline
+    }
 }
 
 impl KeyedRun for SearchRun<'_> {

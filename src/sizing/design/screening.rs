@@ -67,6 +67,8 @@ impl TimedTargets {
         CaseRuns {
             key: hash_of(&[&SimulatedSite(&scenario), &outage, &probes, &first_seed]),
             scenario,
+            #[cfg(test)]
+            outline: super::tests::RunOutline { columns: probes.to_vec(), first_seed },
             simulate: Box::new(move |scenario, replication, should_continue| {
                 let seed = first_seed + u64::from(replication);
                 let scenario = Scenario { seed, ..scenario.clone() };

@@ -96,6 +96,8 @@ impl VoiceGuard {
         let case = CaseRuns {
             key: hash_of(&[&"voice", &SimulatedSite(&scenario), &probes]),
             scenario,
+            #[cfg(test)]
+            outline: super::tests::RunOutline { columns: probes.to_vec(), first_seed: FIRST_SEED },
             simulate: Box::new(|scenario, replication, should_continue| {
                 let scenario =
                     Scenario { seed: FIRST_SEED + u64::from(replication), ..scenario.clone() };

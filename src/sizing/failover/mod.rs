@@ -4,6 +4,8 @@ mod decision;
 pub(crate) mod migrate;
 mod request;
 mod study;
+#[cfg(test)]
+mod tests;
 
 pub(crate) use self::request::CaseOptions;
 pub use self::request::FailoverRequest;

@@ -15,6 +15,8 @@ mod keyed_case;
 pub(crate) mod measurement;
 pub(crate) mod selection;
 mod splicing;
+#[cfg(test)]
+mod tests;
 pub(crate) mod year;
 
 use std::ops::Range;

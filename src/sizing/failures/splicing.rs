@@ -432,6 +432,7 @@ mod tests {
         use super::*;
 
         #[test]
+        #[ignore = "makes full runs in unoptimised code"]
         fn short_runs_have_the_means_of_full_runs() {
             let sites = quick_or_full(3_usize, 80);
             let first = u32::try_from(first_seed(0)).expect("the seed must be below 2^32");

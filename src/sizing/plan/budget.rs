@@ -5,11 +5,14 @@
 
 use std::cell::{Cell, RefCell};
 
+use super::source::PlanSource;
 use crate::analysis::error::AnalysisError;
 use crate::analysis::experiment::run_source::{KeyedRun, Measured, RunSource};
 use crate::analysis::store::RunStore;
 use crate::scenario::Scenario;
+use crate::sizing::capacity::{RunObservation, RunSpec};
 use crate::sizing::cases::evaluation::{FaxBudget, RunLimit};
+use crate::sizing::design::SearchRun;
 
 /// The answer gets the faxes of this many verdicts near a limit, and for `VERDICTS_PER_SEARCH` more for each key in each
 /// situation.
@@ -70,26 +73,45 @@ impl PlanBudget {
     }
 }
 
-/// Supplies runs from a store, and charges them to a budget.
+/// Supplies runs, and charges them to a budget.
 pub(super) struct BudgetedRuns<'a> {
     pub(super) store: &'a RunStore,
+    pub(super) source: &'a dyn PlanSource,
     pub(super) budget: &'a PlanBudget,
     /// Whether a spent budget ends the search with [`AnalysisError::Incomplete`].
     pub(super) is_optional: bool,
 }
 
-impl<R: KeyedRun> RunSource<R, R::Output, AnalysisError> for BudgetedRuns<'_> {
-    fn fetch(
-        &mut self,
-        purpose: &str,
-        runs: &[R],
-    ) -> Result<Vec<Measured<R::Output>>, AnalysisError> {
+impl BudgetedRuns<'_> {
+    fn charge(&self, purpose: &str, runs: &[impl KeyedRun]) -> Result<(), AnalysisError> {
         if self.is_optional && self.budget.is_spent() {
             return Err(AnalysisError::incomplete("the advice has reached its limit of runs"));
         }
         self.store.monitor.show_budget(self.budget.spent_fraction(), purpose);
         self.budget.stage.borrow_mut().charge(runs);
-        self.store.fetch(purpose, runs)
+        Ok(())
+    }
+}
+
+impl RunSource<RunSpec<'_>, RunObservation, AnalysisError> for BudgetedRuns<'_> {
+    fn fetch(
+        &mut self,
+        purpose: &str,
+        runs: &[RunSpec<'_>],
+    ) -> Result<Vec<Measured<RunObservation>>, AnalysisError> {
+        self.charge(purpose, runs)?;
+        self.source.trials(purpose, runs)
+    }
+}
+
+impl RunSource<SearchRun<'_>, Vec<Option<f64>>, AnalysisError> for BudgetedRuns<'_> {
+    fn fetch(
+        &mut self,
+        purpose: &str,
+        runs: &[SearchRun<'_>],
+    ) -> Result<Vec<Measured<Vec<Option<f64>>>>, AnalysisError> {
+        self.charge(purpose, runs)?;
+        self.store.results(purpose, runs)
     }
 }
 

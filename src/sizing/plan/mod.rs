@@ -22,6 +22,7 @@ mod parts;
 mod pilot_runs;
 mod present;
 mod search;
+mod source;
 #[cfg(test)]
 mod tests;
 mod work_peaks;
@@ -30,6 +31,7 @@ pub(crate) use self::answer::Answer;
 pub use self::answer::Plan;
 use self::budget::{BudgetedRuns, PlanBudget};
 use self::judge::Goal;
+use self::source::PlanSource;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::store::study::{check_replications, restart_note};
@@ -141,6 +143,14 @@ impl Analysis {
         &self,
         request: &PlanRequest,
     ) -> Result<Plan, AnalysisError> {
+        self.plan_with(request, &self.store)
+    }
+
+    fn plan_with(
+        &self,
+        request: &PlanRequest,
+        source: &dyn PlanSource,
+    ) -> Result<Plan, AnalysisError> {
         check_least_replications(request.replications)?;
         check_replications(request.replications.unwrap_or(0).into())?;
         let loaded = self.site();
@@ -179,6 +189,7 @@ impl Analysis {
             budget: &PlanBudget::new(&loaded.scenario, limit, searches),
             is_optional: false,
             analysis: self,
+            source,
             site: loaded,
             request,
             axes: &axes,
@@ -236,6 +247,7 @@ impl Analysis {
 #[derive(Clone, Copy)]
 struct PlanSearch<'a> {
     analysis: &'a Analysis,
+    source: &'a dyn PlanSource,
     site: &'a LoadedScenario,
     request: &'a PlanRequest,
     axes: &'a [Axis],
@@ -255,6 +267,7 @@ impl<'a> PlanSearch<'a> {
     const fn runs(&self) -> BudgetedRuns<'a> {
         BudgetedRuns {
             store: &self.analysis.store,
+            source: self.source,
             budget: self.budget,
             is_optional: self.is_optional,
         }

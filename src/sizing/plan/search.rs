@@ -4,7 +4,6 @@
 use std::fmt::Write as _;
 use std::ops::Add;
 
-use super::pilot_runs::PilotRuns;
 use super::{Answer, Plan, PlanSearch, with_free_settings};
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::base::words::capitalise;
@@ -131,12 +130,8 @@ impl PlanSearch<'_> {
             taken_over += takeovers.unwrap_or(0.0);
         }
         let mut failure = None;
-        let mut measure_load = |scenario: &Scenario| match self
-            .analysis
-            .store
-            .results("pilots", &[PilotRuns(scenario)])
-        {
-            Ok(runs) => Some(runs[0].value.iter().copied().map(PilotRuns::load_of).collect()),
+        let mut measure_load = |scenario: &Scenario| match self.source.offered_load(scenario) {
+            Ok(loads) => Some(loads),
             Err(error) => {
                 failure = Some(error);
                 None

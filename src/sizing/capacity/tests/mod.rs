@@ -2,10 +2,12 @@
 
 mod backlog;
 mod cost;
+pub(crate) mod erlang;
 mod properties;
 
 use std::convert::Infallible;
 
+use self::erlang::ErlangRuns;
 use super::resource::SizedResource;
 use super::*;
 use crate::analysis::experiment::run_source::KeyedRun as _;
@@ -49,6 +51,11 @@ pub(crate) fn solve(request: &CapacityRequest) -> CapacityPlan {
     plan_capacity(request, &mut source).unwrap()
 }
 
+/// Like [`solve`], but Erlang's formula answers the runs.
+pub(crate) fn solve_by_formula(request: &CapacityRequest) -> CapacityPlan {
+    plan_capacity::<Infallible>(request, &mut &ErlangRuns::new(0)).unwrap()
+}
+
 /// Returns a one-hour scenario with one server, `fax`, that has `lines` lines. Inbound calls of
 /// three minutes arrive at `rate`. `extra_toml` is appended to the traffic's table.
 pub(crate) fn inbound_scenario(lines: u32, rate: &str, extra_toml: &str) -> String {
@@ -79,8 +86,8 @@ fn only_identical_outages_share_their_runs() {
 fn required_lines_match_the_erlang_b_table() {
     // 180 calls an hour of three minutes each are 9 erlangs, which need 15 lines for 2 %
     // blocking.
-    let answer =
-        answer_for(&inbound_scenario(20, "180 /h", "redials = 0"), &["calls.busy <= 2 %"], &[]);
+    let site = inbound_scenario(20, "180 /h", "redials = 0");
+    let answer = solve_by_formula(&build_request(&site, &["calls.busy <= 2 %"], &[]));
     let formula = answer.formula.unwrap();
     assert_eq!((formula.name, formula.required), ("Erlang B", 15));
     assert!((formula.erlangs() - 9.0).abs() < 1e-9, "{}", formula.erlangs());

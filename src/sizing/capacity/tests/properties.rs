@@ -257,6 +257,7 @@ fn assert_agrees_with_erlang(seeds: std::ops::Range<u64>) {
 }
 
 #[test]
+#[ignore = "simulates whole searches in unoptimised code"]
 fn verdicts_and_capacities_agree_with_erlang() {
     assert_agrees_with_erlang(0..quick_or_full(1, 24));
 }
@@ -304,6 +305,7 @@ fn assert_total_outage_misses_targets(seed: u64) {
 }
 
 #[test]
+#[ignore = "simulates whole searches in unoptimised code"]
 fn total_outage_never_meets_targets() {
     for_seeds(0..quick_or_full(2, 30), assert_total_outage_misses_targets);
 }

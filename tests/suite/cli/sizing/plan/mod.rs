@@ -6,6 +6,7 @@ mod designs;
 mod estimates;
 mod formula;
 mod generated_offices;
+mod notes;
 mod questions;
 mod redials;
 mod replays;

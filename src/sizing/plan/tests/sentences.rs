@@ -1,29 +1,32 @@
 //! Tests the logic that selects the sentences of a capacity report. Most tests use both a scenario
-//! that must produce a sentence and one that must not.
+//! that must produce a sentence and one that must not. Erlang's formula answers the runs, apart from
+//! those of a few scripted calls.
 
+use super::{plan, request_for, servers};
 use crate::base::units::Span;
 use crate::report::origin::Command;
 use crate::sizing::capacity::CapacityRequest;
-use crate::sizing::capacity::tests::{answer_for, build_request, inbound_scenario, solve};
-use crate::sizing::report::capacity::costs;
-use crate::sizing::report::capacity::details::{
-    self, describe_formula, describe_headroom, describe_main_wait, describe_peak_hours,
+use crate::sizing::capacity::tests::erlang::{erlang_b, limit_that_needs, loss_site};
+use crate::sizing::capacity::tests::{
+    answer_for, build_request, inbound_scenario, solve, solve_by_formula,
 };
+use crate::sizing::report::capacity::costs;
+use crate::sizing::report::capacity::details::{self, describe_formula, describe_headroom};
 use crate::sizing::report::capacity::verdict::{self, describe_needed};
 use crate::sizing::report::page::capacity::{ScenarioSource, html};
 use crate::sizing::results::capacity::{CapacityPlan, Headroom, PlanningInput, Prices};
 use crate::sizing::results::plan_advice::PlanAdvice;
-use crate::tests::size::quick_or_full;
 
 const BUSY_SIGNAL_TARGET: [&str; 1] = ["calls.busy <= 2 %"];
 
-/// Like [`answer_for`], but the quick size tries only the site's present capacity.
-fn present_answer_for(text: &str, targets: &[&str], also: &[&str]) -> CapacityPlan {
-    let request = build_request(text, targets, also);
-    let loaded =
-        crate::scenario::parse("office.toml", text, &crate::scenario::Overrides::default());
-    let present = request.resource.capacity(&loaded.unwrap().scenario);
-    solve(&CapacityRequest { candidates: quick_or_full(vec![present], Vec::new()), ..request })
+/// Like [`answer_for`] with [`BUSY_SIGNAL_TARGET`], but Erlang's formula answers the runs.
+fn formula_answer_for(text: &str, also: &[&str]) -> CapacityPlan {
+    solve_by_formula(&build_request(text, &BUSY_SIGNAL_TARGET, also))
+}
+
+/// Returns a site that is offered 9 erlangs. By Erlang B, 15 lines block 2.0 % of them.
+fn nine_erlangs(lines: u32) -> String {
+    inbound_scenario(lines, "180 /h", "redials = 0")
 }
 
 fn headline(answer: &CapacityPlan) -> Vec<String> {
@@ -69,40 +72,58 @@ fn headline_reports_target_that_more_lines_cannot_meet() {
 
 #[test]
 fn a_borderline_result_is_inconclusive_with_its_margin() {
-    // By Erlang B, 15 lines block 2.0 % of 9 erlangs. A run starts idle and so blocks slightly
-    // less, which puts it close to the target of 1.6 %.
-    let borderline =
-        answer_for(&inbound_scenario(15, "180 /h", "redials = 0"), &["calls.busy <= 1.6 %"], &[]);
+    let borderline = formula_answer_for(&nine_erlangs(15), &[]);
     let message = headline(&borderline).join(" ");
     assert!(message.starts_with("It is inconclusive whether 15 lines are enough ("), "{message}");
-    assert!(message.contains(" % against a target of 98.4 %)"), "{message}");
-    assert!(
-        all_notes(&borderline)[0].contains(": the sampling error is ± "),
-        "{:?}",
-        all_notes(&borderline)
-    );
+    assert!(message.contains(" % against a target of 98 %)"), "{message}");
+    let notes = all_notes(&borderline);
+    assert!(notes[0].contains(": the sampling error is ± "), "{notes:?}");
+}
+
+#[test]
+fn borderline_size_is_reported_as_a_range() {
+    let site = loss_site(5.0, &servers(1, 4));
+    let request = request_for(erlang_b(9, 5.0)).replications(30);
+    let text = plan(&site, &request).to_text();
+    assert!(text.contains("too few: 9 or 10 are needed"), "{text}");
+    let text = plan(&site, &request.choose("fax.lines=4..14")).to_text();
+    let answer = text.lines().nth(1).unwrap();
+    assert!(answer.contains(" (95 % confidence). The minimum may be lower: "), "{text}");
+    assert!(answer.ends_with(" inconclusive."), "{text}");
+}
+
+#[test]
+fn bottom_of_a_range_is_not_called_the_number_needed() {
+    let text_for = |range: &str| {
+        let request = request_for(limit_that_needs(7, 4.0)).also("fax1 down for 1 h").choose(range);
+        let text = plan(&loss_site(4.0, &servers(2, 12)), &request).to_text();
+        text.split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    let text = text_for("fax.lines=11..12");
+    assert!(text.contains("Baseline at most 11 needed, at least 1 to spare"), "{text}");
+    let text = text_for("fax.lines=12..12");
+    assert!(text.contains("at most 12 needed") && !text.contains("just enough"), "{text}");
+    let text = text_for("fax.lines=1..12");
+    assert!(text.contains("Baseline 4 needed") && !text.contains("at most 4 needed"), "{text}");
+}
+
+#[test]
+fn size_without_the_faults_of_the_file_has_a_row() {
+    let fault = "faults = [{ part = 'fax1', at = '1 h', repair-after = '30 min' }]";
+    let site = loss_site(5.0, &format!("{}\n{fault}", servers(1, 12)));
+    let text = plan(&site, &request_for(limit_that_needs(9, 5.0))).to_text();
+    assert!(text.contains("\nWithout the file\u{2019}s faults  "), "{text}");
 }
 
 #[test]
 fn situations_that_miss_targets_come_first() {
-    let ample = inbound_scenario(40, "180 /h", "redials = 0");
-    assert_eq!(
-        headline(&present_answer_for(&ample, &BUSY_SIGNAL_TARGET, &["40 % more"])).join(" "),
-        "40 lines are enough, even with 40 % more faxes."
-    );
-    let growth = quick_or_full("100 % more", "300 % more");
-    let more = headline_for(
-        &inbound_scenario(20, "180 /h", "redials = 0"),
-        &BUSY_SIGNAL_TARGET,
-        &[growth],
-    );
-    assert!(more.starts_with(&format!("With {growth} faxes, 20 lines are too few: ")), "{more}");
+    let headline_with =
+        |lines, also| headline(&formula_answer_for(&nine_erlangs(lines), &[also])).join(" ");
+    assert_eq!(headline_with(40, "40 % more"), "40 lines are enough, even with 40 % more faxes.");
+    let more = headline_with(20, "300 % more");
+    assert!(more.starts_with("With 300 % more faxes, 20 lines are too few: "), "{more}");
     assert!(more.ends_with(" are needed. In the baseline, 20 lines are enough."), "{more}");
-    let fewer = headline_for(
-        &inbound_scenario(8, "180 /h", "redials = 0"),
-        &BUSY_SIGNAL_TARGET,
-        &["90 % fewer"],
-    );
+    let fewer = headline_with(8, "90 % fewer");
     assert!(fewer.ends_with(" are needed. With 90 % fewer faxes, 8 lines are enough."), "{fewer}");
 }
 
@@ -142,87 +163,11 @@ fn required_lines_are_compared_with_existing_lines() {
     assert_eq!(needed_text(4, &unreachable_target), ["needs another change first", ""]);
 }
 
-/// Returns a scenario in which two servers with `lines` lines each send faxes in calls of three
-/// minutes. The dialled number is busy with probability `busy`. `traffic_keys` is TOML that defines
-/// the arrivals.
-fn outgoing_scenario(lines: u32, busy: f64, traffic_keys: &str) -> String {
-    format!(
-        "length = \"3 h\"\n[servers.fax]\ncount = 2\nlines = {lines}\n[facsimiles.far]\nlines = 500\nbusy = {busy}\n\
-         [documents.letter]\npages = [\"itu1\"]\nholding-time = \"3 min\"\n[[traffic]]\nname = \"sent\"\n\
-         to = \"far\"\n{traffic_keys}"
-    )
-}
-
-const CONSTANT_RATE: &str = "rate = \"100 /h\"";
-
-/// Makes the scenario's image processing too fast to cause delays.
-fn with_fast_imaging(text: &str) -> String {
-    text.replace("count = 2", "count = 2\nimaging-rate = \"1 Gbit/s\"")
-}
-
-#[test]
-fn the_main_cause_of_waiting_is_named() {
-    let main_wait_for = |text: &str| {
-        let answer = present_answer_for(text, &[], &[]);
-        describe_main_wait(&answer.situations[0])
-    };
-    let outage = "[[faults]]\npart = \"fax1\"\nat = \"1 h\"\nrepair-after = \"1 h\"";
-    let slow = outgoing_scenario(20, 0.0, CONSTANT_RATE)
-        .replace("count = 2", "count = 2\nimaging-rate = \"20 kbit/s\"");
-    for (text, expected) in [
-        (outgoing_scenario(20, 0.2, CONSTANT_RATE), "a busy number or a retry"),
-        (outgoing_scenario(3, 0.0, CONSTANT_RATE), "a free line"),
-        (outgoing_scenario(20, 0.0, CONSTANT_RATE), "Outgoing faxes rarely have to wait"),
-        (
-            with_fast_imaging(&outgoing_scenario(20, 0.0, &format!("{CONSTANT_RATE}\n{outage}"))),
-            "because of an outage",
-        ),
-        (slow, "rendering"),
-    ] {
-        let message = main_wait_for(&text).unwrap();
-        assert!(message.contains(expected), "{message}");
-    }
-    assert_eq!(
-        main_wait_for(&inbound_scenario(20, "60 /h", "")),
-        None,
-        "there are no outgoing faxes"
-    );
-}
-
-#[test]
-fn peak_time_is_reported_only_for_varying_traffic() {
-    let peak_hours_for = |arrivals: &str| {
-        describe_peak_hours(&present_answer_for(&outgoing_scenario(20, 0.0, arrivals), &[], &[]))
-    };
-    let varying_rate = "stages = [{ at = \"00:00\", rate = \"10 /h\" }, { at = \"01:00\", rate = \"60 /h\" }, \
-               { at = \"02:00\", rate = \"5 /h\" }]";
-    assert_eq!(peak_hours_for(varying_rate).as_deref(), Some("Traffic peaks from 01:00 to 02:00"));
-    assert_eq!(peak_hours_for(CONSTANT_RATE), None, "the arrival rate is constant");
-}
-
-#[test]
-fn outage_notes_report_lost_and_stuck_faxes() {
-    let target = ["outgoing.within(10 min) >= 20 %"];
-    let busier = "40 % more: outgoing.within(10 min) >= 20 %";
-    let text = outgoing_scenario(20, 0.0, CONSTANT_RATE);
-    let outage_notes =
-        all_notes(&present_answer_for(&text, &target, &[busier, "server down at 01:00"]));
-    assert!(
-        outage_notes
-            .iter()
-            .any(|note| note.contains("faxes are lost") && note.contains("faxes are undelivered")),
-        "{outage_notes:?}"
-    );
-    // Without the outage, there are no notes.
-    assert_eq!(all_notes(&present_answer_for(&text, &target, &[busier])), [""; 0]);
-}
-
 #[test]
 fn formula_is_shown_only_where_it_applies() {
-    let formula_for =
-        |text: &str| describe_formula(&answer_for(text, &BUSY_SIGNAL_TARGET, &[])).unwrap();
+    let formula_for = |text: &str| describe_formula(&formula_answer_for(text, &[])).unwrap();
     let expected = "180 calls of 3 min 00 s in one hour are 9.0 erlangs. For this traffic, Erlang B gives 15 lines.";
-    let [heading, text] = formula_for(&inbound_scenario(20, "180 /h", "redials = 0"));
+    let [heading, text] = formula_for(&nine_erlangs(20));
     assert!(heading.ends_with(" agrees") && text == expected, "{heading}: {text}");
     let [_, text] = formula_for(&inbound_scenario(20, "180 /h", "redials = 9"));
     assert!(text.starts_with(expected), "{text}");
@@ -232,7 +177,9 @@ fn formula_is_shown_only_where_it_applies() {
         None
     );
     let broadcast = answer_for(
-        &outgoing_scenario(4, 0.0, "at = \"1 min\"\nbatch = 60"),
+        "length = '3 h'\nservers.fax = { count = 2, lines = 4 }\nfacsimiles.far.lines = 500\n\
+         documents.letter = { pages = ['itu1'], holding-time = '3 min' }\n\
+         traffic = [{ name = 'sent', to = 'far', at = '1 min', batch = 60 }]",
         &["outgoing.within(1 h) >= 100 %"],
         &[],
     );
@@ -242,54 +189,10 @@ fn formula_is_shown_only_where_it_applies() {
 }
 
 #[test]
-fn notes_report_failures_that_more_lines_cannot_prevent() {
-    let notes_for = |text: &str, target| all_notes(&present_answer_for(text, &[target], &[]));
-    let in_time = "outgoing.within(10 min) >= 95 %";
-    let expiring =
-        outgoing_scenario(1, 0.0, &format!("{CONSTANT_RATE}\nexpires-after = \"20 min\""));
-    let [expiry_note] = &notes_for(&expiring, in_time)[..] else {
-        panic!("expected exactly one note")
-    };
-    assert!(
-        expiry_note.starts_with("About ")
-            && expiry_note.ends_with("the time limit expired (`expires-after`)."),
-        "{expiry_note}"
-    );
-    let small_disk = outgoing_scenario(9, 0.0, CONSTANT_RATE)
-        .replace("count = 2", "count = 2\nlow-water = \"10 KiB\"\ndisk = \"30 KiB\"");
-    let [too_large_note] = &notes_for(&small_disk, in_time)[..] else {
-        panic!("expected exactly one note")
-    };
-    assert!(too_large_note.ends_with("too large for the disk (`disk`)."), "{too_large_note}");
-    let long_call_notes =
-        notes_for(&outgoing_scenario(20, 0.0, CONSTANT_RATE), "outgoing.within(2 min) >= 95 %");
-    let expected =
-        "A call takes 3 min 00 s on average: no number of lines delivers a fax within 2 minutes.";
-    assert_eq!(long_call_notes, [expected]);
-    assert_eq!(notes_for(&outgoing_scenario(20, 0.0, CONSTANT_RATE), in_time), [""; 0]);
-}
-
-#[test]
-fn notes_report_callers_who_redial_or_give_up() {
-    let notes_for = |redials, also: &[&str]| {
-        all_notes(&answer_for(&inbound_scenario(6, "120 /h", redials), &["blocked <= 90 %"], also))
-            .join(" ")
-    };
-    let redial_notes = notes_for("redials = 3", &[]);
-    assert!(
-        redial_notes.starts_with("Callers redial: ") && redial_notes.ends_with(" (`calls.busy`)."),
-        "{redial_notes}"
-    );
-    assert_eq!(notes_for("redials = 0", &[]), "");
-    let outage_notes = notes_for("redials = 0", &["server down at 00:30"]);
-    assert!(outage_notes.contains(" callers give up"), "{outage_notes}");
-}
-
-#[test]
 fn page_reports_sampling_error_of_borderline_results() {
-    let page_for = |text: &str, target| {
-        let request = build_request(text, &[target], &[]);
-        let answer = solve(&CapacityRequest { wants_curves: true, ..request });
+    let page_for = |text: &str| {
+        let request = build_request(text, &BUSY_SIGNAL_TARGET, &[]);
+        let answer = solve_by_formula(&CapacityRequest { wants_curves: true, ..request });
         let loaded =
             crate::scenario::parse("office.toml", text, &crate::scenario::Overrides::default());
         let diagram = crate::report::diagram::Diagram::of_site(&loaded.unwrap().scenario);
@@ -302,14 +205,13 @@ fn page_reports_sampling_error_of_borderline_results() {
             &[],
         )
     };
-    let conclusive = page_for(&three_callers(4), "calls.busy <= 2 %");
+    let conclusive = page_for(&nine_erlangs(30));
     assert!(
         conclusive.contains("<h2>Calls that get a busy signal</h2>")
             && !conclusive.contains("inconclusive"),
         "{conclusive}"
     );
-    let borderline =
-        page_for(&inbound_scenario(15, "180 /h", "redials = 0"), "calls.busy <= 1.6 %");
+    let borderline = page_for(&nine_erlangs(15));
     assert!(borderline.contains(": the sampling error is ± "), "{borderline}");
 }
 

@@ -1,0 +1,111 @@
+//! The notes of a plan on what its runs have shown. Most tests have both a site that must get a note and one
+//! that must not.
+
+use super::agreement::run;
+use crate::cli::TestDir;
+
+const CONSTANT_RATE: &str = "rate = '100 /h'";
+
+/// Returns a site in which two servers with `lines` lines each send faxes in calls of three minutes. `traffic`
+/// is TOML that defines the arrivals.
+fn outgoing_site(lines: u32, traffic: &str) -> String {
+    format!(
+        "length = '3 h'\nservers.fax = {{ count = 2, lines = {lines} }}\nfacsimiles.far.lines = 500\n\
+         documents.letter = {{ pages = ['itu1'], holding-time = '3 min' }}\n\
+         [[traffic]]\nname = 'sent'\nto = 'far'\n{traffic}"
+    )
+}
+
+/// Returns a site whose 6 lines are offered 6 erlangs of calls.
+fn incoming_site(redials: u32) -> String {
+    format!(
+        "length = '1 h'\nservers.fax.lines = 6\ndocuments.letter = {{ pages = ['itu1'], holding-time = '3 min' }}\n\
+         traffic = [{{ from = 'remote', rate = '120 /h', redials = {redials} }}]"
+    )
+}
+
+/// Returns the detailed text of a plan. `options` are separated by semicolons.
+fn details(site: &str, options: &str) -> String {
+    let output = run(&TestDir::new(site), "plan", &format!("--all;--replications=3;{options}"));
+    assert!([0, 1, 5].contains(&output.code), "{output:?}");
+    output.stdout
+}
+
+#[test]
+fn the_main_cause_of_waiting_is_named() {
+    let outage =
+        "--set=fax.imaging-rate=1 Gbit/s;--set=faults=[{part='fax1',at='1 h',repair-after='1 h'}]";
+    for (lines, options, expected) in [
+        (20, "--set=far.busy=0.2", "a busy number or a retry"),
+        (3, "", "a free line"),
+        (20, "", "Outgoing faxes rarely have to wait"),
+        (20, outage, "because of an outage"),
+        (20, "--set=fax.imaging-rate=20 kbit/s", "rendering"),
+    ] {
+        let text = details(&outgoing_site(lines, CONSTANT_RATE), options);
+        let mut waits = text.lines().filter(|line| line.contains(" wait"));
+        assert!(waits.any(|line| line.contains(expected)), "{expected}: {text}");
+    }
+    let text = details(&incoming_site(0), "");
+    assert!(!text.contains(" wait"), "there are no outgoing faxes: {text}");
+}
+
+#[test]
+fn peak_time_is_reported_only_for_varying_traffic() {
+    let varying_rate = "stages = [{ at = '00:00', rate = '10 /h' }, { at = '01:00', rate = '60 /h' }, \
+                        { at = '02:00', rate = '5 /h' }]";
+    let text = details(&outgoing_site(20, varying_rate), "");
+    assert!(text.contains("Traffic peaks from 01:00 to 02:00"), "{text}");
+    let text = details(&outgoing_site(20, CONSTANT_RATE), "");
+    assert!(!text.contains("Traffic peaks"), "{text}");
+}
+
+#[test]
+fn outage_notes_report_lost_and_stuck_faxes() {
+    let target = "--target=outgoing.within(10 min) >= 20 %";
+    for (situation, is_noted) in [("server down at 01:00", true), ("40 % more", false)] {
+        let text =
+            details(&outgoing_site(20, CONSTANT_RATE), &format!("{target};--also={situation}"));
+        for harm in ["faxes are lost", "faxes are undelivered"] {
+            assert_eq!(text.contains(harm), is_noted, "{text}");
+        }
+    }
+}
+
+#[test]
+fn notes_report_failures_that_more_lines_cannot_prevent() {
+    let in_time = "--target=outgoing.within(10 min) >= 95 %";
+    let cases = [
+        (
+            1,
+            format!("{in_time};--set=sent.expires-after=20 min"),
+            "the time limit expired (`expires-after`).",
+        ),
+        (
+            9,
+            format!("{in_time};--set=fax.low-water=10 KiB;--set=fax.disk=30 KiB"),
+            "too large for the disk (`disk`).",
+        ),
+        (
+            20,
+            "--target=outgoing.within(2 min) >= 95 %".to_owned(),
+            "A call takes 3 min 00 s on average: no number of lines delivers a fax within 2 minutes.",
+        ),
+    ];
+    let unharmed = details(&outgoing_site(20, CONSTANT_RATE), in_time);
+    for (lines, options, note) in cases {
+        let text = details(&outgoing_site(lines, CONSTANT_RATE), &options);
+        assert!(text.contains(note) && !unharmed.contains(note), "{note}: {text}\n{unharmed}");
+    }
+}
+
+#[test]
+fn notes_report_callers_who_redial_or_give_up() {
+    let target = "--target=blocked <= 90 %";
+    for redials in [3, 0] {
+        let text = details(&incoming_site(redials), target);
+        assert_eq!(text.contains("Callers redial: "), redials > 0, "{text}");
+    }
+    let text = details(&incoming_site(0), &format!("{target};--also=server down at 00:30"));
+    assert!(text.contains(" callers give up"), "{text}");
+}
