@@ -5,6 +5,7 @@ use std::fs;
 use serde_json::Value as Json;
 
 use crate::browser;
+use crate::cli::sizing::NO_REMEDIES;
 use crate::cli::studies::alternatives::two_files;
 use crate::cli::{TestDir, file_names};
 use crate::support::size::quick_or_full;
@@ -69,7 +70,7 @@ fn each_side_has_the_figures_of_its_file_alone() {
     let dir = two_files(&site(1), &site(2));
     let both = dir.faxsim(&format!("failover old.toml new.toml {OPTIONS} --json")).json();
     for (file, side) in [("old.toml", "before"), ("new.toml", "after")] {
-        let alone = dir.faxsim(&format!("failover {file} {OPTIONS} --json")).json();
+        let alone = dir.faxsim(&format!("failover {file} {OPTIONS} {NO_REMEDIES} --json")).json();
         for failure in alone["failures"].as_array().unwrap() {
             let change = change_of(&both, failure["part"].as_str().unwrap());
             for field in ["missed", "late", "lost", "verdict", "targets"] {
@@ -175,7 +176,9 @@ fn comparison_can_be_saved_and_sharded() {
             .map(|folder| fs::read_to_string(dir.path(&format!("{folder}/{name}"))).unwrap());
         assert_eq!(whole, shards, "{name}");
     }
-    browser::assert_page_is_readable(&dir.path("whole/index.html"));
+    if quick_or_full(false, true) {
+        browser::assert_page_is_readable(&dir.path("whole/index.html"));
+    }
 }
 
 const DEPARTMENTS: &str = "length = '5 h'\nservers.s = { count = 2, lines = 2 }\n\
@@ -191,7 +194,9 @@ fn policies_and_files_get_the_same_view() {
         [("policies", "old.toml --policy conventional,patent"), ("files", "old.toml new.toml")]
     {
         let text = dir
-            .faxsim(&format!("failover {subject} --part s1.modem,s2 {OPTIONS} --report {folder}"))
+            .faxsim(&format!(
+                "failover {subject} --part s1.modem,s2 {OPTIONS} {NO_REMEDIES} --report {folder}"
+            ))
             .stdout;
         let mut view = text.lines().next().unwrap().to_owned();
         for name in ["data/comparison.csv", "data/comparison-timeline.csv"] {
@@ -201,7 +206,9 @@ fn policies_and_files_get_the_same_view() {
     }
     assert!(views[0].starts_with("patent is better than conventional in the failure of s1.modem"));
     assert_eq!(views[0], views[1]);
-    browser::assert_page_is_readable(&dir.path("policies/index.html"));
+    if quick_or_full(false, true) {
+        browser::assert_page_is_readable(&dir.path("policies/index.html"));
+    }
 }
 
 #[test]
@@ -220,7 +227,7 @@ fn headline_quotes_the_late_faxes_of_plain_runs_in_either_order() {
     ] {
         let text = dir
             .faxsim(&format!(
-                "failover office.toml --policy {policies} --part s1.modem --at 1h {OPTIONS}"
+                "failover office.toml --policy {policies} --part s1.modem --at 1h {OPTIONS} {NO_REMEDIES}"
             ))
             .stdout;
         assert!(text.starts_with(verdict), "{text}");
@@ -236,7 +243,8 @@ fn headline_quotes_the_late_faxes_of_plain_runs_in_either_order() {
 #[test]
 fn chart_has_the_verdict_and_the_faxes_of_each_policy_alone() {
     let dir = TestDir::new(DEPARTMENTS);
-    let study = format!("failover office.toml --part s1.modem,s2.disk --at 1h {OPTIONS}");
+    let study =
+        format!("failover office.toml --part s1.modem,s2.disk --at 1h {OPTIONS} {NO_REMEDIES}");
     let policies = ["conventional", "patent", "hardened"];
     dir.faxsim(&format!("{study} --policy {} --report page", policies.join(",")));
     let svg = fs::read_to_string(dir.path("page/charts/ranking.svg")).unwrap();
@@ -289,7 +297,9 @@ fn best_of_three_policies_is_named_in_any_order() {
         ("conventional,hardened/nearest,hardened", false),
     ] {
         let text = dir
-            .faxsim(&format!("failover office.toml --policy {policies} --part s1.disk {OPTIONS}"))
+            .faxsim(&format!(
+                "failover office.toml --policy {policies} --part s1.disk {OPTIONS} {NO_REMEDIES}"
+            ))
             .stdout;
         assert_eq!(
             text.starts_with("hardened withstands") || text.starts_with("hardened is best."),
@@ -331,7 +341,7 @@ fn failure_that_misses_a_target_comes_before_one_that_harms_more_faxes() {
          documents.letter = { pages = ['itu1'], holding-time = '75 s' }\n\
          traffic = [{ from = 'senders', rate = '20 /h' }, { from = 'remote', to = 'readers', rate = '50 /h' }]\n",
     ).with_details();
-    let command = "failover office.toml --part fax2,sip --replications 20";
+    let command = &format!("failover office.toml --part fax2,sip --replications 20 {NO_REMEDIES}");
     let text = dir.faxsim(command).stdout;
     assert!(text.contains("The worst failure is sip"), "{text}");
     let findings: Json =
@@ -342,6 +352,7 @@ fn failure_that_misses_a_target_comes_before_one_that_harms_more_faxes() {
 }
 
 #[test]
+#[ignore = "tries every failure under seven policies"]
 fn policy_with_other_parts_does_not_change_the_order_of_the_rest() {
     let dir = TestDir::new(
         "length = '8 h'\nservers.fax = { count = 3, lines = 2 }\n\

@@ -115,7 +115,8 @@ fn identical_sets(scenario: &str, options: &str) -> Vec<String> {
 
 #[test]
 fn failures_are_ranked_and_agree_with_erlang_b() {
-    let output = failover(&TestDir::new(INBOUND), "--json");
+    let output =
+        failover(&TestDir::new(INBOUND), quick_or_full("--json|--replications|20", "--json"));
     assert_eq!(output.code, 1, "{output:?}");
     let findings = output.json();
     let missed: Vec<_> = failures(&findings).iter().map(|it| number(&it["undelivered"])).collect();
@@ -417,7 +418,11 @@ fn plan_calls_no_redundant_part_a_single_point() {
     {
         let also = format!("{part} down at 09:00 for 1 h");
         let options = ["--also", &also, "--set", "faults=[]", "--set", "drains=[]", "--json"];
-        let plan = dir.run(["plan", "office.toml", "--replications", "15"].iter().chain(&options));
+        let plan = dir.run(
+            ["plan", "office.toml", "--replications", quick_or_full("5", "15")]
+                .iter()
+                .chain(&options),
+        );
         assert_eq!(plan.json()["situations"][1]["remedy"]["limit"], limit, "{part}");
     }
 }

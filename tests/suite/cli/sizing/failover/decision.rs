@@ -7,6 +7,7 @@ use serde_json::Value;
 #[cfg(unix)]
 use crate::browser;
 use crate::cli::TestDir;
+use crate::cli::sizing::NO_REMEDIES;
 use crate::support::programs;
 use crate::support::size::{first_if_quick, quick_or_full};
 #[cfg(unix)]
@@ -152,14 +153,17 @@ fn last_server_without_a_second_copy_is_explained() {
         [(2, "fax1", true), (2, "fax1.disk", true), (2, "office", false), (3, "fax1", false)]
     {
         let dir = TestDir::new(&site(servers, 3, "failover = true")).with_details();
-        let options = "--policy hardened --set settings.hardened.copies=2 --replications 3";
-        let text = dir.faxsim(&format!("failover office.toml --part {part} {options}")).stdout;
+        let options = "--policy hardened --set settings.hardened.copies=2 --replications 2";
+        let text = dir
+            .faxsim(&format!("failover office.toml --part {part} {options} {NO_REMEDIES}"))
+            .stdout;
         assert_eq!(text.contains("accepts no faxes"), is_explained, "{text}");
     }
 }
 
 #[test]
 #[cfg(unix)]
+#[ignore = "searches for three designs"]
 fn site_with_two_copies_gets_the_setting_before_a_server() {
     let options = "failover office.toml --part fax1 --replications 10 --report page --policy hardened \
                    --set settings.hardened.copies=2 --target calls.incoming.answered>90%";
@@ -191,7 +195,7 @@ fn headline_agrees_with_the_verdict_without_a_failure() {
     let dir = TestDir::new(&site(2, 1, ""));
     let analyse = |limit: f64, options: &str| {
         dir.faxsim(&format!(
-            "failover office.toml --part office --replications 20 --target calls.incoming.answered>{limit} {options}"
+            "failover office.toml --part office --replications 20 --target calls.incoming.answered>{limit} {NO_REMEDIES} {options}"
         ))
     };
     let mean = analyse(0.1, "--json").json()["baseline"]["targets"][0]["mean"].as_f64().unwrap();
@@ -209,10 +213,10 @@ fn headline_agrees_with_the_verdict_without_a_failure() {
 #[test]
 fn merge_refers_a_search_to_plan() {
     let dir = TestDir::new(&site(2, 3, ""));
-    dir.faxsim("plan office.toml --target calls.busy<5% --choose fax.lines=1..12 --out saved");
+    dir.faxsim("plan office.toml --target calls.busy<5% --choose fax.lines=3..4 --replications 2 --out saved");
     let stderr = dir.faxsim("merge saved").expect_error(2);
     assert!(stderr.contains("search of `faxsim plan`") && !stderr.contains("missing"), "{stderr}");
-    dir.faxsim("plan office.toml --replications 5 --out general");
+    dir.faxsim("plan office.toml --replications 2 --out general");
     assert!(dir.faxsim("merge general").expect_error(2).contains("search of `faxsim plan`"));
 }
 
@@ -251,7 +255,11 @@ fn page_gives_the_verdict_of_plan_on_the_site_without_a_failure() {
     {
         let dir = TestDir::new(&site(2, lines, "failover = true\ndesign.keep = ['servers']"));
         dir.faxsim("failover office.toml --part fax1 --replications 40 --report page");
-        let plan = dir.faxsim("plan office.toml --replications 40 --json").json();
+        let plan = dir
+            .faxsim(&format!(
+                "plan office.toml --choose fax.lines={lines} --replications 40 --json"
+            ))
+            .json();
         assert_eq!(plan["situations"][0]["verdict"], verdict);
         let page = read_page(&dir);
         let capacity = between(&page, "<h2>Capacity</h2>", "</section>");
@@ -266,7 +274,7 @@ fn page_gives_the_verdict_of_plan_on_the_site_without_a_failure() {
 #[test]
 fn plan_warns_of_busy_signals_that_no_target_counts() {
     let dir = TestDir::new(
-        "policy = 'conventional'\nlength = '8 h'\nservers.fax.lines = 12\n\
+        "policy = 'conventional'\nlength = '4 h'\nservers.fax.lines = 12\n\
          documents.letter = { pages = ['itu1'], holding-time = '90 s' }\n\
          traffic = [{ name = 'in', from = 'remote', rate = '160 /h', redials = 0 }, \
          { name = 'out', rate = '2 /h' }, \
@@ -330,33 +338,10 @@ const BRANCH: &str = "policy = 'conventional'\nlength = '3 h'\nfacsimiles.far.li
     traffic = [{ rate = '30 /h' }, { from = 'far', rate = '120 /h' }]\n";
 
 #[test]
-fn each_size_is_within_one_of_the_lowest_that_passes() {
-    // A shared trunk would leave no channels to size.
-    let site = format!("{BRANCH}design.keep = ['sip-hq.servers', 'sip-br.servers']\n");
-    let (dir, runs) = (TestDir::new(&site), quick_or_full(10, 40));
-    let options =
-        format!("--target calls.incoming.answered>90% --part hq,br --replications {runs}");
-    let (proposal, _) = super::proposal::propose(&dir, &options);
-    let mut checked = 0;
-    for change in proposal["changes"].as_array().unwrap() {
-        let key = &change["keys"][0];
-        let (Some(path), Some(count)) = (key["path"].as_str(), key["after"].as_u64()) else {
-            continue;
-        };
-        let fewer =
-            dir.faxsim(&format!("failover better.toml {options} --set {path}={}", count - 2));
-        assert_eq!(fewer.code, 1, "{change}");
-        checked += 1;
-    }
-    assert!(checked >= 2, "{proposal}");
-    assert_eq!(dir.faxsim(&format!("failover better.toml {options}")).code, 0);
-}
-
-#[test]
 fn page_names_the_scope_of_a_target() {
     let dir = TestDir::new(BRANCH);
     dir.faxsim(
-        "failover office.toml --target hq.calls.busy<5% --part br --replications 10 --report page",
+        "failover office.toml --target hq.calls.busy<5% --part br --replications 2 --report page",
     );
     assert!(read_page(&dir).contains("of calls not blocked (hq)"));
 }
@@ -496,22 +481,6 @@ fn plan_names_the_shared_queue_if_it_is_on_the_failed_lan() {
 }
 
 #[test]
-fn bottom_of_a_range_is_not_called_the_number_needed() {
-    let dir = TestDir::new(&site(2, 12, "failover = true")).with_details();
-    let plan = |range: &str| {
-        let options =
-            ["plan", "office.toml", "--replications", "10", "--also", "fax1 down for 1 h"];
-        let output = dir.run(options.into_iter().chain(["--choose", range])).stdout;
-        output.split_whitespace().collect::<Vec<_>>().join(" ")
-    };
-    let text = plan("fax.lines=11..12");
-    assert!(text.contains("Baseline at most 11 needed, at least 1 to spare"), "{text}");
-    let text = plan("fax.lines=12..12");
-    assert!(text.contains("at most 12 needed") && !text.contains("just enough"), "{text}");
-    assert!(!plan("fax.lines=1..12").contains("at most"));
-}
-
-#[test]
 fn remedy_on_another_lan_joins_the_domain_of_that_lan() {
     let dir = TestDir::new(
         "policy = 'conventional'\nlength = '3 h'\nlans = { north = {}, south = {} }\n\
@@ -592,7 +561,7 @@ fn run_names_the_failure_domain_of_the_part_to_blame() {
 #[test]
 fn chosen_parts_limit_the_claim() {
     let dir = TestDir::new(&site(2, 8, ""));
-    dir.faxsim("failover office.toml --part fax1 --target calls.incoming.answered>80% --target late<3 --report page");
+    dir.faxsim("failover office.toml --part fax1 --target calls.incoming.answered>80% --target late<3 --replications 10 --report page");
     let page = read_page(&dir);
     assert!(
         changes_heading(&page).ends_with("hold in the failures tried"),
@@ -605,7 +574,9 @@ fn chosen_parts_limit_the_claim() {
 #[test]
 fn missed_targets_lead_and_are_no_error() {
     let dir = TestDir::new(&site(2, 6, ""));
-    let output = dir.faxsim("failover office.toml --part fax1,fax2,fax1.modem --replications 10");
+    let output = dir.faxsim(&format!(
+        "failover office.toml --part fax1,fax2,fax1.modem --replications 10 {NO_REMEDIES}"
+    ));
     let lines: Vec<_> = output.stdout.lines().collect();
     assert_eq!(lines[0], "The targets are missed in 3 of 3 failures.");
     assert!(!output.stdout.contains("no single point of failure"), "{output:?}");

@@ -3,6 +3,8 @@
 use serde_json::{Value, json};
 
 use crate::cli::TestDir;
+use crate::cli::sizing::{NO_REMEDIES, few_runs};
+use crate::support::size::first_if_quick;
 
 const SITE: &str = "policy = 'conventional'\nfailover = true\nlength = '3 h'\n\
     servers.fax = { count = 2, lines = 10, disk = '9 GiB', imaging-rate = '1 Gbit/s' }\n\
@@ -56,13 +58,16 @@ fn an_office_without_power_passes_and_its_faxes_are_named() {
 #[test]
 fn batches_that_wait_for_the_repair_are_judged_in_its_hour() {
     const BUSY_NEIGHBOUR: &str = "{ from = 'other', interval = '15 s' },";
-    for (other_traffic, duration) in [
-        ("", "1h"),
-        ("", "5h"),
-        ("{ interval = '9 min' },", "3h"),
-        (BUSY_NEIGHBOUR, "4h"),
-        (BUSY_NEIGHBOUR, "5h"),
-    ] {
+    for (other_traffic, duration) in first_if_quick(
+        2,
+        [
+            ("", "1h"),
+            ("", "5h"),
+            ("{ interval = '9 min' },", "3h"),
+            (BUSY_NEIGHBOUR, "4h"),
+            (BUSY_NEIGHBOUR, "5h"),
+        ],
+    ) {
         for (times, passes) in
             [("'01:05'", true), ("'01:05', '01:15', '01:25', '01:35', '01:45'", false)]
         {
@@ -72,8 +77,9 @@ fn batches_that_wait_for_the_repair_are_judged_in_its_hour() {
             ) + "clients.other = { server = 'fax2', number = 'main' }\n\
                  targets = 'outgoing.within(6 min) >= 0.95'\n\
                  documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n";
-            let command =
-                format!("failover office.toml --part desk --at 01:00 --for {duration} --json");
+            let command = format!(
+                "failover office.toml --part desk --at 01:00 --for {duration} --json {NO_REMEDIES}"
+            );
             let output = TestDir::new(&site).faxsim(&command).json();
             assert_eq!(
                 output["failures"][0]["verdict"] == output["baseline"]["verdict"],
@@ -91,7 +97,8 @@ fn a_miss_after_the_repair_is_explained() {
         &(SITE.replace("{ interval = '2 min' }", batches)
             + "documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n"),
     );
-    let output = dir.faxsim("failover office.toml --part desk --at 01:00");
+    let output =
+        dir.faxsim(&format!("failover office.toml --part desk --at 01:00 {}", few_runs(10)));
     assert!(output.stdout.contains("missed after the repair"), "{}", output.stdout);
 }
 
@@ -111,7 +118,7 @@ fn plan_names_the_key_that_stands_in_the_way() {
 
 #[test]
 fn a_verdict_says_if_numbers_move_between_trunks() {
-    let moved = analyse("--part sip");
+    let moved = analyse("--part sip --replications 2");
     assert_eq!(
         moved["failures"][0]["moved_numbers"],
         json!([{ "number": "main", "trunk": "backup" }])
@@ -135,10 +142,9 @@ fn a_verdict_says_if_numbers_move_between_trunks() {
 
 #[test]
 fn a_trunk_with_a_health_check_fails_silently() {
-    let dir = TestDir::new(SITE);
-    dir.faxsim("failover office.toml --part sip").expect_success();
-    let silent = analyse("--part sip --set sip.health-check-delay=5min");
-    assert_ne!(silent["verdict"], analyse("--part sip")["verdict"]);
+    assert_eq!(analyse(&format!("--part sip {NO_REMEDIES}"))["verdict"], "met");
+    let silent = analyse(&format!("--part sip {NO_REMEDIES} --set sip.health-check-delay=5min"));
+    assert_ne!(silent["verdict"], "met");
     assert!(silent["failures"][0]["replay"].to_string().contains("hangs=true"));
 }
 

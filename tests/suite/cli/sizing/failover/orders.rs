@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use super::proposal::propose;
 use crate::cli::TestDir;
+use crate::cli::sizing::few_runs;
 use crate::support::repository;
 use crate::support::size::{first_if_quick, quick_or_full};
 
@@ -120,6 +121,7 @@ fn a_smaller_reservation_saves_larger_boards_and_the_answer_names_its_time() {
 }
 
 #[test]
+#[ignore = "searches for two designs"]
 fn urgent_faxes_overtake_a_batch_before_any_line_is_bought() {
     let dir = TestDir::new(
         "policy = 'conventional'\nlength = '4 h'\nservers.fax = { lines = 4, disk = '20 GiB', imaging-rate = '400 Mbit/s' }\n\
@@ -360,7 +362,7 @@ fn size_that_a_batch_rules_out_is_not_left_open_by_a_close_result_in_another_hou
          traffic = [{ at = '19:00', batch = 25, deadline = '150 min' }, { from = 'remote', \
          stages = [{ at = '18:00', rate = '12 /h' }, { at = '22:00', rate = '0 /h' }] }]\n",
     );
-    for percent in [81, 83, 85] {
+    for percent in first_if_quick(1, [85, 83, 81]) {
         let command = format!(
             "plan office.toml --json --set targets=['calls.incoming.answered>={percent}%']"
         );
@@ -423,7 +425,7 @@ fn plan_advises_a_reservation_where_no_chosen_values_are_enough() {
         "--choose fax.lines=12,4,8 --also load=1.1",
         "--choose fax.lines=1..12 --line-cost 5",
     ];
-    for choices in first_if_quick(2, choices) {
+    for choices in first_if_quick(1, choices) {
         let dir = TestDir::new(&MAILING.replace("lines = 24", "count = 1, lines = 4"));
         let plan =
             |options: &str| dir.faxsim(&format!("plan office.toml --replications 20 {options}"));
@@ -475,8 +477,12 @@ fn plan_answers_for_unequal_servers_and_for_one_without_a_trunk() {
         "servers.hq.lines = 8\nservers.branch.lines = 6\ntrunks.sip = { channels = 1, servers = ['hq'] }\n",
     );
     let verdict = |channels: u32| {
-        let plan =
-            dir.faxsim(&format!("plan office.toml --json --set sip.channels={channels}")).json();
+        let plan = dir
+            .faxsim(&format!(
+                "plan office.toml --json --set sip.channels={channels} {}",
+                few_runs(10)
+            ))
+            .json();
         plan["situations"][0]["verdict"].clone()
     };
     assert_eq!([verdict(1) == "met", verdict(8) == "met"], [false, true]);

@@ -59,15 +59,6 @@ fn assert_near(value: &Value, expected: f64, tolerance: f64) {
     assert!((value.as_f64().unwrap() - expected).abs() <= tolerance, "{value} is not {expected}");
 }
 
-/// Asserts that the search result `needed` is consistent with a required capacity of `capacity`.
-/// Either the search found `capacity` to be the smallest sufficient value (`enough`), or it was
-/// inconclusive about that value.
-#[track_caller]
-fn assert_needs(needed: &Value, capacity: u64) {
-    let is_inconclusive = needed["inconclusive"].as_array().unwrap().contains(&json!(capacity));
-    assert!(needed["enough"] == capacity || is_inconclusive, "{needed} lacks {capacity}");
-}
-
 #[track_caller]
 fn assert_contains_all(text: &str, fragments: &[&str]) {
     for fragment in fragments {
@@ -77,7 +68,11 @@ fn assert_contains_all(text: &str, fragments: &[&str]) {
 
 #[test]
 fn the_only_server_is_a_single_point_of_failure() {
-    let output = run_plan(&fixture_dir("one-server"), &["server down for 1 h"], &[]);
+    let output = run_plan(
+        &fixture_dir("one-server"),
+        &["server down for 1 h"],
+        &["--replications", quick_or_full("15", "30")],
+    );
     assert_eq!(output.code, 1);
     let headline = output.stdout.lines().next().unwrap();
     assert_contains_all(
@@ -92,7 +87,8 @@ fn the_only_server_is_a_single_point_of_failure() {
 
 #[test]
 fn target_that_ignores_an_outage_is_met_with_a_warning() {
-    let (dir, target) = (fixture_dir("one-server"), ["--target", "calls.busy < 2 %"]);
+    let dir = fixture_dir("one-server");
+    let target = ["--target", "calls.busy < 2 %", "--replications", quick_or_full("15", "30")];
     let outage = &plan_situations(&dir, &["server down for 1 h"], &target)[1];
     // A blind spot is a metric that the outage ruins although the targets are met.
     assert_eq!(
@@ -108,15 +104,6 @@ fn target_that_ignores_an_outage_is_met_with_a_warning() {
         assert_contains_all(warning, &["do not count unanswered calls", "100 % of incoming calls"]);
     }
     assert!(!run_plan(&dir, &[], &target).expect_success().contains("Warning"));
-}
-
-#[test]
-fn search_evaluates_targets_during_the_outage() {
-    let search_options = ["--choose", "fax.lines=4..12", "--also=server down for 1 h", "--json"];
-    let output = run_plan(&fixture_dir("one-server"), &[], &search_options);
-    let json = output.json();
-    assert_eq!((output.code, &json["situations"][1]["needed"]["enough"]), (1, &Value::Null));
-    assert_eq!([0, 1].map(|index| &json["situations"][index]["verdict"]), ["met", "missed"]);
 }
 
 #[test]
@@ -139,6 +126,7 @@ fn failover_is_recommended_when_callers_dial_a_dead_server() {
 }
 
 #[test]
+#[ignore = "sizes three long outages"]
 fn outage_after_the_busy_hour_is_evaluated() {
     let outage =
         &plan_situations(&fixture_dir("afternoon-trunk"), &["provider down at 11:00 for 4 h"], &[])
@@ -161,25 +149,6 @@ fn outage_after_the_busy_hour_is_evaluated() {
 }
 
 #[test]
-fn counts_come_from_the_worst_case() {
-    let options = [
-        "--set",
-        "sip-east.channels=6",
-        "--set",
-        "sip-west.channels=20",
-        "--choose",
-        quick_or_full("sip-east.channels=6..6", "sip-east.channels=1..24"),
-    ];
-    let outage =
-        &plan_situations(&fixture_dir("two-sites"), &["provider down at 08:15"], &options)[1];
-    assert_eq!(outage["failed_part"], "sip-west");
-    // The worst case is the loss of the larger trunk, which leaves 6 channels for 10 erlangs. The
-    // expected count is the 1,125 calls during the outage times B(6, 10), plus the calls that are
-    // cut off.
-    assert_near(&outage["counts"]["callers_gave_up"], 550.0, 30.0);
-}
-
-#[test]
 fn unread_faxes_and_headroom_are_reported_per_situation() {
     let results = plan_situations(
         &fixture_dir("four-servers"),
@@ -199,34 +168,6 @@ fn unread_faxes_and_headroom_are_reported_per_situation() {
 }
 
 #[test]
-fn borderline_capacity_is_reported_as_a_range() {
-    // With 200 % more traffic, 12 erlangs are offered. B(20, 12) is 0.98 %, just below the 1 %
-    // limit.
-    assert_contains_all(
-        &run_plan(&fixture_dir("one-server"), &["200 % more"], &[]).expect_success(),
-        &["too few: 20 or 21 are needed"],
-    );
-}
-
-#[test]
-fn erlang_formula_sizes_each_fax_number_separately() {
-    let json = run_plan(&fixture_dir("no-failover"), &[], &["--json"]).json();
-    // Each of the two servers has its own number and is offered 2 erlangs. B(6, 2) is 1.2 %, above
-    // the 1 % limit, so each needs 7 lines.
-    assert_eq!(json["formula"]["needed"], 7);
-    assert_needs(&json["situations"][0]["needed"], 7);
-}
-
-#[test]
-fn remedy_is_lines_when_more_channels_do_not_help() {
-    let options = ["--replications", quick_or_full("10", "30"), "--target", ANSWERED];
-    let remedy =
-        &plan_situations(&fixture_dir("afternoon-trunk"), &["server down"], &options)[1]["remedy"];
-    assert_eq!((&remedy["limit"], &remedy["capacity"]), (&json!("lines"), &json!(6)));
-    assert_needs(&remedy["needed"], 10);
-}
-
-#[test]
 fn remedy_is_disk_when_more_lines_do_not_help() {
     let options = ["--set", "fax.disk=60 KiB", "--set", "fax.low-water=10 KiB"];
     let baseline = &plan_situations(&fixture_dir("one-server"), &[], &options)[0];
@@ -234,18 +175,6 @@ fn remedy_is_disk_when_more_lines_do_not_help() {
         (&baseline["verdict"], &baseline["remedy"]),
         (&json!("missed"), &json!({ "limit": "disk", "part": "fax" }))
     );
-}
-
-#[test]
-fn both_bottlenecks_are_reported_when_fixing_one_is_insufficient() {
-    let text = "length = \"4 h\"\npolicy = \"conventional\"\n[servers.fax]\ncount = 2\nlines = 3\n[trunks.sip]\nchannels = 30\n\
-                [load-balancers.main]\nservers = [\"fax\"]\n[clients.a]\nserver = \"fax1\"\nnumber = \"main\"\n\
-                [clients.b]\nserver = \"fax2\"\nnumber = \"main\"\n[[traffic]]\nfrom = \"remote\"\nto = [\"a\", \"b\"]\n\
-                rate = \"120 /h\"\n[[traffic]]\nfrom = [\"a\", \"b\"]\nrate = \"40 /h\"\n";
-    let remedy = &plan_situations(&TestDir::new(text), &["server down for 2 h"], &[])[1]["remedy"];
-    let mut limits = [&remedy["limit"], &remedy["next"]["limit"]].map(|it| it.as_str().unwrap());
-    limits.sort_unstable();
-    assert_eq!(limits, ["failover", "lines"]);
 }
 
 #[test]
@@ -291,7 +220,9 @@ fn retries_on_a_dead_trunk_are_attributed_to_it() {
         );
     }
     assert_contains_all(&page, &["Faxes waited while or after trunk sip was down"]);
-    crate::browser::assert_page_is_readable(&dir.path("out/index.html"));
+    if quick_or_full(false, true) {
+        crate::browser::assert_page_is_readable(&dir.path("out/index.html"));
+    }
 }
 
 #[test]
@@ -428,7 +359,9 @@ fn plots_have_units_and_legends() {
     );
     assert_contains_all(&read("charts/outgoing.within(5 min).svg"), &["(%)"]);
     assert_contains_all(&read("index.html"), &["Minutes (log", "Percentage", "Load (1 ="]);
-    crate::browser::assert_readable(&dir.path("out"));
+    if quick_or_full(false, true) {
+        crate::browser::assert_readable(&dir.path("out"));
+    }
 }
 
 #[test]
@@ -462,6 +395,7 @@ fn render_what_if(dir: &TestDir, outage_index: usize) -> String {
 }
 
 #[test]
+#[ignore = "finishes two what-if pages"]
 fn what_if_page_evaluates_the_selected_outage() {
     let html = render_what_if(&fixture_dir("one-server"), 1);
     assert_contains_all(

@@ -7,6 +7,8 @@ use faxsim::internals::engine::RandomStreams;
 use serde_json::Value as Json;
 
 use crate::cli::TestDir;
+use crate::cli::sizing::{NO_REMEDIES, few_runs};
+use crate::support::size::{first_if_quick, quick_or_full};
 
 /// Two servers with their own clients. The faxes follow.
 const SITE: &str = r#"
@@ -37,7 +39,7 @@ fn inbound(client: &str) -> String {
 }
 
 fn findings(scenario: &str, options: &str) -> Json {
-    let command = format!("failover office.toml --json --replications 2 {options}");
+    let command = format!("failover office.toml --json --replications 2 {NO_REMEDIES} {options}");
     TestDir::new(scenario).faxsim(command.trim_end()).json()
 }
 
@@ -48,7 +50,7 @@ fn missed(findings: &Json, part: &str) -> f64 {
 
 #[test]
 fn each_server_fails_in_the_peak_of_its_own_callers() {
-    for seed in 0..4 {
+    for seed in 0..quick_or_full(2, 4) {
         let random = &mut RandomStreams::new(seed, 0).stream("peaks");
         let hours = [1 + random.below(8), 12 + random.below(8)];
         let rates = [0; 2].map(|_| 40 + random.below(80));
@@ -149,10 +151,13 @@ fn shards_agree_with_one_analysis_of_several_peaks() {
     let scenario = SITE.to_owned() + &traffic;
     let dir = TestDir::new(&scenario);
     for shard in 0..2 {
-        let options = format!("--replications 2 --part a,b --out study --shard {shard}/2");
+        let options =
+            format!("--replications 2 {NO_REMEDIES} --part a,b --out study --shard {shard}/2");
         dir.faxsim(&format!("failover office.toml {options}")).expect_success();
     }
-    let resumed = "failover office.toml --replications 2 --part a,b --out study --json";
+    let resumed = &format!(
+        "failover office.toml --replications 2 {NO_REMEDIES} --part a,b --out study --json"
+    );
     assert_eq!(dir.faxsim(resumed).json(), findings(&scenario, "--part a,b"));
 }
 
@@ -168,6 +173,7 @@ fn mixed_site() -> TestDir {
 }
 
 #[test]
+#[ignore = "sizes four situations of a whole day"]
 fn plan_adds_a_situation_for_the_other_peak() {
     let options = ["--also", "a down for 2 h", "--also", "10 % more", "--replications", "20"];
     let arguments = ["plan", "office.toml", "--json", "--choose", "b.lines=4..12"];
@@ -206,7 +212,8 @@ fn a_server_fails_just_after_it_has_accepted_a_batch() {
          traffic = [{ rate = '20 /h' }, { from = 'desk1', at = '10:00', batch = 90 }]\n",
     );
     let verdict = |options: &str| {
-        dir.faxsim(&format!("failover office.toml --json --part fax1 {options}")).json()
+        dir.faxsim(&format!("failover office.toml --json --part fax1 {NO_REMEDIES} {options}"))
+            .json()
     };
     assert_eq!(verdict("--at 10:00")["verdict"], "met");
     let worst = verdict("");
@@ -220,6 +227,8 @@ fn a_server_fails_just_after_it_has_accepted_a_batch() {
             "plan",
             "office.toml",
             "--json",
+            "--choose",
+            "fax.lines=10",
             "--also",
             "fax1 down for 1 h",
             "--replications",
@@ -260,10 +269,15 @@ fn a_night_batch_does_not_hide_the_working_day() {
         traffic = [{ from = 'billing', at = '02:00', batch = 60 }, \
         { from = 'sales', stages = [{ at = '09:00', rate = '30 /h' }, { at = '12:00', rate = '0 /h' }] }]\n";
     assert_eq!(
-        TestDir::new(site).faxsim("failover office.toml --json --part wan").json()["verdict"],
+        TestDir::new(site)
+            .faxsim(&format!(
+                "failover office.toml --json --part wan {NO_REMEDIES} {}",
+                few_runs(10)
+            ))
+            .json()["verdict"],
         "missed"
     );
-    for time in ["", " at 10:00", " at Mon 10:00"] {
+    for time in first_if_quick(1, ["", " at 10:00", " at Mon 10:00"]) {
         let also = format!("wan down{time} for 1 h");
         let plan = TestDir::new(site)
             .run(["plan", "office.toml", "--json", "--replications", "10", "--also", &also])
@@ -285,7 +299,11 @@ fn a_repair_releases_one_batch_onto_the_next() {
     );
     for part in ["wan", "store"] {
         let verdict = |options: &str| {
-            dir.faxsim(&format!("failover office.toml --json --part {part} {options}")).json()["verdict"].clone()
+            dir.faxsim(&format!(
+                "failover office.toml --json --part {part} {NO_REMEDIES} {options}"
+            ))
+            .json()["verdict"]
+                .clone()
         };
         assert_eq!(
             [verdict("--at 12:00"), verdict("--at 11:35"), verdict("")],
@@ -306,8 +324,9 @@ fn a_long_batch_that_is_held_up_reaches_a_batch_hours_later() {
          { from = 'office', at = ['09:00', '15:00'], batch = 20, deadline = '20 min' }]\n",
     );
     for options in ["", "--at 06:00"] {
-        let findings =
-            dir.faxsim(&format!("failover office.toml --json --part wan {options}")).json();
+        let findings = dir
+            .faxsim(&format!("failover office.toml --json --part wan {NO_REMEDIES} {options}"))
+            .json();
         assert_eq!(
             [&findings["baseline"]["verdict"], &findings["verdict"]],
             ["met", "missed"],

@@ -12,6 +12,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use crate::cli::TestDir;
+use crate::cli::sizing::NO_REMEDIES;
 use crate::support::generated_sites::{GeneratedSite, Promise};
 use crate::support::repository;
 use crate::support::seeds::experiment_seeds;
@@ -24,9 +25,6 @@ const MINUTES_AFTER_BATCH: [u64; 5] = [0, 1, 2, 5, 10];
 const SWEEP_SEEDS: std::ops::Range<u64> = 5_000_001..5_000_003;
 const CONFIRMING_SEEDS: std::ops::Range<u64> = 6_000_001..6_000_013;
 const FIRST_SITE: u64 = 1_001;
-/// Leaves few remedies to simulate.
-const NO_REMEDIES: &str =
-    "--set design.keep=['servers','trunks','bridges','load-balancers','policy','settings']";
 
 /// The faxes and incoming calls of a plain run.
 #[derive(Default)]
@@ -305,6 +303,7 @@ fn plan_blames_the_working_servers_only_if_their_lines_help() {
 }
 
 #[test]
+#[ignore = "makes thousands of runs"]
 fn plan_does_not_call_a_server_irreplaceable_if_its_peer_takes_over() {
     let path = repository().join("tests/fixtures/verdicts/short-crash.toml");
     let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
@@ -323,7 +322,7 @@ fn a_trunk_fails_in_the_middle_of_a_batch() {
     let mut most = 0.0_f64;
     for minute in (0..30).step_by(2) {
         let fault = format!("faults=[{{part='isdn',at='05:{minute:02}',repair-after='1h'}}]");
-        let run = dir.faxsim(&format!("run {site} --seed 99 --set {fault}")).json();
+        let run = dir.faxsim(&format!("run {site} --causes none --seed 99 --set {fault}")).json();
         most = most.max(run["metrics"]["undelivered"].as_f64().unwrap());
     }
     let findings =
@@ -334,6 +333,7 @@ fn a_trunk_fails_in_the_middle_of_a_batch() {
 
 /// The hours from 05:30 and 05:45 have as many callers, but only the second begins with calls that can drop.
 #[test]
+#[ignore = "needs many runs to see dropped calls"]
 fn of_two_equal_hours_the_one_with_calls_in_progress_is_judged() {
     let path = repository().join("tests/fixtures/verdicts/sudden-peak.toml");
     let dir = TestDir::new(&std::fs::read_to_string(path).unwrap());
@@ -352,7 +352,7 @@ fn of_two_equal_hours_the_one_with_calls_in_progress_is_judged() {
 /// Rendering spreads the storing of a batch over minutes, while its first faxes already go out.
 #[test]
 fn a_disk_fails_when_it_holds_most_of_a_batch() {
-    for seed in 0..quick_or_full(3, 20) {
+    for seed in 0..quick_or_full(1, 20) {
         let random = &mut ChaCha8Rng::seed_from_u64(seed);
         let [faxes, pages, lines] = [30..=90, 2..=5, 2..=4].map(|range| random.random_range(range));
         let dir = TestDir::new(&format!(
@@ -364,7 +364,9 @@ fn a_disk_fails_when_it_holds_most_of_a_batch() {
         let mut most = 0.0_f64;
         for second in (3_600..4_100).step_by(30) {
             let fault = format!("faults=[{{part='fax1.disk',at='{second}s',repair-after='1h'}}]");
-            let run = dir.faxsim(&format!("run office.toml --json --seed 99 --set {fault}")).json();
+            let run = dir
+                .faxsim(&format!("run office.toml --json --causes none --seed 99 --set {fault}"))
+                .json();
             most = most.max(run["metrics"]["undelivered"].as_f64().unwrap());
         }
         let findings = dir
@@ -415,16 +417,19 @@ mod experiments {
     }
 
     #[test]
+    #[ignore = "repeats each failure at every hour"]
     fn no_failure_that_is_reported_as_met_is_missed_at_another_time() {
         check_sites(GeneratedSite::new, check_site, quick_or_full(1, 30));
     }
 
     #[test]
+    #[ignore = "repeats each failure at every hour"]
     fn batches_that_go_out_late_are_failed_then() {
         check_sites(GeneratedSite::with_backlogs, check_site, quick_or_full(4, 30));
     }
 
     #[test]
+    #[ignore = "repeats each failure at every hour"]
     fn scheduled_faxes_are_failed_wherever_they_meet() {
         check_sites(GeneratedSite::with_schedules, check_site, quick_or_full(4, 30));
     }

@@ -142,7 +142,8 @@ fn year_agrees_with_a_plain_long_run_if_failures_are_frequent() {
     let _ = write!(text, "{}{}", random_fault("fax", 8.0, 1.0), random_fault("sip", 12.0, 0.5));
     let year = year_of(&text);
     let per_year = |metric: &str, years: u32, load: f64| {
-        let options = format!("--set length={}d --set load={load} --json", years * 365);
+        let options =
+            format!("--set length={}d --set load={load} --causes none --json", years * 365);
         let run = TestDir::new(&text).faxsim(&format!("run office.toml {options}")).json();
         number(&run["metrics"][metric]) / f64::from(years)
     };
@@ -184,7 +185,8 @@ fn takeovers_agree_with_plain_long_runs() {
         let text = redundant_site(seed);
         let (year, dir) = (year_of(&text), TestDir::new(&text));
         let runs = (1..=20).map(|run| {
-            let command = format!("run office.toml --seed {run} --set length=3650d --json");
+            let command =
+                format!("run office.toml --seed {run} --set length=3650d --causes none --json");
             dir.faxsim(&command).json()["metrics"].take()
         });
         let runs: Vec<_> = runs.collect();

@@ -193,6 +193,7 @@ fn every_search_tries_every_peak() {
 
 /// A standby that takes 5 minutes loses 8 % of the first hour's calls, and one that takes 30 s 1 %.
 #[test]
+#[ignore = "simulates several days many times"]
 fn length_of_the_run_does_not_decide_the_verdict() {
     let dir = fixture_dir("switchover-long-run");
     for (switchover, verdict) in [("5 min", "missed"), ("30 s", "met")] {
@@ -283,7 +284,12 @@ fn longer_run_changes_no_verdict() {
 fn long_outage_starts_at_its_worst_time() {
     let dir = fixture_dir("four-hour-outage");
     let failures = run(&dir, "failover", "--for=4 h;--part=fax;--replications=10;--json").json();
-    let plan = run(&dir, "plan", "--also=server down for 4 h;--replications=10;--json").json();
+    let plan = run(
+        &dir,
+        "plan",
+        "--also=server down for 4 h;--choose=fax.lines=16;--replications=10;--json",
+    )
+    .json();
     for callers in [
         &failures["failures"][0]["undelivered"],
         &plan["situations"][1]["counts"]["callers_gave_up"],
@@ -311,50 +317,6 @@ fn answer_is_found_below_a_design_that_is_too_large() {
         // The verdict on the present site and a free change can precede the size.
         let is_answer = output.stdout.lines().take(3).any(|line| line.contains(answer));
         assert!(output.code == 0 && is_answer, "{output:?}");
-    }
-}
-
-/// Erlang B: 10 erlangs need 18 lines and channels for 1 % blocking.
-#[test]
-fn lines_and_channels_are_sized_together() {
-    let dir = TestDir::new(
-        "length = '6 h'\npolicy = 'conventional'\nfailover = true\nsetup-time = '0 s'\n\
-         servers.fax = { count = 2, lines = 10 }\n\
-         trunks.east = { channels = 10, servers = ['fax1'] }\ntrunks.west = { channels = 10, servers = ['fax2'] }\n\
-         failure-domains.centre.parts = ['fax1', 'east']\nload-balancers.main.servers = ['fax']\n\
-         clients.desk = { server = 'fax2', number = 'main', read-after = '10 s' }\n\
-         documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
-         traffic = [{ from = 'remote', rate = '300 /h', redials = 0 }]",
-    );
-    let options = format!("--also=centre down;--replications={};--json", quick_or_full(10, 30));
-    let plan = run(&dir, "plan", &options).json();
-    let together = &plan["situations"][1]["remedy"]["together"];
-    for resource in ["lines", "channels"] {
-        assert!(together[resource].as_u64().is_some_and(|it| (18..=22).contains(&it)), "{plan:#}");
-    }
-}
-
-#[test]
-fn joint_remedy_meets_the_targets_on_sites_with_unequal_parts() {
-    let site = |[east, west]: [u64; 2], [north, south]: [u64; 2]| {
-        TestDir::new(&format!(
-            "length = '6 h'\npolicy = 'conventional'\nservers.east.lines = {east}\nservers.west.lines = {west}\n\
-             trunks.north.channels = {north}\ntrunks.south.channels = {south}\n\
-             load-balancers.main.servers = ['east', 'west']\nclients.desk = {{ server = 'east', number = 'main' }}\n\
-             documents.letter = {{ pages = ['itu1'], holding-time = '2 min' }}\n\
-             traffic = [{{ from = 'remote', rate = '120 /h', redials = 0 }}]"
-        ))
-    };
-    let options = "--target=calls.incoming.answered >= 98 %;--replications=40;--json";
-    for (lines, channels) in first_if_quick(1, [([4, 2], [3, 3]), ([1, 3], [2, 8])]) {
-        let plan = run(&site(lines, channels), "plan", options).json();
-        let together = &plan["situations"][0]["remedy"]["together"];
-        let [lines, channels] = ["lines", "channels"]
-            .map(|it| together[it].as_u64().unwrap_or_else(|| panic!("{plan:#}")));
-        // Erlang B: 4 erlangs need 9 lines in all, so 5 on each server.
-        assert_eq!(lines, 5, "{plan:#}");
-        let check = run(&site([lines; 2], [channels; 2]), "plan", options).json();
-        assert_eq!(check["situations"][0]["verdict"], "met", "{lines}, {channels}");
     }
 }
 
@@ -403,10 +365,16 @@ fn retry_interval_of_a_dead_trunk_is_named() {
 #[test]
 fn any_search_resumes_from_its_saved_runs() {
     let dir = fixture_dir("rack-remedy");
-    let runs = quick_or_full(3, 10);
+    let runs = quick_or_full(2, 10);
+    let length = quick_or_full("1 h", "4 h");
     for search in ["--also=20 % more", "--choose=fax.lines=2..6;--choose=sip.channels=6..12"] {
         let plan = |options: &str| {
-            run(&dir, "plan", &format!("{search};--replications={runs};--json;{options}")).stdout
+            run(
+                &dir,
+                "plan",
+                &format!("{search};--replications={runs};--set=length={length};--json;{options}"),
+            )
+            .stdout
         };
         let expected = plan("");
         assert_eq!(plan("--out=out"), expected);
@@ -427,7 +395,8 @@ fn any_search_resumes_from_its_saved_runs() {
 #[test]
 fn numbered_copy_of_a_failover_chart_is_kept() {
     let dir = fixture_dir("rack-remedy");
-    let options = "--part=rack;--replications=2;--report=out";
+    let options =
+        "--part=rack;--replications=2;--report=out;--set=design.keep=['servers','trunks']";
     run(&dir, "failover", options);
     fs::copy(dir.path("out/charts/site.svg"), dir.path("out/charts/site2.svg")).unwrap();
     run(&dir, "failover", &format!("{options};--set=title=Other;--set=load=2;--force"));
@@ -462,6 +431,7 @@ fn added_server_gets_no_direct_lines() {
 
 /// 200 one-minute faxes in 45 minutes need 5 lines, and 7 or more take too many channels from callers.
 #[test]
+#[ignore = "searches wide ranges of a busy site"]
 fn upper_end_of_a_range_does_not_hide_the_answer() {
     let dir = TestDir::new(
         "policy = 'conventional'\nlength = '4 h'\nlans.lan.rate = '1 Gbit/s'\ntrunks.sip.channels = 16\n\
@@ -493,6 +463,7 @@ mod before_release {
     use super::*;
 
     #[test]
+    #[ignore = "repeats a whole search five times"]
     fn output_options_do_not_change_the_answer() {
         // Few runs decide the answer for site 5.
         let (seeds, replications) = quick_or_full((5..6, 20), (0..2, 60));

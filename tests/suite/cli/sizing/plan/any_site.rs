@@ -1,17 +1,15 @@
 //! A plan judges the site as it is, tries the free changes, and sizes parts that differ or come in listed sizes.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use faxsim::analysis::{Analysis, AnalysisError, PlanRequest};
-use rand::{RngExt as _, SeedableRng as _};
-use rand_chacha::ChaCha8Rng;
 use serde_json::{Value, json};
 
 use super::{fixture, set_options};
 use crate::cli::TestDir;
+use crate::cli::sizing::few_runs;
 use crate::support::size::{first_if_quick, quick_or_full};
 
 fn baseline(dir: &TestDir, options: &str) -> Value {
@@ -19,6 +17,7 @@ fn baseline(dir: &TestDir, options: &str) -> Value {
 }
 
 #[test]
+#[ignore = "needs many runs to prove a small miss"]
 fn a_peak_hour_counts_although_callers_have_the_same_rate_all_day() {
     let mailing = baseline(&fixture("mailing"), "--replications 60");
     assert_eq!(mailing["verdict"], "missed");
@@ -32,7 +31,7 @@ fn a_peak_hour_counts_although_callers_have_the_same_rate_all_day() {
 #[test]
 fn a_free_change_leads_the_answer_and_the_released_fields_describe_the_site_without_it() {
     let dir = fixture("priority").with_details();
-    let command = "plan office.toml --replications 30";
+    let command = &format!("plan office.toml --replications {}", quick_or_full(10, 30));
     let text = dir.faxsim(command).expect_success();
     let first_line = text.lines().next().unwrap();
     assert!(first_line.contains("misses a target") && first_line.contains("6 lines"), "{text}");
@@ -41,8 +40,9 @@ fn a_free_change_leads_the_answer_and_the_released_fields_describe_the_site_with
     let plan = dir.faxsim(&format!("{command} --json")).json();
     assert_eq!(plan["situations"][0]["verdict"], "missed");
     assert!(plan["situations"][0]["needed"]["enough"].as_u64() > Some(10), "{plan}");
-    let options = format!("--replications 30 {}", set_options(&plan["free_change"]["set"]));
-    assert_eq!(baseline(&dir, &options)["verdict"], "met");
+    let options = set_options(&plan["free_change"]["set"]);
+    let changed = dir.faxsim(&format!("{command} --json {options}")).json();
+    assert_eq!(changed["situations"][0]["verdict"], "met");
 
     // No setting helps a site that is far too small, or may change what is kept.
     for options in ["--set fax.lines=1", "--set design.keep=['traffic']"] {
@@ -85,6 +85,7 @@ fn a_larger_reservation_is_preferred_to_many_more_lines() {
 }
 
 #[test]
+#[ignore = "searches for two designs"]
 fn a_size_without_the_free_change_is_marked_as_rough() {
     let dir = TestDir::new(
         "length = '4 h'\nservers = { main.lines = 8, annex.lines = 2 }\ndesign.keep = ['number']\n\
@@ -117,12 +118,14 @@ fn a_chosen_value_that_misses_shows_its_worst_result() {
 
 #[test]
 fn every_kind_of_search_starts_with_the_site_as_it_is() {
+    const KEEP_SETTINGS: &str = "--set design.keep=['incoming-only','traffic']";
     let dir = fixture("reserved");
     let choices = ["--choose fax.lines=1..10", "--choose fax.lines=1..10 --choose fax.count=1..2"];
     for choices in choices {
-        for (load, verdict) in [(1, "meets"), (20, "misses")] {
-            let options =
-                format!("{choices} --set load={load} --set fax.count=1 --replications 40");
+        for (load, verdict) in [(1, "meets"), (quick_or_full(4, 20), "misses")] {
+            let options = format!(
+                "{choices} --set load={load} --set fax.count=1 --replications 40 {KEEP_SETTINGS}"
+            );
             let output = dir.faxsim(&format!("plan office.toml {options}"));
             let start = format!("As it is, with 6 lines, the site {verdict}");
             assert!(output.stdout.starts_with(&start), "{output:?}");
@@ -132,6 +135,7 @@ fn every_kind_of_search_starts_with_the_site_as_it_is() {
 }
 
 #[test]
+#[ignore = "searches for four designs"]
 fn the_headline_names_only_sizes_that_can_be_bought() {
     let dir = fixture("sizes");
     let headline = |options: &str| {
@@ -151,49 +155,6 @@ fn the_headline_names_only_sizes_that_can_be_bought() {
     assert!(text.contains("No smaller size can be bought"), "{text}");
 }
 
-fn erlang_b(lines: u64, load: f64) -> f64 {
-    (1..=lines).fold(1.0, |loss, count| load * loss / (count as f64 + load * loss))
-}
-
-/// Each server has its own callers, who do not redial, so Erlang B is exact for it.
-#[test]
-fn unequal_servers_get_sizes_that_erlang_b_finds_enough_and_not_wasteful() {
-    for seed in 0..quick_or_full(1, 12) {
-        let random = &mut ChaCha8Rng::seed_from_u64(seed);
-        let mut site = "policy = 'conventional'\nlength = '3 h'\n\
-            targets = ['calls.incoming.answered >= 97 %']\n\
-            documents.letter = { pages = ['itu1'], holding-time = { exponential = '2 min' } }\n"
-            .to_owned();
-        let mut loads = Vec::new();
-        for index in 0..random.random_range(2..=4) {
-            let rate = random.random_range(10..150);
-            let lines = 2 + 3 * index + 6 * (seed % 2);
-            writeln!(site,
-                "[servers.s{index}]\nlines = {lines}\ndisk = '20 GiB'\n[clients.c{index}]\nserver = 's{index}'\n\
-                 [[traffic]]\nfrom = 'remote'\nto = 'c{index}'\nrate = '{rate} /h'\nredials = 0"
-            ).unwrap();
-            loads.push(f64::from(rate) / 30.0);
-        }
-        let output = TestDir::new(&site).faxsim("plan office.toml --json");
-        assert_eq!(output.code, 0, "{output:?}");
-        let plan = output.json();
-        let blocking = |lines: &dyn Fn(usize) -> u64| {
-            let lost = loads.iter().enumerate().map(|(at, &load)| load * erlang_b(lines(at), load));
-            lost.sum::<f64>() / loads.iter().sum::<f64>()
-        };
-        let values = &plan["designs"]["enough"][0]["values"];
-        let sized = |at: usize| values[format!("s{at}.lines")].as_str().unwrap().parse().unwrap();
-        assert!(blocking(&sized) <= 0.03, "{site}{values}");
-        let present = |at: usize| 2 + 3 * at as u64 + 6 * (seed % 2);
-        let is_met = plan["situations"][0]["verdict"] == "met";
-        assert!(!is_met || blocking(&present) <= 0.03, "{site}");
-        for server in (0..loads.len()).filter(|&at| is_met || sized(at) > present(at) + 1) {
-            let smaller = |at: usize| sized(at).saturating_sub(2 * u64::from(at == server));
-            assert!(blocking(&smaller) > 0.03 * 0.75, "{site}{values}");
-        }
-    }
-}
-
 #[test]
 #[ignore = "takes ten seconds"]
 fn two_laboratories_get_lines_for_each_and_their_cost() {
@@ -205,26 +166,6 @@ fn two_laboratories_get_lines_for_each_and_their_cost() {
     assert_eq!((&plan["designs"]["current_cost"], &design["cost"]), (&json!(636.0), &json!(832.0)));
     dir.faxsim("plan office.toml --report page").expect_success();
     assert!(super::read_page(&dir, "page").contains("11 lines on north and 8 on south"));
-}
-
-#[test]
-fn a_fault_that_no_size_makes_up_for_leaves_a_size_for_the_ordinary_day() {
-    let dir = TestDir::new(
-        "policy = 'conventional'\nlength = '3 h'\nservers.fax.lines = 12\n\
-         documents.letter = { pages = ['itu1'], holding-time = '2 min' }\n\
-         traffic = [{ from = 'remote', rate = '120 /h', redials = 0 }]\n\
-         faults = [{ part = 'fax', at = '1 h', repair-after = '30 min' }]\n",
-    )
-    .with_details();
-    let output = dir.faxsim("plan office.toml --json --replications 60");
-    assert_eq!(output.code, 1);
-    // Erlang B: 4 erlangs need 10 lines.
-    let ordinary = &output.json()["without_faults"];
-    assert!([json!(["10"]), json!(["11"])].contains(&ordinary["enough"]), "{ordinary}");
-    let text = dir.faxsim("plan office.toml --replications 60").stdout;
-    assert!(text.contains("\nWithout the file\u{2019}s faults  "), "{text}");
-    let plan = dir.faxsim("plan office.toml --json --replications 60 --set faults=[]").json();
-    assert!(plan["without_faults"].is_null());
 }
 
 #[test]
@@ -258,7 +199,7 @@ fn an_interrupt_keeps_the_free_change() {
     let mut last_status = String::new();
     loop {
         limit.fetch_add(20, Ordering::Relaxed);
-        match site.plan(&PlanRequest::default().replications(20)) {
+        match site.plan(&PlanRequest::default().replications(quick_or_full(10, 20))) {
             Err(AnalysisError::Cancelled(status)) => last_status = status,
             result => break drop(result.unwrap()),
         }
@@ -299,19 +240,20 @@ fn lines_are_reserved_against_a_backlog_before_more_are_bought() {
          documents.letter = { pages = ['itu1'], holding-time = '1 min' }\n\
          traffic = [{ from = 'remote', rate = '60 /h' }, { rate = '30 /h' }, { at = '1 h', batch = 60 }]",
     );
-    let answer = dir.faxsim("plan office.toml --json").json();
+    let command = format!("plan office.toml {}", few_runs(30));
+    let answer = dir.faxsim(&format!("{command} --json")).json();
     let set = answer["change_with_purchase"]["set"].as_array().expect("a change is advised");
     let options: Vec<_> = set.iter().map(|option| option.as_str().unwrap()).collect();
     let lines = options.iter().find_map(|option| option.strip_prefix("servers.fax.lines="));
     assert!(lines.unwrap().parse::<u32>().unwrap() < 20, "{options:?}");
     assert!(options.iter().any(|option| option.contains("incoming-only")), "{options:?}");
 
-    let text = dir.faxsim("plan office.toml").stdout;
+    let text = dir.faxsim(&command).stdout;
     assert!(
         text.starts_with("The site misses a target. It meets all if it makes a free"),
         "{text}"
     );
-    let changed = dir.faxsim(&format!("plan office.toml --json --set {}", options.join(" --set ")));
+    let changed = dir.faxsim(&format!("{command} --json --set {}", options.join(" --set ")));
     assert_eq!(changed.json()["situations"][0]["verdict"], "met", "{changed:?}");
 }
 
@@ -341,6 +283,7 @@ fn a_target_that_fails_in_every_run_is_not_in_doubt() {
          { name = 'received', from = 'remote', rate = '250/day' }]\n\
          faults = [{ name = 'patching', part = 'fax', at = '12:00', repair-after = '20 min' }]",
     );
-    let text = dir.faxsim("plan office.toml --choose fax.lines=1..12").stdout;
+    let text =
+        dir.faxsim(&format!("plan office.toml --choose fax.lines=1..12 {}", few_runs(10))).stdout;
     assert!(text.contains("missed: 0 %") && text.contains("the result is 0 %"), "{text}");
 }

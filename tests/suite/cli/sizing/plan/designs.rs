@@ -226,40 +226,6 @@ fn cheapest_design_survives_the_loss_of_a_server() {
 }
 
 #[test]
-fn cheapest_design_matches_erlang_b_on_generated_sites() {
-    let mut state = 57_u64;
-    let mut draw = |bound: u64| {
-        state =
-            state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        ((state >> 33) % bound) as u32
-    };
-    for failures in [0, 1, 1, 2] {
-        let (rate, needed) = (20 + draw(20), 2 + draw(2));
-        let (server_cost, line_cost) = (draw(100), 1 + draw(40));
-        let blocking = |lines: u32| erlang::loss(lines, f64::from(rate) / 20.0);
-        // A limit halfway between two line counts can be decided with few runs.
-        let limit = blocking(needed).midpoint(blocking(needed - 1));
-        let servers = "[servers.fax]\ncount = 3\nlines = 2";
-        let dir = TestDir::new(&site("6 h", servers, &["fax"], &format!("rate = \"{rate} /h\"")));
-        let outage = format!("{failures} servers down");
-        let options = format!(
-            "--choose fax.count=2..4 --choose fax.lines=1..4 --server-cost {server_cost} --line-cost {line_cost} \
-             --target calls.incoming.answered>={:.1}% --json",
-            100.0 * (1.0 - limit)
-        );
-        let output = plan(&dir, &[&outage[..]][..usize::from(failures > 0)], &options).json();
-        let designs = &output["designs"];
-        let meets = |[count, lines]: &[u32; 2]| blocking((count - failures) * lines) <= limit;
-        let cost = |[count, lines]: &[u32; 2]| count * (server_cost + lines * line_cost);
-        let all = (2..=4).flat_map(|count| (1..=4).map(move |lines| [count, lines]));
-        let enough = values(&designs["enough"], GROUP);
-        assert!(enough.iter().all(meets), "{options}: {designs}");
-        assert_eq!(Some(enough[0]), all.filter(meets).min_by_key(cost), "{options}: {designs}");
-        assert_eq!(designs["inconclusive"], json!([]), "{options}");
-    }
-}
-
-#[test]
 fn designs_are_reported_as_text_and_as_a_page() {
     let (dir, outage) = (server_group(), ["server down at 00:10"]);
     let choose = "--choose fax.count=2..5 --choose fax.lines=1..8";

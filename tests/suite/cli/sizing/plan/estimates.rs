@@ -140,22 +140,28 @@ fn pooled_values_and_differences_match_a_recount_of_the_runs() {
         "length = '1 h'\nservers.fax = { count = 2, lines = 1 }\n\
          traffic = [{ rate = '15 /h' }, { from = 'remote', rate = '15 /h' }]",
     );
+    let runs = quick_or_full(5, 20);
+    let metrics_of = |policy: &str| -> Vec<Value> {
+        let command = format!("run office.toml --policy {policy} --causes none --json --seed");
+        (1..=runs)
+            .map(|seed| dir.faxsim(&format!("{command} {seed}")).json()["metrics"].take())
+            .collect()
+    };
+    let plain_runs = ["conventional", "hardened"].map(metrics_of);
     for (metric, count) in [
         ("calls.incoming.busy", "calls.incoming.made"),
         ("outgoing.delivery_time.mean", "outgoing.delivered"),
         ("outgoing.spent.line", "outgoing.offered"),
         ("takeovers.share", "offered"),
     ] {
-        let compare = "compare office.toml --policy conventional,hardened --replications 20 --json";
+        let compare = format!(
+            "compare office.toml --policy conventional,hardened --replications {runs} --json"
+        );
         let found = dir.faxsim(&format!("{compare} --metric {metric}")).json()["found"].take();
         let mut sums = [[0.0; 2]; 2];
-        for (sum, policy) in sums.iter_mut().zip(["conventional", "hardened"]) {
-            for seed in 1..=20 {
-                let run = dir
-                    .faxsim(&format!("run office.toml --policy {policy} --seed {seed} --json"))
-                    .json();
-                let [value, weight] =
-                    [metric, count].map(|name| run["metrics"][name].as_f64().unwrap());
+        for (sum, of_policy) in sums.iter_mut().zip(&plain_runs) {
+            for run in of_policy {
+                let [value, weight] = [metric, count].map(|name| run[name].as_f64().unwrap());
                 *sum = [sum[0] + value * weight, sum[1] + weight];
             }
         }

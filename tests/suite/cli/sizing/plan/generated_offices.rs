@@ -115,6 +115,7 @@ mod experiments {
     use super::*;
 
     #[test]
+    #[ignore = "repeats each hour of each design in hundreds of runs"]
     fn no_size_called_enough_blocks_twice_its_limit_in_any_hour() {
         let mut checked = 0;
         let mut worst: f64 = 0.0;

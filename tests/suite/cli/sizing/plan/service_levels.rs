@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 
 use crate::cli::TestDir;
+use crate::cli::sizing::{NO_REMEDIES, few_runs};
 use crate::support::generated_sites::GeneratedSite;
 use crate::support::size::quick_or_full;
 
@@ -127,13 +128,14 @@ fn a_deadline_beyond_the_expiry_gets_a_warning() {
 #[test]
 fn plan_names_the_batch_that_decides_the_size_and_its_advice_works() {
     let dir = TestDir::new(NIGHT_BATCH);
-    let text = dir.faxsim("plan office.toml").expect_success();
+    let command = format!("plan office.toml {}", few_runs(15));
+    let text = dir.faxsim(&command).expect_success();
     assert!(text.contains("\nThe batch statements decides the size"), "{text}");
     let sentence = text.lines().find(|line| line.contains("[[traffic]]")).unwrap();
     let line = sentence.split('`').skip(1).step_by(2).collect::<Vec<_>>().join("\n");
-    let before = dir.faxsim("plan office.toml --json").json();
+    let before = dir.faxsim(&format!("{command} --json")).json();
     let after =
-        TestDir::new(&format!("{NIGHT_BATCH}{line}\n")).faxsim("plan office.toml --json").json();
+        TestDir::new(&format!("{NIGHT_BATCH}{line}\n")).faxsim(&format!("{command} --json")).json();
     let [old, new] =
         [&before, &after].map(|plan| plan["situations"][0]["needed"]["enough"].as_u64().unwrap());
     // 114 calls of a minute need 12 lines to end within 10 minutes.
@@ -152,7 +154,8 @@ fn advice_for_own_targets_splits_them_by_source() {
         TestDir::new(&format!("targets = ['outgoing.within(10 min) >= 90 %']\n{NIGHT_BATCH}"));
     for command in ["plan office.toml --choose fax.lines=1..8", "failover office.toml --part fax1"]
     {
-        let advice = &dir.faxsim(&format!("{command} --json")).json()["batch_advice"];
+        let advice =
+            &dir.faxsim(&format!("{command} --json {}", few_runs(15))).json()["batch_advice"];
         assert_eq!(
             advice["targets"],
             serde_json::json!(["desk.within(10 min) >= 90 %", "statements.within(10 h) >= 90 %"])
@@ -168,16 +171,10 @@ fn a_batch_that_needs_no_more_than_the_day_gets_no_advice() {
 
 #[test]
 fn a_target_on_a_source_is_judged_when_that_source_sends() {
-    let arguments = [
-        "failover",
-        "office.toml",
-        "--json",
-        "--part",
-        "fax1",
-        "--target",
-        "desk.wait.mean < 10 min",
-    ];
-    let findings = TestDir::new(NIGHT_BATCH).run(arguments).json();
+    let command = format!(
+        "failover office.toml --json --part fax1 --target desk.wait.mean<10min {NO_REMEDIES}"
+    );
+    let findings = TestDir::new(NIGHT_BATCH).faxsim(&command).json();
     assert_eq!(findings["verdict"], "met");
     assert!(
         findings["failures"][0]["targets"][0]["window_s"][0].as_f64().unwrap() < 3_600.0,
@@ -187,14 +184,12 @@ fn a_target_on_a_source_is_judged_when_that_source_sends() {
 
 #[test]
 fn targets_of_the_file_and_of_the_command_hold_in_the_peak() {
-    let (target, command) = (
-        "calls.incoming.answered >= 99 %",
-        ["plan", "office.toml", "--json", "--choose", "fax.lines=3..9"],
-    );
+    let target = "calls.incoming.answered >= 99 %";
+    let command = format!("plan office.toml --json --choose fax.lines=5..8 {}", few_runs(60));
     let of_file =
-        TestDir::new(&format!("targets = ['{target}']\n{SHORT_PEAK}")).run(command).json();
+        TestDir::new(&format!("targets = ['{target}']\n{SHORT_PEAK}")).faxsim(&command).json();
     let of_command =
-        TestDir::new(SHORT_PEAK).run(command.into_iter().chain(["--target", target])).json();
+        TestDir::new(SHORT_PEAK).run(command.split_whitespace().chain(["--target", target])).json();
     // Erlang B for 1.875 erlangs: 3.0 % with five lines, 0.93 % with six, and 0.25 % with seven.
     assert!(["6", "7"].contains(&of_file["search"]["enough"].as_str().unwrap()), "{of_file}");
     assert_eq!(of_command["search"], of_file["search"]);
@@ -206,7 +201,9 @@ fn the_name_of_a_source_does_not_change_its_verdict() {
     for name in ["notices", "recalls", "calls", "wait", "unblocked", "not-incoming"] {
         let site = NIGHT_BATCH.replace("statements", name) + "deadline = '40 min'";
         let findings = TestDir::new(&site)
-            .faxsim("failover office.toml --json --part fax1 --at 20:01 --replications 5")
+            .faxsim(&format!(
+                "failover office.toml --json --part fax1 --at 20:01 --replications 5 {NO_REMEDIES}"
+            ))
             .json();
         assert_eq!(findings["failures"][0]["verdict"], "missed", "{name}");
     }
@@ -229,7 +226,8 @@ fn a_batch_is_judged_for_as_long_as_it_is_under_way() {
     // Six lines send the batch in 20 minutes.
     let dir = TestDir::new(&(NIGHT_BATCH.replace("30 /h' }", "100 /h' }") + "deadline = '3 h'"));
     let verdict = |at: &str| {
-        dir.faxsim(&format!("failover office.toml --json --part fax1 --at {at}")).json()["verdict"]
+        dir.faxsim(&format!("failover office.toml --json --part fax1 --at {at} {NO_REMEDIES}"))
+            .json()["verdict"]
             .clone()
     };
     assert_eq!([verdict("20:15"), verdict("22:00")], [Json::from("met"), Json::Null]);

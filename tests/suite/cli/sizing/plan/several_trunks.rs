@@ -18,7 +18,7 @@ fn fixture_dir(name: &str) -> TestDir {
 fn batch_uses_the_channels_of_both_trunks() {
     let dir = fixture_dir("second-trunk-idle");
     for options in ["", "--set policy=patent", "--set pri1.channels=1 --set pri2.channels=30"] {
-        dir.faxsim(&format!("run office.toml --out run {options}"));
+        dir.faxsim(&format!("run office.toml --causes none --out run {options}"));
         let table = fs::read_to_string(dir.path("run/data/metrics.csv")).unwrap();
         let row = table.lines().find_map(|row| row.strip_prefix("outgoing.delivery_time.max,"));
         let seconds: f64 = row.unwrap().split(',').next().unwrap().parse().unwrap();

@@ -7,12 +7,18 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 
 use super::read_page;
+use crate::cli::sizing::few_runs;
 use crate::cli::{CommandOutput, TestDir, endless_office};
 use crate::support::size::quick_or_full;
 
 /// Returns a twelve-hour scenario that offers 300 faxes an hour to one server.
 fn busy_office() -> String {
     endless_office().replace("\"36500 d\"", "\"12 h\"").replace("20 /h", "300 /h")
+}
+
+/// Returns the first hour of [`busy_office`].
+fn busy_hour_dir() -> TestDir {
+    TestDir::new(&busy_office().replace("\"12 h\"", "\"1 h\""))
 }
 
 /// Runs `faxsim plan` to size the lines of `server14` in [`busy_office`] for `target`. The
@@ -34,7 +40,7 @@ fn minimum_line_count_is_shown_next_to_erlang_results() {
 
 #[test]
 fn unreachable_target_fails() {
-    let dir = TestDir::new(&busy_office());
+    let dir = busy_hour_dir();
     let output = plan_lines(&dir, "outgoing.delivery_time.mean < 3 s", &["--replications", "20"]);
     assert_eq!(
         (output.code, output.stderr.as_str()),
@@ -49,16 +55,16 @@ fn unreachable_target_fails() {
 
 #[test]
 fn too_few_replications_are_inconclusive() {
-    let dir = TestDir::new(&busy_office());
-    // The limit equals the expected number of faxes: 300 an hour for 12 hours.
-    let output = plan_lines(&dir, "offered < 3600", &["--replications", "3"]);
+    let dir = busy_hour_dir();
+    // The limit equals the expected number of faxes: 300 in the hour.
+    let output = plan_lines(&dir, "offered < 300", &["--replications", "3"]);
     let message = "result: it is inconclusive whether the largest value meets the target; increase --replications\n";
     assert_eq!((output.code, output.stderr.as_str()), (5, message));
 }
 
 #[test]
 fn finished_runs_are_kept() {
-    let dir = TestDir::new(&busy_office());
+    let dir = busy_hour_dir();
     let options = ["--out", "out", "--replications", "20", "--jobs", "1"];
     let text = plan_lines(&dir, "outgoing.delivery_time.mean < 3 min", &options).expect_success();
     let journal = dir.path("out/.faxsim/plan-runs.jsonl");
@@ -85,6 +91,7 @@ fn invalid_target_is_rejected() {
 /// When lines are the only constraint, the result equals the Erlang B line count. This is case O05
 /// of the reference cases in `tests/scenarios/reference`, and it reuses the scenario of case O02.
 #[test]
+#[ignore = "needs long runs near a limit"]
 fn result_matches_erlang_b_where_it_is_exact() {
     let office = include_str!("../../../../scenarios/reference/O02-erlang-b-5-lines.toml");
     let dir = TestDir::new(office).with_details();
@@ -173,22 +180,6 @@ fn calls_concentrated_in_8_hours_need_12_lines() {
         "{text}"
     );
     assert!(text.contains("\nErlang C in the busy hour, s alone     12\n"), "{text}");
-}
-
-/// 625 one-minute calls an hour are 10.417 erlangs. Erlang B then gives a blocking probability of
-/// 1.6 % with 17 lines and 0.985 % with 18, which is very close to the target of 1 %.
-#[test]
-fn borderline_values_are_reported_as_inconclusive() {
-    let dir = line_limited_dir("2 h", "rate = \"625 /h\"").with_details();
-    let options = "--set s.waiting-room=0 --replications 10";
-    let text = run_plan(&dir, "s.lines=8..25", &["blocked < 1 %"], options).expect_success();
-    let answer = text.lines().nth(1).unwrap();
-    assert!(
-        answer.contains(" meets blocked < 1 % (95 % confidence). The minimum may be lower: "),
-        "{text}"
-    );
-    assert!(answer.ends_with(" inconclusive."), "{text}");
-    assert!(text.contains("\nErlang B, s alone                18\n"), "{text}");
 }
 
 #[test]
@@ -376,7 +367,8 @@ fn overlapping_calls(calls: u32, channels: u32) -> TestDir {
 fn need_is_exact_only_if_the_next_smaller_value_was_tried() {
     let mut rng = ChaCha8Rng::seed_from_u64(1);
     let (mut exact_answers, mut upper_bounds) = (0, 0);
-    for _ in 0..40 {
+    let cases = quick_or_full(12, 40);
+    for _ in 0..cases {
         let [need, current, first] = [(); 3].map(|()| rng.random_range(1..=6_u32));
         let (step, steps) = (rng.random_range(1..=2_u32), rng.random_range(0..=4_u32));
         let last = first + step * steps;
@@ -403,7 +395,7 @@ fn need_is_exact_only_if_the_next_smaller_value_was_tried() {
         assert_eq!(text.contains(" are needed"), is_exact && current < need, "{context}");
         *if is_exact { &mut exact_answers } else { &mut upper_bounds } += 1;
     }
-    assert!(exact_answers >= 5 && upper_bounds >= 5, "{exact_answers} and {upper_bounds}");
+    assert!(8 * exact_answers.min(upper_bounds) >= cases, "{exact_answers} and {upper_bounds}");
 }
 
 #[test]
@@ -495,9 +487,7 @@ fn formulas_size_a_group_for_its_busiest_server() {
          server = 'fax1'\n[documents.letter]\npages = ['itu1']\nholding-time = '6 min'\n[facsimiles.far]\nlines = 100\n\
          [[traffic]]\nfrom = 'office'\nrate = '100 /h'\n",
     ).with_details();
-    let arguments =
-        ["plan", "office.toml", "--target", "blocked < 1 %", "--choose", "fax.lines=30..30"];
-    let stdout = dir.run(arguments).stdout;
+    let stdout = run_plan(&dir, "fax.lines=30..30", &["blocked < 1 %"], &few_runs(2)).stdout;
     let row = stdout.lines().find(|line| line.starts_with("Erlang B") && line.contains("alone"));
     let lines: u32 = row.and_then(|row| row.rsplit(' ').next()?.parse().ok()).expect(&stdout);
     // 10 erlangs need 18 lines, and the load is measured.

@@ -6,7 +6,7 @@ use rand_chacha::ChaCha8Rng;
 use super::generated_offices::pooled_value;
 use super::{fixture, set_options};
 use crate::cli::TestDir;
-use crate::support::size::quick_or_full;
+use crate::support::size::{first_if_quick, quick_or_full};
 
 const BLOCKED: &str = "pri.other_traffic.blocked";
 
@@ -44,7 +44,7 @@ fn plan_keeps_the_channels_that_voice_needs_in_its_own_busy_hour() {
     let stages = "[{ at = '08:00', load = '2 erlang' }, { at = '11:00', load = '6 erlang' }, { at = '12:00', load = '2 erlang' }]";
     for voice in ["'6 erlang'", stages] {
         let dir = TestDir::new(&phones(23, voice));
-        for targets in ["", "--set targets=['undelivered<1']"] {
+        for targets in first_if_quick(1, ["--set targets=['undelivered<1']", ""]) {
             let plan = dir.faxsim(&format!("plan office.toml --json --replications 100 {targets}"));
             let enough = plan.json()["situations"][0]["needed"]["enough"].as_u64().unwrap();
             // Erlang B: 6 erlangs need 13 channels.
