@@ -11,6 +11,7 @@ pub mod engine {
 
 pub mod experiment {
     pub use crate::analysis::experiment::{Source, Variation};
+    pub use crate::analysis::store::saved_runs::describe_used_runs;
 
     pub mod design {
         pub use crate::analysis::experiment::design::{Design, WorkUnit};

@@ -136,8 +136,7 @@ impl SavedRuns {
 
     /// Returns the line on standard error, unless the folder had no runs for the command.
     pub(super) fn summary(&self) -> Option<String> {
-        let noun = by_count(self.used, "run", "runs");
-        let mut line = format!("used {} saved {noun}", self.used);
+        let mut line = describe_used_runs(self.used);
         if self.repeated > 0 {
             line = format!("{line}; a sample of {} gave the same results again", self.repeated);
         }
@@ -146,6 +145,11 @@ impl SavedRuns {
         }
         (self.used > 0 || self.has_discarded).then_some(line)
     }
+}
+
+/// Returns the start of the note on the saved runs that a command has used.
+pub fn describe_used_runs(count: usize) -> String {
+    format!("used {count} saved {}", by_count(count, "run", "runs"))
 }
 
 /// Returns the number of repetitions for a group of `runs`: one more each time that they double. Changed

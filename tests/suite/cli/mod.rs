@@ -20,6 +20,7 @@ use std::process::{Command, Output};
 use std::sync::LazyLock;
 use std::{env, fs};
 
+use faxsim::internals::experiment::describe_used_runs;
 use tempfile::TempDir;
 
 use crate::support::folders::{entry_names, file_names};
@@ -200,6 +201,13 @@ struct CommandOutput {
     saved_runs: Option<usize>,
 }
 
+/// Returns the number in `line`, if that is the note on the saved runs that were used, however it is worded.
+fn count_of_saved_runs(line: &str) -> Option<usize> {
+    let note = line.strip_prefix("note: ")?;
+    let count = note.split_whitespace().find_map(|word| word.parse().ok())?;
+    note.starts_with(&describe_used_runs(count)).then_some(count)
+}
+
 impl From<Output> for CommandOutput {
     fn from(output: Output) -> Self {
         let stderr = String::from_utf8(output.stderr).unwrap();
@@ -207,14 +215,11 @@ impl From<Output> for CommandOutput {
             .split_inclusive('\n')
             .filter(|line| !line.starts_with("progress: "))
             .partition(|line| line.starts_with("note: not checked: ") && line.contains(".toml "));
-        let (saved_run_notes, others): (Vec<&str>, Vec<&str>) = others
-            .into_iter()
-            .partition(|line| line.starts_with("note: used ") && line.contains(" saved run"));
+        let (saved_run_notes, others): (Vec<&str>, Vec<&str>) =
+            others.into_iter().partition(|line| count_of_saved_runs(line).is_some());
         assert!(saved_run_notes.len() <= 1, "{saved_run_notes:?}");
         Self {
-            saved_runs: saved_run_notes
-                .first()
-                .and_then(|line| line.split(' ').nth(2)?.parse().ok()),
+            saved_runs: saved_run_notes.first().and_then(|line| count_of_saved_runs(line)),
             unchecked: unchecked
                 .iter()
                 .filter_map(|line| line.split(' ').nth(3))
