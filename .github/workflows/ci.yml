@@ -28,7 +28,6 @@ jobs:
         with:
           path: |
             /usr/local/cargo/registry
-            target/debug
             target/release
           key: quick-${{ hashFiles('Cargo.lock') }}
       - run: .ci/run
