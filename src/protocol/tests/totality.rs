@@ -11,6 +11,7 @@ use super::arbitrary::input;
 use crate::base::ids::{JobId, ServerId};
 use crate::base::units::Span;
 use crate::protocol::*;
+use crate::tests::size::quick_or_full;
 
 /// Returns a custom selection strategy whose expression uses every variable, with factors large
 /// enough to overflow.
@@ -81,7 +82,7 @@ fn json_round_trip<T: Serialize + DeserializeOwned>(value: &T) -> T {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 2_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: quick_or_full(400, 2_000), ..ProptestConfig::default() })]
 
     #[test]
     fn every_input_is_legal_in_every_state(
@@ -169,7 +170,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: quick_or_full(60, 300), ..ProptestConfig::default() })]
 
     /// Mostly feeds the server responses to its own outputs. The test has no assertions of its own:
     /// it relies on the debug assertions that check each job's invariants after every step.

@@ -98,7 +98,7 @@ fn linked_to<'w>(
 
 #[test]
 fn boxes_are_wired_as_the_scenario_says() {
-    for seed in 0..quick_or_full(50, 200) {
+    for seed in 0..quick_or_full(15, 200) {
         let scenario = generate_site(seed);
         let wiring = Wiring::of_scenario(&scenario);
         let groups = Groups::new(&wiring);

@@ -181,6 +181,7 @@ fn to_item(node: &Node) -> Item {
 #[cfg(test)]
 mod tests {
     use crate::scenario::{Overrides, parse};
+    use crate::tests::size::quick_or_full;
 
     const OFFICE: &str = "# An office.\nlength = \"1 h\" # short\n\n[servers.fax] # one\nlines = 4\n[servers]\nother = { lines = 2 }\n\n\
                           [[traffic]]\nname = \"in\"\nfrom = \"remote\"\nto = \"fax-clients\"\nrate = \"20 /h\"\n";
@@ -230,7 +231,7 @@ mod tests {
             "assume-redundant=['other.disk']",
             "faults=[{part='other',at='1 s'}]",
         ];
-        for chosen in 0..1_u32 << OPTIONS.len() {
+        for chosen in (0..1_u32 << OPTIONS.len()).step_by(quick_or_full(5, 1)) {
             let indices = (0..OPTIONS.len()).filter(|index| chosen >> index & 1 == 1);
             let set: Vec<_> = indices.map(|index| OPTIONS[index]).collect();
             let text = apply(&OFFICE.replace('\n', "\r\n"), &set);

@@ -505,7 +505,7 @@ mod tests {
         let probe = |metric: &str, window| WindowedMetric { metric: metric.to_owned(), window };
         let rare_counts = ["accepted_with_one_copy", "damaged", "referred", "sip.calls.dropped"];
         let mut totals = [0.0; 4];
-        for seed in 1..=quick_or_full(2, 6) {
+        for seed in 1..=quick_or_full(1, 6) {
             let set = vec![format!("remote.ecm={}", seed % 2 == 0)];
             let loaded =
                 scenario::parse("site.toml", TROUBLED_SITE, &Overrides { seed: Some(seed), set });

@@ -176,7 +176,7 @@ fn check(site: &str, expectation: &str) -> CommandOutput {
 }
 
 /// Its delivery times differ widely between seeds.
-const BUSY: &str = "length = '3 h'\nservers.fax.lines = 2\ntraffic = [{ rate = '75 /h' }]\n";
+const BUSY: &str = "length = '8 h'\nservers.fax.lines = 2\ntraffic = [{ rate = '75 /h' }]\n";
 
 /// Returns `metric` in the runs of [`BUSY`] with the seeds from 1 to `runs`.
 fn values_by_seed(metric: &str, runs: u32) -> Vec<f64> {

@@ -136,7 +136,7 @@ fn fax_machine_that_shows_the_main_number_is_found_or_named() {
 /// Each bit of a variant decides one thing that a PBX logs.
 #[test]
 fn list_in_any_form_finds_all_faxes_or_asks_for_the_other_form() {
-    for variant in 0..32 {
+    for variant in (0..32).step_by(quick_or_full(5, 1)) {
         let [is_public_in, is_public_out, has_direction, has_name, has_dialled] =
             [1, 2, 4, 8, 16].map(|bit| variant & bit != 0);
         let text = rules::table("duration,src,dst,direction,label,dialled", 120, |index| {

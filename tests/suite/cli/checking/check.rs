@@ -72,8 +72,7 @@ fn interrupted_search_reports_counterexamples_found_so_far() {
         output.stdout
     };
     // A slow or busy machine needs longer to reach the first violation.
-    let stdout =
-        [1, 2, 4, 16, 64].into_iter().map(interrupt_after).find(|it| !it.is_empty()).unwrap();
+    let stdout = [4, 16, 64].into_iter().map(interrupt_after).find(|it| !it.is_empty()).unwrap();
     assert!(stdout.contains("\nfaxsim replay found/"), "{stdout}");
     assert!(!crate::cli::file_names(&dir.path("found")).is_empty());
 }

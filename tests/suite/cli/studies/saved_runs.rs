@@ -6,14 +6,13 @@ use std::fmt::Write as _;
 use std::fs::{self, OpenOptions};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::Output;
 
 use faxsim::internals::record::revision::REVISION;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use regex_lite::Regex;
 
-use super::{assert_mentions, finished, mentions, numbers_in};
+use super::{assert_mentions, finished, mentions};
 use crate::cli::{CommandOutput, TestDir, file_names};
 use crate::support::size::{first_if_quick, quick_or_full};
 use crate::support::{programs, tools};
@@ -28,7 +27,7 @@ const SITE: &str = "policy = 'patent'\nlength = '40 min'\nservers.fax = { count 
 
 /// A command of each kind that saves runs. The first two have journals, and the others a log.
 const COMMANDS: [&str; 4] = [
-    "compare office.toml --policy conventional,patent --replications 2 --metric outgoing.delivery_time.mean,offered",
+    "compare office.toml --replications 2 --metric outgoing.delivery_time.mean,offered",
     "failover office.toml --replications 2 --at 5min --for 20min --part fax1.modem",
     "plan office.toml --replications 3 --choose fax.lines=1..3",
     "plan office.toml --replications 3",
@@ -73,14 +72,6 @@ fn other_build(dir: &TestDir, program: &Path) -> PathBuf {
     copy
 }
 
-/// Takes the number of saved runs from the first note with a number, which on these sites is about them.
-fn with_saved_runs(output: Output) -> CommandOutput {
-    let stderr = String::from_utf8_lossy(&output.stderr);
-    let mut notes = stderr.lines().filter(|line| line.starts_with("note: "));
-    let saved_runs = notes.find_map(|note| numbers_in(note).first().copied());
-    CommandOutput { saved_runs, ..output.into() }
-}
-
 fn run(dir: &TestDir, command_line: &str) -> CommandOutput {
     run_with(dir, programs::faxsim_path().as_ref(), command_line)
 }
@@ -90,7 +81,7 @@ fn run_with(dir: &TestDir, program: &Path, command_line: &str) -> CommandOutput 
         match dir.command_for(program, command_line.split_whitespace()).output() {
             // A process that another test is starting may still hold the new copy open.
             Err(error) if error.kind() == std::io::ErrorKind::ExecutableFileBusy => {}
-            output => return with_saved_runs(output.unwrap()),
+            output => return output.unwrap().into(),
         }
     }
 }
@@ -116,8 +107,7 @@ fn set_node_limit(dir: &TestDir, limit: i32) {
 }
 
 fn run_node(dir: &TestDir, command_line: &str) -> CommandOutput {
-    let mut command = dir.command(command_line.split_whitespace().chain(["--node", NODE]));
-    with_saved_runs(command.output().unwrap())
+    dir.run(command_line.split_whitespace().chain(["--node", NODE]))
 }
 
 fn call_log(random: &mut ChaCha8Rng, calls: u32) -> String {
@@ -603,10 +593,9 @@ fn no_command_deletes_or_replaces_its_input() {
         );
         let original = read(&dir, input);
         let output = run(&dir, second);
-        assert!(
-            output.code != 2 || mentions(&output.stderr.replace('\\', "/"), input),
-            "{second}: {output:?}"
-        );
+        let message = output.stderr.replace('\\', "/");
+        let names_input = message.contains(input.trim_start_matches("saved/"));
+        assert!(output.code != 2 || names_input, "{second}: {output:?}");
         assert_eq!(read(&dir, input), original, "{second}");
     }
 }

@@ -12,9 +12,9 @@ use crate::support::size::quick_or_full;
 
 /// A busy server whose modem fails in about one run of five.
 const FRAGILE_SITE: &str = "equipment = '1993'\n\
-    policy = 'conventional'\nlength = '3 h'\nservers.fax = { count = 3, lines = 2 }\n\
+    policy = 'conventional'\nlength = '1 d'\nservers.fax = { count = 3, lines = 2 }\n\
     traffic = [{ from = 'clients1', rate = '75 /h' }, { from = 'remote', rate = '45 /h' }]\n\
-    faults = [{ part = 'fax1.modem', mean-time-to-failure = '15 h', mean-time-to-repair = '2 h' }]\n";
+    faults = [{ part = 'fax1.modem', mean-time-to-failure = '5 d', mean-time-to-repair = '8 h' }]\n";
 
 #[test]
 fn causes_add_up_to_a_recount_of_the_faxes() {
@@ -61,7 +61,7 @@ fn causes_add_up_to_a_recount_of_the_faxes() {
 fn command_on_the_page_repeats_the_collapsed_run() {
     let dir = TestDir::new(FRAGILE_SITE);
     let command =
-        "compare office.toml --policy conventional,patent --replications 8 --report study";
+        "compare office.toml --policy conventional,patent --replications 20 --report study";
     dir.faxsim(&format!("{command} --set load=1.1")).expect_success();
     let pattern = Regex::new(r#"<p class="harm[^>]*>(.*?)<samp>faxsim (.*?)</samp>"#).unwrap();
     let fragile = page(&dir);
@@ -72,7 +72,7 @@ fn command_on_the_page_repeats_the_collapsed_run() {
     let missing = faxes.iter().filter(|fax| fax["outcome"] != "delivered").count();
     assert_mentions(&found[1], &[&missing.to_string()]);
 
-    fs::write(dir.path("office.toml"), FRAGILE_SITE.replace("15 h", "5000 d")).unwrap();
+    fs::write(dir.path("office.toml"), FRAGILE_SITE.replace("5 d", "5000 d")).unwrap();
     finished(dir.faxsim(&format!("{command} --force")));
     assert!(!pattern.is_match(&page(&dir)));
 }

@@ -7,8 +7,8 @@ use crate::cli::TestDir;
 use crate::support::size::quick_or_full;
 
 const OFFICE: &str = include_str!("../../../../scenarios/office-1993.toml");
-const LENGTH_S: f64 = 7_200.0;
-const STUDY: &str = "compare office.toml --policy conventional,hardened --vary load=1,2 --set length=2h --replications 2 --metric rejected,offered";
+const LENGTH_S: f64 = 36_000.0;
+const STUDY: &str = "compare office.toml --policy conventional,hardened --vary load=1,2 --replications 2 --metric rejected,offered";
 
 type Row = BTreeMap<String, String>;
 
@@ -49,9 +49,7 @@ fn load_of_each_server_is_that_of_a_single_run() {
     assert_eq!(rows.len(), 2 * 2 * 2 * 3);
     for servers in rows.chunks(3).step_by(quick_or_full(7, 1)) {
         let [load, policy, seed] = ["load", "policy", "seed"].map(|column| &servers[0][column]);
-        let options = format!(
-            "--seed {seed} --policy {policy} --set load={load} --set length=2h --causes none"
-        );
+        let options = format!("--seed {seed} --policy {policy} --set load={load} --causes none");
         dir.faxsim(&format!("run office.toml {options} --out run")).expect_success();
         let faxes = read_rows(&dir, "run/data/faxes.csv");
         for (in_study, in_run) in servers.iter().zip(read_rows(&dir, "run/data/servers.csv")) {

@@ -31,8 +31,9 @@ fn target_that_is_missed_only_in_a_peak_hour_decides_as_in_plan() {
     );
     for place in study["rankings"][0]["places"].as_array().unwrap() {
         let file = place["variation"].as_str().unwrap().trim_start_matches("file=");
-        let plan =
-            dir.faxsim(&format!("plan {file} --choose fax.lines=6 --replications 6 --json")).json();
+        let plan = dir
+            .faxsim(&format!("plan {file} --choose fax.lines=6 --replications 20 --json"))
+            .json();
         let meets_all =
             place["targets"].as_array().unwrap().iter().all(|target| target["met"] == true);
         assert_eq!(meets_all, plan["situations"][0]["verdict"] != "missed", "{plan}");

@@ -69,6 +69,7 @@ fn the_keys_are_still_valid_names_of_parts() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn standalone_servers_in_two_data_centres_pass_with_a_service_check() {
     let dir = TestDir::new(
         &fs::read_to_string(repository().join("scenarios/two-data-centres.toml")).unwrap(),

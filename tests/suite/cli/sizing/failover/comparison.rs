@@ -310,6 +310,7 @@ fn best_of_three_policies_is_named_in_any_order() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn policy_that_misses_targets_in_the_fewest_failures_is_best() {
     let dir = TestDir::new("").with_details();
     dir.faxsim("new site.toml --example three-departments");

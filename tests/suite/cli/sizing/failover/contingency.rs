@@ -418,11 +418,7 @@ fn plan_calls_no_redundant_part_a_single_point() {
     {
         let also = format!("{part} down at 09:00 for 1 h");
         let options = ["--also", &also, "--set", "faults=[]", "--set", "drains=[]", "--json"];
-        let plan = dir.run(
-            ["plan", "office.toml", "--replications", quick_or_full("5", "15")]
-                .iter()
-                .chain(&options),
-        );
+        let plan = dir.run(["plan", "office.toml", "--replications", "15"].iter().chain(&options));
         assert_eq!(plan.json()["situations"][1]["remedy"]["limit"], limit, "{part}");
     }
 }

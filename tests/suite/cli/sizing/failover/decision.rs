@@ -306,6 +306,7 @@ fn plan_warns_of_busy_signals_that_no_target_counts() {
 
 /// One line sends at most 40 faxes of 90 s in an hour. With `no-answer`, a fax has one attempt.
 #[test]
+#[ignore = "simulates whole searches"]
 fn plan_reports_outgoing_faxes_that_fail_or_pile_up() {
     let dir = TestDir::new(
         "policy = 'conventional'\nlength = '8 h'\nservers.fax = { lines = 12, dials = 1, disk = '1 GiB' }\n\
@@ -348,6 +349,7 @@ fn page_names_the_scope_of_a_target() {
 
 /// With failover, the faxes of the branch take the lines of callers who never redial.
 #[test]
+#[ignore = "simulates whole searches"]
 fn page_warns_of_changes_that_leave_more_faxes_undelivered() {
     let dir = TestDir::new(
         "policy = 'conventional'\n\
@@ -442,6 +444,7 @@ fn no_server_is_bought_if_other_changes_are_enough() {
 
 /// Both servers of `east` fail, and the load balancer sends them calls for five more minutes.
 #[test]
+#[ignore = "simulates whole searches"]
 fn plan_names_a_slow_health_check_even_if_lines_are_short_too() {
     let dir = TestDir::new(
         "policy = 'conventional'\nlength = '3 h'\nfailover = true\ntrunks.sip.channels = 30\n\

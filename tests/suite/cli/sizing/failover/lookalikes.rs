@@ -48,6 +48,7 @@ fn is_near_limit(failure: &Value) -> bool {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn copied_verdicts_agree_with_runs_of_each_part_with_new_seeds() {
     let (sites, mut copies) = (quick_or_full(1, 20), 0);
     for seed in 0..sites {

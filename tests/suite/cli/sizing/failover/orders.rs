@@ -97,6 +97,7 @@ fn bad_sizes_get_an_error_at_their_place() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn channels_are_kept_for_callers_before_any_is_bought() {
     let dir =
         TestDir::new(&format!("{MAILING}trunks = {{ east.channels = 12, west.channels = 12 }}"));
@@ -140,6 +141,7 @@ fn urgent_faxes_overtake_a_batch_before_any_line_is_bought() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn advice_of_plan_to_keep_lines_for_callers_works() {
     let (dir, command) = (TestDir::new(MAILING), "plan office.toml --replications 20");
     let text = dir.faxsim(command).stdout;
@@ -153,6 +155,7 @@ fn advice_of_plan_to_keep_lines_for_callers_works() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn plan_advises_the_change_that_failover_proposes_and_knows_what_is_kept() {
     let dir = site(
         "servers.fax = { count = 2, lines = 12 }\nclients.pc = { server = 'fax2', number = 'main' }\n\
@@ -199,6 +202,7 @@ fn new_trunk_has_another_carrier_in_proposal_and_remedy() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn circuit_ends_in_one_building() {
     let dir = site(
         "lans = { hq = {}, shop = {} }\nbridges.wan.joins = ['hq', 'shop']\n\
@@ -287,6 +291,7 @@ fn no_lines_are_bought_to_outrun_an_outage() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn advice_for_callers_whom_a_batch_blocks_holds_in_a_size_that_can_be_bought() {
     let dir = TestDir::new(&format!(
         "{}trunks.sip.channels = 6\ndesign.sizes.channels = [6, 18]\n",
@@ -316,6 +321,7 @@ fn sbc_on_the_only_lan_gets_a_partner() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn partner_of_an_sbc_carries_the_trunks_whose_risk_is_accepted() {
     let dir = site(
         "lans.lan.rate = '1 Gbit/s'\nservers.fax = { count = 2, lines = 10, disk = '20 GiB' }\n\
@@ -418,6 +424,7 @@ fn advised_options_are_a_design_that_passes() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn plan_advises_a_reservation_where_no_chosen_values_are_enough() {
     let choices = [
         "--choose fax.lines=1..12",

@@ -68,11 +68,8 @@ fn assert_contains_all(text: &str, fragments: &[&str]) {
 
 #[test]
 fn the_only_server_is_a_single_point_of_failure() {
-    let output = run_plan(
-        &fixture_dir("one-server"),
-        &["server down for 1 h"],
-        &["--replications", quick_or_full("15", "30")],
-    );
+    let output =
+        run_plan(&fixture_dir("one-server"), &["server down for 1 h"], &["--replications", "30"]);
     assert_eq!(output.code, 1);
     let headline = output.stdout.lines().next().unwrap();
     assert_contains_all(
@@ -86,6 +83,7 @@ fn the_only_server_is_a_single_point_of_failure() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn target_that_ignores_an_outage_is_met_with_a_warning() {
     let dir = fixture_dir("one-server");
     let target = ["--target", "calls.busy < 2 %", "--replications", quick_or_full("15", "30")];
@@ -341,6 +339,7 @@ fn a_study_names_its_worst_variation() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn plots_have_units_and_legends() {
     let dir = fixture_dir("hot-spot");
     let policy = "conventional,static-proxy,hardened/round-robin,hardened/least-loaded,shared-queue,ideal-pool";

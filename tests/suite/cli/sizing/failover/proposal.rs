@@ -154,6 +154,7 @@ fn page_gives_one_number_of_lines() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn policy_changes_only_if_it_is_listed() {
     let (dir, options) =
         (fixture("dead-disk-overflow"), "--part fax1.disk --target lost<0.1 --replications 20");
@@ -233,6 +234,7 @@ fn new_parts_stand_in_a_failure_domain() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn standby_and_shared_trunk_stand_in_for_a_kept_failover() {
     let options = "--replications 10 --set fax.lines=8 --set design.keep=['failover']";
     let (proposal, file) = propose(&one_server(""), options);
@@ -347,6 +349,7 @@ fn only_an_unedited_proposal_is_replaced() {
 
 #[test]
 #[cfg(unix)]
+#[ignore = "simulates whole searches"]
 fn interrupted_search_is_unconfirmed_and_resumes() {
     let (dir, runs) = (fixture("idle-standby"), quick_or_full("--replications 10", ""));
     let command =

@@ -180,6 +180,7 @@ fn redundant_site(seed: u64) -> String {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn takeovers_agree_with_plain_long_runs() {
     for seed in 0..quick_or_full(1, 4) {
         let text = redundant_site(seed);

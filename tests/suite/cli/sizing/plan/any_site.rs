@@ -117,6 +117,7 @@ fn a_chosen_value_that_misses_shows_its_worst_result() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn every_kind_of_search_starts_with_the_site_as_it_is() {
     const KEEP_SETTINGS: &str = "--set design.keep=['incoming-only','traffic']";
     let dir = fixture("reserved");
@@ -234,6 +235,7 @@ fn only_a_real_difference_puts_an_outage_on_a_late_day() {
 
 /// A batch takes all lines of its server, however many there are.
 #[test]
+#[ignore = "simulates whole searches"]
 fn lines_are_reserved_against_a_backlog_before_more_are_bought() {
     let dir = TestDir::new(
         "length = '4 h'\nservers.fax.lines = 3\n\

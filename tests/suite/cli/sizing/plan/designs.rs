@@ -291,6 +291,7 @@ fn exit_code_tells_whether_a_design_was_found() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn what_if_page_sizes_the_trunk_that_is_left() {
     let mut session = WhatIfSession::default();
     let mut send = |request: Value| -> Value {

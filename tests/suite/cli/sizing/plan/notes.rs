@@ -26,7 +26,12 @@ fn incoming_site(redials: u32) -> String {
 
 /// Returns the detailed text of a plan. `options` are separated by semicolons.
 fn details(site: &str, options: &str) -> String {
-    let output = run(&TestDir::new(site), "plan", &format!("--all;--replications=3;{options}"));
+    details_of_runs(site, options, 3)
+}
+
+fn details_of_runs(site: &str, options: &str, runs: u32) -> String {
+    let output =
+        run(&TestDir::new(site), "plan", &format!("--all;--replications={runs};{options}"));
     assert!([0, 1, 5].contains(&output.code), "{output:?}");
     output.stdout
 }
@@ -94,7 +99,7 @@ fn notes_report_failures_that_more_lines_cannot_prevent() {
     ];
     let unharmed = details(&outgoing_site(20, CONSTANT_RATE), in_time);
     for (lines, options, note) in cases {
-        let text = details(&outgoing_site(lines, CONSTANT_RATE), &options);
+        let text = details_of_runs(&outgoing_site(lines, CONSTANT_RATE), &options, 15);
         assert!(text.contains(note) && !unharmed.contains(note), "{note}: {text}\n{unharmed}");
     }
 }

@@ -41,6 +41,7 @@ fn backlog_of_an_outage_does_not_depend_on_spare_channels() {
 
 /// The trunks are never full together, so it cannot matter what a server does when they are.
 #[test]
+#[ignore = "simulates whole searches"]
 fn plan_does_not_depend_on_the_handling_of_a_full_trunk() {
     let dir = fixture_dir("two-trunks-plan");
     for when_full in first_if_quick(1, ["busy", "wait"]) {

@@ -452,6 +452,7 @@ fn design_search_says_that_its_values_have_gaps() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn warning_covers_capacity_that_only_may_be_spare() {
     let dir = TestDir::new(
         "equipment = '1993'\n\

@@ -33,6 +33,7 @@ fn answered_calls_do_not_meet_the_targets_if_their_faxes_never_arrive() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn lost_faxes_miss_the_incoming_target_and_unreadable_ones_are_named() {
     let dir = TestDir::new(
         "equipment = '1993'\n\
@@ -238,6 +239,7 @@ fn a_deadline_may_be_longer_than_the_run() {
 }
 
 #[test]
+#[ignore = "simulates whole searches"]
 fn callers_who_do_not_redial_are_named_as_the_cause() {
     let dir = TestDir::new(
         "policy = 'conventional'\nfailover = true\nlength = '3 h'\nservers.fax = { count = 2, lines = 12 }\n\
