@@ -77,8 +77,8 @@ impl Means {
             "spent.calls" => CALL_SECONDS,
             "spent.line" => self.seconds * factor - CALL_SECONDS,
             "load_balance" | "jain.carried" | "jain.pages" => 1.0 - (1.0 - self.balance) * factor,
-            "rejected" | "incoming.rejected" | "internal.rejected" => 0.0,
-            "lost" | "duplicates" | "takeovers" => 0.0,
+            "rejected" | "incoming.rejected" | "internal.rejected" | "lost" | "duplicates"
+            | "takeovers" => 0.0,
             "outage.count" => self.outage_seconds.and(Some(1.0))?,
             "outage.service_back_after" => self.outage_seconds? * factor,
             "outage.held" => self.outage_seconds.and(Some(count(6.0)))?,

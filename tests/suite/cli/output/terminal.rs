@@ -77,7 +77,6 @@ fn readme_and_its_folder() -> (String, TestDir) {
 }
 
 /// Checks the README's excerpt of what its command `name` prints, which is the first `paragraphs`.
-
 fn check_readme_excerpt(name: &str, paragraphs: usize) {
     let (readme, dir) = readme_and_its_folder();
     dir.faxsim("new departments.toml --example three-departments").expect_success();

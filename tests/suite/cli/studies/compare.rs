@@ -104,8 +104,8 @@ fn listing_a_huge_study_loads_only_necessary_scenarios() {
     let listed = list("1..10").expect_success();
     let (variations, runs) = read_list(&listed);
     assert_eq!(variations.len(), 10 * most * most);
-    let last = format!("load=10, server14.lines={most}, server15.lines={most}");
-    assert_eq!(variations.last(), Some(&&*last));
+    let last_variation = format!("load=10, server14.lines={most}, server15.lines={most}");
+    assert_eq!(variations.last(), Some(&&*last_variation));
     // By default, each has 20 runs of four policies.
     assert_eq!(runs, variations.len() * 20 * 4);
     assert_mentions(&list("1,2,x").expect_error(2), &["load=x"]);
@@ -129,7 +129,7 @@ fn results_do_not_depend_on_threads_or_interruptions() {
     }
     // A study with more replications resumes from the journal, and one with fewer uses a subset of
     // it.
-    let larger_study = study.replace("3", "4");
+    let larger_study = study.replace('3', "4");
     finished(dir.faxsim(&format!("{larger_study} --out five")));
     let lines = |text: String| text.lines().map(str::to_owned).collect::<Vec<_>>();
     let [old, new] = [full_journal, fs::read_to_string(&journal).unwrap()].map(lines);

@@ -174,8 +174,8 @@ fn report_changes_neither_the_search_nor_its_text() {
     };
     for choose in first_if_quick(1, ["--choose=fax.lines=1..8", "--choose=load=2,1,0.5"]) {
         let options = [choose, &format!("{choose};--report=page;--force")];
-        let [plain, reported] = options.map(|options| plan(options).expect_success());
-        assert!(reported.starts_with(&plain), "{plain}\n{reported}");
+        let [without_page, reported] = options.map(|options| plan(options).expect_success());
+        assert!(reported.starts_with(&without_page), "{without_page}\n{reported}");
     }
     let found = plan("--choose=fax.lines=1..8;--report=page;--force;--json").json();
     assert!(found["search"]["enough"] == "4" && found["situations"][0]["needed"]["enough"] == 4);
