@@ -428,16 +428,25 @@ mod tests {
         savings
     }
 
+    fn check_sites(sites: usize) {
+        let first = u32::try_from(first_seed(0)).expect("the seed must be below 2^32");
+        let savings = compare_with_full_runs(first..first + sites as u32);
+        assert!(savings.iter().all(|&count| count >= sites.div_ceil(20)), "{savings:?}");
+    }
+
+    #[test]
+    #[ignore = "makes full runs in unoptimised code"]
+    fn short_runs_have_the_means_of_full_runs_on_a_few_sites() {
+        check_sites(3);
+    }
+
     mod experiments {
         use super::*;
 
         #[test]
-        #[ignore = "makes full runs in unoptimised code"]
+        #[ignore = "takes minutes"]
         fn short_runs_have_the_means_of_full_runs() {
-            let sites = quick_or_full(3_usize, 80);
-            let first = u32::try_from(first_seed(0)).expect("the seed must be below 2^32");
-            let savings = compare_with_full_runs(first..first + sites as u32);
-            assert!(savings.iter().all(|&count| count >= sites.div_ceil(20)), "{savings:?}");
+            check_sites(80);
         }
     }
 }

@@ -14,7 +14,7 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use serde_json::{Value as Json, json};
 
-use super::studies::{assert_mentions, finished};
+use super::studies::assert_mentions;
 use crate::cli::TestDir;
 use crate::support::folders::file_names;
 use crate::support::size::{first_if_quick, quick_or_full};
@@ -183,7 +183,7 @@ fn report_of_a_search_adds_to_its_runs_and_then_needs_none() {
     let report = dir.faxsim(&format!("{plan} --report page")).json();
     assert_eq!(report["situations"][0]["needed"]["enough"].to_string(), search["search"]["enough"]);
     let before = (saved_runs(&dir, "out"), contents(&dir, "page"));
-    finished(dir.faxsim(&format!("{plan} --report page")));
+    dir.faxsim(&format!("{plan} --report page")).expect_success();
     assert_eq!((saved_runs(&dir, "out"), contents(&dir, "page")), before);
     assert_eq!(dir.faxsim(&format!("{plan} --report ./out")).json(), report);
     assert_eq!(saved_runs(&dir, "out"), before.0);

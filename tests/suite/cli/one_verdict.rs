@@ -10,7 +10,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 use serde_json::Value as Json;
 
-use super::studies::{assert_mentions, finished};
+use super::studies::assert_mentions;
 use super::{CommandOutput, TestDir};
 use crate::support::folders::read_table;
 use crate::support::generated_sites::GeneratedSite;
@@ -183,7 +183,7 @@ fn values_by_seed(metric: &str, runs: u32) -> Vec<f64> {
     let dir = TestDir::new(BUSY);
     let study =
         format!("compare office.toml --policy conventional --replications {runs} --out study");
-    finished(dir.faxsim(&format!("{study} --metric {metric}")));
+    dir.faxsim(&format!("{study} --metric {metric}")).expect_success();
     let rows = read_table(&dir.path("study/data/runs.csv"));
     rows.iter().map(|row| row["value"].parse().unwrap()).collect()
 }

@@ -7,7 +7,7 @@ use rand_chacha::ChaCha8Rng;
 
 use super::protocol_gate::assert_searched_again;
 use crate::cli::{CommandOutput, TestDir};
-use crate::support::size::{first_if_quick, quick_or_full};
+use crate::support::size::quick_or_full;
 use crate::support::{repository, tools};
 
 const BACKUP: &str = include_str!("../../../../examples/primary-backup/backup.py");
@@ -204,8 +204,14 @@ fn fuzzing_keeps_to_the_stated_assumptions() {
     let text = run(&dir, &format!("{fuzz} --without clock-skew"), "lossy").expect_success();
     assert!(text.contains("Left out: clock-skew."), "{text}");
     assert_eq!(run(&dir, "fuzz office.toml --runs 1 --without clock-skew", "long").code, 1);
+}
+
+#[test]
+#[ignore = "shrinks the counterexamples of a node in Python"]
+fn stated_assumption_removes_the_violations_that_need_its_fault() {
+    let Some(dir) = project(PAIR, LEASE) else { return };
     let assumptions = [("pair", "--without added-server"), ("", "--set s.clock=1")];
-    for (arguments, assumption) in first_if_quick(0, assumptions) {
+    for (arguments, assumption) in assumptions {
         let unrestricted = run(&dir, "fuzz office.toml --runs 40 --json", arguments).json();
         for seed in unrestricted["violations"][0]["seeds"].as_array().unwrap() {
             run(&dir, &format!("fuzz office.toml --runs 1 --seed {seed} {assumption}"), arguments)

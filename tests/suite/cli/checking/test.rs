@@ -504,7 +504,12 @@ fn wording_of_the_reports_of_checks() {
     let random = with_expectations(&busy_office(), &[sampled, "that = 'lost == 0'"]);
     fs::write(dir.path("random.toml"), random).unwrap();
     fs::write(dir.path("unchecked.toml"), OFFICE).unwrap();
-    insta::assert_snapshot!(
-        dir.faxsim("test office.toml random.toml unchecked.toml").expect_verdict(1)
-    );
+    for (name, busy) in [("some-fail.toml", 0.25), ("most-fail.toml", 0.9)] {
+        let site = format!(
+            "length = '2 h'\nservers.fax = {{ lines = 9, dials = 1 }}\nfacsimiles.remote = {{ lines = 99, busy = {busy} }}\n\
+             traffic = [{{ rate = '60 /h' }}]\nexpect = [{{ that = 'wait.max < 1 min', replications = 1 }}]\n"
+        );
+        fs::write(dir.path(name), site).unwrap();
+    }
+    insta::assert_snapshot!(dir.faxsim("test . unchecked.toml").expect_verdict(1));
 }

@@ -175,6 +175,7 @@ fn large_run_gets_no_reruns_but_a_hint() {
     let dir = fixture("small-trunk");
     let text = dir.faxsim("run office.toml --set length=10d").stdout;
     assert!(text.contains("`--causes all`"), "{text}");
+    assert_eq!(run(&dir, "--set length=10d")["causes"]["runs"], 0);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::{assert_refused, assert_succeeded, observe};
+use super::{assert_refused, observe};
 use crate::cli::TestDir;
 
 const SITE: &str = "policy = \"conventional\"\nlength = \"30 min\"\n[servers.fax]\ncount = 2\n\
@@ -57,7 +57,7 @@ fn study_page_says_which_runs_its_means_cover() {
         ("conventional,hardened", "<h2>", false),
     ] {
         let command = "compare office.toml --replications 2 --metric offered --force --report page";
-        assert_succeeded(&dir.faxsim(&format!("{command} --policy {options}")));
+        dir.faxsim(&format!("{command} --policy {options}")).expect_success();
         let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
         let mut labels = page.split(start).skip(1).filter_map(|rest| rest.split('<').next());
         assert_eq!(labels.any(|label| label.contains("load=")), is_named, "{options}");

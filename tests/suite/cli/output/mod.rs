@@ -75,12 +75,6 @@ pub(super) fn assert_message(message: &str, place: &str, names: &[&str]) {
     assert!(names.iter().all(|name| rest.contains(name)), "{names:?}: {message}");
 }
 
-/// Asserts exit code 0. Unlike [`CommandOutput::expect_success`], this allows notes, such as that on saved runs.
-#[track_caller]
-pub(super) fn assert_succeeded(output: &CommandOutput) {
-    assert_eq!(output.code, 0, "{output:?}");
-}
-
 /// Asserts that a command has refused its input, with an error at `place` that has the `names`.
 #[track_caller]
 pub(super) fn assert_refused(output: CommandOutput, place: &str, names: &[&str]) {

@@ -10,7 +10,6 @@ use serde_json::Value;
 
 use crate::cli::TestDir;
 use crate::support::seeds::experiment_seeds;
-use crate::support::size::quick_or_full;
 
 const OTHER_SEEDS: [u64; 5] = [900_001, 900_011, 900_021, 900_031, 900_041];
 const BOTTLENECKS: [&str; 7] =
@@ -151,49 +150,56 @@ fn holds(dir: &TestDir, rerun: &Value, unchanged: &[Value]) -> bool {
     2 * removed >= claimed
 }
 
+fn check_stated_causes(count: u64) {
+    let mut stated = 0;
+    let mut harmful = 0;
+    let (mut refuted, mut unnamed) = (Vec::new(), Vec::new());
+    for seed in experiment_seeds(0..count) {
+        let site = generate(seed, "");
+        let dir = TestDir::new(&site.text);
+        let run = dir.faxsim(&format!("run office.toml --json --seed {seed}")).json();
+        let causes =
+            items(&run["causes"]["reruns"]).filter(|rerun| helpful_effects(rerun).next().is_some());
+        let unchanged = OTHER_SEEDS.map(|other| observe(&dir, other, &[]));
+        for rerun in causes.clone() {
+            stated += 1;
+            if !holds(&dir, rerun, &unchanged) {
+                refuted.push(format!("site {seed} {:?}: {rerun}", site.planted));
+            }
+        }
+        let mut sizes = Vec::new();
+        for &kind in &site.planted {
+            let cured = observe(&TestDir::new(&generate(seed, kind).text), seed, &[]);
+            sizes.push((harmed(&run, None) - harmed(&cured, None), kind));
+        }
+        if let Some((size @ 10.., kind)) = sizes.into_iter().max() {
+            harmful += 1;
+            if !causes
+                .flat_map(|rerun| items(&rerun["changes"]))
+                .any(|change| change["kind"] == kind)
+            {
+                unnamed.push(format!("site {seed}: {kind} harms {size}; {}", run["causes"]));
+            }
+        }
+    }
+    println!("{} of {stated} causes refuted:\n{}", refuted.len(), refuted.join("\n"));
+    println!("{} of {harmful} largest causes not named:\n{}", unnamed.len(), unnamed.join("\n"));
+    assert!(2 * harmful as u64 >= count);
+    assert!(20 * refuted.len() <= stated && 20 * unnamed.len() <= harmful);
+}
+
+#[test]
+#[ignore = "makes hundreds of runs"]
+fn stated_causes_hold_on_a_few_sites() {
+    check_stated_causes(8);
+}
+
 mod experiments {
     use super::*;
 
     #[test]
-    #[ignore = "makes hundreds of runs"]
+    #[ignore = "takes minutes"]
     fn stated_causes_hold_with_other_seeds_and_include_the_largest_planted_one() {
-        let (count, mut stated, mut harmful) = (quick_or_full(8, 200), 0, 0);
-        let (mut refuted, mut unnamed) = (Vec::new(), Vec::new());
-        for seed in experiment_seeds(0..count) {
-            let site = generate(seed, "");
-            let dir = TestDir::new(&site.text);
-            let run = dir.faxsim(&format!("run office.toml --json --seed {seed}")).json();
-            let causes = items(&run["causes"]["reruns"])
-                .filter(|rerun| helpful_effects(rerun).next().is_some());
-            let unchanged = OTHER_SEEDS.map(|other| observe(&dir, other, &[]));
-            for rerun in causes.clone() {
-                stated += 1;
-                if !holds(&dir, rerun, &unchanged) {
-                    refuted.push(format!("site {seed} {:?}: {rerun}", site.planted));
-                }
-            }
-            let mut sizes = Vec::new();
-            for &kind in &site.planted {
-                let cured = observe(&TestDir::new(&generate(seed, kind).text), seed, &[]);
-                sizes.push((harmed(&run, None) - harmed(&cured, None), kind));
-            }
-            if let Some((size @ 10.., kind)) = sizes.into_iter().max() {
-                harmful += 1;
-                if !causes
-                    .flat_map(|rerun| items(&rerun["changes"]))
-                    .any(|change| change["kind"] == kind)
-                {
-                    unnamed.push(format!("site {seed}: {kind} harms {size}; {}", run["causes"]));
-                }
-            }
-        }
-        println!("{} of {stated} causes refuted:\n{}", refuted.len(), refuted.join("\n"));
-        println!(
-            "{} of {harmful} largest causes not named:\n{}",
-            unnamed.len(),
-            unnamed.join("\n")
-        );
-        assert!(2 * harmful as u64 >= count);
-        assert!(20 * refuted.len() <= stated && 20 * unnamed.len() <= harmful);
+        check_stated_causes(200);
     }
 }

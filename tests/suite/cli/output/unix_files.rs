@@ -3,7 +3,6 @@
 use std::fs;
 use std::os::unix::fs::{MetadataExt as _, symlink};
 
-use super::assert_succeeded;
 use super::edited_files::{COMPARE, SITE};
 use crate::cli::{CommandOutput, TestDir};
 use crate::support::programs;
@@ -21,7 +20,7 @@ fn files_respect_the_umask_and_never_become_more_readable() {
     let compare = format!("{COMPARE} --replications 2 --out study --fax-records faxes.csv");
     for (umask, expected) in [("002", 0o664), ("077", 0o600), ("022", 0o600)] {
         for command in [&compare, "run office.toml --out run", "test office.toml --junit out.xml"] {
-            assert_succeeded(&in_shell(&dir, &format!("umask {umask}"), command));
+            in_shell(&dir, &format!("umask {umask}"), command).expect_success();
         }
         for name in ["faxes.csv", "study/data/runs.csv", "run/data/faxes.csv", "out.xml"] {
             assert_eq!(dir.path(name).metadata().unwrap().mode() & 0o777, expected, "{name}");
@@ -58,9 +57,9 @@ fn study_may_have_more_shards_than_open_files() {
     for number in 0..shards {
         let shard =
             format!("{COMPARE} --replications {shards} --out study --shard {number}/{shards}");
-        assert_succeeded(&in_shell(&dir, &limit, &shard));
+        in_shell(&dir, &limit, &shard).expect_success();
     }
-    assert_succeeded(&in_shell(&dir, &limit, "merge study --report"));
+    in_shell(&dir, &limit, "merge study --report").expect_success();
     let runs = fs::read_to_string(dir.path("study/data/runs.csv")).unwrap();
     assert_eq!(runs.lines().count(), 1 + shards);
 }

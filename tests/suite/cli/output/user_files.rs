@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use super::{assert_refused, assert_succeeded};
+use super::assert_refused;
 use crate::cli::{TestDir, file_names};
 use crate::support::folders::entry_names;
 use crate::support::folders::write_file;
@@ -122,11 +122,11 @@ fn scenarios_in_a_study_folder_are_kept() {
     let compare = |file: &str| {
         dir.faxsim(&format!("{} --out study --force", COMPARE.replace("office.toml", file)))
     };
-    assert_succeeded(&compare("office.toml"));
+    compare("office.toml").expect_success();
     // The study's own copy is replaced.
     let doubled = format!("load = 2\n{SITE}");
     fs::write(dir.path("office.toml"), &doubled).unwrap();
-    assert_succeeded(&compare("office.toml"));
+    compare("office.toml").expect_success();
     assert_eq!(fs::read_to_string(dir.path("study/scenario.toml")).unwrap(), doubled);
     // An edited copy is not, and the old study then stays whole.
     let mine = format!(
@@ -139,10 +139,10 @@ fn scenarios_in_a_study_folder_are_kept() {
     assert_refused(compare("other.toml"), "error: ", &["scenario.toml"]);
     assert_eq!(contents(&dir.path("study")), before);
     // A scenario that is run from the folder outlasts its study.
-    assert_succeeded(&compare("study/scenario.toml"));
+    compare("study/scenario.toml").expect_success();
     fs::write(dir.path("study/other.toml"), SITE).unwrap();
-    assert_succeeded(&compare("study/other.toml"));
-    assert_succeeded(&compare("office.toml"));
+    compare("study/other.toml").expect_success();
+    compare("office.toml").expect_success();
     assert_eq!(fs::read_to_string(dir.path("study/other.toml")).unwrap(), SITE);
 }
 

@@ -66,11 +66,8 @@ fn project_passes_after_a_move() {
 
     let output = dir.faxsim("test new");
     assert!(output.code == 0 && output.stdout.contains("better.toml"), "{output:?}");
-    for unchecked in ["new/page/proposed.toml", "new/page/scenario.toml", "new/site/replay.toml"] {
-        let path = native(unchecked);
-        let is_noted = output.unchecked.contains(&path) || output.stderr.contains(&path);
-        assert!(is_noted && !output.stdout.contains(&path), "{path}: {output:?}");
-    }
+    let unchecked = ["new/page/proposed.toml", "new/page/scenario.toml", "new/site/replay.toml"];
+    assert_eq!(output.unchecked, unchecked.map(native));
     for command in [
         "run new/site/replay.toml",
         "test new/page/scenario.toml new/page/proposed.toml",

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value as Json;
 
-use crate::cli::output::{assert_refused, assert_succeeded, lines_naming, numbers};
+use crate::cli::output::{assert_refused, lines_naming, numbers};
 use crate::cli::{OFFICE, TestDir};
 use crate::support::folders::read_table;
 use crate::support::size::quick_or_full;
@@ -123,7 +123,7 @@ fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
     // Add a comment, and call the policy by its name of today.
     fs::write(dir.path("office.toml"), format!("# Reworded.\n{}", scenario_with("patent")))
         .unwrap();
-    assert_succeeded(&dir.faxsim(&compare_command(4, "resumed")));
+    dir.faxsim(&compare_command(4, "resumed")).expect_success();
     assert!(journal().starts_with(&first_journal) && journal().len() > first_journal.len());
     dir.faxsim(&compare_command(4, "fresh")).expect_success();
     for file in ["data/runs.csv", ".faxsim/study.json", "scenario.toml"] {

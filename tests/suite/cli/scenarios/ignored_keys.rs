@@ -70,8 +70,9 @@ fn default_values_are_not_named() {
         load-balancers.lb = { servers = ['a', 'b'], routing = 'ordered', overflow = true }";
     for policy in ["conventional", "shared-queue", "ideal-pool"] {
         let dir = TestDir::new(&format!("{SITE}{keys}"));
-        let notes = dir.faxsim(&format!("run office.toml --set policy={policy}")).stderr;
+        let output = dir.faxsim(&format!("run office.toml --set policy={policy}"));
+        assert_eq!(output.code, 0, "{output:?}");
         // Nobody dials the load balancer, which gets a warning of its own.
-        assert!(notes.lines().all(|line| !line.starts_with("note: ")), "{notes}");
+        assert!(output.stderr.lines().all(|line| !line.starts_with("note: ")), "{output:?}");
     }
 }

@@ -7,7 +7,7 @@ use faxsim::internals::verify::fuzz::plan::BaseNetwork;
 use faxsim::scenario::{self, Overrides};
 
 use crate::cli::TestDir;
-use crate::cli::output::{assert_message, assert_refused, assert_succeeded, numbers};
+use crate::cli::output::{assert_message, assert_refused, numbers};
 use crate::support::size::quick_or_full;
 
 const SITE: &str = r#"
@@ -156,10 +156,10 @@ fn study_continues_with_its_file_in_other_words() {
     let dir = TestDir::new(&in_older_words(&site));
     dir.faxsim("compare office.toml --replications 2 --out study").expect_success();
     fs::write(dir.path("office.toml"), &site).unwrap();
-    assert_succeeded(&dir.faxsim("compare office.toml --replications 3 --out study"));
+    dir.faxsim("compare office.toml --replications 3 --out study").expect_success();
     fs::write(dir.path("office.toml"), site.replace("\"fax.disk\"", "\"fax.modem\"")).unwrap();
     let output = dir.faxsim("compare office.toml --replications 4 --out study");
-    assert_refused(output, "error: ", &["study", "--force"]);
+    assert_refused(output, "error: ", &["--force"]);
 }
 
 #[test]

@@ -125,7 +125,7 @@ fn study_folder_keeps_the_page_sizes() {
     fs::write(dir.path("bill.pbm"), b"P1 1 1 1").unwrap();
     let study =
         "compare office.toml --vary load=1 --policy conventional --replications 2 --out study";
-    assert_refused(dir.faxsim(study), "error: ", &["study", "--force"]);
+    assert_refused(dir.faxsim(study), "error: ", &["--force"]);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::Value as Json;
 
-use super::{assert_mentions, finished, is_undecided, json_of, numbers_in};
+use super::{assert_mentions, is_undecided, json_of, numbers_in};
 use crate::cli::TestDir;
 
 /// Most runs have no outage, and a few have one that does much harm unless a peer takes over.
@@ -29,7 +29,7 @@ fn undecided_study_doubles_its_runs_whatever_the_threads_and_saved_runs() {
     assert_eq!(json_of(&dir, &format!("{STUDY} --replications {runs}")), study);
     // The folder first has fewer runs than are needed, and then more.
     for saved in [30, runs + 5] {
-        finished(dir.faxsim(&format!("{STUDY} --replications {saved} --out study")));
+        dir.faxsim(&format!("{STUDY} --replications {saved} --out study")).expect_success();
         assert_eq!(json_of(&dir, &format!("{STUDY} --jobs 3 --out study")), study);
     }
     assert_eq!(dir.faxsim("merge study --format json").json(), study);

@@ -7,7 +7,7 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use serde_json::{Value as Json, json};
 
-use super::{assert_mentions, best, finished, json_of, texts};
+use super::{assert_mentions, best, json_of, texts};
 use crate::browser;
 use crate::cli::{TestDir, file_names};
 use crate::support::size::{first_if_quick, quick_or_full};
@@ -316,11 +316,11 @@ fn study_of_files_can_be_resumed_and_sharded() {
     let study = format!("compare old.toml new.toml {METRICS} --set length=1h --replications");
     let text = dir.faxsim(&format!("{study} 4 --report whole")).expect_success();
     dir.faxsim(&format!("{study} 2 --report resumed")).expect_success();
-    finished(dir.faxsim(&format!("{study} 4 --report resumed")));
+    dir.faxsim(&format!("{study} 4 --report resumed")).expect_success();
     for shard in ["1/2", "0/2"] {
-        finished(dir.faxsim(&format!("{study} 4 --out shards --shard {shard}")));
+        dir.faxsim(&format!("{study} 4 --out shards --shard {shard}")).expect_success();
     }
-    let merged = finished(dir.faxsim("merge shards --report"));
+    let merged = dir.faxsim("merge shards --report").expect_success();
     assert!(text.starts_with(merged.trim_end()), "{text}\n{merged}");
     for name in file_names(&dir.path("whole")).iter().filter(|name| !name.contains("journal")) {
         let [whole, resumed, shards] = ["whole", "resumed", "shards"]

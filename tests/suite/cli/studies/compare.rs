@@ -11,10 +11,10 @@ use std::fs;
 use std::io::Write as _;
 use std::process::Stdio;
 
-use super::{assert_mentions, best, finished, is_undecided, json_of, numbers_in, texts};
+use super::{assert_mentions, best, is_undecided, json_of, numbers_in, texts};
+#[cfg(unix)]
 use crate::cli::interrupt;
 use crate::cli::{CommandOutput, TestDir, endless_office, file_names, native};
-#[cfg(unix)]
 use crate::support::size::{first_if_quick, quick_or_full};
 
 /// Returns a two-hour scenario with two servers, only one of which has traffic.
@@ -124,20 +124,20 @@ fn results_do_not_depend_on_threads_or_interruptions() {
     let full_journal = fs::read_to_string(&journal).unwrap();
     for length in first_if_quick(1, [full_journal.len() / 2, full_journal.len() / 3, 0]) {
         fs::write(&journal, &full_journal[..length]).unwrap();
-        assert_eq!(finished(dir.faxsim(&format!("{study} --out five"))), text);
+        assert_eq!(dir.faxsim(&format!("{study} --out five")).expect_success(), text);
         assert_eq!(read_study(&dir, "five"), read_study(&dir, "one"));
     }
     // A study with more replications resumes from the journal, and one with fewer uses a subset of
     // it.
     let larger_study = study.replace('3', "4");
-    finished(dir.faxsim(&format!("{larger_study} --out five")));
+    dir.faxsim(&format!("{larger_study} --out five")).expect_success();
     let lines = |text: String| text.lines().map(str::to_owned).collect::<Vec<_>>();
     let [old, new] = [full_journal, fs::read_to_string(&journal).unwrap()].map(lines);
     // The first line names the metrics. Then there is one line per replication for each of the
     // three loads.
     assert_eq!((old.len(), new.len()), (1 + 9, 1 + 12));
     assert!(old.iter().all(|line| new.contains(line)));
-    finished(dir.faxsim(&format!("{study} --out five")));
+    dir.faxsim(&format!("{study} --out five")).expect_success();
     assert_eq!(read_study(&dir, "five"), read_study(&dir, "one"));
 }
 
@@ -193,11 +193,11 @@ fn rerunning_one_slurm_task_explains_the_shard_mismatch() {
         file_names(&dir.path("parts")),
         [".faxsim/journal-0-of-3.csv", ".faxsim/study.json", "scenario.toml"]
     );
-    finished(slurm([(min_variable, "0"), (max_variable, "2"), (count_variable, "3")]));
+    slurm([(min_variable, "0"), (max_variable, "2"), (count_variable, "3")]).expect_success();
     assert!(dir.path("parts/.faxsim/journal-2-of-3.csv").exists());
     // An unsharded run completes the remaining replications.
-    finished(dir.faxsim(study.trim_end_matches(" --shard")));
-    finished(dir.faxsim("merge parts"));
+    dir.faxsim(study.trim_end_matches(" --shard")).expect_success();
+    dir.faxsim("merge parts").expect_success();
 }
 
 #[test]
@@ -214,14 +214,14 @@ fn merged_shards_match_an_unsharded_run() {
         (number, child.unwrap())
     });
     for (number, child) in shards {
-        let message = finished(child.wait_with_output().unwrap().into());
+        let message = CommandOutput::from(child.wait_with_output().unwrap()).expect_success();
         assert_mentions(&message, &[&number.to_string(), "faxsim merge parts"]);
     }
     // Of the 10 units, shard 1 has 3. Each is named by its replication and its variation.
     let stderr = dir.faxsim("merge parts").expect_error(5);
     assert_eq!(numbers_in(&stderr), [3, 10, 1, 2, 3, 1, 4, 2]);
-    finished(dir.faxsim(&format!("{study} --out parts --shard 1/3")));
-    let merged = finished(dir.faxsim("merge parts"));
+    dir.faxsim(&format!("{study} --out parts --shard 1/3")).expect_success();
+    let merged = dir.faxsim("merge parts").expect_success();
     assert_eq!(merged, text);
     assert_eq!(read_study(&dir, "parts"), read_study(&dir, "one"));
     // Conflicting results are rejected.
@@ -251,9 +251,9 @@ fn unrelated_output_folder_is_not_overwritten() {
         assert_mentions(&stderr, &["mine", "--force"]);
     }
     let busier = format!("{study} --set load=2 --out mine");
-    finished(dir.faxsim(&format!("{busier} --force")));
+    dir.faxsim(&format!("{busier} --force")).expect_success();
     fs::write(dir.path("office.toml"), busy_office() + "# changed\n").unwrap();
-    finished(dir.faxsim(&busier));
+    dir.faxsim(&busier).expect_success();
     fs::write(dir.path("office.toml"), busy_office().replace("\"2 h\"", "\"1 h\"")).unwrap();
     assert_mentions(&dir.faxsim(&busier).expect_error(2), &["mine", "--force"]);
     assert_mentions(&dir.faxsim("merge nowhere").expect_error(2), &["nowhere"]);
@@ -267,7 +267,8 @@ fn finished_runs_are_reused_for_other_metrics_and_baselines() {
     dir.faxsim(&format!("{study} --metric late")).expect_success();
     let read = |name: &str| fs::read_to_string(dir.path(&format!("study/{name}"))).unwrap();
     let journal = read(".faxsim/journal-0-of-1.csv");
-    finished(dir.faxsim(&format!("{study} --metric server14.sent,offered --baseline patent")));
+    dir.faxsim(&format!("{study} --metric server14.sent,offered --baseline patent"))
+        .expect_success();
     assert_eq!(read(".faxsim/journal-0-of-1.csv"), journal, "no replication should be rerun");
     let summary = read("data/summary.csv");
     assert!(summary.starts_with("load,server14.lines,policy,metric,"), "{summary}");
@@ -351,13 +352,13 @@ fn batches_of_one_long_run_replace_replications() {
     assert_mentions(&stderr, &["saved", "--force"]);
     // Raise the replications to two. The first replication is already in the journal of `saved`.
     let study = format!("{study} --batches 5 --replications 2");
-    finished(dir.faxsim(&format!("{study} --out saved")));
+    dir.faxsim(&format!("{study} --out saved")).expect_success();
     dir.faxsim(&format!("{study} --out new --jobs 1")).expect_success();
     assert_eq!(read_study(&dir, "saved"), read_study(&dir, "new"));
     for shard in ["0/2", "1/2"] {
-        finished(dir.faxsim(&format!("{study} --out parts --shard {shard}")));
+        dir.faxsim(&format!("{study} --out parts --shard {shard}")).expect_success();
     }
-    finished(dir.faxsim("merge parts"));
+    dir.faxsim("merge parts").expect_success();
     assert_eq!(read_study(&dir, "parts"), read_study(&dir, "new"));
 }
 
@@ -417,9 +418,9 @@ fn study_report_is_identical_with_and_without_shards() {
                  --metric outgoing.delivery_time.mean,lost";
     dir.faxsim(&format!("{study} --report one")).expect_success();
     for shard in ["1/2", "0/2"] {
-        finished(dir.faxsim(&format!("{study} --report parts --shard {shard}")));
+        dir.faxsim(&format!("{study} --report parts --shard {shard}")).expect_success();
     }
-    finished(dir.faxsim("merge parts --report"));
+    dir.faxsim("merge parts --report").expect_success();
     let files = |folder: &str| {
         let mut names = file_names(&dir.path(folder));
         names.retain(|name| !name.starts_with(".faxsim/journal-"));
@@ -434,7 +435,7 @@ fn study_report_is_identical_with_and_without_shards() {
     assert!(page.contains("<figure id=\"outgoing.delivery_time.mean-differences\">"));
     // Replacing the study removes the old report.
     let other_study = "compare office.toml --policy patent --metric late --replications 2";
-    finished(dir.faxsim(&format!("{other_study} --out one --force")));
+    dir.faxsim(&format!("{other_study} --out one --force")).expect_success();
     let remaining = file_names(&dir.path("one"));
     assert!(
         !remaining.iter().any(|name| name.contains(".svg") || name == "index.html"),

@@ -9,7 +9,7 @@ use rand_chacha::ChaCha8Rng;
 use regex_lite::Regex;
 
 use super::alternatives::site;
-use super::{assert_mentions, finished};
+use super::assert_mentions;
 use crate::cli::{TestDir, endless_office, file_names};
 use crate::support::size::quick_or_full;
 
@@ -143,9 +143,9 @@ fn chart_that_does_not_fit_is_split_into_parts_of_the_requested_size() {
     let means = fs::read_to_string(dir.path("f/charts/wait.mean.svg")).unwrap();
     assert!(policies.iter().all(|policy| means.contains(policy)), "all curves fit one figure");
     assert!(charts.contains(&"charts/server-load-part2.svg".to_owned()), "{charts:?}");
-    finished(dir.faxsim(&format!("{study} --figure-size 60x45")));
+    dir.faxsim(&format!("{study} --figure-size 60x45")).expect_success();
     assert!(dir.path("f/charts/wait.mean-part2.svg").exists());
-    finished(dir.faxsim(&format!("{study} --figure-size 170x400")));
+    dir.faxsim(&format!("{study} --figure-size 170x400")).expect_success();
     assert!(
         !dir.path("f/charts/server-load-part2.svg").exists(),
         "parts of another size are removed"

@@ -22,7 +22,7 @@ mod worse_sites;
 
 use serde_json::Value as Json;
 
-use super::{CommandOutput, TestDir};
+use super::TestDir;
 
 /// Runs a `command` that must succeed with `--json`, and returns its answer.
 #[track_caller]
@@ -30,13 +30,6 @@ fn json_of(dir: &TestDir, command: &str) -> Json {
     let output = dir.faxsim(&format!("{command} --json"));
     assert_eq!(output.code, 0, "{command}: {}", output.stderr);
     output.json()
-}
-
-/// Asserts exit code 0, and returns stdout. It allows notes, such as that on a folder's saved runs.
-#[track_caller]
-pub(super) fn finished(output: CommandOutput) -> String {
-    assert_eq!(output.code, 0, "{}", output.stderr);
-    output.stdout
 }
 
 /// Returns the field `name` of each of `rows`.

@@ -8,7 +8,7 @@ use rand_chacha::ChaCha8Rng;
 use regex_lite::Regex;
 
 use super::alternatives::two_files;
-use super::{finished, json_of, texts};
+use super::{json_of, texts};
 use crate::cli::{TestDir, file_names};
 use crate::support::size::first_if_quick;
 
@@ -92,10 +92,10 @@ fn queue_is_left_out_if_the_first_run_is_too_long_or_cannot_be_repeated() {
     let dir = TestDir::new(&one_busy_server(100));
     dir.faxsim(study).expect_success();
     let first = page(&dir);
-    finished(dir.faxsim("merge study --report"));
+    dir.faxsim("merge study --report").expect_success();
     assert!(has_queue(&dir) && page(&dir) == first);
     fs::remove_file(dir.path("study/scenario.toml")).unwrap();
-    finished(dir.faxsim("merge study --report"));
+    dir.faxsim("merge study --report").expect_success();
     assert!(!has_queue(&dir));
 }
 

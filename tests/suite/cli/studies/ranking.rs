@@ -9,7 +9,7 @@ use rand_chacha::ChaCha8Rng;
 use serde_json::json;
 
 use super::alternatives::{site, two_files};
-use super::{best, finished, is_undecided, json_of, texts};
+use super::{best, is_undecided, json_of, texts};
 use crate::cli::TestDir;
 use crate::support::size::quick_or_full;
 
@@ -128,7 +128,7 @@ fn default_metrics_follow_the_traffic_and_the_targets() {
         let dir = TestDir::new(&format!("length = '2 h'\nservers.fax.lines = 2\n{keys}\n"));
         // The runs of a named metric also answer for the default ones.
         let command = "compare office.toml --policy conventional --replications 2 --out runs";
-        finished(dir.faxsim(&format!("{command} --metric lost")));
+        dir.faxsim(&format!("{command} --metric lost")).expect_success();
         let metrics = texts(&json_of(&dir, command)["found"], "metric").join(", ");
         assert!(
             metrics.ends_with(&format!("undelivered, delivered.share, {expected}")),

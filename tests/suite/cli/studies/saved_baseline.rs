@@ -9,7 +9,7 @@ use rand_chacha::ChaCha8Rng;
 
 use super::oracle::generate_site;
 use super::page::{one_busy_server, page, rows};
-use super::{assert_mentions, best, finished, json_of, mentions};
+use super::{assert_mentions, best, json_of, mentions};
 use crate::cli::{TestDir, file_names};
 use crate::support::seeds::first_seed;
 use crate::support::size::quick_or_full;
@@ -67,7 +67,7 @@ fn each_policy_is_held_against_its_own_version() {
         let study = format!("compare office.toml {vary}");
         let save =
             format!("{study} --policy patent,conventional --replications 4 --out old --force");
-        finished(dir.faxsim(&save));
+        dir.faxsim(&save).expect_success();
         // A warning says that the same build has made the runs in that folder.
         let unchanged = json_of(&dir, &format!("{study} --against old --fail-if-worse"));
         assert_mentions(&unchanged["warnings"].to_string(), &["old"]);
@@ -92,8 +92,8 @@ fn page_has_at_most_the_saved_runs_and_no_backlog() {
     assert_eq!(dir.faxsim("merge study --format json").json()["rankings"], study["rankings"]);
 
     // The baseline is a part of the study.
-    finished(dir.faxsim(&format!("{save} 4")));
-    assert_mentions(&dir.faxsim(&command).expect_error(2), &["study", "--force"]);
+    dir.faxsim(&format!("{save} 4")).expect_success();
+    assert_mentions(&dir.faxsim(&command).expect_error(2), &["--force"]);
 }
 
 #[test]

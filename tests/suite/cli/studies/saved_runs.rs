@@ -12,7 +12,7 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use regex_lite::Regex;
 
-use super::{assert_mentions, finished, mentions};
+use super::{assert_mentions, mentions};
 use crate::cli::{CommandOutput, TestDir, file_names};
 use crate::support::size::{first_if_quick, quick_or_full};
 use crate::support::{programs, tools};
@@ -439,10 +439,11 @@ fn each_build_answers_for_the_runs_that_it_added() {
     let compare = "compare office.toml --policy patent --out saved";
     // The later runs must have this column too, although their command does not name it.
     run(&dir, &format!("{compare} --replications 2 --metric within(7min)")).expect_success();
-    finished(run_with(&dir, &other, &format!("{compare} --replications 4 --metric offered")));
+    run_with(&dir, &other, &format!("{compare} --replications 4 --metric offered"))
+        .expect_success();
     let last = format!("{compare} --replications 4 --metric within(7min)");
     let expected = run(&dir, &last.replace("saved", "empty")).expect_success();
-    assert_eq!(finished(run(&dir, &last)), expected);
+    assert_eq!(run(&dir, &last).expect_success(), expected);
     assert_eq!(run(&dir, &format!("{last} --force")).saved_runs, Some(0));
 }
 
@@ -478,7 +479,7 @@ fn merge_accepts_shards_of_different_builds_whose_samples_agree() {
         let (whole, parts) = (format!("whole{index}"), format!("parts{index}"));
         let code = run(&dir, &format!("{command} --out {whole}")).code;
         run(&dir, &format!("{command} --out {parts} --shard 0/2")).expect_success();
-        finished(run_with(&dir, &other, &format!("{command} --out {parts} --shard 1/2")));
+        run_with(&dir, &other, &format!("{command} --out {parts} --shard 1/2")).expect_success();
         assert_eq!(run(&dir, &format!("merge {parts}")).code, code);
         assert_eq!(results_in(&dir, &parts), results_in(&dir, &whole));
         falsify_runs(&dir, &parts);
@@ -492,19 +493,19 @@ fn forced_shard_discards_only_its_own_journal() {
     let Some(dir) = site_with_node() else { return };
     let compare = "compare office.toml --policy ring --metric takeovers --replications 2";
     let shard = |options: &str| run_node(&dir, &format!("{compare} --out parts --shard {options}"));
-    finished(shard("0/2"));
-    finished(shard("1/2"));
+    shard("0/2").expect_success();
+    shard("1/2").expect_success();
     set_node_limit(&dir, -1);
     assert_mentions(&shard("0/2").expect_error(2), &["`ring`"]);
     let second_journal = read(&dir, "parts/.faxsim/journal-1-of-2.csv");
-    finished(shard("0/2 --force"));
+    shard("0/2 --force").expect_success();
     assert_eq!(read(&dir, "parts/.faxsim/journal-1-of-2.csv"), second_journal);
     assert!(run_node(&dir, "merge parts").expect_error(2).contains(".faxsim/journal-1-of-2.csv"));
 
     let first_journal = read(&dir, "parts/.faxsim/journal-0-of-2.csv");
-    finished(shard("1/2 --force"));
+    shard("1/2 --force").expect_success();
     assert_eq!(read(&dir, "parts/.faxsim/journal-0-of-2.csv"), first_journal);
-    finished(run_node(&dir, "merge parts"));
+    run_node(&dir, "merge parts").expect_success();
     run_node(&dir, &format!("{compare} --out whole")).expect_success();
     assert_eq!(results_in(&dir, "parts"), results_in(&dir, "whole"));
 }
@@ -607,7 +608,7 @@ fn study_of_a_file_with_a_byte_order_mark_is_extended_from_its_own_copy() {
     let options = "--policy conventional,patent --metric offered --out study";
     run(&dir, &format!("compare office.toml {options} --replications 2")).expect_success();
     assert_eq!(fs::read_to_string(dir.path("study/scenario.toml")).unwrap(), text);
-    finished(run(&dir, &format!("compare study/scenario.toml {options} --replications 3")));
+    run(&dir, &format!("compare study/scenario.toml {options} --replications 3")).expect_success();
     let runs = fs::read_to_string(dir.path("study/data/runs.csv")).unwrap();
     assert_eq!(runs.lines().skip(1).count(), 2 * 3);
 }

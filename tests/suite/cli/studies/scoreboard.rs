@@ -4,8 +4,8 @@ use std::fs;
 
 use regex_lite::Regex;
 
+use super::assert_mentions;
 use super::page::{number, page, rows};
-use super::{assert_mentions, finished};
 use crate::cli::TestDir;
 use crate::support::durations::leading_value;
 use crate::support::size::quick_or_full;
@@ -67,13 +67,13 @@ fn command_on_the_page_repeats_the_collapsed_run() {
     let fragile = page(&dir);
     let found = pattern.captures(&fragile).expect("a run collapses");
     let repetition = found[2].replace("scenario.toml", "study/scenario.toml");
-    finished(dir.faxsim(&format!("{repetition} --causes none --out repeated")));
+    dir.faxsim(&format!("{repetition} --causes none --out repeated")).expect_success();
     let faxes = rows(&dir, "repeated/data/faxes.csv");
     let missing = faxes.iter().filter(|fax| fax["outcome"] != "delivered").count();
     assert_mentions(&found[1], &[&missing.to_string()]);
 
     fs::write(dir.path("office.toml"), FRAGILE_SITE.replace("5 d", "5000 d")).unwrap();
-    finished(dir.faxsim(&format!("{command} --force")));
+    dir.faxsim(&format!("{command} --force")).expect_success();
     assert!(!pattern.is_match(&page(&dir)));
 }
 

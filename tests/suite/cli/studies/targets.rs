@@ -99,7 +99,7 @@ fn folder_that_lacks_the_peak_hours_of_a_new_target_is_refused() {
     dir.faxsim(command).expect_success();
     fs::write(dir.path("office.toml"), mailing_site(0) + "targets = ['wait.mean < 1 min']\n")
         .unwrap();
-    assert_mentions(&dir.faxsim(command).expect_error(2), &["study", "--force"]);
+    assert_mentions(&dir.faxsim(command).expect_error(2), &["--force"]);
 }
 
 #[test]

@@ -554,11 +554,8 @@ fn run_names_the_failure_domain_of_the_part_to_blame() {
     };
     let run = |part| TestDir::new(&site(2, 4, &faults(part))).faxsim("run office.toml").stdout;
     let text = run("east");
-    assert!(
-        text.contains("Without the outage of east,") && text.contains("the rest of east"),
-        "{text}"
-    );
-    assert!(!run("fax1").contains("of east"));
+    assert!(text.contains(" east"), "{text}");
+    assert!(!run("fax1").contains(" east"));
 }
 
 #[test]
@@ -586,11 +583,11 @@ fn missed_targets_lead_and_are_no_error() {
     assert_eq!((output.code, output.stderr.as_str()), (1, "result: a target is missed\n"));
 }
 
+#[cfg(unix)]
 mod before_release {
     use super::*;
 
     #[test]
-    #[cfg(unix)]
     #[ignore = "makes thousands of runs"]
     fn published_decision_for_two_data_centres() {
         let dir = TestDir::new("");

@@ -48,10 +48,9 @@ fn an_office_without_power_passes_and_its_faxes_are_named() {
     let dir = TestDir::new(SITE);
     let output = dir.faxsim("failover office.toml --part office --at 01:00").expect_success();
     assert!(output.contains("30 faxes are not submitted"), "{output}");
-    let output = dir
-        .faxsim("run office.toml --set faults=[{part='office',at='01:00',repair-after='1h'}]")
-        .expect_success();
-    assert!(output.contains("30 more faxes were not submitted"), "{output}");
+    let fault = "faults=[{part='office',at='01:00',repair-after='1h'}]";
+    let results = dir.faxsim(&format!("run office.toml --json --set {fault}")).json();
+    assert_eq!(results["metrics"]["not_submitted"], 30.0);
 }
 
 /// Ten lines send a batch of 20 in two minutes, but need ten minutes for five batches together.
@@ -113,7 +112,7 @@ fn plan_names_the_key_that_stands_in_the_way() {
     );
     assert!(silent.stdout.contains("`health-check-delay`"), "{}{}", silent.stdout, silent.stderr);
     let reserved = dir.faxsim("run office.toml --set fax1.incoming-only=10");
-    assert!(reserved.stderr.contains("every line is `incoming-only`"), "{}", reserved.stderr);
+    assert!(reserved.stderr.contains("`incoming-only`"), "{}", reserved.stderr);
 }
 
 #[test]

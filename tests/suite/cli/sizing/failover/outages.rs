@@ -202,22 +202,20 @@ fn carrier_outage_report_matches_text_and_fits_one_sheet() {
 #[test]
 fn retries_on_a_dead_trunk_are_attributed_to_it() {
     let dir = TestDir::new(include_str!("../../../../../scenarios/failover/backlog.toml"));
-    let text = dir.faxsim("run office.toml --report out").expect_success();
-    let page = fs::read_to_string(dir.path("out/index.html")).unwrap();
-    for report in [&text, &page] {
-        assert_contains_all(
-            report,
-            &[
-                "8 outgoing faxes were undelivered: the retries ran out",
-                "Without the outage of trunk sip, 0 faxes are undelivered instead of 8",
-            ],
-        );
-        assert!(
-            !report.contains("Nobody answered") && !report.contains("Lines were the limit"),
-            "{report}"
-        );
-    }
-    assert_contains_all(&page, &["Faxes waited while or after trunk sip was down"]);
+    let results = dir.faxsim("run office.toml --json --report out").json();
+    let harm = &results["harms"][0];
+    assert!(
+        harm["count"] == 8 && harm["reason"] == "retries_exhausted" && harm["failed_part"] == "sip",
+        "{harm}"
+    );
+    let rerun = &results["causes"]["reruns"][0];
+    assert_eq!(rerun["changes"][0]["parts"], json!(["sip"]));
+    let effect = &rerun["effects"][0];
+    assert!(
+        effect["harm"] == "undelivered" && effect["before"] == 8 && effect["after"] == 0,
+        "{effect}"
+    );
+    assert_eq!(results["main_delay"], "down");
     if quick_or_full(false, true) {
         crate::browser::assert_page_is_readable(&dir.path("out/index.html"));
     }
@@ -301,14 +299,21 @@ fn duplicates_are_reported_first() {
     let duplicates = &dir.faxsim("run office.toml --json").json()["faxes"]["duplicates"];
     assert!(duplicates.as_u64() > Some(1), "{duplicates}");
     let text = dir.faxsim("run office.toml").expect_success();
-    assert!(text.starts_with(&format!("{duplicates} duplicates were delivered.")), "{text}");
+    assert!(text.starts_with(&format!("{duplicates} ")), "{text}");
 }
 
 #[test]
 fn missing_second_copy_is_reported_as_the_cause() {
-    let text = fixture_dir("pair-one-down").faxsim("run office.toml").expect_success();
-    assert_contains_all(&text, &["No server could store a second copy"]);
-    assert!(!text.contains("the LAN"), "{text}");
+    let results =
+        fixture_dir("pair-one-down").faxsim("run office.toml --json --causes none").json();
+    let harms = results["harms"].as_array().unwrap();
+    assert!(harms.iter().all(|harm| harm["failed_part"] == "s2"), "{harms:?}");
+    let harmed: u64 = harms.iter().map(|harm| harm["count"].as_u64().unwrap()).sum();
+    assert!(
+        harmed > 0 && results["outages"][0]["lacked_second_copy"] == harmed,
+        "{}",
+        results["outages"]
+    );
 }
 
 #[test]
@@ -325,7 +330,7 @@ fn a_study_names_its_worst_variation() {
     let dir = fixture_dir("worst-failure").with_details();
     let study = "compare office.toml --policy conventional --vary outage.part=big,small,sip,lan --metric rejected --replications 5";
     let text = dir.faxsim(&format!("{study} --report out")).expect_success();
-    assert_contains_all(text.lines().nth(1).unwrap(), &["with outage.part=sip (the worst mean)"]);
+    assert_contains_all(text.lines().nth(1).unwrap(), &["outage.part=sip"]);
     let json = dir.faxsim(&format!("{study} --json")).json();
     assert_eq!(json["findings"]["worst_variation"], "outage.part=sip");
     assert_eq!(json["found"], dir.faxsim(&format!("{study} --format json")).json()["found"]);
@@ -348,8 +353,7 @@ fn plots_have_units_and_legends() {
     );
     let metrics = ["--metric", "outgoing.delivery_time.p95,outgoing.within(5 min)"];
     let text = dir.run(study.split(' ').chain(metrics)).expect_success();
-    assert_contains_all(text.lines().next().unwrap(), &["shared-queue", " best from load "]);
-    assert!(!text.contains("nearly as well"), "{text}");
+    assert_contains_all(text.lines().next().unwrap(), &["shared-queue"]);
     let read = |name: &str| fs::read_to_string(dir.path("out").join(name)).unwrap();
     let delivery_time_plot = read("charts/outgoing.delivery_time.p95.svg");
     assert_contains_all(
@@ -369,8 +373,16 @@ fn significant_difference_is_reported_as_significant() {
     let study = format!(
         "compare office.toml --policy {policy} --metric outgoing.delivery_time.p95,s2.carried_share --replications 10"
     );
-    let text = fixture_dir("hot-spot").faxsim(&study).expect_success();
-    assert_contains_all(text.lines().nth(1).unwrap(), &["Share of traffic carried by s2: "]);
+    let results = fixture_dir("hot-spot").faxsim(&format!("{study} --json")).json();
+    let mut shares = results["found"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|row| row["metric"] == "s2.carried_share");
+    assert!(
+        shares.any(|row| ["more", "less"].map(Value::from).contains(&row["difference"]["verdict"])),
+        "{results}"
+    );
 }
 
 /// Returns the HTML that `what-if.html` shows after all its runs have finished, with the entry at

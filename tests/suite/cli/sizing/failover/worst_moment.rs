@@ -406,6 +406,14 @@ fn check_sites(generate: fn(u64) -> GeneratedSite, check_site: SiteCheck, count:
     assert!(met as u64 >= 2 * count, "{met}");
 }
 
+#[test]
+#[ignore = "repeats each failure at every hour"]
+fn failures_that_are_met_on_a_few_sites_are_met_at_other_times() {
+    check_sites(GeneratedSite::new, check_site, 1);
+    check_sites(GeneratedSite::with_backlogs, check_site, 4);
+    check_sites(GeneratedSite::with_schedules, check_site, 4);
+}
+
 mod experiments {
     use super::*;
 
@@ -419,18 +427,18 @@ mod experiments {
     #[test]
     #[ignore = "repeats each failure at every hour"]
     fn no_failure_that_is_reported_as_met_is_missed_at_another_time() {
-        check_sites(GeneratedSite::new, check_site, quick_or_full(1, 30));
+        check_sites(GeneratedSite::new, check_site, 30);
     }
 
     #[test]
     #[ignore = "repeats each failure at every hour"]
     fn batches_that_go_out_late_are_failed_then() {
-        check_sites(GeneratedSite::with_backlogs, check_site, quick_or_full(4, 30));
+        check_sites(GeneratedSite::with_backlogs, check_site, 30);
     }
 
     #[test]
     #[ignore = "repeats each failure at every hour"]
     fn scheduled_faxes_are_failed_wherever_they_meet() {
-        check_sites(GeneratedSite::with_schedules, check_site, quick_or_full(4, 30));
+        check_sites(GeneratedSite::with_schedules, check_site, 30);
     }
 }

@@ -10,7 +10,6 @@ use serde_json::Value;
 
 use crate::cli::TestDir;
 use crate::support::seeds::experiment_seeds;
-use crate::support::size::quick_or_full;
 
 /// No command gets as far as this seed.
 const FIRST_RUN_SEED: u64 = 900_000_000;
@@ -111,44 +110,48 @@ fn designs_called_enough(plan: &Value) -> Vec<Vec<String>> {
     designs
 }
 
+fn check_offices(seeds: std::ops::Range<u64>, runs: u64) {
+    let mut checked = 0;
+    let mut worst: f64 = 0.0;
+    for seed in seeds.clone() {
+        let Office { text, has_voice } = office(seed);
+        let plan = TestDir::new(&text).faxsim("plan office.toml --json").json();
+        for design in designs_called_enough(&plan) {
+            // The last half hour of calls would have too few for this test.
+            for hour in 0..HOURS - 1 {
+                let window = [format!("warm-up={hour} h"), format!("length={} h", hour + 1)];
+                let set = [&design[..], &window].concat();
+                let mut blocking = 1.0 - pooled_value(&text, &set, "calls.incoming.answered", runs);
+                if has_voice {
+                    blocking = blocking.max(pooled_value(
+                        &text,
+                        &set,
+                        "pri.other_traffic.blocked",
+                        runs / 2,
+                    ));
+                }
+                assert!(blocking <= MAX_BLOCKING, "seed {seed}: {blocking} with {set:?}\n{text}");
+                worst = worst.max(blocking);
+            }
+            checked += 1;
+        }
+    }
+    println!("{checked} designs; the highest blocking is {worst:.4}");
+    assert!(checked >= seeds.count(), "only {checked} designs");
+}
+
+#[test]
+#[ignore = "repeats each hour of each design in hundreds of runs"]
+fn sizes_called_enough_for_one_office_hold_in_every_hour() {
+    check_offices(0..1, 100);
+}
+
 mod experiments {
     use super::*;
 
     #[test]
-    #[ignore = "repeats each hour of each design in hundreds of runs"]
+    #[ignore = "takes minutes"]
     fn no_size_called_enough_blocks_twice_its_limit_in_any_hour() {
-        let mut checked = 0;
-        let mut worst: f64 = 0.0;
-        let seeds = experiment_seeds(quick_or_full(0..1, 100..130));
-        for seed in seeds.clone() {
-            let Office { text, has_voice } = office(seed);
-            let plan = TestDir::new(&text).faxsim("plan office.toml --json").json();
-            for design in designs_called_enough(&plan) {
-                // The last half hour of calls would have too few for this test.
-                for hour in 0..HOURS - 1 {
-                    let window = [format!("warm-up={hour} h"), format!("length={} h", hour + 1)];
-                    let set = [&design[..], &window].concat();
-                    let runs = quick_or_full(100, 400);
-                    let mut blocking =
-                        1.0 - pooled_value(&text, &set, "calls.incoming.answered", runs);
-                    if has_voice {
-                        blocking = blocking.max(pooled_value(
-                            &text,
-                            &set,
-                            "pri.other_traffic.blocked",
-                            runs / 2,
-                        ));
-                    }
-                    assert!(
-                        blocking <= MAX_BLOCKING,
-                        "seed {seed}: {blocking} with {set:?}\n{text}"
-                    );
-                    worst = worst.max(blocking);
-                }
-                checked += 1;
-            }
-        }
-        println!("{checked} designs; the highest blocking is {worst:.4}");
-        assert!(checked >= seeds.count(), "only {checked} designs");
+        check_offices(experiment_seeds(100..130), 400);
     }
 }

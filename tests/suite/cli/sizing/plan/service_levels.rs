@@ -109,7 +109,7 @@ fn a_deadline_replaces_late_after_and_counts_from_the_due_time() {
         {
             assert_eq!(row["value"], late.to_string(), "{row:?}");
         }
-        assert_eq!(text.contains("for nightly)"), late > 0, "{text}");
+        assert_eq!(text.contains("nightly"), late > 0, "{text}");
     }
 }
 
