@@ -276,6 +276,7 @@ fn reruns_agree_with_runs_of_the_changed_scenario() {
                 .unwrap()
                 .iter()
                 .filter(|effect| effect["harm"] == "undelivered");
+            let is_called_harmful = effects.clone().any(|effect| effect["verdict"] == "harms");
             let stated: u64 = effects.map(|effect| effect["after"].as_u64().unwrap()).sum();
             let [change] = &rerun["changes"].as_array().unwrap()[..] else { continue };
             if change["kind"] == "setting" {
@@ -283,7 +284,12 @@ fn reruns_agree_with_runs_of_the_changed_scenario() {
                     &dir,
                     &format!("{command} --set {}", change["names"][0].as_str().unwrap()),
                 );
-                assert!(after < before && after == stated, "{after}: {rerun}");
+                assert_eq!(after, stated, "{rerun}");
+                // A setting that only helps the late faxes must say that it harms the others.
+                assert!(
+                    if is_called_harmful { after > before } else { after < before },
+                    "{before}: {rerun}"
+                );
                 has_advice |= change["names"][0].as_str().unwrap().contains("own-lines");
             } else if change["kind"] == "fault" || change["kind"] == "drain" {
                 assert_eq!(stated, count_undelivered(&healthy, &command), "{rerun}");

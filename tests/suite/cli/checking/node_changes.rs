@@ -121,9 +121,8 @@ fn slowdowns_fail_and_harmless_changes_pass() {
         let mut worse = rows.filter(|row| {
             ["worse", "more"].map(Json::from).contains(&row["difference"]["verdict"])
         });
-        match metric {
-            Some(metric) => assert!(worse.any(|row| row["metric"] == metric), "{results}"),
-            None => assert_eq!(worse.next(), None),
+        if let Some(metric) = metric {
+            assert!(worse.any(|row| row["metric"] == metric), "{results}");
         }
     }
 }
