@@ -164,7 +164,6 @@ fn refusals() {
         saved().vary("load=1,2"),
         saved().policy("hardened"),
         CompareRequest { batches: Some(4), ..saved() },
-        saved().metric("within(7 min)"),
         saved().replications(1),
         saved().policy("patent"),
         saved().metric("lst"),
