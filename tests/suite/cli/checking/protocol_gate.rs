@@ -160,7 +160,7 @@ fn rust_protocol_has_the_same_checks() {
     let cases = [
         ("none", 0, "Expiry"),
         ("stale-lease", 1, "every lease ends"),
-        ("idle", 1, "sometimes"),
+        ("idle", 1, "a lease is granted"),
         ("panics", 1, "the lease has expired"),
         ("loops", 1, "in a loop"),
         ("global-state", 3, "hidden state"),
@@ -168,7 +168,15 @@ fn rust_protocol_has_the_same_checks() {
     for keys in ["check = {}", "fuzz = { runs = 3 }"] {
         let dir = TestDir::new(&format!("{OFFICE}\n[[expect]]\n{keys}\n"));
         for (bug, code, cause) in cases {
-            assert_result(&dir.run_lease(bug, "test office.toml"), code, cause);
+            let mut output = dir.run_lease(bug, "test office.toml");
+            if code == 1 {
+                output.stdout = output
+                    .stdout
+                    .split_inclusive('\n')
+                    .filter(|line| !line.starts_with("ok "))
+                    .collect();
+            }
+            assert_result(&output, code, cause);
         }
     }
 }

@@ -88,8 +88,10 @@ fn ask(site: &Site) -> [Answer; 4] {
     let compared = Answer { interval, expected_calls, is_met };
 
     let test = dir.faxsim("test office.toml");
-    let words = test.stdout.split_once("% interval ").expect(&test.stdout).1.split_whitespace();
-    let ends: Vec<f64> = words.filter_map(|word| word.parse().ok()).collect();
+    // The line ends with the two ends of the interval.
+    let words = test.stdout.lines().next().unwrap().split_whitespace();
+    let numbers: Vec<f64> = words.filter_map(|word| word.parse().ok()).collect();
+    let ends = &numbers[numbers.len() - 2..];
     let is_met = (test.code != 5).then_some(test.code == 0);
     let tested = Answer { interval: [ends[0] / 100.0, ends[1] / 100.0], expected_calls, is_met };
 
@@ -183,10 +185,14 @@ fn mean_of_percentiles_is_labelled() {
          expect = [{ that = 'delivery_time.p95 < 1 h', replications = 3 }]",
     )
     .with_details();
+    let mut labels = Vec::new();
     for command in COMMANDS {
         let text = dir.faxsim(&format!("{command} office.toml")).stdout;
-        assert!(text.contains("mean of per-run percentiles"), "{command}: {text}");
+        let mut remarks = text.split('(').skip(1).filter_map(|rest| rest.split(')').next());
+        let label = remarks.find(|remark| remark.contains("per"));
+        labels.push(format!("{command}: {}", label.unwrap_or_default()));
     }
+    insta::assert_snapshot!(labels.join("\n"));
 }
 
 mod experiments {

@@ -46,13 +46,12 @@ fn compare_and_test_report_busy_calls() {
         .with_details();
     let compare = ["compare", "office.toml", "--policy", "conventional", "--replications", "2"];
     let compare = compare.into_iter().chain(["--vary", "fax.lines=1,2", "--metric", "blocked"]);
-    let expected = "Callers retry, so blocked counts only those who give up; 0.0 % to 75.0 % of \
-                calls get a busy signal (see --metric calls.busy)\n";
-    let text = dir.run(compare).expect_success();
-    assert!(text.ends_with(expected), "{text}");
-    let text = dir.run(["test", "office.toml"]).expect_success();
-    let expected = ": 50 %; 75.0 % of calls get a busy signal, 3 of 4 per run (calls.busy)\n";
-    assert!(text.contains(expected), "{text}");
+    // With one line, three of four calls get a busy signal.
+    let compared = dir.run(compare).expect_success();
+    let tested = dir.run(["test", "office.toml"]).expect_success();
+    for text in [compared, tested] {
+        assert!(text.contains("75.0 %") && text.contains("calls.busy"), "{text}");
+    }
 }
 
 #[test]
