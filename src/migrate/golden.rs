@@ -13,8 +13,8 @@ const ROOT_CAUSE_REVISION: u32 = 4;
 /// From this revision on, the `takeover_time` of a custom protocol includes its request.
 const CUSTOM_REQUEST_REVISION: u32 = 8;
 
-/// The recovery time of a run that did not recover, up to revision 9.
-const NEVER: &str = "10000000000 s";
+/// From this revision on, the account of an outage follows the queue behind it and the faxes blamed on it.
+const OUTAGE_BLAME_REVISION: u32 = 11;
 
 /// The contents of a golden file.
 pub(crate) enum GoldenFile {
@@ -59,9 +59,7 @@ pub(crate) fn upgrade(mut file: Table) -> Result<GoldenFile, toml::de::Error> {
 /// Renames the metrics in lines of the form `name = value`.
 fn upgrade_measures(lines: &str, revision: Option<u32>) -> String {
     let upgrade_line = |line: &str| match line.split_once(" = ") {
-        Some((name, value)) => {
-            format!("{} = {}", upgrade_name(name, revision), value.replace(NEVER, "never"))
-        }
+        Some((name, value)) => format!("{} = {value}", upgrade_name(name, revision)),
         None => line.to_owned(),
     };
     lines.split_inclusive('\n').map(upgrade_line).collect()
@@ -99,6 +97,8 @@ impl DigestRecord {
 /// Returns whether `metric` has changed its meaning since a record of this `revision`.
 pub(crate) fn is_redefined(metric: &str, revision: u32, has_custom_protocol: bool) -> bool {
     let is_custom_takeover = has_custom_protocol && metric.starts_with("takeover_time.");
+    let is_of_outage = metric == "recovery_time" || metric.starts_with("outage.");
     revision < ROOT_CAUSE_REVISION && metric.contains(".spent.")
         || revision < CUSTOM_REQUEST_REVISION && is_custom_takeover
+        || revision < OUTAGE_BLAME_REVISION && is_of_outage
 }

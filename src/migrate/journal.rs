@@ -6,6 +6,8 @@
 //! | 2 | `metrics,NAMES` |
 //! | 3 to 7 | `revision,N,metrics,NAMES`. Revision 5 may have `all-counts,` before `metrics` |
 //! | from 8 | `revision,N,build,HASH,metrics,NAMES` |
+//!
+//! Up to revision 10, a time that never came is a huge number, and no metric marks its run.
 
 use super::metrics::upgrade_name;
 use crate::record::metrics;
@@ -14,6 +16,10 @@ const REVISION_LABEL: &str = "revision,";
 const METRICS_LABEL: &str = "metrics,";
 const WINDOWS_LABEL: &str = "all-counts,";
 const UNKNOWN_BUILD: &str = "build,0,";
+
+const LAST_REVISION_WITHOUT_FLAGS: u32 = 10;
+/// Those revisions stored at least this many seconds for a time that never came.
+const NEVER_SECONDS: f64 = 1e10;
 
 /// Returns today's header for each of the `first_lines` of a study's journals. `default_metrics` are the
 /// columns of a journal that does not name them.
@@ -52,6 +58,29 @@ pub(crate) fn is_earlier_first_line(line: &str) -> bool {
     let is_run = line.starts_with(|ch: char| ch.is_ascii_digit())
         && cells.all(|cell| cell.parse::<f64>().is_ok());
     is_run || line.starts_with(METRICS_LABEL)
+}
+
+/// Returns the [flags](metrics::never_flag) that a journal of this `revision` lacks for its `stored` metrics,
+/// each with the position of its time.
+pub(crate) fn missing_flags(revision: u32, stored: &[String]) -> Vec<(&'static str, usize)> {
+    let mut flags = Vec::new();
+    if revision <= LAST_REVISION_WITHOUT_FLAGS {
+        for (position, name) in stored.iter().enumerate() {
+            flags.extend(metrics::never_flag(name).map(|flag| (flag, position)));
+        }
+    }
+    flags
+}
+
+/// Puts the values of the [`missing_flags`] before those of a run, and removes the times that never came.
+/// A flag that is not raised has no value.
+pub(crate) fn add_flags(flags: &[(&str, usize)], values: &mut Vec<Option<f64>>) {
+    let mut added = Vec::new();
+    for &(_, position) in flags {
+        let is_never = values[position].take_if(|seconds| *seconds >= NEVER_SECONDS).is_some();
+        added.push(is_never.then_some(1.0));
+    }
+    values.splice(0..0, added);
 }
 
 /// Returns the count that is closest to the weight of `metric`. Journals up to revision 5 have no weights.

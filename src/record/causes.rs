@@ -280,6 +280,10 @@ impl LatencyBreakdown {
 pub(crate) struct OutageDelay {
     /// The part that caused most of the delay.
     pub(crate) part: Part,
+    /// When the fax first lost time to `part`, which tells the outages of that part apart.
+    pub(crate) since: Time,
+    /// The end of the last wait in which a failed part blocked the fax directly.
+    pub(crate) blocked_until: Time,
     /// The portion of the delay spent queueing behind the backlog that the outage left.
     pub(crate) in_backlog: Span,
     /// Whether the backlog waited for channels rather than lines.
@@ -407,18 +411,22 @@ impl CauseTracker {
         let blocked_from = self.due.clamp(since, now);
         self.spent.0[Cause::Later as usize] += blocked_from.since(since);
         if now > blocked_from {
-            self.add_outage(part, now.since(blocked_from)).lacked_second_copy |=
-                self.cause == Cause::SecondCopy;
+            let lacks_second_copy = self.cause == Cause::SecondCopy;
+            let outage = self.add_outage(part, blocked_from, now.since(blocked_from));
+            outage.lacked_second_copy |= lacks_second_copy;
+            outage.blocked_until = now;
         }
     }
 
-    /// Attributes `span` to an outage of `part`. If several parts delay the fax, a weighted
-    /// majority vote (Boyer and Moore 1981) finds the one responsible for more than half of the
+    /// Attributes `span` to the outage of `part` that is felt `at` this time. If several parts delay the
+    /// fax, a weighted majority vote (Boyer and Moore 1981) finds the one responsible for more than half of the
     /// delay, if there is one.
-    fn add_outage(&mut self, part: Part, span: Span) -> &mut OutageDelay {
+    fn add_outage(&mut self, part: Part, at: Time, span: Span) -> &mut OutageDelay {
         self.spent.0[Cause::Down as usize] += span;
         let initial_delay = OutageDelay {
             part,
+            since: at,
+            blocked_until: at,
             in_backlog: Span::ZERO,
             backlog_lacked_channel: false,
             lacked_second_copy: false,
@@ -428,6 +436,7 @@ impl CauseTracker {
             self.vote_lead += span;
         } else if span > self.vote_lead {
             (outage.part, self.vote_lead) = (part, span.saturating_sub(self.vote_lead));
+            outage.since = at;
         } else {
             self.vote_lead = self.vote_lead.saturating_sub(span);
         }
@@ -446,7 +455,7 @@ impl CauseTracker {
             let span = self.spent.on(cause).min(remaining);
             if span > Span::ZERO {
                 self.spent.0[cause as usize] = self.spent.on(cause).saturating_sub(span);
-                let outage = self.add_outage(part, span);
+                let outage = self.add_outage(part, now, span);
                 (outage.in_backlog, outage.backlog_lacked_channel) =
                     (outage.in_backlog + span, lacks_channel);
                 remaining = remaining.saturating_sub(span);

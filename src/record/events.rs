@@ -636,6 +636,8 @@ pub(crate) struct UnansweredCall {
     pub(crate) dial: DialAttempt,
     pub(crate) dialled_at: Time,
     pub(crate) obstacle: Obstacle,
+    /// Whether it rang a hung line until the caller gave up. No [`TraceEvent::NotAnswered`] reports such a call.
+    pub(crate) has_rung: bool,
 }
 
 /// The reason why a call does not get through, or a fax is not delivered in time.

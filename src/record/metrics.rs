@@ -363,6 +363,16 @@ pub(crate) fn coverage_counts(name: &str) -> Option<[String; 2]> {
     Some([covered, if time == "wait" { "outgoing.offered".to_owned() } else { offered }])
 }
 
+/// If the time `name` may never come, returns the metric that marks such a run. The time has no value in it.
+pub(crate) fn never_flag(name: &str) -> Option<&'static str> {
+    MetricSpec::find(&format!("{name}.never")).map(|spec| spec.metric.name)
+}
+
+/// If the time `name` may be only a lower bound, returns the metric that marks such a run.
+pub(crate) fn lower_bound_flag(name: &str) -> Option<&'static str> {
+    MetricSpec::find(&format!("{name}.lower_bound")).map(|spec| spec.metric.name)
+}
+
 /// Returns whether the metric is meaningful only if jobs were offered. This holds for all metrics
 /// except those of availability, repairs and recovery.
 pub(crate) fn is_about_jobs(name: &str) -> bool {

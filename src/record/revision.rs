@@ -17,4 +17,5 @@
 /// | 8 | `e5eba6e1` |
 /// | 9 | `e2e835d8` |
 /// | 10 | `da12d7c2` |
-pub const REVISION: u32 = 10;
+/// | 11 | not yet |
+pub const REVISION: u32 = 11;

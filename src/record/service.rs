@@ -3,20 +3,6 @@
 use super::events::Direction;
 use super::outage_account::OutageTotals;
 
-/// The recovery time, in seconds, of a run that ends before it has recovered. It misses every target, and so
-/// does any mean that includes it. Unlike infinity, it can be averaged and subtracted.
-pub(crate) const UNRECOVERED: f64 = 1e30;
-
-/// Returns whether a time is longer than any run, and so stands for a run that never recovered.
-pub(crate) fn is_unrecovered(seconds: f64) -> bool {
-    seconds >= 1e10
-}
-
-/// Returns `value` for a table or JSON, unless it derives from [`UNRECOVERED`]. It may have any unit.
-pub(crate) fn if_known(value: f64) -> Option<f64> {
-    (value.abs() < 1e20).then_some(value)
-}
-
 /// The service metrics of a period. All times are in seconds. A direction is down while none of its
 /// faxes can get through.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -32,12 +18,31 @@ pub(crate) struct ServiceRecord {
     /// The longest unbroken part of `any_downtime`.
     pub(crate) longest_outage: f64,
     pub(crate) peak_backlog: u64,
-    /// The longest time from a repair until the backlog of its outage was gone, or [`UNRECOVERED`].
-    pub(crate) recovery_time: f64,
     pub(crate) outages: OutageTotals,
+    /// Whether the period has an outage, or might have had one with another seed.
+    pub(crate) may_have_outages: bool,
 }
 
 impl ServiceRecord {
+    /// Returns a `count` of the outages. It is 0 in a run that chance has spared, so that means include that run.
+    pub(crate) fn outage_count(&self, count: u64) -> Option<f64> {
+        self.may_have_outages.then_some(count as f64)
+    }
+
+    /// Returns the longest time until a backlog was gone, which is 0 if nothing can fail.
+    pub(crate) fn recovery_time(&self) -> Option<f64> {
+        if self.may_have_outages {
+            self.outages.backlog_gone_after.seconds()
+        } else {
+            self.if_measured(0.0)
+        }
+    }
+
+    /// Returns 1 or 0 for a `condition` on the outages.
+    pub(crate) fn flag(&self, condition: bool) -> Option<f64> {
+        self.if_measured(f64::from(u8::from(condition)))
+    }
+
     /// Returns `value`, unless nothing was measured.
     pub(crate) fn if_measured(&self, value: f64) -> Option<f64> {
         (self.measured > 0.0).then_some(value)

@@ -3,6 +3,7 @@
 use super::alternatives::Alternative;
 use super::causes::Cause;
 use super::events::Direction;
+use super::outage_account::FailedParts;
 use super::outage_means::OutageMeans;
 use crate::base::ordering::CompactMap;
 use crate::base::units::Span;
@@ -62,8 +63,10 @@ pub(crate) struct StudyContext {
     pub(crate) losses: Breakdown,
     /// The seconds per fax in each of the [`TIME_SEGMENTS`], for the faxes of this direction.
     pub(crate) times: Option<(Direction, Breakdown)>,
-    /// The alternatives that have outages, of those in the ranking that reports show in detail.
-    pub(crate) outages: Vec<(Alternative, OutageMeans)>,
+    /// The alternatives that have outages.
+    pub(crate) outages: CompactMap<Alternative, OutageMeans>,
+    /// What fails and for how long, if all runs have the same single outage.
+    pub(crate) sole_outage: Option<(FailedParts, Span)>,
     pub(crate) collapse: Option<Collapse>,
     /// Whether the question is that of `--fail-if-worse`, and not which alternative is best.
     pub(crate) is_gate: bool,

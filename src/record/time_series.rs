@@ -85,13 +85,14 @@ pub struct OutagePeriod {
 }
 
 impl OutagePeriod {
-    pub(crate) fn of(account: &OutageAccount) -> Self {
-        Self {
-            of: account.component.owner.clone(),
-            what: account.kind(),
+    /// Returns the period of each part in `account`, for a run that has measured up to `end`.
+    pub(crate) fn of_parts(account: &OutageAccount, end: Time) -> impl Iterator<Item = Self> {
+        account.failed.components.iter().map(move |component| Self {
+            of: component.owner.clone(),
+            what: account.failed.kind_of(component),
             from: account.down_at.as_secs_f64(),
-            until: account.up_at.map(Time::as_secs_f64),
-        }
+            until: account.up_at.filter(|&at| at <= end).map(Time::as_secs_f64),
+        })
     }
 }
 

@@ -11,6 +11,7 @@ use super::conclusion::RANKING_HEADINGS;
 use super::format;
 pub(crate) use super::json::verdict_name;
 use super::metric_labels::direction_hint;
+use super::outage::qualify;
 use super::tables::render_table;
 use crate::base::ordering::{CompactMap, StableSort as _};
 use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
@@ -22,7 +23,6 @@ pub(crate) use crate::record::conclusion::constant_value;
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::{Better, is_time_of_faxes, population_suffix};
 use crate::record::ranking::RankedStudy;
-use crate::record::service::is_unrecovered;
 use crate::record::study::{Finding, StudyPlan};
 
 /// The table label for a metric whose value under a policy equals that under the baseline in every
@@ -163,10 +163,14 @@ fn metric_table(study: &RankedStudy<'_>, metric: usize, pairs_variations: bool) 
         let member = Alternative { variation, policy };
         let name = if policy == 0 { study.variation_name(variation) } else { "" };
         let mut row = vec![name.to_owned(), study.policy_name(member)];
-        row.extend(mean.map_or_else(
-            || ["-".to_owned(), String::new()],
-            |mean| format_estimate_in(study_metric.unit, mean.value, mean.interval.as_ref(), ""),
-        ));
+        let estimate = mean.map(|mean| {
+            format_estimate_in(study_metric.unit, mean.value, mean.interval.as_ref(), "")
+        });
+        let (value, margin) = estimate.map(|[value, margin]| (value, margin)).unzip();
+        row.push(
+            qualify(value, study.censoring(member.at(metric))).unwrap_or_else(|| "-".to_owned()),
+        );
+        row.push(margin.unwrap_or_default());
         if study.table.left_out(member.at(metric)).is_some() {
             row[3] += " *";
         }
@@ -228,7 +232,6 @@ pub(crate) fn format_time_estimate(seconds: f64, margin: Option<f64>, sign: &str
         0.0 => "",
         _ => sign,
     };
-    let margin = margin.filter(|_| !is_unrecovered(seconds.abs()));
     [
         format!("{prefix}{}", format::short_span(seconds.abs())),
         margin.map_or_else(String::new, |margin| format!("± {}", format::short_span(margin))),

@@ -4,6 +4,7 @@
 use super::comparison::verdict_label;
 use super::file_changes::conditions_prefix;
 use super::metric_labels::{DisplayUnit, metric_heading, metric_title};
+use super::outage::qualify;
 use super::sweep_verdict::SweepWording;
 use super::{format, regressions};
 use crate::base::ordering::StableSort as _;
@@ -79,9 +80,16 @@ impl RankedStudy<'_> {
 
     /// Formats a mean with its unit, to the precision that its confidence interval supports.
     pub(super) fn format_mean(&self, at: FindingIndex) -> String {
-        let Some(mean) = self.table.get(at).mean else { return "no value".to_owned() };
+        let unit = self.display_unit(at[2]);
+        let mean = self.table.get(at).mean;
+        let text = mean.map(|mean| unit.format_with_suffix(mean.value, mean.interval));
+        self.marked(at, text).unwrap_or_else(|| "no value".to_owned())
+    }
+
+    /// Adds to the formatted `value` of a finding what it leaves out, or says why it has none.
+    pub(super) fn marked(&self, at: FindingIndex, value: Option<String>) -> Option<String> {
         let mark = if self.table.left_out(at).is_some() { "*" } else { "" };
-        self.display_unit(at[2]).format_with_suffix(mean.value, mean.interval) + mark
+        qualify(value.map(|value| value + mark), self.censoring(at))
     }
 
     /// Chooses a unit that suits the magnitude of the metric's means.
@@ -171,12 +179,11 @@ impl RankedStudy<'_> {
 
     /// Formats the mean of `metric` over the whole run, for a table or a sentence beside it.
     pub(super) fn format_whole_run(&self, member: Alternative, metric: usize) -> String {
-        let Some(mean) = self.table.get(member.at(metric)).mean else {
-            return "no value".to_owned();
-        };
         let target = self.target_values(member).find(|value| value.criterion.metric == metric);
-        let mark = if self.table.left_out(member.at(metric)).is_some() { "*" } else { "" };
-        self.format_score(metric, target.map(|value| value.criterion), mean) + mark
+        let criterion = target.map(|value| value.criterion);
+        let mean = self.table.get(member.at(metric)).mean;
+        let text = mean.map(|mean| self.format_score(metric, criterion, mean));
+        self.marked(member.at(metric), text).unwrap_or_else(|| "no value".to_owned())
     }
 
     /// Formats a `value` of `criterion` to this `resolution`, or more finely if it would otherwise have one

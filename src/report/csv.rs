@@ -10,7 +10,6 @@ use crate::base::ordering::CompactMap;
 use crate::base::units::{Span, Time};
 use crate::record::metrics::unit_name;
 use crate::record::outage_account::{FaxGroup, OutageAccount};
-use crate::record::service::if_known;
 use crate::record::time_series::TimeSeries;
 use crate::record::window::Window;
 use crate::record::{MetricValue, Record};
@@ -186,30 +185,36 @@ pub(crate) fn outage_columns() -> Vec<&'static str> {
         "backlog_gone_after_s",
     ];
     let harms = ["waited_for_repair", "undelivered", "lost", "duplicated"];
-    [&course[..], &FaxGroup::ALL.map(FaxGroup::name), &harms].concat()
+    let further = ["delayed", "late", "sent_by_peers", "backlog_gone", "fault"];
+    [&course[..], &FaxGroup::ALL.map(FaxGroup::name), &harms, &further].concat()
 }
 
 /// Returns the cells for the [`outage_columns`].
 pub(crate) fn outage_cells(account: &OutageAccount) -> Vec<String> {
     let mut cells = vec![
         account.number.to_string(),
-        account.component.path(),
-        account.kind().to_owned(),
+        account.failed.path(),
+        account.failed.kind().to_owned(),
         cell(Some(account.down_at.as_secs_f64())),
         cell(account.up_at.map(Time::as_secs_f64)),
         cell(account.noticed_after().map(Span::as_secs_f64)),
         account.notice.as_ref().map_or_default(|notice| notice.by.clone()),
         cell(account.service_back_after().map(Span::as_secs_f64)),
-        cell(account.backlog_gone_after().map(Span::as_secs_f64)),
+        cell(account.backlog_gone_after.seconds()),
     ];
     let harms = [
         account.waited_for_repair,
-        account.total(|tally| tally.undelivered),
+        account.undelivered,
         account.total(|tally| tally.lost),
-        account.total(|tally| tally.duplicates),
+        account.duplicated(),
+        account.delayed,
+        account.late,
+        account.sent_by_peers.total(),
     ];
     let groups = FaxGroup::ALL.map(|group| account.faxes_in(group));
     cells.extend(groups.iter().chain(&harms).map(u64::to_string));
+    cells.push(account.backlog_gone_after.kind().to_owned());
+    cells.push(text_cell(&account.fault));
     cells
 }
 
@@ -233,7 +238,7 @@ pub(crate) fn text_cell(text: &str) -> String {
 
 /// Formats `value` as the shortest text that parses back to it.
 pub(crate) fn cell(value: Option<f64>) -> String {
-    value.and_then(if_known).map_or_else(String::new, |value| value.to_string())
+    value.map_or_else(String::new, |value| value.to_string())
 }
 
 /// Like [`cell`], for a derived value, whose last digits may differ between platforms.

@@ -9,7 +9,6 @@ use crate::base::units::{Date, Span, Time};
 use crate::base::words::format_count;
 use crate::record::metrics;
 use crate::record::metrics::Statistic;
-use crate::record::service::is_unrecovered;
 
 /// The position of an event in a trace: a simulated time or a step number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -93,10 +92,7 @@ fn shell_quote_for(text: &str, is_windows: bool) -> String {
     }
 }
 
-const NEVER: &str = "never";
-
-/// Formats a duration in `seconds`, as in "45 s", "3 min 07 s" or "2 h 08 min". The recovery time of a run
-/// that does not recover is "never".
+/// Formats a duration in `seconds`, as in "45 s", "3 min 07 s" or "2 h 08 min".
 pub fn span(seconds: f64) -> String {
     if (9.95..59.5).contains(&seconds) {
         format!("{seconds:.0} s")
@@ -108,9 +104,6 @@ pub fn span(seconds: f64) -> String {
 
 /// Like [`span`], with tenths of a second up to a minute. Event logs and close comparisons need them.
 pub(crate) fn precise_span(seconds: f64) -> String {
-    if is_unrecovered(seconds) {
-        return NEVER.to_owned();
-    }
     let tenths = (seconds * 10.0).round() as u64;
     let whole_seconds = seconds.round() as u64;
     let minutes = (seconds / 60.0).round() as u64;

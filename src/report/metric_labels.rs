@@ -9,7 +9,6 @@ use crate::base::statistics::significance::Difference;
 use crate::base::words::{capitalise, join_with_and};
 use crate::record::lateness::LateLimits;
 use crate::record::metrics::{self, Better, MetricSpec};
-use crate::record::service::is_unrecovered;
 use crate::record::study::{Finding, StudyMetric};
 use crate::report::comparison::format_time_estimate;
 
@@ -67,7 +66,7 @@ impl DisplayUnit {
     /// Chooses a unit that suits the magnitude of the means in the metric's `findings`.
     pub(crate) fn for_metric(metric: &StudyMetric, findings: &[&Finding]) -> Self {
         let means = findings.iter().filter_map(|finding| finding.mean).map(|mean| mean.value.abs());
-        let max = means.filter(|mean| !is_unrecovered(*mean)).fold(0.0, f64::max);
+        let max = means.fold(0.0, f64::max);
         let (name, size) = match metric.unit {
             "s" => time_unit_for(max),
             "1" if metrics::is_fraction(&metric.name) => ("%", 0.01),

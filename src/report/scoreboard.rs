@@ -368,9 +368,15 @@ impl BoardBuilder<'_> {
             Some(criterion) => study.judged_value(member, criterion).map(|value| value.mean),
             None => study.table.get(member.at(quantity.metric)).mean,
         };
-        let Some(mean) = mean else { return Score { text: "-".to_owned(), ..Score::default() } };
-        let is_partial =
-            study.table.left_out(member.at(quantity.metric)).is_some() && !quantity.is_coverage();
+        let at = member.at(quantity.metric);
+        let Some(mean) = mean else {
+            let text = study.marked(at, None).unwrap_or_else(|| "-".to_owned());
+            return Score { text, ..Score::default() };
+        };
+        let mut text = study.format_score(quantity.metric, quantity.judged_by, mean);
+        if !quantity.is_coverage() {
+            text = study.marked(at, Some(text)).unwrap_or_default();
+        }
         let unit = if quantity.is_coverage() {
             DisplayUnit::PERCENT
         } else {
@@ -379,8 +385,7 @@ impl BoardBuilder<'_> {
         let margin =
             mean.interval.map_or(0.0, |interval| interval.margin_around(mean.value)) / unit.size;
         Score {
-            text: study.format_score(quantity.metric, quantity.judged_by, mean)
-                + if is_partial { "*" } else { "" },
+            text,
             margin: if margin >= 0.005 && unit.is_time() {
                 format!("±{}", crate::report::format::short_span(margin * unit.size))
             } else if margin >= 0.005 {

@@ -13,9 +13,12 @@ use super::json::verdict_name;
 use super::metric_labels::metric_title;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::metrics::{Better, unit_name};
+use crate::record::outage_means::{Censoring, OutageFigure};
 use crate::record::ranking::RankedStudy;
 use crate::record::run_details::FirstRun;
-use crate::record::study::{Difference, Finding, Interval, ReplicationValues, StudyPlan};
+use crate::record::study::{
+    Difference, Finding, Interval, MeanEstimate, ReplicationValues, StudyPlan,
+};
 
 /// The columns that say which alternative, and which run, a row is about.
 pub(crate) struct KeyColumns<'p> {
@@ -73,7 +76,7 @@ impl<'p> KeyColumns<'p> {
     }
 }
 
-const SUMMARY_COLUMNS: [&str; 14] = [
+const SUMMARY_COLUMNS: [&str; 16] = [
     "metric",
     "label",
     "unit",
@@ -88,6 +91,8 @@ const SUMMARY_COLUMNS: [&str; 14] = [
     "verdict",
     "target",
     "target_met",
+    "never_runs",
+    "lower_bound_runs",
 ];
 
 /// What a mean is compared with: the baseline policy, or in a study of one policy another variation.
@@ -118,7 +123,19 @@ fn estimate_cells(value: Option<f64>, interval: Option<Interval>) -> [String; 3]
     [value, interval.map(|it| it.low), interval.map(|it| it.high)].map(rounded_cell)
 }
 
-/// Writes a row for each alternative and metric.
+/// Returns the cells of `summary.csv` from the metric to the interval of its `mean`.
+fn mean_cells(metric: &str, mean: Option<MeanEstimate>) -> Vec<String> {
+    let mut cells = Vec::from([metric, &metric_title(metric), unit_name(metric)].map(text_cell));
+    cells.push(mean.map_or(0, |mean| mean.count).to_string());
+    cells.extend(estimate_cells(mean.map(|it| it.value), mean.and_then(|it| it.interval)));
+    cells
+}
+
+fn censoring_cells(censoring: Censoring) -> [String; 2] {
+    [censoring.never, censoring.lower_bounds].map(|runs| runs.to_string())
+}
+
+/// Writes a row for each alternative and metric, and then the other figures of the outages.
 pub(crate) fn summary(study: &RankedStudy<'_>, out: impl Write) -> Result<()> {
     let plan = study.table.plan;
     let keys = KeyColumns::of(plan);
@@ -128,9 +145,7 @@ pub(crate) fn summary(study: &RankedStudy<'_>, out: impl Write) -> Result<()> {
         let alternative = Alternative { variation, policy };
         let name = &plan.metrics[metric].name;
         let mut row = keys.cells(alternative);
-        row.extend([name, &metric_title(name), unit_name(name)].map(text_cell));
-        row.push(mean.map_or(0, |mean| mean.count).to_string());
-        row.extend(estimate_cells(mean.map(|it| it.value), mean.and_then(|it| it.interval)));
+        row.extend(mean_cells(name, mean));
         match comparison(study, finding) {
             Some(Comparison { baseline, difference, better }) => {
                 row.push(text_cell(baseline));
@@ -145,7 +160,20 @@ pub(crate) fn summary(study: &RankedStudy<'_>, out: impl Write) -> Result<()> {
         }));
         let judged = study.target_values(alternative).find(|it| it.criterion.metric == metric);
         row.push(judged.map_or_else(String::new, |value| value.is_met().to_string()));
+        row.extend(censoring_cells(study.censoring(finding.at)));
         out.write_record(row)?;
+    }
+    let metrics = OutageFigure::ALL.into_iter();
+    for figure in metrics.filter(|figure| study.table.position(figure.metric()).is_none()) {
+        for (&alternative, means) in &study.context.outages {
+            let mut row = keys.cells(alternative);
+            let censoring = censoring_cells(means.censoring(figure.metric()));
+            let length = row.len() + SUMMARY_COLUMNS.len() - censoring.len();
+            row.extend(mean_cells(figure.metric(), means.get(figure)));
+            row.resize(length, String::new());
+            row.extend(censoring);
+            out.write_record(row)?;
+        }
     }
     Ok(out.flush()?)
 }

@@ -149,13 +149,12 @@ impl RankedStudy<'_> {
         let judged = target.and_then(|target| self.judged_value(member, target));
         let Some(mean) = judged.map(|value| value.mean).or(self.table.get(member.at(metric)).mean)
         else {
-            return "-".to_owned();
+            return self.marked(member.at(metric), None).unwrap_or_else(|| "-".to_owned());
         };
         let text = self.format_score(metric, target, mean);
         let unit = self.display_unit(metric);
         let number = if unit.is_time() { &text } else { text.trim_end_matches(&unit.suffix()) };
-        let partial = if self.table.left_out(member.at(metric)).is_some() { "*" } else { "" };
-        format!("{number}{partial}")
+        self.marked(member.at(metric), Some(number.to_owned())).unwrap_or_default()
     }
 
     /// Returns the metrics of one alternative, or of two with their difference.

@@ -46,7 +46,7 @@ pub(crate) fn render_results(results: &Results) -> String {
         .map(|lines| lines.iter().flat_map(|line| [line, "\n"]).collect::<String>());
     let mut accounts = String::new();
     for account in AccountText::of_worst(&results.record, MAX_ACCOUNTS) {
-        accounts += &(account.to_table().render(usize::MAX).join("\n") + "\n\n");
+        accounts += &(account.to_full_table().render(usize::MAX).join("\n") + "\n\n");
     }
     format!(
         "{bold}{}{bold:#}\n{causes}\n{accounts}{header}\n\n{time_breakdown}\n{tables}",

@@ -3,7 +3,7 @@
 //!
 //! When a server crashes:
 //!
-//! 1. **Failure.** `on_fault` calls `fail_part`. `start_outage` opens the account, and `stop_server`
+//! 1. **Failure.** `on_fault` opens the account and calls `fail_part`, and `stop_server`
 //!    drops the server's calls, sessions and timers. Its disk and its node's journal survive. Clients
 //!    keep the faxes that it had not accepted, and those that it had are now blamed on the outage.
 //! 2. **Detection.** Clients, bridges and trunk checks notice the failure after their delays, which
@@ -20,10 +20,12 @@
 //! has the schedule, and the faults that differ more: lines, slowdowns, pauses and drains.
 
 use crate::base::ids::{Part, ServerId};
+use crate::base::units::Span;
 use crate::node::station;
 use crate::protocol::Input;
 use crate::record::events::TraceEvent;
 use crate::record::findings::PartState;
+use crate::simulation::accounts::open_account::Incident;
 use crate::simulation::faxes::client_outages;
 use crate::simulation::servers;
 use crate::simulation::telephony::path_changes;
@@ -45,17 +47,25 @@ impl Core<'_, '_> {
         {
             let until = self.context.now + duration;
             self.context.queue.push(until, SimEvent::PauseEnd { fault: index });
+            self.open_account(index, PartState::Paused, repair_time);
             return self.pause_server(server, until);
+        }
+        if let Part::Line(server) = fault.part
+            && self.servers[server].lines.lowest_in_service().is_none()
+        {
+            // No line is left to fail, so there is nothing to repair.
+            return self.faults.schedule_next_failure(&mut self.context, index);
         }
         match (fault.part, fault.slows_to) {
             (Part::Line(server), _) => {
-                if !self.fail_lines(server, index) {
-                    // No line was left to fail, so there is nothing to repair.
-                    return self.faults.schedule_next_failure(&mut self.context, index);
-                }
+                self.open_account(index, PartState::Down, repair_time);
+                self.fail_lines(server, index);
             }
-            (Part::Imaging(server), Some(speed)) => self.start_slowdown(server, index, speed),
-            _ => self.fail_parts_of(index),
+            (Part::Imaging(server), Some(speed)) => {
+                self.open_account(index, PartState::Slow, repair_time);
+                self.start_slowdown(server, index, speed);
+            }
+            _ => self.fail_parts_of(index, repair_time),
         }
         match repair_time {
             Some(duration) => self.faults.request_repair(&mut self.context, index, duration),
@@ -63,8 +73,13 @@ impl Core<'_, '_> {
         }
     }
 
+    /// Opens the account of an occurrence of fault `index`, for all its parts together.
+    pub(super) fn open_account(&mut self, index: u32, state: PartState, repair_time: Option<Span>) {
+        self.accounts().record_outage_start(Incident::Fault(index), state, repair_time);
+    }
+
     /// Fails the part of fault `index`, or all parts of its failure domain.
-    fn fail_parts_of(&mut self, index: u32) {
+    fn fail_parts_of(&mut self, index: u32, repair_time: Option<Span>) {
         let faults = self.servers.joint_faults(&self.context.scenario.faults, index);
         for (position, fault) in faults.into_iter().enumerate() {
             // The effects of one failure must be complete before the next, as if the faults were separate.
@@ -72,6 +87,10 @@ impl Core<'_, '_> {
                 self.finish_part_of_joint_fault();
             }
             self.outages.hung_trunks.extend(fault.hung_part());
+            self.foresee_failure(fault.part);
+            if position == 0 {
+                self.open_account(index, PartState::Down, repair_time);
+            }
             self.fail_part(fault.part);
         }
     }
@@ -93,12 +112,15 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Fails `part` and records the outage. Failures nest: a part that failed twice needs two repairs.
-    pub(super) fn fail_part(&mut self, part: Part) {
+    /// Only an ideal pool foresees a failure, and moves its faxes away.
+    pub(super) fn foresee_failure(&mut self, part: Part) {
         if !self.faults.is_switched_off(part) {
-            // Only an ideal pool foresees a failure, and moves its faxes away.
             self.anticipate_fault(part);
         }
+    }
+
+    /// Fails `part` and records the outage. Failures nest: a part that failed twice needs two repairs.
+    pub(super) fn fail_part(&mut self, part: Part) {
         self.start_outage(part, PartState::Down, &mut |run| run.switch_off(part));
     }
 
@@ -111,9 +133,8 @@ impl Core<'_, '_> {
         apply_failure: &mut dyn FnMut(&mut Self),
     ) {
         self.outages.begin(self.context.now, part, state);
-        self.accounts().record_outage_start(part, state);
         self.detect_failures();
-        self.record_service_failure();
+        self.update_service_state();
         let previous = self.outages.failing.replace(part);
         apply_failure(self);
         // This drops the calls that have lost their trunk or load balancer.
@@ -270,6 +291,7 @@ impl Core<'_, '_> {
     /// Completes the repair of fault `index`, and gives the crew the next queued repair.
     pub(super) fn on_repair_done(&mut self, index: u32) {
         self.faults.finish_repair(&mut self.context);
+        self.accounts().record_outage_end(Incident::Fault(index));
         let fault = &self.context.scenario.faults[index as usize];
         match (fault.part, fault.slows_to) {
             (Part::Line(server) | Part::Hook(server), _) => self.repair_lines(server, index),
@@ -375,11 +397,10 @@ impl Core<'_, '_> {
     /// Records that `part` works again.
     pub(super) fn end_outage(&mut self, part: Part, state: PartState) {
         self.outages.end(self.context.now, part, state);
-        self.accounts().record_outage_end(part);
         self.detect_failures();
         path_changes::follow(self, part);
         self.request_review();
-        self.record_service_repair();
+        self.update_service_state();
         self.accounts().clear_blame_on_repair(part);
     }
 }

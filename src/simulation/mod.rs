@@ -350,8 +350,10 @@ impl<'s, O: Observer> Simulation<'s, O> {
     ) -> Self {
         let streams = RandomStreams::new(scenario.seed, 0);
         let (servers, heartbeats) = build_servers(scenario, policy);
+        let context = Context::new(scenario, policy.assumptions());
+        let backlogs = Backlogs::new(&servers, &context);
         let state = RunState {
-            context: Context::new(scenario, policy.assumptions()),
+            context,
             time_limit: Time::ZERO,
             step_state: StepState::new(scenario, policy, &streams, observer.follows_steps()),
             limits: limits::RunLimits::default(),
@@ -362,8 +364,8 @@ impl<'s, O: Observer> Simulation<'s, O> {
             outages: Outages::default(),
             detection: Detection::new(scenario),
             service: ServiceTracker::new(),
-            backlogs: Backlogs::new(servers.len()),
-            outage_book: OutageBook::default(),
+            backlogs,
+            outage_book: OutageBook::new(scenario),
             event_count: 0,
             measured_since: Time::ZERO,
             traffic_until: Time::MAX,
@@ -495,6 +497,7 @@ impl Core<'_, '_> {
         self.limits.check()?;
         self.context.now = end;
         self.record_service_so_far();
+        self.outage_book.record_backlog_so_far(end);
         self.audit();
         Ok(())
     }
@@ -693,7 +696,7 @@ impl Core<'_, '_> {
     /// Reports the faxes that are left, and completes `finished` with their outcomes.
     fn close(&mut self, mut finished: FinishedRun<()>) -> FinishedRun<()> {
         finished.ledger = self.accounts().close();
-        finished.parts.add_outage_accounts(&self.outage_book);
+        finished.parts.add_outages(self);
         finished
     }
 

@@ -238,6 +238,19 @@ impl<'s> ServiceModel<'s> {
         }
     }
 
+    /// Returns the share of the outgoing faxes whose client is `selected` by its LAN and its first server.
+    pub(super) fn outgoing_share(&self, selected: &dyn Fn(LanId, ServerId) -> bool) -> f64 {
+        let mut share = 0.0;
+        for ((_, demand), faxes) in &self.demands {
+            if let Demand::Outgoing(senders, servers) = demand
+                && selected(senders.lan, servers[0])
+            {
+                share += faxes / self.volumes[Direction::Outgoing as usize];
+            }
+        }
+        share
+    }
+
     /// Returns the ages at which a failure's effect can change, in ascending order.
     pub(crate) fn delays(&self) -> Vec<Span> {
         let standbys = self.servers().filter_map(|server| self.scenario.standby(server));

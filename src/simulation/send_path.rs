@@ -307,6 +307,7 @@ impl Core<'_, '_> {
     /// Records that `server` starts an attempt to send `job`.
     pub(super) fn record_dial(&mut self, server: ServerId, job: JobId) {
         self.faxes.end_dial_wait(self.context.now, job);
+        self.accounts().record_dial_in_outage(job);
         self.accounts().update_backlog_on_dial(server, job);
 
         let fax = self.faxes.get_mut(job);

@@ -21,17 +21,20 @@ pub(crate) struct StateSummary {
 
 impl StateSummary {
     /// Returns `None` during an outage, until its backlog and its account are complete, and while a standby is active.
-    pub(super) fn of(run: &mut Core<'_, '_>) -> Option<Self> {
-        if run.servers.standbys().iter().any(|standby| standby.takeover().is_some()) {
+    pub(super) fn of(run: &Core<'_, '_>) -> Option<Self> {
+        if run.servers.standbys().iter().any(|standby| standby.takeover().is_some())
+            || !run.service.is_intact(run.context.now)
+        {
             return None;
         }
-        let normal_backlog = run.service.normal_backlog(run.context.now)?;
+        let normal_backlog = run.outage_book.usual_backlog()?;
         let mut state =
             Self { faxes: 0, fingerprint: 0, oldest_arrival: run.context.now, normal_backlog };
         for job in run.faxes.iter().filter(|job| job.outcome.is_some() || !job.has_no_copy()) {
             let is_in_progress =
                 job.outcome.is_none() && (job.direction == Direction::Outgoing || !job.accepted);
-            if is_in_progress && job.account.is_some() {
+            let (_, outage_delay) = job.time_account.totals_at(run.context.now);
+            if is_in_progress && (job.account.is_some() || outage_delay.is_some()) {
                 return None;
             }
             state.faxes += 1;

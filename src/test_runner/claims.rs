@@ -9,9 +9,11 @@ use super::sampling::{RUN_COUNTS, Sampling};
 use super::{Host, TestError, violations};
 use crate::base::statistics::interval::{Interval, MeanEstimate};
 use crate::record::metrics::UNTRIGGERED_FAULTS;
+use crate::record::outage_means::Censoring;
 use crate::record::verdict::{CheckVerdict, ExactComparison};
 use crate::report::busy_calls::CallMetricNames;
 use crate::report::format;
+use crate::report::outage::describe_censoring;
 use crate::scenario::{Comparison, Expectation, MetricClaim, Scenario};
 use crate::verify::expect::{self, Evaluation};
 
@@ -76,10 +78,26 @@ impl ClaimCheck<'_> {
         FaxAccount::total(runs.iter().filter_map(|output| output.account(self.spec)))
     }
 
+    fn censoring(&self, runs: &[&RunOutput]) -> Censoring {
+        let mut total = Censoring::default();
+        for run in runs {
+            total += run.censoring(self.spec);
+        }
+        total
+    }
+
+    /// Returns whether the claim is about outages, and none of `runs` has one. Its zeros then prove nothing.
+    fn lacks_outage(&self, runs: &[&RunOutput]) -> bool {
+        self.claim.measure.starts_with("outage.") && runs.iter().all(|run| run.outages == 0)
+    }
+
     fn evaluate(&self, runs: &[&RunOutput]) -> Evaluation {
         let Self { spec, claim, .. } = *self;
         let mut values: Vec<_> =
             runs.iter().filter_map(|output| Some((output.seed, output.value(spec)?))).collect();
+        if self.lacks_outage(runs) {
+            values.clear();
+        }
         if self.scenario().is_scripted() && values.iter().all(|(_, run)| *run == values[0].1) {
             // The runs repeat each other, so their calls are no sample.
             for (_, run) in &mut values {
@@ -96,7 +114,7 @@ impl ClaimCheck<'_> {
         if self.account(runs).are_most_undelivered() {
             evaluation.verdict = CheckVerdict::Failed;
         }
-        evaluation
+        evaluation.with_censoring(claim, self.censoring(runs))
     }
 
     /// Returns the failure for the first of `runs` in which the protocol has crashed, or has broken an invariant
@@ -128,7 +146,7 @@ impl ClaimCheck<'_> {
         let summary = self.summary(&evaluation, runs);
         let worst = evaluation.worst.filter(|_| self.sampling != Sampling::OneRun);
         let worst_seed = worst.map(|(seed, _)| seed);
-        let mut report = self.report(&summary, evaluation.verdict, worst, runs.len());
+        let mut report = self.report(&summary, evaluation.verdict, worst, runs);
         let mut culprit = None;
         if let (CheckVerdict::Failed, Some((_, value))) = (evaluation.verdict, evaluation.worst) {
             let failed_run = FailedRun { host, suite, variant: spec.variant, seed: worst_seed };
@@ -159,7 +177,9 @@ impl ClaimCheck<'_> {
     /// Describes what was seen, in one line.
     fn summary(&self, evaluation: &Evaluation, runs: &[&RunOutput]) -> String {
         let claim = self.claim;
+        let censoring = self.censoring(runs);
         let mut summary = match (evaluation.mean, self.sampling) {
+            _ if censoring.never > 0 => "never".to_owned(),
             (Some(mean), Sampling::OneRun) => format_value(claim, mean.value),
             (Some(_), Sampling::EachRun) => self.describe_each_run(evaluation, runs),
             (Some(mean), Sampling::Mean) => {
@@ -176,8 +196,23 @@ impl ClaimCheck<'_> {
             (None, _) if claim.measure.starts_with("outage.") && !self.scenario().has_faults() => {
                 format!("{} has no value, because no fault is active", claim.measure)
             }
+            (None, _) if self.lacks_outage(runs) => {
+                format!("{} has no value, because no fault has happened", claim.measure)
+            }
+            (None, _) if claim.measure == "recovery_time" => {
+                "recovery_time has no value, because no part has been repaired".to_owned()
+            }
             (None, _) => format!("{} has no value", claim.measure),
         };
+        let counts = describe_censoring(censoring);
+        if censoring.never > 0 {
+            summary = counts.unwrap_or(summary);
+        } else if censoring.lower_bounds > 0 {
+            summary = format!(
+                "at least {summary}{}",
+                counts.map_or_default(|counts| format!("; {counts}"))
+            );
+        }
         summary.extend(self.account(runs).note().map(|note| format!("; {note}")));
         summary.extend(busy_calls_note(claim, self.scenario(), self.spec, runs));
         summary.extend(claim.triviality_error().map(|reason| format!(" (warning: {reason})")));
@@ -199,14 +234,15 @@ impl ClaimCheck<'_> {
         }
     }
 
-    /// Returns the lines that say what was expected and seen in `count` runs, and how to repeat the `worst`.
+    /// Returns the lines that say what was expected and seen in `runs`, and how to repeat the `worst`.
     fn report(
         &self,
         summary: &str,
         verdict: CheckVerdict,
         worst: Option<(u64, f64)>,
-        count: usize,
+        runs: &[&RunOutput],
     ) -> String {
+        let count = runs.len();
         let Self { suite, claim, .. } = *self;
         let options = suite.options(self.spec.variant);
         let policy = options.iter().find_map(|option| option.strip_prefix("policy="));
@@ -227,7 +263,8 @@ impl ClaimCheck<'_> {
                 format!("fix       set `replications` above {count}, or move the limit away from the mean")
             });
         }
-        let worst_seed = worst.map(|(seed, _)| seed);
+        let endless_run = runs.iter().find(|run| count > 1 && run.censoring(self.spec).never > 0);
+        let worst_seed = worst.map(|(seed, _)| seed).or(endless_run.map(|run| run.seed));
         lines.push(format!("replay    {}", replay_command(&suite.file, worst_seed, &options)));
         lines.join("\n") + "\n"
     }

@@ -14,6 +14,7 @@ use crate::base::units::Time;
 use crate::node::systems::crash;
 use crate::record::Results;
 use crate::record::metrics;
+use crate::record::outage_means::Censoring;
 use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::report::format::Timestamp;
 use crate::report::story::{self, Sentence};
@@ -84,8 +85,10 @@ pub(crate) struct RunOutput {
     pub(super) is_random: bool,
     /// Whether any fax was submitted.
     pub(super) has_jobs: bool,
+    pub(super) outages: usize,
     /// The value of each claim's metric.
     values: CompactMap<ClaimKey, Option<Observation>>,
+    censorings: CompactMap<ClaimKey, Censoring>,
     /// What became of the faxes of each limit on their times.
     accounts: CompactMap<ClaimKey, FaxAccount>,
     /// The faults that never happened, because their triggers were not reached.
@@ -110,6 +113,11 @@ impl RunOutput {
     /// Returns the value of the claim's metric, if the run has one.
     pub(super) fn value(&self, spec: CheckSpec) -> Option<Observation> {
         self.values[&(spec.expectation, spec.claim)]
+    }
+
+    /// Returns whether the claim's metric is a time that never came, or only a lower bound.
+    pub(super) fn censoring(&self, spec: CheckSpec) -> Censoring {
+        self.censorings.get(&(spec.expectation, spec.claim)).copied().unwrap_or_default()
     }
 
     /// Returns what became of the claim's faxes, if it limits their times.
@@ -407,6 +415,7 @@ fn measure_claims(
         seed: record.seed,
         untriggered_faults: record.untriggered_faults,
         has_jobs: record.jobs().offered > 0,
+        outages: record.outage_accounts.len(),
         ..RunOutput::default()
     };
     for &key @ (expectation, position) in keys {
@@ -418,6 +427,7 @@ fn measure_claims(
         let weight = weight.and_then(|weight| weight.value);
         let value = expect::find_metric_value(claim, &values);
         output.values.insert(key, value.map(|value| Observation { value, weight }));
+        output.censorings.insert(key, expect::find_censoring(claim, &values));
         if let Some(account) = FaxAccount::new(claim, results) {
             output.accounts.insert(key, account);
         }

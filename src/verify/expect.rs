@@ -10,6 +10,7 @@ use crate::base::statistics::estimate::{Estimate, Observation, PooledSample};
 use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
 use crate::base::statistics::quantiles::{MAX_EXACT_VALUES, MAX_RELATIVE_ERROR};
 use crate::record::metrics::{self, MetricValue};
+use crate::record::outage_means::Censoring;
 use crate::record::sizing::TargetVerdict;
 use crate::record::verdict::CheckVerdict;
 use crate::scenario::verdict::single_test;
@@ -136,6 +137,27 @@ pub(crate) fn find_metric_value(claim: &MetricClaim, values: &[MetricValue]) -> 
     let is_at_limit =
         is_approximate && (value - claim.limit).abs() <= claim.limit * MAX_RELATIVE_ERROR;
     Some(if is_at_limit { claim.limit } else { value })
+}
+
+/// Returns whether the claim's metric is not known exactly in the run with these `values`.
+pub(crate) fn find_censoring(claim: &MetricClaim, values: &[MetricValue]) -> Censoring {
+    let value_of = |name: &str| values.iter().find(|metric| metric.name == name)?.value;
+    let flags = [metrics::never_flag(&claim.measure), metrics::lower_bound_flag(&claim.measure)];
+    let [never, lower_bound] = flags.map(|flag| flag.and_then(value_of));
+    Censoring::of_run(never, lower_bound)
+}
+
+impl Evaluation {
+    /// Takes in the runs in which the claim's time never came. They have no value, but are beyond every limit.
+    pub(crate) fn with_censoring(mut self, claim: &MetricClaim, censoring: Censoring) -> Self {
+        if censoring.never > 0 && !claim.comparison.holds(f64::INFINITY, claim.limit) {
+            self.verdict = CheckVerdict::Failed;
+            self.worst = None;
+        } else if censoring.never > 0 && self.verdict == CheckVerdict::Vacuous {
+            self.verdict = CheckVerdict::Passed;
+        }
+        self
+    }
 }
 
 /// Evaluates a claim about each run, or about their mean. `values` holds each run's seed

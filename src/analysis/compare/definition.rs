@@ -14,6 +14,7 @@ use crate::base::units::Span;
 use crate::node::systems::{self, Entry};
 use crate::record::alternatives::{Focus, LOAD_KEY, Sweep};
 use crate::record::conclusion::DEFAULT_METRICS;
+use crate::record::metrics::never_flag;
 use crate::record::study::FILE_PREFIX;
 use crate::record::study::{StudyPlan, Variation};
 use crate::scenario::alignment::TrafficAlignment;
@@ -93,6 +94,8 @@ impl CompareRequest {
         let mut names = self.listed_metrics(&study, &loaded.scenario)?;
         if let Some(saved) = analysis.storage.outdated_study() {
             names = saved.stored_meanings(&names);
+        } else if files.iter().any(|file| file.loaded.scenario.has_permanent_fault()) {
+            add_never_flags(&mut names);
         }
         let metrics: Vec<_> = names.iter().map(String::as_str).collect();
         let mut variations =
@@ -322,6 +325,16 @@ fn default_policies(analysis: &Analysis, study: &Study) -> Vec<&'static str> {
         }
     }
     policies
+}
+
+/// Adds the metrics that count the runs which the times among `names` leave out.
+fn add_never_flags(names: &mut Vec<String>) {
+    let flags: Vec<_> = names.iter().filter_map(|name| never_flag(name)).collect();
+    for flag in flags {
+        if !names.iter().any(|name| name == flag) {
+            names.push(flag.to_owned());
+        }
+    }
 }
 
 /// Replaces each of `metrics` that starts with `SERVER.` with that metric of every server.

@@ -168,7 +168,7 @@ impl Analysis {
         let study = self.define_study(request)?;
         let mut runs = self.open_study(&study)?;
         let results = study.run(&mut runs)?;
-        let json = results.to_json(&results.rank(&mut runs.journal)?);
+        let json = results.to_json(&results.rank_for_reports(&mut runs.journal, None)?);
         Ok(Comparison { plan: runs.plan, findings: results.findings, json })
     }
 

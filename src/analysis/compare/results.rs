@@ -13,11 +13,12 @@ use crate::node::systems;
 use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::metrics;
 use crate::record::ranking::RankedStudy;
+use crate::record::revision::REVISION;
 use crate::record::study::{Finding, StudyPlan};
 use crate::record::study_context::StudyContext;
 use crate::report::screen::Summary;
-use crate::report::shown::shown_members;
 use crate::report::{comparison, json};
+use crate::scenario::Scenario;
 
 const EXACT_RESULTS: &str = "Chance plays no part in these runs, so their results are exact, but only for this very traffic.\n";
 
@@ -56,7 +57,8 @@ impl<'m> StudyResults<'m> {
                 "no run offered a fax, so there is nothing to compare; check the traffic, `length` and `warm-up`",
             ));
         }
-        if self.findings.iter().all(|finding| finding.mean.is_none()) {
+        // An older study does not list the metric that counts its runs without a recovery.
+        if self.findings.iter().all(|finding| finding.mean.is_none()) && self.revision == REVISION {
             return Err(AnalysisError::vacuous("these metrics have no value in any run"));
         }
         Ok(())
@@ -95,11 +97,15 @@ impl<'m> StudyResults<'m> {
             let scenarios =
                 (0..plan.variations.len()).map(|variation| design.scenario(variation, 0));
             context.lengths =
-                scenarios.map(|scenario| scenario.measured_window().length()).collect();
+                scenarios.clone().map(|scenario| scenario.measured_window().length()).collect();
+            let mut outages: Vec<_> = scenarios.map(Scenario::sole_outage).collect();
+            outages.dedup();
+            if outages.len() == 1 {
+                context.sole_outage = outages.remove(0);
+            }
         }
         let mut reader = BreakdownReader { plan, journal, replications: &self.replications };
-        reader
-            .read_outages(&shown_members(&study, study.detailed(study.series())), &mut context)?;
+        reader.read_outages(&mut context)?;
         if study.x_axis.is_none()
             && let Some(ranking) = study.sole_ranking()
         {

@@ -26,6 +26,19 @@ pub(crate) fn of_site(site: &LoadedScenario) -> Vec<StudyTarget> {
             Comparison::Equal | Comparison::Unequal | Comparison::Agrees => return Vec::new(),
         };
         let metric = canonical_metric_name(metrics::without_busy_hour(&claim.measure));
+        // A run in which the time never comes misses the target, whatever the mean of the others.
+        if let Some(flag) = metrics::never_flag(&metric)
+            && claim.is_upper_bound()
+            && scenario.has_permanent_fault()
+        {
+            let metric = flag.to_owned();
+            targets.push(StudyTarget {
+                metric,
+                comparison: Bound::AtMost,
+                limit: 0.0,
+                peak_hours: 0,
+            });
+        }
         targets.push(StudyTarget { metric, comparison, limit: claim.limit, peak_hours: 0 });
     }
     targets

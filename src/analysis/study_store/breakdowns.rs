@@ -86,16 +86,6 @@ impl Runs {
         Some(means)
     }
 
-    fn outage_means(&self) -> Option<OutageMeans> {
-        let mut runs = vec![OutageValues::default(); self.rows.len()];
-        for figure in OutageFigure::ALL {
-            for (values, value) in runs.iter_mut().zip(self.column(figure.metric())) {
-                values[figure as usize] = value;
-            }
-        }
-        OutageMeans::of(runs)
-    }
-
     fn collapse(&self, member: Alternative) -> Option<Collapse> {
         let expected: Vec<_> =
             self.column(&metrics::weight_of(DELIVERED_SHARE)?).collect::<Option<_>>()?;
@@ -148,16 +138,22 @@ impl BreakdownReader<'_> {
         Ok(())
     }
 
-    /// Adds to `context` the outages of those `members` that have any.
-    pub(crate) fn read_outages(
-        &mut self,
-        members: &[Alternative],
-        context: &mut StudyContext,
-    ) -> Result<(), StoreError> {
-        for &member in members {
-            context
-                .outages
-                .extend(self.runs_of(member)?.outage_means().map(|means| (member, means)));
+    /// Adds to `context` the outages of all alternatives that have any.
+    pub(crate) fn read_outages(&mut self, context: &mut StudyContext) -> Result<(), StoreError> {
+        let names = OutageFigure::ALL.map(|figure| Some(figure.metric().to_owned()));
+        let policy_count = self.plan.policies.len();
+        for (variation, &count) in self.replications.iter().enumerate() {
+            let mut by_policy: Vec<Vec<OutageValues>> = vec![Vec::new(); policy_count];
+            for replication in 1..=count {
+                let unit = WorkUnit { variation: variation as u32, replication };
+                for (row, values) in self.journal.named_values(unit, &names)?.iter().enumerate() {
+                    by_policy[row % policy_count].push(std::array::from_fn(|index| values[index]));
+                }
+            }
+            for (policy, runs) in by_policy.iter().enumerate() {
+                let member = Alternative { variation, policy };
+                context.outages.extend(OutageMeans::of(runs).map(|means| (member, means)));
+            }
         }
         Ok(())
     }

@@ -55,7 +55,10 @@ pub(super) const SIGNATURE: Signature = Signature::Log(is_first_line);
 /// A journal file whose header has been read.
 struct JournalFile {
     path: PathBuf,
+    /// Its metrics start with the `added_flags`.
     header: JournalHeader,
+    /// The flags that the lines of an older file lack.
+    added_flags: Vec<(&'static str, usize)>,
     /// For each metric of the study, its index among the file's metrics.
     metric_columns: Vec<usize>,
     /// The build of the file's last runs.
@@ -180,8 +183,10 @@ impl Journal {
         &mut self,
         path: &Path,
         plan: &StudyPlan,
-        header: JournalHeader,
+        mut header: JournalHeader,
     ) -> Result<usize, StoreError> {
+        let added_flags = migrate::journal::missing_flags(header.revision, &header.metrics);
+        header.metrics.splice(0..0, added_flags.iter().map(|&(flag, _)| flag.to_owned()));
         let column_of =
             |metric: &StudyMetric| header.metrics.iter().position(|name| *name == metric.name);
         let Some(metric_columns) = plan.metrics.iter().map(column_of).collect() else {
@@ -189,7 +194,13 @@ impl Journal {
             return Err(StoreError::unusable(message));
         };
         let last_build = header.build;
-        self.files.push(JournalFile { path: path.to_owned(), header, metric_columns, last_build });
+        self.files.push(JournalFile {
+            path: path.to_owned(),
+            header,
+            added_flags,
+            metric_columns,
+            last_build,
+        });
         Ok(self.files.len() - 1)
     }
 
@@ -320,15 +331,25 @@ impl Journal {
         StoreError::unusable(format_args!("{} changed while it was being read", path.display()))
     }
 
+    /// Parses a line of `file`, with the values of all metrics in its header.
+    fn parse_all_metrics(&self, file: usize, line: &str) -> Option<(WorkUnit, ReplicationValues)> {
+        let JournalFile { header, added_flags, .. } = &self.files[file];
+        let stored_count = header.metrics.len() - added_flags.len();
+        let (unit, mut outcome) = parse_line(line.trim_end(), [self.rows_per_unit, stored_count])?;
+        for values in &mut outcome {
+            migrate::journal::add_flags(added_flags, values);
+        }
+        Some((unit, outcome))
+    }
+
     /// Parses a line of `file`, keeping only the values of the study's metrics.
     fn parse_study_metrics(
         &self,
         file: usize,
         line: &str,
     ) -> Option<(WorkUnit, ReplicationValues)> {
-        let JournalFile { header, metric_columns, .. } = &self.files[file];
-        let (unit, outcome) =
-            parse_line(line.trim_end(), [self.rows_per_unit, header.metrics.len()])?;
+        let metric_columns = &self.files[file].metric_columns;
+        let (unit, outcome) = self.parse_all_metrics(file, line)?;
         let select = |values: Vec<_>| metric_columns.iter().map(|&column| values[column]).collect();
         Some((unit, outcome.into_iter().map(select).collect()))
     }
@@ -353,7 +374,7 @@ impl Journal {
         let position = self.units[&unit];
         let text = self.read_line_at(position)?;
         let metrics = self.files[position.file].header.metrics.clone();
-        let parsed = parse_line(text.trim_end(), [self.rows_per_unit, metrics.len()]);
+        let parsed = self.parse_all_metrics(position.file, &text);
         parsed
             .map(|(_, outcome)| (metrics, outcome))
             .ok_or_else(|| self.file_changed_error(position))
@@ -368,7 +389,7 @@ impl Journal {
         let position = self.units[&unit];
         let text = self.read_line_at(position)?;
         let stored = &self.files[position.file].header.metrics;
-        let parsed = parse_line(text.trim_end(), [self.rows_per_unit, stored.len()]);
+        let parsed = self.parse_all_metrics(position.file, &text);
         let (_, rows) = parsed.ok_or_else(|| self.file_changed_error(position))?;
         let mut selected = vec![Vec::new(); rows.len()];
         for name in names {

@@ -172,7 +172,15 @@ impl StudyCriteria {
             if metrics::is_time_of_faxes(&metric.name) {
                 all.push(StudyCriterion::of_coverage(index));
             }
-            all.extend(directed(table, index));
+            // The runs in which a time never comes are compared before the times of the others.
+            let never = metrics::never_flag(&metric.name).and_then(|flag| table.position(flag));
+            for metric in never.into_iter().chain([index]) {
+                let is_known =
+                    |known: &StudyCriterion| (known.metric, known.aspect) == (metric, Aspect::Mean);
+                if !all.iter().any(is_known) {
+                    all.extend(directed(table, metric));
+                }
+            }
             if MESSAGE_COUNTS.contains(&metric.name.as_str()) {
                 message_counts.push(StudyCriterion::of_mean(table, index, Better::Less));
             }

@@ -10,7 +10,7 @@ use serde::{Serialize, Serializer};
 use crate::base::statistics::interval::Interval;
 use crate::base::statistics::significance::PairedVerdict;
 use crate::record::metrics::{self, Better};
-use crate::record::service::if_known;
+use crate::record::outage_means::Censoring;
 
 /// An object whose keys are data, in the order of their insertion.
 pub(crate) struct Keyed<T>(Vec<(String, T)>);
@@ -63,13 +63,29 @@ pub(crate) fn round_portably(value: f64) -> f64 {
     format!("{value:.9e}").parse().expect("a formatted float parses back")
 }
 
-/// Returns the rounded `value` of a metric, unless it stands for something that never happened.
-pub(crate) fn metric_value(value: f64) -> Option<f64> {
-    if_known(value).map(round_portably)
+/// The runs in which a time of an outage is not known exactly.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(crate) struct CensoringJson {
+    /// The runs in which the moment never came. The mean leaves them out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    never_runs: Option<usize>,
+    /// The runs that count with a lower bound.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lower_bound_runs: Option<usize>,
+}
+
+impl From<Censoring> for CensoringJson {
+    fn from(Censoring { never, lower_bounds, .. }: Censoring) -> Self {
+        Self {
+            never_runs: (never > 0).then_some(never),
+            lower_bound_runs: (lower_bounds > 0).then_some(lower_bounds),
+        }
+    }
 }
 
 pub(crate) fn bounds(interval: Option<Interval>) -> Option<[f64; 2]> {
-    Some([metric_value(interval?.low)?, metric_value(interval?.high)?])
+    interval.map(|interval| [interval.low, interval.high].map(round_portably))
 }
 
 /// Returns the name that CSV and JSON use for the verdict of a comparison. If the metric has a

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Keyed, metric_value, pretty_print, round_portably};
+use super::{Keyed, pretty_print, round_portably};
 use crate::base::units::{Span, Time};
 use crate::record::Record;
 use crate::record::Results;
@@ -140,12 +140,15 @@ struct OutageJson {
     lacked_second_copy: u64,
 }
 
-/// One outage. A time is null if its moment did not come by the end of the run.
+/// One occurrence of a fault or drain. A time is null if its moment never came.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct AccountJson {
     /// The outages of a run are numbered from 1, in the order in which they begin.
     outage: u32,
+    /// The name of the fault or drain.
+    fault: String,
+    /// A part or a failure domain.
     part: String,
     kind: &'static str,
     down_s: f64,
@@ -155,6 +158,14 @@ struct AccountJson {
     service_back_after_s: Option<f64>,
     /// The time from the repair.
     backlog_gone_after_s: Option<f64>,
+    /// `exact` or `lower_bound`; without that time, `never`, or `no_repair` if the site copes without one.
+    backlog_gone: &'static str,
+    /// This and the next four counts are those of the `outage` metrics.
+    sent_by_peers: u64,
+    delayed: u64,
+    late: u64,
+    undelivered: u64,
+    duplicated: u64,
     waited_for_repair: u64,
     /// The groups that have faxes, by the names of their columns in `outages.csv`.
     groups: Keyed<GroupJson>,
@@ -188,7 +199,7 @@ pub(crate) fn render(results: &Results) -> String {
     let (record, findings) = (&results.record, &results.record.findings);
     let (faxes, causes) = (findings.faxes, &findings.causes);
     let harms = if causes.harms.is_empty() { &findings.harms } else { &causes.harms };
-    let metrics = results.values().into_iter().map(|it| (it.name, it.value.and_then(metric_value)));
+    let metrics = results.values().into_iter().map(|it| (it.name, it.value.map(round_portably)));
     let accounts = worst_first(&record.outage_accounts);
     pretty_print(&RunJson {
         revision: REVISION,
@@ -287,14 +298,21 @@ fn outage_json(outage: &OutageFinding) -> OutageJson {
 fn account_json(account: &OutageAccount, record: &Record) -> AccountJson {
     AccountJson {
         outage: account.number,
-        part: account.component.path(),
-        kind: account.kind(),
+        fault: account.fault.clone(),
+        part: account.failed.path(),
+        kind: account.failed.kind(),
         down_s: account.down_at.as_secs_f64(),
         up_s: account.up_at.map(Time::as_secs_f64),
         noticed_after_s: account.noticed_after().map(Span::as_secs_f64),
         noticed_by: account.notice.as_ref().map(|notice| notice.by.clone()),
         service_back_after_s: account.service_back_after().map(Span::as_secs_f64),
-        backlog_gone_after_s: account.backlog_gone_after().map(Span::as_secs_f64),
+        backlog_gone_after_s: account.backlog_gone_after.seconds(),
+        backlog_gone: account.backlog_gone_after.kind(),
+        sent_by_peers: account.sent_by_peers.total(),
+        delayed: account.delayed,
+        late: account.late,
+        undelivered: account.undelivered,
+        duplicated: account.duplicated(),
         waited_for_repair: account.waited_for_repair,
         groups: account
             .groups
@@ -314,6 +332,7 @@ fn group_json(tally: &GroupTally, record: &Record) -> GroupJson {
         last_s: tally.last_at.map(Time::as_secs_f64),
         by_server: tally
             .by_server
+            .0
             .iter()
             .map(|&(server, count)| (record.server_name(server), count))
             .collect(),

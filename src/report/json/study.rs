@@ -2,13 +2,16 @@
 
 use serde::Serialize;
 
-use super::{bounds, estimator_name, metric_value, pretty_print, round_portably, verdict_name};
+use super::{
+    CensoringJson, Keyed, bounds, estimator_name, pretty_print, round_portably, verdict_name,
+};
 use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::base::statistics::significance::Difference;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::{Comparison, FindingIndex, FindingsTable};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::{self, Better};
+use crate::record::outage_means::{OutageFigure, OutageMeans};
 use crate::record::ranking::{Aspect, Contrast, CriterionValue, Gap, Place, RankedStudy, Ranking};
 use crate::record::study::{Finding, StudyMetric, StudyPlan};
 use crate::report::comparison::partial_values_warning;
@@ -33,6 +36,9 @@ pub(crate) struct StudyJson<'a> {
     findings: ConclusionJson<'a>,
     /// One for each condition under which the alternatives are ranked.
     rankings: Vec<RankingJson<'a>>,
+    /// The account of each alternative that has an outage in some run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    outages: Vec<OutagesJson<'a>>,
     /// The warm-up, if the command gave or estimated one.
     #[serde(skip_serializing_if = "Option::is_none")]
     warm_up_s: Option<f64>,
@@ -72,6 +78,32 @@ struct FindingJson<'a> {
     /// The fraction of its faxes that the mean leaves out, if it is over 0.05.
     #[serde(skip_serializing_if = "Option::is_none")]
     left_out: Option<f64>,
+    #[serde(flatten)]
+    censoring: CensoringJson,
+}
+
+/// The outages of one alternative.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct OutagesJson<'a> {
+    #[serde(flatten)]
+    alternative: AlternativeJson<'a>,
+    replications: usize,
+    /// The number of outages in all runs, on which the times rest.
+    outages: usize,
+    /// `recovery_time`, its flags and the `outage` metrics, by their names.
+    metrics: Keyed<OutageMeanJson>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct OutageMeanJson {
+    /// The runs with a value: all for a count, and for a time those with an outage in which it came.
+    replications: usize,
+    mean: Option<f64>,
+    interval: Option<[f64; 2]>,
+    #[serde(flatten)]
+    censoring: CensoringJson,
 }
 
 /// A paired difference.
@@ -192,6 +224,7 @@ pub(crate) fn render(
     let by_variation = study.rankings(Dimension::Variation).iter();
     let gaps = by_variation.flat_map(|ranking| ranking.from_baseline.values());
     let rankings = study.rankings(study.subject).iter();
+    let outages = study.context.outages.iter();
     pretty_print(&StudyJson {
         revision,
         baseline: plan.baseline(),
@@ -202,6 +235,7 @@ pub(crate) fn render(
             .then(|| gaps.map(|gap| gap_json(plan, gap)).collect()),
         findings: conclusion_json(study),
         rankings: rankings.map(|ranking| ranking_json(study, ranking)).collect(),
+        outages: outages.map(|(&member, means)| outages_json(plan, member, means)).collect(),
         warm_up_s: plan.warm_up().map(crate::base::units::Span::as_secs_f64),
         file_changes: changes.iter().collect(),
         warnings: warnings.iter().cloned().chain(partial_values_warning(table)).collect(),
@@ -226,18 +260,43 @@ fn finding_json<'a>(study: &RankedStudy<'a>, finding: &Finding) -> FindingJson<'
         unit: metrics::unit_name(name),
         estimator: estimator_name(name),
         replications: mean.map_or(0, |mean| mean.count),
-        mean: mean.and_then(|mean| metric_value(mean.value)),
+        mean: mean.map(|mean| round_portably(mean.value)),
         interval: bounds(mean.and_then(|mean| mean.interval)),
         difference: difference.map(|difference| difference_json(difference, study.better(at))),
         correlation: correlation.map(|it| round_portably(it.value)),
         exact: exact.as_ref().and_then(|exact| exact.values[variation]).map(round_portably),
         left_out: study.table.left_out(at).map(round_portably),
+        censoring: study.censoring(at).into(),
+    }
+}
+
+fn outages_json<'a>(
+    plan: &'a StudyPlan,
+    alternative: Alternative,
+    means: &OutageMeans,
+) -> OutagesJson<'a> {
+    let mut metrics = Vec::new();
+    for figure in OutageFigure::ALL {
+        let mean = means.get(figure);
+        let json = OutageMeanJson {
+            replications: mean.map_or(0, |mean| mean.count),
+            mean: mean.map(|mean| round_portably(mean.value)),
+            interval: bounds(mean.and_then(|mean| mean.interval)),
+            censoring: means.censoring(figure.metric()).into(),
+        };
+        metrics.push((figure.metric(), json));
+    }
+    OutagesJson {
+        alternative: alternative_json(plan, alternative),
+        replications: means.runs,
+        outages: means.total(OutageFigure::Outages),
+        metrics: metrics.into_iter().collect(),
     }
 }
 
 pub(crate) fn difference_json(difference: Difference, better: Option<Better>) -> DifferenceJson {
     DifferenceJson {
-        mean: metric_value(difference.value),
+        mean: Some(round_portably(difference.value)),
         interval: bounds(difference.interval),
         verdict: verdict_name(difference.verdict, better),
     }
@@ -272,7 +331,7 @@ fn mean_json(table: FindingsTable<'_>, at: FindingIndex) -> MeanJson<'_> {
     MeanJson {
         alternative: alternative_json(table.plan, Alternative { variation, policy }),
         metric: &table.plan.metrics[metric].name,
-        mean: table.get(at).mean.and_then(|mean| metric_value(mean.value)),
+        mean: table.get(at).mean.map(|mean| round_portably(mean.value)),
     }
 }
 
@@ -300,7 +359,7 @@ fn conclusion_json<'a>(study: &RankedStudy<'a>) -> ConclusionJson<'a> {
 fn target_json<'a>(plan: &'a StudyPlan, value: &CriterionValue) -> JudgedTargetJson<'a> {
     JudgedTargetJson {
         metric: &plan.metrics[value.criterion.metric].name,
-        mean: metric_value(value.mean.value),
+        mean: Some(round_portably(value.mean.value)),
         peak_hour: value.is_of_peak_hour,
         met: value.is_met(),
     }

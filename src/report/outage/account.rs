@@ -4,28 +4,26 @@ use maud::{Html, html};
 
 use super::duration;
 use crate::base::units::{Span, Time};
-use crate::base::words::{by_count, format_thousands, join_truncated, join_with_and, pluralise};
+use crate::base::words::{by_count, format_thousands, join_truncated, pluralise};
 use crate::record::Record;
 use crate::record::events::Direction;
 use crate::record::outage_account::{
-    FaxGroup, GroupTally, OutageAccount, OutageTotals, worst_first,
+    FaxGroup, OutageAccount, OutageTime, OutageTotals, ServerCounts, worst_first,
 };
-use crate::record::service::is_unrecovered;
+use crate::report::format;
 use crate::report::page::{numeric_table, prose};
 use crate::report::screen::Table;
-use crate::report::{format, observations};
 
 /// The most accounts that `--all` and the page show.
 pub(crate) const MAX_ACCOUNTS: usize = 10;
 /// The most servers that a row names.
 const MAX_SERVERS: usize = 3;
 const HEADINGS: [&str; 6] = ["", "faxes", "delivered", "not", "last at", "sent or received by"];
-const NOT_BY_THE_END: &str = "not by the end of the run";
+const DAY_SECONDS: u64 = 86_400;
 
-/// A line on the course of an outage.
-struct Milestone {
+/// A line of an account.
+struct Row {
     label: &'static str,
-    at: Option<Time>,
     text: String,
 }
 
@@ -52,102 +50,108 @@ impl<'a> AccountText<'a> {
         texts
     }
 
+    /// Returns the title and the rows, as a table's caption.
     pub(crate) fn to_table(&self) -> Table {
         let mut table = Table::new(HEADINGS);
         table.remark_column = Some(HEADINGS.len() - 1);
         let mut lines = vec![self.title()];
-        for Milestone { label, at, text } in self.milestones() {
-            let clock = at.map_or_default(|at| self.clock(at) + "  ");
-            lines.push(format!("  {label:12}  {clock}{text}"));
+        lines.extend(self.rows().into_iter().map(Row::into_line));
+        lines.extend(self.remarks());
+        table.caption = lines.join("\n");
+        table
+    }
+
+    /// Like [`Self::to_table`], with the notice and the groups of faxes.
+    pub(crate) fn to_full_table(&self) -> Table {
+        let mut table = self.to_table();
+        if let Some(notice) = self.notice() {
+            let line = format!("\n{}", notice.into_line());
+            table.caption.insert_str(self.title().len(), &line);
         }
-        for row in self.rows() {
+        for row in self.groups() {
             table.push(row);
         }
-        if self.account.groups.is_empty() {
-            lines.push(self.remarks());
-        } else {
-            table.note = self.remarks();
-        }
-        table.caption = lines.join("\n");
         table
     }
 
     /// Renders the account without its [title](Self::title).
     pub(crate) fn to_html(&self) -> Html {
         html! { div.account {
-            dl { @for Milestone { label, at, text } in self.milestones() {
+            dl { @for Row { label, text } in self.notice().into_iter().chain(self.rows()) {
                 dt { (label) }
-                dd { @if let Some(at) = at { (self.clock(at)) ", " } (text) }
+                dd { (text) }
             } }
-            @if !self.account.groups.is_empty() { (numeric_table(&HEADINGS, self.rows())) }
-            p { (prose(&self.remarks())) }
+            @if !self.account.groups.is_empty() { (numeric_table(&HEADINGS, self.groups())) }
+            @for remark in self.remarks() { p { (prose(&remark)) } }
         } }
     }
 
     pub(crate) fn title(&self) -> String {
-        let domain = observations::failed_domain(&self.account.component, &self.record.findings);
-        let company = domain.map_or_default(|domain| format!(", with the rest of {domain}"));
-        format!("{}{company}.", super::describe(self.account, self.record.start))
+        super::describe(self.account, self.record.start) + "."
     }
 
-    /// Formats the time of day, or else the time since the start. Another day than that of the failure is marked.
-    fn clock(&self, at: Time) -> String {
-        const DAY: u64 = 86_400;
+    /// Formats the time of day, or else the time since the start, as hours and minutes and then its seconds and
+    /// its day. The day is empty for that of the failure.
+    fn clock(&self, at: Time) -> [String; 3] {
         let offset = self.record.start.unwrap_or(Span::ZERO);
-        let [seconds, failed] =
-            [at, self.account.down_at].map(|time| (time + offset).as_secs_f64() as u64);
-        let clock =
-            format!("{:02}:{:02}:{:02}", seconds % DAY / 3_600, seconds / 60 % 60, seconds % 60);
-        match (seconds / DAY).saturating_sub(failed / DAY) {
-            0 => clock,
-            days => format!("{clock}+{days}d"),
-        }
-    }
-
-    fn milestones(&self) -> Vec<Milestone> {
-        let account = self.account;
-        if !account.is_notable() {
-            return Vec::new();
-        }
-        let mut milestones = Vec::from_iter(self.notice());
-        milestones.push(self.service());
-        let text = match account.backlog_gone_after() {
-            Some(Span::ZERO) => "by the repair".to_owned(),
-            Some(after) => format!("{} after the repair", duration(after)),
-            None if account.up_at.is_none() => return milestones,
-            None => NOT_BY_THE_END.to_owned(),
+        let seconds = (at + offset).as_secs_f64().round() as u64;
+        let failure = (self.account.down_at + offset).as_secs_f64() as u64;
+        let day = match (seconds / DAY_SECONDS).saturating_sub(failure / DAY_SECONDS) {
+            0 => String::new(),
+            days => format!("+{days}d"),
         };
-        milestones.push(Milestone { label: "backlog gone", at: account.backlog_gone_at, text });
-        milestones
+        let minutes = format!("{:02}:{:02}", seconds % DAY_SECONDS / 3_600, seconds / 60 % 60);
+        [minutes, format!(":{:02}", seconds % 60), day]
     }
 
-    fn notice(&self) -> Option<Milestone> {
+    fn rows(&self) -> Vec<Row> {
         let account = self.account;
-        let Some(notice) = &account.notice else {
-            return account.is_server_failure().then(|| Milestone {
-                label: "noticed",
-                at: None,
-                text: "by no peer or load balancer".to_owned(),
-            });
-        };
-        let text =
-            format!("after {}, by {}", duration(notice.at.since(account.down_at)), notice.by);
-        Some(Milestone { label: "noticed", at: Some(notice.at), text })
+        let mut rows = vec![
+            Row { label: "service back", text: self.service() },
+            Row { label: "backlog gone", text: self.backlog() },
+        ];
+        if account.sent_by_peers.total() > 0 {
+            rows.push(Row { label: "sent by peers", text: self.sent_by_peers() });
+        }
+        rows.push(Row { label: "delayed", text: self.delayed() });
+        rows.push(Row { label: "late", text: format_thousands(account.late) });
+        let mut undelivered = format_thousands(account.undelivered);
+        let lost = account.total(|tally| tally.lost);
+        if lost > 0 {
+            undelivered = format!("{undelivered}, of which {} lost", format_thousands(lost));
+        }
+        rows.push(Row { label: "undelivered", text: undelivered });
+        if account.duplicated() > 0 {
+            rows.push(Row { label: "duplicated", text: format_thousands(account.duplicated()) });
+        }
+        rows
     }
 
-    fn service(&self) -> Milestone {
+    fn notice(&self) -> Option<Row> {
+        let account = self.account;
+        let text = match &account.notice {
+            Some(notice) => {
+                format!("after {}, by {}", duration(notice.at.since(account.down_at)), notice.by)
+            }
+            None if account.is_server_failure() => "by no peer or load balancer".to_owned(),
+            None => return None,
+        };
+        Some(Row { label: "noticed", text })
+    }
+
+    fn service(&self) -> String {
         let account = self.account;
         let at = account.all_service_back_at();
-        if at == Some(account.down_at) {
-            return Milestone { label: "service", at: None, text: "not interrupted".to_owned() };
-        }
         let mut text = match at {
-            Some(at) => format!(
-                "after {}, {}",
-                duration(at.since(account.down_at)),
-                self.describe_return(at)
-            ),
-            None => NOT_BY_THE_END.to_owned(),
+            Some(at) if at == account.down_at => return "at once".to_owned(),
+            Some(at) => {
+                format!(
+                    "after {}{}",
+                    duration(at.since(account.down_at)),
+                    self.reason_for_return(at)
+                )
+            }
+            None => "never".to_owned(),
         };
         for (direction, back_at) in Direction::ALL.into_iter().zip(account.service_back_at) {
             let is_used = self.record.service.downtime[direction as usize].is_some();
@@ -157,49 +161,100 @@ impl<'a> AccountText<'a> {
             {
                 let name = direction.name();
                 let interruption = match back_at.since(account.down_at) {
-                    Span::ZERO => "not interrupted".to_owned(),
+                    Span::ZERO => "at once".to_owned(),
                     after => format!("after {}", duration(after)),
                 };
                 text = format!("{text}; {name} {interruption}");
             }
         }
-        Milestone { label: "service back", at, text }
+        text
     }
 
-    /// Says why service was back `at` that time.
-    fn describe_return(&self, at: Time) -> String {
+    /// Says why service was back `at` that time, after a comma, if an event shows that.
+    fn reason_for_return(&self, at: Time) -> String {
         let account = self.account;
-        match (account.up_at, account.standby) {
-            (Some(up_at), _) if at == up_at => "with the repair".to_owned(),
-            (Some(up_at), _) if at > up_at => {
-                format!("{} after the repair", duration(at.since(up_at)))
+        match (account.up_at, account.standby, &account.notice) {
+            (Some(up_at), ..) if at == up_at => ", with the repair".to_owned(),
+            (Some(up_at), ..) if at > up_at => {
+                format!(", {} after the repair", duration(at.since(up_at)))
             }
-            (_, Some(standby)) => format!("as {} took over", self.record.server_name(standby)),
+            (_, Some(standby), _) => format!(", as {} took over", self.record.server_name(standby)),
+            (.., Some(notice)) if notice.at == at => format!(", when {} noticed", notice.by),
             _ if self.record.outage_accounts.iter().any(|other| other.up_at == Some(at)) => {
-                "with another repair".to_owned()
+                ", with another repair".to_owned()
             }
-            _ if account.component.part.server().is_some() => {
-                "as the traffic moved to peers".to_owned()
-            }
-            _ => "as the traffic took other routes".to_owned(),
+            _ => String::new(),
         }
     }
 
-    fn rows(&self) -> Vec<Vec<String>> {
+    fn backlog(&self) -> String {
+        let account = self.account;
+        match (account.backlog_gone_after, account.backlog_gone_at()) {
+            (OutageTime::Never, _) => "never".to_owned(),
+            (OutageTime::Undefined, _) | (_, None) => "no time, as there is no repair".to_owned(),
+            (OutageTime::Exact(after), _) if after < Span::from_secs(1) => {
+                "by the repair".to_owned()
+            }
+            (OutageTime::Exact(after), Some(at)) => {
+                let [minutes, _, day] = self.clock(at);
+                format!("{} after the repair, at {minutes}{day}", duration(after))
+            }
+            (OutageTime::AtLeast(after), _) => {
+                format!("at least {} after the repair; the run ended first", duration(after))
+            }
+        }
+    }
+
+    fn sent_by_peers(&self) -> String {
+        let peers = &self.account.sent_by_peers;
+        let faxes = pluralise(peers.total(), "fax", "faxes");
+        match peers.0[..] {
+            [(peer, 1)] => format!("{faxes}, by {}", self.record.server_name(peer)),
+            [(peer, _)] => format!("{faxes}, all by {}", self.record.server_name(peer)),
+            _ => format!("{faxes}: {}", self.list_servers(peers)),
+        }
+    }
+
+    fn delayed(&self) -> String {
+        let account = self.account;
+        let delayed = match account.delayed {
+            0 => "0".to_owned(),
+            1 => format!("1 fax, by {}", duration(account.longest_delay)),
+            count => {
+                // The longest of many delays is no precise figure.
+                let seconds = account.longest_delay.as_secs_f64();
+                let longest =
+                    if seconds < 600.0 { seconds } else { (seconds / 60.0).round() * 60.0 };
+                format!(
+                    "{} faxes, by up to {}",
+                    format_thousands(count),
+                    format::short_span(longest)
+                )
+            }
+        };
+        let mut details = Vec::new();
+        let dropped = account.faxes_in(FaxGroup::InCall);
+        details.extend((dropped > 0).then(|| pluralise(dropped, "call dropped", "calls dropped")));
+        let unread = account.faxes_in(FaxGroup::Unread);
+        details.extend((unread > 0).then(|| format_thousands(unread) + " could not be read"));
+        if details.is_empty() { delayed } else { format!("{delayed}; {}", details.join(", ")) }
+    }
+
+    fn groups(&self) -> Vec<Vec<String>> {
         let mut rows = Vec::new();
-        for (group, tally) in &self.account.groups {
+        for (group, tally) in self.account.groups.iter().filter(|(_, tally)| tally.faxes > 0) {
             let mut row = vec![group_label(*group).to_owned()];
             row.extend([tally.faxes, tally.delivered, tally.undelivered].map(format_thousands));
-            row.push(tally.last_at.map_or_default(|at| self.clock(at)));
-            row.push(self.list_servers(tally));
+            row.push(tally.last_at.map_or_default(|at| self.clock(at).concat()));
+            row.push(self.list_servers(&tally.by_server));
             rows.push(row);
         }
         rows
     }
 
-    fn list_servers(&self, tally: &GroupTally) -> String {
+    fn list_servers(&self, servers: &ServerCounts) -> String {
         let mut counts = Vec::new();
-        for &(server, count) in &tally.by_server {
+        for &(server, count) in &servers.0 {
             let name = self.record.server_name(server);
             counts.push(format!("{name} {}", format_thousands(count)));
         }
@@ -210,26 +265,29 @@ impl<'a> AccountText<'a> {
         }
     }
 
-    /// Returns the sentences below the table.
-    fn remarks(&self) -> String {
-        let account = self.account;
-        let mut sentences = Vec::new();
-        if account.groups.is_empty() {
-            sentences.push("It met no fax.".to_owned());
-        } else {
-            sentences.push(describe_harm(account));
+    /// Returns the sentences below the rows.
+    fn remarks(&self) -> Vec<String> {
+        let mut lacked_second_copy = 0;
+        for finding in &self.record.findings.outages {
+            if self.account.failed.components.contains(&finding.component) {
+                lacked_second_copy += finding.lacked_second_copy;
+            }
         }
-        let mut findings = self.record.findings.outages.iter();
-        if let Some(finding) = findings.find(|finding| finding.component == account.component)
-            && finding.lacked_second_copy > 0
-        {
-            let faxes = pluralise(finding.lacked_second_copy, "fax", "faxes");
+        let mut sentences = Vec::new();
+        if lacked_second_copy > 0 {
+            let faxes = pluralise(lacked_second_copy, "fax", "faxes");
             sentences.push(format!(
                 "No server could store a second copy of {faxes} in time (`copies`)."
             ));
         }
         sentences.extend(sum_up(&self.others));
-        sentences.join(" ")
+        sentences
+    }
+}
+
+impl Row {
+    fn into_line(self) -> String {
+        format!("  {:13}  {}", self.label, self.text)
     }
 }
 
@@ -242,33 +300,8 @@ const fn group_label(group: FaxGroup) -> &'static str {
         FaxGroup::Redialling => "caller redialling",
         FaxGroup::DuringOutgoing => "outgoing during it",
         FaxGroup::DuringIncoming => "incoming during it",
+        FaxGroup::Others => "others that it held up",
     }
-}
-
-/// Says how many faxes waited for the repair, were lost, or were duplicated.
-fn describe_harm(account: &OutageAccount) -> String {
-    let waiting = match account.waited_for_repair {
-        0 => String::new(),
-        count if account.up_at.is_none() => {
-            format!("{} for a repair. ", pluralise(count, "fax still waited", "faxes still waited"))
-        }
-        count => format!("{} for the repair. ", pluralise(count, "fax waited", "faxes waited")),
-    };
-    let mut harms = Vec::new();
-    for (count, singular, plural) in [
-        (account.total(|tally| tally.lost), "fax was lost", "faxes were lost"),
-        (
-            account.total(|tally| tally.duplicates),
-            "duplicate was delivered",
-            "duplicates were delivered",
-        ),
-    ] {
-        harms.extend((count > 0).then(|| pluralise(count, singular, plural)));
-    }
-    if harms.is_empty() {
-        return waiting + "None was lost or duplicated.";
-    }
-    format!("{waiting}{}.", join_with_and(&harms))
 }
 
 /// Sums up the `accounts` that are not shown.
@@ -277,31 +310,24 @@ fn sum_up(accounts: &[&OutageAccount]) -> Option<String> {
         return None;
     }
     let mut totals = OutageTotals::default();
-    let mut faxes = 0;
-    let mut undelivered = 0;
-    let mut lost = 0;
     for account in accounts {
         totals.add(account);
-        faxes += account.total(|tally| tally.faxes);
-        undelivered += account.total(|tally| tally.undelivered);
-        lost += account.total(|tally| tally.lost);
     }
     let outages = pluralise(totals.outages, "other outage", "other outages");
-    let mut harm = if faxes == 0 { "no fax".to_owned() } else { pluralise(faxes, "fax", "faxes") };
-    if undelivered > 0 {
-        harm = format!("{harm}, {} undelivered", format_thousands(undelivered));
+    let [delayed, late, undelivered] =
+        [totals.delayed, totals.late, totals.undelivered].map(format_thousands);
+    let mut text = format!("{outages}: {delayed} delayed, {late} late, {undelivered} undelivered");
+    let preposition = by_count(totals.outages, "after", "within");
+    for (event, time) in
+        [("service back", totals.service_back_after), ("backlog gone", totals.backlog_gone_after)]
+    {
+        let phrase = match time {
+            OutageTime::Undefined | OutageTime::Exact(Span::ZERO) => continue,
+            OutageTime::Exact(span) => format!("{preposition} {}", duration(span)),
+            OutageTime::AtLeast(span) => format!("after at least {}", duration(span)),
+            OutageTime::Never => "never".to_owned(),
+        };
+        text = format!("{text}; {event} {phrase}");
     }
-    if lost > 0 {
-        harm = format!("{harm} ({} lost)", format_thousands(lost));
-    }
-    let service = match totals.service_back_after {
-        0.0 => String::new(),
-        seconds if is_unrecovered(seconds) => "; service was not back by the end".to_owned(),
-        seconds => format!(
-            "; service was back {} {}",
-            by_count(totals.outages, "after", "within"),
-            format::short_span(seconds)
-        ),
-    };
-    Some(format!("{outages} met {harm}{service}."))
+    Some(text + ".")
 }

@@ -2,22 +2,34 @@
 
 use maud::{Html, html};
 
-use super::format_seconds;
-use crate::record::outage_means::{OutageFigure, OutageMeans};
+use super::{format_seconds, qualify};
+use crate::base::statistics::interval::MeanEstimate;
+use crate::base::words::format_thousands;
+use crate::record::alternatives::Alternative;
+use crate::record::conclusion::FindingIndex;
+use crate::record::outage_means::{Censoring, OutageFigure, OutageMeans};
 use crate::record::ranking::RankedStudy;
 use crate::report::page::numeric_table;
 use crate::report::screen::{Table, numbers};
+use crate::report::shown::shown_members;
 use crate::report::text_table::render_table;
 
-/// With more alternatives, the terminal's table has a row for each, and only the [`MAIN_FIGURES`].
+/// With more alternatives, the terminal's table has a row for each.
 const MAX_COLUMNS: usize = 3;
 
-const MAIN_FIGURES: [(OutageFigure, &str); 5] = [
-    (OutageFigure::NoticedAfter, "noticed by a peer after"),
-    (OutageFigure::ServiceBackAfter, "service back after"),
-    (OutageFigure::WaitedForRepair, "waited for the repair"),
-    (OutageFigure::DuringUndelivered, "undelivered during it"),
-    (OutageFigure::BacklogGoneAfter, "backlog gone, after the repair"),
+/// The figures on the screen. The page and `--all` have all.
+const MAIN_FIGURES: [OutageFigure; 11] = [
+    OutageFigure::Outages,
+    OutageFigure::ServiceBackAfter,
+    OutageFigure::ServiceNeverBack,
+    OutageFigure::BacklogGoneAfter,
+    OutageFigure::BacklogNeverGone,
+    OutageFigure::BacklogLowerBound,
+    OutageFigure::SentByPeers,
+    OutageFigure::Delayed,
+    OutageFigure::Late,
+    OutageFigure::Undelivered,
+    OutageFigure::Duplicated,
 ];
 
 pub(crate) struct OutageComparison<'a> {
@@ -32,16 +44,17 @@ impl OutageComparison<'_> {
         let mut table;
         if self.alternatives.len() <= MAX_COLUMNS {
             table = Table::new(self.headings());
-            for row in self.rows() {
+            for row in self.rows(&MAIN_FIGURES) {
                 table.push(row);
             }
         } else {
             let figures: Vec<_> =
-                MAIN_FIGURES.into_iter().filter(|&(figure, _)| self.shows(figure)).collect();
-            table = Table::new([""].into_iter().chain(figures.iter().map(|&(_, heading)| heading)));
+                MAIN_FIGURES.into_iter().filter(|&figure| self.shows(figure)).collect();
+            let headings = figures.iter().map(|&figure| label(figure).trim_start());
+            table = Table::new([""].into_iter().chain(headings));
             table.caption.clone_from(&self.subject);
             for (name, means) in &self.alternatives {
-                let cells = figures.iter().map(|&(figure, _)| format_figure(means, figure));
+                let cells = figures.iter().map(|&figure| format_figure(means, figure));
                 table.push([name.clone()].into_iter().chain(cells));
             }
         }
@@ -54,7 +67,7 @@ impl OutageComparison<'_> {
     /// Renders all figures, however wide the table gets.
     pub(crate) fn to_text(&self) -> String {
         let rows = self
-            .rows()
+            .rows(&OutageFigure::ALL)
             .into_iter()
             .map(|row| row.iter().map(|cell| cell.replace('\u{a0}', " ")).collect());
         render_table(self.headings(), |column| column > 0, rows, None) + "\n"
@@ -62,25 +75,31 @@ impl OutageComparison<'_> {
 
     pub(crate) fn to_html(&self) -> Html {
         html! {
-            (numeric_table(&self.headings(), self.rows()))
+            (numeric_table(&self.headings(), self.rows(&OutageFigure::ALL)))
             p.pale.notes { "Means of all runs: " (self.note()) "." }
         }
     }
 
-    /// Most kinds of outage are never declared, so the time until the notice is shown only if there is one.
+    /// Returns whether any alternative has something to say in the row of `figure`.
     fn shows(&self, figure: OutageFigure) -> bool {
-        let mut means = self.alternatives.iter().filter_map(|(_, means)| means.get(figure));
-        match figure {
-            OutageFigure::Outages => means.any(|mean| mean.value > 1.0),
-            OutageFigure::NoticedAfter => means.next().is_some(),
-            _ => true,
-        }
+        self.alternatives.iter().any(|(_, means)| match figure {
+            OutageFigure::Outages => {
+                means.runs_with_outage != means.runs || means.total(figure) != means.runs
+            }
+            OutageFigure::ServiceBackAfter | OutageFigure::BacklogGoneAfter => true,
+            // The row of the time says "never" if that holds in all runs.
+            OutageFigure::ServiceNeverBack | OutageFigure::BacklogNeverGone => {
+                (1..means.runs).contains(&means.total(figure))
+            }
+            OutageFigure::BacklogLowerBound | OutageFigure::Duplicated => means.total(figure) > 0,
+            _ => means.get(figure).is_some(),
+        })
     }
 
     /// Says how the figures combine the runs, and the outages of a run.
     fn note(&self) -> &'static str {
         if self.shows(OutageFigure::Outages) {
-            "longest times and all faxes of a run's outages; ± 95 % confidence interval"
+            "longest times of the runs with an outage, faxes of all runs; ± 95 % confidence interval"
         } else {
             "± 95 % confidence interval"
         }
@@ -91,9 +110,9 @@ impl OutageComparison<'_> {
         [self.subject.as_str()].into_iter().chain(names).collect()
     }
 
-    fn rows(&self) -> Vec<Vec<String>> {
+    fn rows(&self, figures: &[OutageFigure]) -> Vec<Vec<String>> {
         let mut rows = Vec::new();
-        for figure in OutageFigure::ALL.into_iter().filter(|&figure| self.shows(figure)) {
+        for &figure in figures.iter().filter(|&&figure| self.shows(figure)) {
             let row = rows.push_mut(vec![label(figure).to_owned()]);
             row.extend(self.alternatives.iter().map(|(_, means)| format_figure(means, figure)));
         }
@@ -102,48 +121,94 @@ impl OutageComparison<'_> {
 }
 
 impl RankedStudy<'_> {
-    /// Returns `None` if no run has an outage.
+    /// Returns `None` if no run of the alternatives that are shown in detail has an outage.
     pub(crate) fn outage_comparison(&self) -> Option<OutageComparison<'_>> {
-        let group = &self.detailed(self.series()).group;
-        let outages = self.context.outages.iter();
-        let alternatives: Vec<_> =
-            outages.map(|(member, means)| (self.name(group, *member), means)).collect();
-        let subject = format!("Outages{}", self.condition(group));
+        let ranking = self.detailed(self.series());
+        let mut alternatives = Vec::new();
+        for member in shown_members(self, ranking) {
+            let means = self.context.outages.get(&member);
+            alternatives.extend(means.map(|means| (self.name(&ranking.group, member), means)));
+        }
+        let outages = match &self.context.sole_outage {
+            Some((failed, duration)) => {
+                let [name, duration] = [super::name(failed), super::duration(*duration)];
+                format!("{name}, {} for {duration}", super::state(failed))
+            }
+            None => "Outages".to_owned(),
+        };
+        let subject = format!("{outages}{}", self.condition(&ranking.group));
         (!alternatives.is_empty()).then_some(OutageComparison { subject, alternatives })
+    }
+
+    /// Returns the runs in which the finding `at` this position is not known exactly.
+    pub(crate) fn censoring(&self, [variation, policy, metric]: FindingIndex) -> Censoring {
+        let means = self.context.outages.get(&Alternative { variation, policy });
+        means.map_or_default(|means| means.censoring(&self.table.plan.metrics[metric].name))
     }
 }
 
 /// An indented label is a part of the figure above it.
 const fn label(figure: OutageFigure) -> &'static str {
     match figure {
-        OutageFigure::Outages => "outages in a run",
-        OutageFigure::NoticedAfter => "noticed by a peer after",
+        OutageFigure::Outages => "outages",
+        OutageFigure::NoticedAfter => "noticed after",
         OutageFigure::ServiceBackAfter => "service back after",
-        OutageFigure::Held => "held at the failure",
+        OutageFigure::BacklogGoneAfter => "backlog gone after the repair",
+        OutageFigure::ServiceNeverBack | OutageFigure::BacklogNeverGone => "\u{a0}\u{a0}never in",
+        OutageFigure::BacklogLowerBound => "\u{a0}\u{a0}a lower bound in",
+        OutageFigure::SentByPeers => "faxes sent by peers",
+        OutageFigure::Delayed => "delayed",
+        OutageFigure::Late => "late",
+        OutageFigure::Undelivered => "undelivered",
+        OutageFigure::Duplicated => "duplicated",
+        OutageFigure::Held => "offered before the failure",
         OutageFigure::InCall => "\u{a0}\u{a0}in a call",
         OutageFigure::WaitedForRepair => "\u{a0}\u{a0}waited for the repair",
         OutageFigure::HeldUndelivered | OutageFigure::DuringUndelivered => {
             "\u{a0}\u{a0}undelivered"
         }
-        OutageFigure::During => "offered during the outage",
-        OutageFigure::BacklogGoneAfter => "backlog gone, after the repair",
+        OutageFigure::During => "offered since the failure",
     }
 }
 
 fn format_figure(means: &OutageMeans, figure: OutageFigure) -> String {
-    let Some(mean) = means.get(figure) else { return "never".to_owned() };
-    // A mean of the other runs would be too low.
-    if mean.count < means.runs {
-        return format!("never in {} of {}", means.runs - mean.count, means.runs);
+    let total = format_thousands(means.total(figure) as u64);
+    match figure {
+        OutageFigure::Outages => format!("{total} in {} runs", means.runs),
+        OutageFigure::ServiceNeverBack
+        | OutageFigure::BacklogNeverGone
+        | OutageFigure::BacklogLowerBound => format!("{total} of {} runs", means.runs),
+        OutageFigure::NoticedAfter => match means.get(figure) {
+            // A mean of the other runs would be too low.
+            Some(mean) if mean.count < means.runs_with_outage => {
+                let runs = means.runs_with_outage;
+                format!("never in {} of {runs}", runs - mean.count)
+            }
+            mean => mean.map_or_else(|| "never".to_owned(), format_time),
+        },
+        OutageFigure::ServiceBackAfter | OutageFigure::BacklogGoneAfter => {
+            let time = means.get(figure).map(format_time);
+            qualify(time, means.censoring(figure.metric()))
+                .unwrap_or_else(|| "no repair".to_owned())
+        }
+        _ => means.get(figure).map_or_default(format_count),
     }
+}
+
+fn format_count(mean: MeanEstimate) -> String {
     let margin = numbers::margin(mean);
-    if !figure.is_time() {
-        return with_margin(
-            numbers::mean_amount(mean),
-            (margin >= 0.05).then(|| numbers::amount(margin)),
-        );
+    with_margin(numbers::mean_amount(mean), (margin >= 0.05).then(|| numbers::amount(margin)))
+}
+
+fn format_time(mean: MeanEstimate) -> String {
+    let margin = numbers::margin(mean);
+    // Seconds mean nothing beside a margin of several minutes.
+    let step = if margin >= 120.0 { 60.0 } else { 1.0 };
+    let round = |seconds: f64| format_seconds((seconds / step).round() * step);
+    if margin < 0.5 {
+        return format_seconds(mean.value);
     }
-    with_margin(format_seconds(mean.value), (margin >= 0.5).then(|| format_seconds(margin.round())))
+    with_margin(round(mean.value), Some(round(margin)))
 }
 
 fn with_margin(value: String, margin: Option<String>) -> String {

@@ -7,7 +7,7 @@ use maud::{Html, html};
 
 use super::duration;
 use crate::base::units::{Span, Time};
-use crate::record::outage_account::{OutageAccount, OutageCourse};
+use crate::record::outage_account::{OutageAccount, OutageCourse, OutageTime};
 use crate::record::window::Window;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
@@ -75,10 +75,10 @@ impl<'a> OutagePicture<'a> {
         for (name, course) in runs {
             let mut accounts = course.accounts.iter();
             let account = accounts.find(|own| {
-                own.down_at == worst.down_at && own.component.path() == worst.component.path()
+                own.down_at == worst.down_at && own.failed.path() == worst.failed.path()
             });
             if let Some(account) = account {
-                let over_at = account.backlog_gone_at.zip(account.all_service_back_at());
+                let over_at = account.backlog_gone_at().zip(account.all_service_back_at());
                 until = until.max(
                     over_at
                         .map_or(course.measured.until, |(gone_at, back_at)| gone_at.max(back_at)),
@@ -100,7 +100,7 @@ impl<'a> OutagePicture<'a> {
     pub(crate) fn outage(&self) -> Window {
         Window {
             from: self.worst.down_at.max(self.window.from),
-            until: self.worst.up_at.unwrap_or(self.window.until),
+            until: self.worst.up_at.unwrap_or(Time::MAX).min(self.window.until),
         }
     }
 
@@ -205,7 +205,7 @@ impl<'a> OutagePicture<'a> {
             rect.lane y=(CURVE_TOP) width="100%" height=(CURVE_HEIGHT) {}
             (stretch_to_width(CURVE_TOP, CURVE_HEIGHT, COLUMNS, &html! { path.f.slow d={ (path) "V" (CURVE_HEIGHT) "z" } {} }))
             @if let Some(account) = lane.account {
-                @for at in [Some(account.down_at), account.up_at].into_iter().flatten() {
+                @for at in [Some(account.down_at), account.up_at].into_iter().flatten().filter(|&at| at <= self.window.until) {
                     @let x = css_percent(self.position(at));
                     line.l.ink x1=(x) x2=(x) y1=(CURVE_TOP - 2) y2=(BAR_TOP) stroke-dasharray="3 2" {}
                 }
@@ -219,7 +219,7 @@ impl<'a> OutagePicture<'a> {
         /// Keeps a short interruption visible.
         const MIN_WIDTH: f64 = 0.003;
         let from = self.position(account.down_at);
-        let periods = [("help", account.backlog_gone_at), ("bad", account.all_service_back_at())];
+        let periods = [("help", account.backlog_gone_at()), ("bad", account.all_service_back_at())];
         html! {
             rect.lane y=(BAR_TOP) width="100%" height=(BAR_HEIGHT) {}
             @for (colour, until) in periods {
@@ -253,7 +253,7 @@ impl<'a> OutagePicture<'a> {
         let failure = self.position(down_at);
         html! {
             (link(animation, Some(down_at), &html! { text x=(css_percent(failure)) y="12" dx="-5" { "▼ failure" } }))
-            @if let Some(up_at) = self.worst.up_at {
+            @if let Some(up_at) = self.worst.up_at.filter(|&at| at <= self.window.until) {
                 @let repair = self.position(up_at);
                 @let x = css_percent(repair);
                 (link(animation, Some(up_at), &html! {
@@ -283,16 +283,17 @@ fn marks(account: &OutageAccount) -> Vec<Mark> {
     let (title, text, at) = match account.service_back_after() {
         Some(Span::ZERO) => ("service", "uninterrupted".to_owned(), None),
         Some(span) => ("service back", after(span), account.all_service_back_at()),
-        None => ("service back", "not by the end".to_owned(), None),
+        None => ("service back", "never".to_owned(), None),
     };
     marks.push(Mark { title, text, at, place: 0.3 });
-    let text = match account.backlog_gone_after() {
-        Some(Span::ZERO) => "by the repair".to_owned(),
-        Some(span) => format!("repair + {}", duration(span)),
-        None if account.up_at.is_none() => "no repair".to_owned(),
-        None => "not by the end".to_owned(),
+    let text = match account.backlog_gone_after {
+        OutageTime::Never => "never".to_owned(),
+        OutageTime::Undefined => "no repair".to_owned(),
+        OutageTime::Exact(Span::ZERO) => "by the repair".to_owned(),
+        OutageTime::Exact(span) => format!("repair + {}", duration(span)),
+        OutageTime::AtLeast(span) => format!("repair + at least {}", duration(span)),
     };
-    marks.push(Mark { title: "backlog gone", text, at: account.backlog_gone_at, place: 1.0 });
+    marks.push(Mark { title: "backlog gone", text, at: account.backlog_gone_at(), place: 1.0 });
     marks
 }
 

@@ -311,9 +311,10 @@ impl RunReport<'_> {
                         p.pale { "The charts over time show the " (MAX_PANELS) " busiest of " (series.servers.len())
                             " servers; the data files cover all of them." }
                     }
-                    @if record.outage_accounts.len() > series.outages.len() {
+                    @let failures: usize = record.outage_accounts.iter().map(|account| account.failed.components.len()).sum();
+                    @if failures > series.outages.len() {
                         p.pale { "Only the first " (series.outages.len()) " outages are shown; "
-                            (record.outage_accounts.len() - series.outages.len()) " more followed." }
+                            (failures - series.outages.len()) " more followed." }
                     }
                 }))
                 (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {

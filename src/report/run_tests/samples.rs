@@ -9,7 +9,9 @@ use crate::record::findings::{
     TimeBreakdown,
 };
 use crate::record::metrics::DEFAULT_LIMITS;
-use crate::record::outage_account::{FaxGroup, GroupTally, Notice, OutageAccount};
+use crate::record::outage_account::{
+    FailedParts, FaxGroup, GroupTally, MemberCount, Notice, OutageAccount, OutageTime, ServerCounts,
+};
 use crate::record::reruns::{
     Effect, EffectVerdict, HarmClass, HarmOutcome, Relief, ReliefKind, Rerun, TestStatus,
 };
@@ -118,23 +120,28 @@ pub(super) fn outage() -> Record {
     set_harms(&mut record, vec![lost]);
     record.findings.outages = vec![outage_of(north)];
 
+    let failed =
+        FailedParts { components: vec![component(north)], domain: None, state: PartState::Down };
     let account = OutageAccount {
-        number: 1,
-        component: component(north),
-        state: PartState::Down,
-        down_at: at(120),
         up_at: Some(at(180)),
         notice: Some(Notice { at: at(120) + Span::from_secs(15), by: "south".to_owned() }),
         service_back_at: [Some(at(121)); 3],
-        standby: None,
-        backlog_gone_at: Some(at(185)),
+        backlog_gone_after: OutageTime::Exact(Span::from_secs(300)),
         groups: vec![
             (FaxGroup::Waiting, group(18, 3, at(185))),
             (FaxGroup::InCall, group(2, 0, at(124))),
             (FaxGroup::DuringOutgoing, group(35, 0, at(181))),
         ],
+        held: MemberCount { faxes: 20, undelivered: 3 },
+        during: MemberCount { faxes: 35, undelivered: 0 },
         waited_for_repair: 4,
+        sent_by_peers: ServerCounts(vec![(SOUTH, 52)]),
+        delayed: 17,
+        longest_delay: Span::from_secs(3_870),
+        undelivered: 3,
+        ..OutageAccount::new(1, "crash".to_owned(), failed, at(120))
     };
+    record.service.may_have_outages = true;
     record.service.outages.add(&account);
     record.outage_accounts = [account].into();
     record.service.downtime = [Some(60.0), Some(60.0), None];
@@ -185,7 +192,11 @@ pub(super) fn steady_course(record: &Record) -> (TimeSeries, RunTimeline) {
             turned_away: no_events(),
         }],
         in_system: level(2.0),
-        outages: record.outage_accounts.iter().map(OutagePeriod::of).collect(),
+        outages: record
+            .outage_accounts
+            .iter()
+            .flat_map(|account| OutagePeriod::of_parts(account, Time::MAX))
+            .collect(),
         remarkable: Vec::new(),
     };
     let mut timeline = RunTimeline {
@@ -408,7 +419,7 @@ fn group(faxes: u64, lost: u64, last_at: Time) -> GroupTally {
         lost,
         duplicates: 0,
         last_at: Some(last_at),
-        by_server: vec![(SOUTH, delivered)],
+        by_server: ServerCounts(vec![(SOUTH, delivered)]),
     }
 }
 

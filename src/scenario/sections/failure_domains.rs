@@ -40,18 +40,19 @@ impl Scenario {
         domains
     }
 
+    /// Returns the name of the failure domain whose parts the fault at `index` fails, if it has several.
+    pub(crate) fn domain_of_fault(&self, index: usize) -> Option<&str> {
+        let joint = &self.faults[Fault::joint_range(&self.faults, index)];
+        let mut domains = self.failure_domains.iter().filter(|it| it.parts.len() > 1);
+        let domain = domains.find(|it| it.parts.iter().eq(joint.iter().map(|it| &it.part)));
+        domain.map(|it| it.name.as_str())
+    }
+
     /// Returns the name of the failure domain with which `part` fails, if all of its faults are
     /// those of that one domain.
     pub(crate) fn failed_domain_of(&self, part: Part) -> Option<&str> {
-        let faults = &self.faults;
-        let domain_of_fault = |index: usize| {
-            let joint = &faults[Fault::joint_range(faults, index)];
-            let mut domains = self.failure_domains.iter().filter(|it| it.parts.len() > 1);
-            let domain = domains.find(|it| it.parts.iter().eq(joint.iter().map(|it| &it.part)));
-            domain.map(|it| it.name.as_str())
-        };
-        let faults = faults.iter().enumerate().filter(|(_, it)| it.active && it.part == part);
-        let mut names = faults.map(|(index, _)| domain_of_fault(index));
+        let faults = self.faults.iter().enumerate().filter(|(_, it)| it.active && it.part == part);
+        let mut names = faults.map(|(index, _)| self.domain_of_fault(index));
         let first = names.next()??;
         names.all(|it| it == Some(first)).then_some(first)
     }

@@ -7,7 +7,8 @@ use crate::base::ids::{Part, ServerId};
 use crate::base::ordering::CompactSet;
 use crate::base::units::{Span, Time};
 use crate::migrate::words;
-use crate::record::findings::Component;
+use crate::record::findings::{Component, PartState};
+use crate::record::outage_account::FailedParts;
 use crate::scenario::Scenario;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::hints::{hint, quoted_list};
@@ -113,6 +114,17 @@ impl Scenario {
     pub(crate) fn component(&self, part: Part) -> Component {
         let is_queue = part.server() == Some(self.queue_id());
         Component { part, owner: part.owner(self).to_owned(), is_queue }
+    }
+
+    /// Describes `parts` that fail together, and make up this failure `domain` if there is one.
+    pub(crate) fn failed_parts(
+        &self,
+        parts: &[Part],
+        domain: Option<&str>,
+        state: PartState,
+    ) -> FailedParts {
+        let components = parts.iter().map(|&part| self.component(part)).collect();
+        FailedParts { components, domain: domain.map(str::to_owned), state }
     }
 }
 

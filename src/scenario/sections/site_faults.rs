@@ -5,6 +5,11 @@ use std::ops::Range;
 use super::faults::{Fault, FaultSchedule};
 use super::root::Scenario;
 use crate::base::ids::{Part, ServerId};
+use crate::base::units::Span;
+use crate::record::findings::PartState;
+use crate::record::outage_account::FailedParts;
+use crate::scenario::calendar::DAY;
+use crate::scenario::run_length::MAX_REPAIR_DAYS;
 
 impl Fault {
     /// Returns whether the fault is enabled and scheduled, but strikes only on an event that a run
@@ -63,6 +68,40 @@ impl Scenario {
 
     pub(crate) fn has_faults(&self) -> bool {
         self.active_faults().next().is_some()
+    }
+
+    /// Returns whether any fault, active or not, leaves its part down for good.
+    pub(crate) fn has_permanent_fault(&self) -> bool {
+        self.faults.iter().any(|fault| match fault.when {
+            FaultSchedule::At { repair_after, .. }
+            | FaultSchedule::Between { repair_after, .. }
+            | FaultSchedule::Outputs { repair_after, .. } => {
+                repair_after.is_none_or(|time| time > DAY * MAX_REPAIR_DAYS)
+            }
+            FaultSchedule::Random { .. } => false,
+        })
+    }
+
+    /// Returns what fails and for how long, if one fault happens once and nothing else does.
+    pub(crate) fn sole_outage(&self) -> Option<(FailedParts, Span)> {
+        let index = self.faults.iter().position(|fault| fault.active)?;
+        let joint = &self.faults[Fault::joint_range(&self.faults, index)];
+        let has_others = self.active_faults().count() > joint.len()
+            || self.drains.iter().any(|drain| drain.active);
+        let fault = &joint[0];
+        let duration = match &fault.when {
+            _ if has_others => return None,
+            FaultSchedule::At { instants, repair_after } if instants.len() == 1 => (*repair_after)?,
+            FaultSchedule::Between { repair_after, .. } => (*repair_after)?,
+            _ => return None,
+        };
+        let state = match (fault.slows_to, fault.paused_server()) {
+            (Some(_), _) => PartState::Slow,
+            (None, Some(_)) => PartState::Paused,
+            (None, None) => PartState::Down,
+        };
+        let parts: Vec<_> = joint.iter().map(|fault| fault.part).collect();
+        Some((self.failed_parts(&parts, self.domain_of_fault(index), state), duration))
     }
 
     /// Returns whether the scenario has any active faults, drains or disturbances.

@@ -17,24 +17,63 @@ use crate::base::ids::{JobId, Part, ServerId};
 use crate::base::units::{Span, Time};
 use crate::record::causes::{Cause, MIN_NOTICEABLE_DELAY};
 use crate::scenario::Scenario;
+use crate::simulation::Context;
 use crate::simulation::faxes::jobs::Direction;
+use crate::simulation::servers::Servers;
 
-/// The backlog that outages have added to each server's queue for lines.
-pub(crate) struct Backlogs(Vec<Option<Backlog>>);
+/// The backlog that outages have added to each server's queue for lines, or to the one queue of all servers.
+pub(crate) struct Backlogs {
+    by_queue: Vec<Option<Backlog>>,
+    has_common_queue: bool,
+}
 
 impl Backlogs {
-    pub(crate) fn new(site_count: usize) -> Self {
-        Self(vec![None; site_count])
+    pub(crate) fn new(servers: &Servers<'_>, context: &Context<'_>) -> Self {
+        Self {
+            by_queue: vec![None; servers.len()],
+            has_common_queue: servers.have_common_queue(context),
+        }
+    }
+
+    #[inline(always)]
+    const fn queue_of(&self, server: ServerId) -> usize {
+        if self.has_common_queue { 0 } else { server.index() }
+    }
+
+    #[inline(always)]
+    fn get(&self, server: ServerId) -> Option<Backlog> {
+        self.by_queue[self.queue_of(server)]
+    }
+
+    fn set(&mut self, server: ServerId, backlog: Option<Backlog>) {
+        let queue = self.queue_of(server);
+        self.by_queue[queue] = backlog;
     }
 }
 
-/// The extra queueing delay at a server, and the failed part that last added to it.
+/// The extra queueing delay at a server, and the failed part that has added most to it.
 #[derive(Clone, Copy, Debug)]
 struct Backlog {
     part: Part,
     delay: Span,
     /// The part's accumulated downtime before the outage that started this backlog.
     earlier_downtime: Span,
+    /// By how much `part` leads the other parts in a majority vote, which their additions weight.
+    lead: Span,
+}
+
+impl Backlog {
+    /// Adds `later`, which has the new delay and the part that has just added to it. A trivial fault thus does
+    /// not take over the backlog of a grave one.
+    fn followed_by(self, later: Self) -> Self {
+        if later.part == self.part {
+            Self { lead: self.lead + later.lead, ..later }
+        } else if later.lead > self.lead {
+            Self { lead: later.lead.saturating_sub(self.lead), ..later }
+        } else {
+            Self { delay: later.delay, lead: self.lead.saturating_sub(later.lead), ..self }
+        }
+    }
 }
 
 impl Accounts<'_, '_> {
@@ -54,35 +93,44 @@ impl Accounts<'_, '_> {
 
     fn add_call_to_backlog(&mut self, server: ServerId, id: JobId, holding_time: Span) {
         let job = self.faxes.get(id);
-        // If an outage affected this fax, its whole call counts as extra work (a fraction of 1).
-        let displacing_part_and_fraction = job.attribution.affected_by.map(|part| (part, 1.0));
-        let Some((part, fraction)) =
-            displacing_part_and_fraction.or_else(|| self.blame().largest_capacity_loss(server))
-        else {
-            return;
-        };
         let (spent, outage) = job.time_account.totals_at(self.context.now);
         // The time for which an outage blocked the fax directly, as opposed to through a backlog.
         let postponed_for =
             spent.on(Cause::Down).saturating_sub(outage.map_or(Span::ZERO, |it| it.in_backlog));
+        // If an outage displaced this fax, its whole call counts as extra work (a fraction of 1).
+        let displacing_part = job.attribution.affected_by.filter(|&part| {
+            postponed_for >= MIN_NOTICEABLE_DELAY || !self.blame().has_equal_standby(part)
+        });
+        let Some((part, fraction)) = displacing_part
+            .map(|part| (part, 1.0))
+            .or_else(|| self.blame().largest_capacity_loss(server))
+        else {
+            return;
+        };
         let site = &self.servers[server];
         let is_saturated = site.lines.spare() == 0 || self.telephony.trunks_are_full(server, 1);
         if !is_saturated && postponed_for < MIN_NOTICEABLE_DELAY {
             return;
         }
         let [downtime, latest_outage_duration] = self.outages.downtime(part, self.context.now);
-        let backlog_of_same_part =
-            self.backlogs.0[server.index()].filter(|backlog| backlog.part == part);
+        let backlog_of_same_part = self.backlogs.get(server).filter(|backlog| backlog.part == part);
         let earlier_downtime = backlog_of_same_part
             .map_or(downtime.saturating_sub(latest_outage_duration), |it| it.earlier_downtime);
         let lost_work_seconds = downtime.saturating_sub(earlier_downtime).as_secs_f64()
             * relative_capacity(self.context.scenario, part, server);
-        let added_seconds =
-            holding_time.as_secs_f64() * fraction / f64::from(site.lines.busy().max(1));
-        let old_delay = self.backlogs.0[server.index()].map_or(Span::ZERO, |backlog| backlog.delay);
+        let busy_lines = if self.backlogs.has_common_queue {
+            self.servers.iter().map(|site| site.lines.busy()).sum()
+        } else {
+            site.lines.busy()
+        };
+        let added_seconds = holding_time.as_secs_f64() * fraction / f64::from(busy_lines.max(1));
+        let added = Span::from_secs_f64(added_seconds);
+        let old = self.backlogs.get(server);
+        let old_delay = old.map_or(Span::ZERO, |backlog| backlog.delay);
         let max_delay = Span::from_secs_f64(lost_work_seconds).max(postponed_for).max(old_delay);
-        let delay = (old_delay + Span::from_secs_f64(added_seconds)).min(max_delay);
-        self.backlogs.0[server.index()] = Some(Backlog { part, delay, earlier_downtime });
+        let delay = (old_delay + added).min(max_delay);
+        let new = Backlog { part, delay, earlier_downtime, lead: added };
+        self.backlogs.set(server, Some(old.map_or(new, |old| old.followed_by(new))));
     }
 
     /// Attributes the queueing time of the fax that `server` is dialling to the server's backlog,
@@ -90,7 +138,7 @@ impl Accounts<'_, '_> {
     /// and the fax has neither queued for a second or more nor been affected by an outage.
     #[inline(always)]
     pub(crate) fn update_backlog_on_dial(&mut self, server: ServerId, id: JobId) {
-        if self.backlogs.0[server.index()].is_some() {
+        if self.backlogs.get(server).is_some() {
             self.reborrow().charge_or_clear_backlog(server, id);
         }
     }
@@ -99,11 +147,13 @@ impl Accounts<'_, '_> {
         let job = self.faxes.get(id);
         let (spent, outage) = job.time_account.totals_at(self.context.now);
         let is_undelayed = outage.is_none() && spent.queueing_time() < Span::from_secs(1);
-        if is_undelayed
-            && job.attribution.affected_by.is_none()
-            && self.blame().largest_capacity_loss(server).is_none()
-        {
-            self.backlogs.0[server.index()] = None;
+        let is_displaced =
+            job.attribution.affected_by.is_some_and(|part| !self.blame().has_equal_standby(part));
+        if is_undelayed && !is_displaced {
+            // While capacity is lost, the delay stays, but it belongs to whichever part adds to it next.
+            let lacks_capacity = self.blame().largest_capacity_loss(server).is_some();
+            let kept = if lacks_capacity { self.backlogs.get(server) } else { None };
+            self.backlogs.set(server, kept.map(|backlog| Backlog { lead: Span::ZERO, ..backlog }));
         }
         self.faxes.get_mut(id).attribution.server = server;
         self.charge_backlog(id);
@@ -113,13 +163,7 @@ impl Accounts<'_, '_> {
     /// caused that backlog.
     pub(crate) fn charge_backlog(&mut self, id: JobId) {
         let job = self.faxes.get_mut(id);
-        // The shared queue has no lines and so no backlog. For a fax in the queue, use its home
-        // server, the one that received it first.
-        let server = Some(job.attribution.server)
-            .filter(|it| it.index() < self.context.scenario.servers.len());
-        if let Some(Backlog { part, delay, .. }) =
-            self.backlogs.0[server.unwrap_or(job.home).index()]
-        {
+        if let Some(Backlog { part, delay, .. }) = self.backlogs.get(job.attribution.server) {
             job.time_account.charge_backlog(self.context.now, part, delay);
         }
     }
@@ -135,6 +179,15 @@ impl Accounts<'_, '_> {
 }
 
 impl Blame<'_, '_> {
+    /// Returns whether a standby with as many lines has taken over from the server of `part`. A fax that goes
+    /// there takes no line from another.
+    fn has_equal_standby(&self, part: Part) -> bool {
+        let Some(primary) = part.server() else { return false };
+        let standby = self.servers.acting_server(primary);
+        let servers = &self.context.scenario.servers;
+        standby != primary && servers[standby.index()].lines >= servers[primary.index()].lines
+    }
+
     /// Returns the failed part that removes the largest fraction of the capacity available to
     /// `server`, and that fraction.
     fn largest_capacity_loss(&self, server: ServerId) -> Option<(Part, f64)> {
@@ -158,6 +211,7 @@ impl Blame<'_, '_> {
             lines.in_service().min(lines.idle() + lines.busy())
         };
         let (affected_server, lost_lines) = match part {
+            _ if self.has_equal_standby(part) => return 0.0,
             Part::Trunk(_) | Part::Lan(_) | Part::Bridge(_) => {
                 return self.telephony.trunks().fraction_lost_to(part, server);
             }
@@ -169,6 +223,12 @@ impl Blame<'_, '_> {
                 return 0.0;
             }
             Part::Server(affected_server) | Part::Modem(affected_server) => {
+                (affected_server, line_count(affected_server))
+            }
+            // A server takes no fax from the shared queue that it cannot store and render.
+            Part::Disk(affected_server) | Part::Imaging(affected_server)
+                if self.servers.have_common_queue(self.context) =>
+            {
                 (affected_server, line_count(affected_server))
             }
             _ => return 0.0,
@@ -209,6 +269,7 @@ impl Blame<'_, '_> {
             let absent_owner = self.outages.part_if_down(Part::Server(job.home));
             let cause = cause.or(absent_owner.filter(|_| job.calls.is_adopted));
             let cause = cause.filter(|&part| !self.outages.was_only_slow(part));
+            let cause = cause.filter(|&part| is_delayed_by_outage || !self.has_equal_standby(part));
             // A fax that has mainly waited behind other work shows that the lines would be busy
             // without the outage too.
             let is_in_other_backlog =
@@ -242,7 +303,9 @@ fn relative_capacity(scenario: &Scenario, part: Part, server: ServerId) -> f64 {
     match part {
         Part::Server(affected_server)
         | Part::Modem(affected_server)
-        | Part::Line(affected_server) => {
+        | Part::Line(affected_server)
+        | Part::Disk(affected_server)
+        | Part::Imaging(affected_server) => {
             (line_count(affected_server) / line_count(server)).max(1.0)
         }
         _ => 1.0,

@@ -77,7 +77,8 @@ impl Blame<'_, '_> {
         } else if site.lines.in_service() == 0 || site.lines.idle() + site.lines.busy() == 0 {
             self.outages.failed_lines(server)
         } else {
-            self.telephony.trunks().cut_off_by(server)
+            let trunks = self.telephony.trunks();
+            trunks.cut_off_by(server).or_else(|| trunks.silenced_by(server))
         }
     }
 

@@ -94,12 +94,12 @@ impl Accounts<'_, '_> {
         if let Some(obstacle) =
             call.disk_obstacle.or_else(|| call.answered_at.is_none().then(no_answer_obstacle))
         {
-            self.annotate_unanswered_call(
-                call.job(),
-                (call.server, DialOutcome::Line),
-                call.dialled_at,
+            self.annotate_unanswered_call(UnansweredCall {
+                dial: self.faxes.latest_dial(call.job(), call.server, DialOutcome::Line),
+                dialled_at: call.dialled_at,
                 obstacle,
-            );
+                has_rung: call.stage == CallStage::Unanswered,
+            });
         }
     }
 
@@ -126,21 +126,17 @@ impl Accounts<'_, '_> {
         self.faxes.get_mut(id).attribution.record_call(failed, saturated_part);
         self.charge_time_to(id, Cause::Caller);
         self.faxes.set_failure_reason(id, failure_reason);
-        self.annotate_unanswered_call(id, (first_server, outcome), self.context.now, obstacle);
+        let dialled_at = self.context.now;
+        self.annotate_unanswered_call(UnansweredCall {
+            dial,
+            dialled_at,
+            obstacle,
+            has_rung: false,
+        });
     }
 
-    fn annotate_unanswered_call(
-        &mut self,
-        id: JobId,
-        (server, outcome): (ServerId, DialOutcome),
-        dialled_at: Time,
-        obstacle: Obstacle,
-    ) {
-        let dial = self.faxes.latest_dial(id, server, outcome);
-        self.recorder.annotate_job(
-            self.faxes.get(id),
-            &Annotation::Unanswered(UnansweredCall { dial, dialled_at, obstacle }),
-        );
+    fn annotate_unanswered_call(&mut self, call: UnansweredCall) {
+        self.recorder.annotate_job(self.faxes.get(call.dial.job), &Annotation::Unanswered(call));
     }
 }
 

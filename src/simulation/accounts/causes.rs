@@ -54,6 +54,7 @@ impl Accounts<'_, '_> {
         }
         job.time_account.switch_cause(self.context.now, cause, blocker);
         self.update_backlog(id);
+        self.review_spare_lines();
     }
 
     /// Like [`Self::charge_time_to`], and makes `server` responsible for the job's next step.
@@ -74,6 +75,7 @@ impl Accounts<'_, '_> {
     #[inline(always)]
     fn change_backlog(&mut self, is_increment: bool) {
         let level = self.service.change_backlog(self.context.now, is_increment);
+        self.outage_book.record_backlog(self.context.now, level);
         self.recorder.emit_annotation(&Annotation::Backlog(level));
     }
 

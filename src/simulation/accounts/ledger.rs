@@ -201,12 +201,14 @@ impl Accounts<'_, '_> {
         self.faxes.schedule_after_think_time(self.context, flow);
         let job = self.faxes.get_mut(id);
         job.outcome = Some(outcome);
-        let (settlement, breakdown) =
-            (settlement(job), latency_breakdown(job, self.context.now, self.context.scenario));
+        let breakdown = latency_breakdown(job, self.context.now, self.context.scenario);
+        if counted {
+            self.outage_book.settle(self.context.now, self.context.scenario, job, &breakdown);
+        }
+        let settlement = settlement(job);
         self.update_backlog(id);
         self.context.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | outcome as u64);
         if counted {
-            self.outage_book.settle(self.context.now, self.faxes.get(id));
             self.recorder.emit(&TraceEvent::Settled(settlement));
             self.recorder.emit_latency(&settlement, &breakdown);
             if matches!(outcome, Outcome::Rejected | Outcome::Failed)
@@ -281,10 +283,10 @@ impl Accounts<'_, '_> {
         self.context.digest.fold(DigestLevel::Outcome, u64::from(id.0) << 8 | 0xff);
         self.recorder.emit_for_job(self.faxes.get(id), &TraceEvent::Duplicated(id));
         let job = self.faxes.get(id);
-        if !is_result_only && let Some(entry) = job.account {
-            self.outage_book.record_duplicate(entry);
-        }
         let (direction, failed_part) = (job.direction, self.outages.suspected_part(job));
+        if job.counted && !is_result_only {
+            self.outage_book.record_duplicate(self.context.now, job, failed_part);
+        }
         self.recorder.annotate_job(
             self.faxes.get(id),
             &Annotation::Duplicate { job: id, direction, is_result_only, failed_part },
@@ -333,18 +335,11 @@ impl Accounts<'_, '_> {
     /// Reports the jobs that have no outcome or no result, and returns the final counts.
     pub(crate) fn close(&mut self) -> Ledger {
         let now = self.context.now;
-        let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none());
-        for id in unsettled.map(|job| job.id).collect::<Vec<_>>() {
-            self.charge_final_backlog(id);
-        }
-        let mut in_flight = 0;
-        for job in self.faxes.iter().filter(|job| job.outcome.is_none() && job.counted) {
-            // A job in flight is reported as a settlement without an outcome.
-            self.outage_book.settle(now, job);
-            let state = settlement(job);
-            self.recorder.emit(&TraceEvent::Settled(state));
-            self.recorder.emit_latency(&state, &latency_breakdown(job, now, self.context.scenario));
-            in_flight += 1;
+        let unsettled = self.faxes.iter().filter(|job| job.outcome.is_none() && job.counted);
+        let unsettled: Vec<_> = unsettled.map(|job| job.id).collect();
+        let in_flight = unsettled.len() as u64;
+        for id in unsettled {
+            self.report_in_flight(id);
         }
         let ledger = self.faxes.stats.ledger;
         assert_eq!(
@@ -361,14 +356,19 @@ impl Accounts<'_, '_> {
 
     /// Reports a measured job as in flight, and from then on treats it like one from the warm-up.
     pub(crate) fn stop_measuring(&mut self, id: JobId) {
-        self.charge_final_backlog(id);
-        let job = self.faxes.get_mut(id);
-        job.counted = false;
-        self.outage_book.settle(self.context.now, job);
-        let state = settlement(job);
-        let breakdown = latency_breakdown(job, self.context.now, self.context.scenario);
+        self.faxes.get_mut(id).counted = false;
         self.faxes.stats.ledger.offered -= 1;
         self.faxes.stats.ledger.in_flight -= 1;
+        self.report_in_flight(id);
+    }
+
+    /// Reports a job as a settlement without an outcome.
+    fn report_in_flight(&mut self, id: JobId) {
+        self.charge_final_backlog(id);
+        let job = self.faxes.get_mut(id);
+        let breakdown = latency_breakdown(job, self.context.now, self.context.scenario);
+        self.outage_book.settle(self.context.now, self.context.scenario, job, &breakdown);
+        let state = settlement(job);
         self.recorder.emit(&TraceEvent::Settled(state));
         self.recorder.emit_latency(&state, &breakdown);
     }
@@ -381,10 +381,10 @@ impl Accounts<'_, '_> {
         // each enters the system only when the document is forwarded to its recipient.
         job.time_account = CauseTracker::new(job.arrived, job.due, initial_cause(job.direction));
         job.is_offered = true;
-        if self.outage_book.has_ongoing() && job.counted {
-            self.outage_book.enter_offer(self.context.scenario, job);
-        }
         let &mut Job { counted, direction, flow: source, .. } = job;
+        if self.outage_book.has_ongoing() && counted {
+            self.reborrow().record_offer_in_outage(id);
+        }
         self.faxes.stats.record(self.context.now, counted, None);
         self.recorder.emit(&TraceEvent::Offered { job: id, direction, source, counted });
         self.update_backlog(id);

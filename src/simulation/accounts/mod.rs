@@ -8,6 +8,8 @@
 //!   result in its `attribution`.
 //! - `backlog` estimates the queueing delay that an outage leaves behind.
 //! - `outage_book` keeps the account of each outage, from its `outage_events` and its `outage_scope`.
+//!   An `open_account` counts the faxes, and has its times from `recovery` and `service_return`, for which
+//!   the `watchlist` has the faxes that should get through.
 
 pub(crate) mod attribution;
 pub(crate) mod backlog;
@@ -15,9 +17,13 @@ mod blame;
 mod calls;
 pub(crate) mod causes;
 pub(crate) mod ledger;
+pub(crate) mod open_account;
 pub(crate) mod outage_book;
 mod outage_events;
 mod outage_scope;
+mod recovery;
+pub(crate) mod service_return;
+mod watchlist;
 
 use self::backlog::Backlogs;
 use self::outage_book::OutageBook;

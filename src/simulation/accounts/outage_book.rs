@@ -1,124 +1,112 @@
 //! Keeps the [account](OutageAccount) of each outage, from the true state of the run and so alike under every
 //! policy.
 
+use super::open_account::{Incident, Membership, OpenAccount, OutageCause};
 use super::outage_scope::OutageScope;
-use crate::base::engine::FastMap;
-use crate::base::ids::{JobId, Part, ServerId};
+use super::recovery::UsualBacklog;
+use super::watchlist::{Outages, Watchlist};
+use crate::base::ids::{Part, ServerId};
+use crate::base::ordering::CompactMap;
 use crate::base::units::Time;
-use crate::record::events::{Direction, Noticer, Outcome};
-use crate::record::findings::PartState;
-use crate::record::outage_account::{
-    AccountEntry, FaxGroup, GroupTally, Notice, OutageAccount, OutageTotals,
-};
-use crate::record::service::{ServiceRecord, UNRECOVERED};
+use crate::record::causes::{Cause, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
+use crate::record::events::{Direction, Noticer};
+use crate::record::outage_account::{AccountEntry, FaxGroup, OutageAccount, OutageTotals};
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::Job;
-use smallvec::SmallVec;
-
-/// Differences in the served fraction of the traffic below this are rounding errors.
-const SERVICE_TOLERANCE: f64 = 1e-9;
-
-/// The account of an outage while the run goes on. Its times may lie beyond the end of the run.
-struct OpenAccount {
-    account: OutageAccount,
-    scope: OutageScope,
-    /// The number of faults and drains that impair the part.
-    causes: u32,
-    /// The fraction of each direction's traffic that could get through before the failure.
-    served_before: [f64; 3],
-    /// The latest end of a held fax, which is `Time::MAX` if one has none.
-    held_until: Time,
-    /// The same for the faxes that clients submitted during the outage.
-    submitted_until: Time,
-    /// The number of faxes of these two kinds that are still followed.
-    unfinished: u32,
-}
-
-/// A fax that must end before the backlog of an outage is gone, whichever account lists the fax.
-#[derive(Clone, Copy)]
-struct Claim {
-    index: usize,
-    is_held: bool,
-}
 
 /// The accounts of all outages of a run.
-#[derive(Default)]
 pub(crate) struct OutageBook {
+    /// The run's length. No account closes later, because later faxes are not measured.
+    end: Time,
     accounts: Vec<OpenAccount>,
-    /// The indices of the outages whose part is still impaired, the earliest first.
+    /// The indices of each part's outages, in the order in which they began.
+    by_part: CompactMap<Part, Vec<usize>>,
+    /// The indices of the outages that are not repaired yet, the earliest first.
     ongoing: Vec<usize>,
-    /// The indices of the outages after which service is not back yet.
+    /// The indices of the outages after which the model has no service back yet.
     awaiting_service: Vec<usize>,
-    claims: FastMap<JobId, SmallVec<Claim, 2>>,
+    /// The indices of the accounts that have not [closed](super::recovery).
+    recovering: Vec<usize>,
+    pub(super) watched: Watchlist,
+    backlog: u64,
+    backlog_since: Time,
+    usual_backlog: UsualBacklog,
 }
 
+/// The course of the outages.
 impl OutageBook {
+    pub(crate) fn new(scenario: &Scenario) -> Self {
+        Self {
+            end: Time::ZERO + scenario.length,
+            accounts: Vec::new(),
+            by_part: CompactMap::new(),
+            ongoing: Vec::new(),
+            awaiting_service: Vec::new(),
+            recovering: Vec::new(),
+            watched: Watchlist::default(),
+            backlog: 0,
+            backlog_since: Time::ZERO,
+            usual_backlog: UsualBacklog::default(),
+        }
+    }
+
     pub(super) const fn has_ongoing(&self) -> bool {
         !self.ongoing.is_empty()
     }
 
-    fn ongoing_index(&self, part: Part) -> Option<usize> {
-        self.ongoing.iter().copied().find(|&index| self.accounts[index].scope.part == part)
+    fn ongoing_accounts(&self) -> impl Iterator<Item = &OpenAccount> {
+        self.ongoing.iter().map(|&index| &self.accounts[index])
     }
 
-    /// Records one cause of an outage. Returns the outage's index if the part was intact. `served` is the
-    /// fraction of each direction's traffic that can get through.
+    /// Returns whether a part is down that will be repaired.
+    pub(crate) fn awaits_repair(&self) -> bool {
+        self.ongoing_accounts().any(OpenAccount::has_repair)
+    }
+
+    /// Returns whether a part is down for good.
+    pub(crate) fn lacks_repair(&self) -> bool {
+        !self.ongoing_accounts().all(OpenAccount::has_repair)
+    }
+
+    /// Returns whether the model has not had service back since some failure.
+    pub(crate) const fn awaits_service(&self) -> bool {
+        !self.awaiting_service.is_empty()
+    }
+
+    /// Opens the account of an outage, and returns its index. `served` is the fraction of each direction's
+    /// traffic that can get through.
     pub(super) fn begin(
         &mut self,
         now: Time,
         scenario: &Scenario,
+        cause: OutageCause,
         scope: OutageScope,
-        state: PartState,
         served: [f64; 3],
-    ) -> Option<usize> {
-        if let Some(index) = self.ongoing_index(scope.part) {
-            let open = &mut self.accounts[index];
-            open.causes += 1;
-            if state == PartState::Down {
-                open.account.state = state;
-            }
-            return None;
-        }
-        // Parts that fail together are all measured against the time before the first.
-        let simultaneous = self.accounts.last().filter(|last| last.account.down_at == now);
-        let served_before = simultaneous.map_or(served, |last| last.served_before);
+    ) -> usize {
+        self.record_backlog_so_far(now);
+        // Faults that begin together are all measured against the time before the first.
+        let simultaneous = self.accounts.last().filter(|last| last.down_at() == now);
+        let served_before = simultaneous.map_or(served, |last| last.service.served_before());
         let index = self.accounts.len();
-        let account = OutageAccount {
-            number: index as u32 + 1,
-            component: scenario.component(scope.part),
-            state,
-            down_at: now,
-            up_at: None,
-            notice: None,
-            service_back_at: [None; 3],
-            standby: None,
-            backlog_gone_at: None,
-            groups: Vec::new(),
-            waited_for_repair: 0,
-        };
-        self.accounts.push(OpenAccount {
-            account,
-            scope,
-            causes: 1,
-            served_before,
-            held_until: now,
-            submitted_until: now,
-            unfinished: 0,
-        });
+        for &part in scope.parts() {
+            self.by_part.entry(part).or_default().push(index);
+        }
+        let account = cause.new_account(scenario, index as u32 + 1, now, scope.parts());
+        let usual_backlog = self.usual_backlog.level();
+        self.accounts.push(OpenAccount::new(account, cause, scope, served_before, usual_backlog));
         self.ongoing.push(index);
         self.awaiting_service.push(index);
-        Some(index)
+        self.recovering.push(index);
+        index
     }
 
-    /// Records that one cause of the outage of `part` has ended.
-    pub(super) fn end(&mut self, now: Time, part: Part) {
-        let Some(index) = self.ongoing_index(part) else { return };
-        let open = &mut self.accounts[index];
-        open.causes -= 1;
-        if open.causes == 0 {
-            open.account.up_at = Some(now);
-            self.ongoing.retain(|&other| other != index);
+    /// Records the repair of the oldest ongoing outage of `incident`.
+    pub(super) fn end(&mut self, now: Time, incident: Incident) {
+        let position = self.ongoing_accounts().position(|open| open.cause.incident == incident);
+        if let Some(position) = position {
+            let index = self.ongoing.remove(position);
+            self.accounts[index].record_repair(now);
         }
     }
 
@@ -130,13 +118,11 @@ impl OutageBook {
         part: Part,
         by: Noticer,
     ) -> bool {
-        let Some(index) = self.ongoing_index(part) else { return false };
-        let notice = &mut self.accounts[index].account.notice;
-        if notice.is_some() {
-            return false;
+        let mut is_news = false;
+        for &index in &self.ongoing {
+            is_news |= self.accounts[index].notice(now, part, scenario.noticer_name(by));
         }
-        *notice = Some(Notice { at: now, by: scenario.noticer_name(by).to_owned() });
-        true
+        is_news
     }
 
     pub(crate) fn record_switchover(
@@ -148,198 +134,232 @@ impl OutageBook {
         for &index in &self.ongoing {
             let open = &mut self.accounts[index];
             if open.scope.has_server(scenario, primary) {
-                open.account.standby.get_or_insert(standby);
+                open.record_switchover(standby);
             }
         }
     }
 
-    /// Records the fraction of each direction's traffic that could get through throughout `period`.
+    /// Records the fraction of each direction's traffic that the model lets through throughout `period`.
     pub(crate) fn record_service(&mut self, period: Window, served: [f64; 3]) {
         self.awaiting_service.retain(|&index| {
-            let OpenAccount { account, served_before, .. } = &mut self.accounts[index];
-            if period.until > account.down_at {
-                for (direction, back_at) in account.service_back_at.iter_mut().enumerate() {
-                    if served[direction] + SERVICE_TOLERANCE >= served_before[direction] {
-                        back_at.get_or_insert(period.from.max(account.down_at));
-                    }
-                }
-            }
-            account.service_back_at.contains(&None)
+            let service = &mut self.accounts[index].service;
+            service.record_model(period, served);
+            !service.is_back_in_model()
         });
     }
 
+    /// Records that the site's backlog has this `level` from `now` on.
+    #[inline(always)]
+    pub(super) fn record_backlog(&mut self, now: Time, level: u64) {
+        self.record_backlog_so_far(now);
+        self.backlog = level;
+    }
+
+    /// Accounts for the backlog up to `now`. Levels that come and go within one instant do not count, since
+    /// they are artefacts of the order in which events are handled.
+    #[inline(always)]
+    pub(crate) fn record_backlog_so_far(&mut self, now: Time) {
+        let from = std::mem::replace(&mut self.backlog_since, now);
+        if self.recovering.is_empty() {
+            self.usual_backlog.add(self.backlog, now.since(from));
+        } else if from < now.min(self.end) {
+            self.review_recoveries(Window { from, until: now.min(self.end) });
+        }
+    }
+
+    #[cold]
+    fn review_recoveries(&mut self, period: Window) {
+        // Life without a part that stays down is the site's new normal.
+        if !self.recovering.iter().any(|&index| self.accounts[index].has_repair()) {
+            self.usual_backlog.add(self.backlog, period.length());
+        }
+        self.recovering.retain(|&index| {
+            let open = &mut self.accounts[index];
+            open.recovery.record_level(period, self.backlog, open.repaired_at());
+            open.recovery.closed_at().is_none()
+        });
+    }
+
+    /// Returns the level to which the backlog would have to return after a failure, or `None` while an account
+    /// has not closed.
+    pub(crate) fn usual_backlog(&self) -> Option<u64> {
+        self.recovering.is_empty().then(|| self.usual_backlog.level())
+    }
+}
+
+/// The faxes of the outages.
+impl OutageBook {
     /// Enters `job` in `group` of the outage at `index`, unless an earlier outage has it.
-    pub(super) fn enter(&mut self, index: usize, job: &mut Job, group: FaxGroup) {
+    pub(super) fn enter(index: usize, job: &mut Job, group: FaxGroup) {
         let entry = AccountEntry { outage: index as u32 + 1, group };
         // A call that drops replaces the group in which the same outage found the fax.
         if job.account.is_none_or(|earlier| earlier.outage == entry.outage) {
             job.account = Some(entry);
         }
-        if group.is_held() || group == FaxGroup::DuringOutgoing {
-            let claims = self.claims.entry(job.id).or_default();
-            if claims.iter().all(|claim| claim.index != index) {
-                claims.push(Claim { index, is_held: group.is_held() });
-                self.accounts[index].unfinished += 1;
-            }
+    }
+
+    /// Enters a `job` that has just been offered in the earliest ongoing outage that concerns its client.
+    pub(super) fn enter_offer(&self, scenario: &Scenario, job: &mut Job) {
+        let mut ongoing = self.ongoing.iter().copied();
+        let has_client = |&index: &usize| self.accounts[index].scope.has_client_of(scenario, job);
+        if let Some(index) = ongoing.find(has_client) {
+            Self::enter(index, job, FaxGroup::during(job.direction));
         }
     }
 
-    /// Enters a `job` that has just been offered in the ongoing outages that concern its client.
-    #[cold]
-    pub(super) fn enter_offer(&mut self, scenario: &Scenario, job: &mut Job) {
-        let group = match job.direction {
-            Direction::Incoming => FaxGroup::DuringIncoming,
-            Direction::Outgoing | Direction::Internal => FaxGroup::DuringOutgoing,
-        };
-        for position in 0..self.ongoing.len() {
-            let index = self.ongoing[position];
-            if self.accounts[index].scope.has_client_of(scenario, job) {
-                self.enter(index, job, group);
+    /// Watches an outgoing `job` for which a server has a line, if the model has these fractions `served` and
+    /// so expects it to get through despite an outage of its client.
+    pub(super) fn watch(&mut self, scenario: &Scenario, job: &Job, served: [f64; 3]) {
+        let mut outages = Outages::new();
+        for &index in &self.ongoing {
+            let OpenAccount { scope, service, .. } = &self.accounts[index];
+            if service.expects_outgoing_service(served) && scope.has_client_of(scenario, job) {
+                outages.push(index);
             }
         }
+        if !outages.is_empty() {
+            self.watched.add(job.arrived, job.id, outages);
+        }
+    }
+
+    /// Records for how long failures have blocked `job`, if it is watched. It gets its first call `now`, or has
+    /// ended without one.
+    #[cold]
+    pub(super) fn end_watch(&mut self, now: Time, job: &Job) {
+        let Some(indices) = self.watched.remove(job.id) else { return };
+        let (spent, Some(delay)) = job.time_account.totals_at(now) else { return };
+        // A peer that hangs can block the fax too, although its client is none of that peer's.
+        let has_blocker =
+            |&&index: &&usize| self.accounts[index].scope.parts().contains(&delay.part);
+        let index = *indices.iter().find(has_blocker).unwrap_or(&indices[0]);
+        let open = &mut self.accounts[index];
+        let is_endless = !open.has_repair() && (job.outcome.is_some() || now > self.end);
+        let until = if is_endless { Time::MAX } else { delay.blocked_until };
+        open.service.record_wait(spent.on(Cause::Down).saturating_sub(delay.in_backlog), until);
     }
 
     /// Enters `job`, whose call at `server` has dropped, in an outage that has begun at this very instant. Of
     /// several, one that concerns the server comes first.
     pub(super) fn enter_dropped_call(
-        &mut self,
+        &self,
         now: Time,
         scenario: &Scenario,
         job: &mut Job,
         server: ServerId,
     ) {
-        let new = self
-            .ongoing
-            .iter()
-            .copied()
-            .filter(|&index| self.accounts[index].account.down_at == now);
+        let new =
+            self.ongoing.iter().copied().filter(|&index| self.accounts[index].down_at() == now);
         if let Some(index) =
             new.min_by_key(|&index| !self.accounts[index].scope.has_server(scenario, server))
         {
-            self.enter(index, job, FaxGroup::InCall);
+            Self::enter(index, job, FaxGroup::InCall);
         }
     }
 
-    fn tally_of(&mut self, entry: AccountEntry) -> &mut GroupTally {
-        let groups = &mut self.accounts[entry.outage as usize - 1].account.groups;
-        let position = groups.partition_point(|(group, _)| *group < entry.group);
-        if groups.get(position).is_none_or(|(group, _)| *group != entry.group) {
-            groups.insert(position, (entry.group, GroupTally::default()));
+    /// Returns the index of the outage of `part` that was in effect `at` a time, or else of the last one before.
+    /// Of two that overlap, it is the one that ends later.
+    fn occurrence(&self, part: Part, at: Time) -> Option<usize> {
+        let indices = self.by_part.get(&part)?;
+        let begun = indices.partition_point(|&index| self.accounts[index].down_at() <= at);
+        let mut chosen = *indices[..begun].last()?;
+        for &earlier in indices[..begun - 1].iter().rev() {
+            let [earlier_end, chosen_end] = [earlier, chosen]
+                .map(|index| self.accounts[index].repaired_at().unwrap_or(Time::MAX));
+            if earlier_end < chosen_end {
+                break;
+            }
+            chosen = earlier;
         }
-        &mut groups[position].1
+        Some(chosen)
     }
 
-    pub(super) fn record_duplicate(&mut self, entry: AccountEntry) {
-        self.tally_of(entry).duplicates += 1;
+    /// Returns the index of the outage that is to blame for a fax: that of its failed part, or else of the part
+    /// that delayed it noticeably.
+    fn blamed_outage(&self, now: Time, breakdown: &LatencyBreakdown) -> Option<usize> {
+        let failed_part = breakdown.failed_part.filter(|_| !breakdown.is_dropped_by_trunk());
+        if let Some(part) = failed_part {
+            let own_delay = breakdown.outage.filter(|delay| delay.part == part);
+            if let Some(index) = self.occurrence(part, own_delay.map_or(now, |delay| delay.since)) {
+                return Some(index);
+            }
+        }
+        if breakdown.spent.on(Cause::Down) <= MIN_NOTICEABLE_DELAY {
+            return None;
+        }
+        let delay = breakdown.outage?;
+        self.occurrence(delay.part, delay.since)
     }
 
-    /// Counts a `job` that has its outcome, or is no longer followed.
-    #[inline]
-    pub(super) fn settle(&mut self, now: Time, job: &Job) {
-        if let Some(entry) = job.account {
-            self.settle_entry(now, job, entry);
+    /// Counts a duplicate of `job`, for which the `suspected` part may be to blame.
+    pub(super) fn record_duplicate(&mut self, now: Time, job: &Job, suspected: Option<Part>) {
+        let own = job.account.map(|entry| entry.outage as usize - 1);
+        let Some(index) = suspected.and_then(|part| self.occurrence(part, now)).or(own) else {
+            return;
+        };
+        let entry = job.account.filter(|_| own == Some(index));
+        self.accounts[index].record_duplicate(entry.map_or(FaxGroup::Others, |entry| entry.group));
+    }
+
+    /// Counts a `job` that has its outcome, or is no longer followed. If it is blamed on an outage, it becomes a
+    /// member of that one.
+    #[inline(always)]
+    pub(super) fn settle(
+        &mut self,
+        now: Time,
+        scenario: &Scenario,
+        job: &mut Job,
+        breakdown: &LatencyBreakdown,
+    ) {
+        if job.account.is_some() || breakdown.failed_part.is_some() || breakdown.outage.is_some() {
+            self.settle_affected(now, scenario, job, breakdown);
         }
     }
 
     #[cold]
-    fn settle_entry(&mut self, now: Time, job: &Job, entry: AccountEntry) {
-        let is_stored = job.direction != Direction::Outgoing && job.accepted;
-        let is_delivered = job.outcome.map_or(is_stored, |outcome| outcome == Outcome::Delivered);
-        let is_lost = job.outcome == Some(Outcome::Lost);
-        let ended_at = match job.outcome {
-            _ if is_stored && is_delivered => job.stored_at.unwrap_or(now),
-            Some(_) => now,
-            None => Time::MAX,
-        };
-
-        let tally = self.tally_of(entry);
-        tally.faxes += 1;
-        tally.lost += u64::from(is_lost);
-        if is_delivered {
-            tally.delivered += 1;
-            let shown_at = if entry.group == FaxGroup::Unread {
-                job.outcome.map(|_| now)
-            } else {
-                Some(ended_at)
-            };
-            tally.last_at = tally.last_at.max(shown_at);
-            if let Some(server) = job.handled_by.or(job.acceptance.map(|(server, _)| server)) {
-                tally.add_delivery_by(server);
-            }
-        } else if job.outcome.is_some() {
-            tally.undelivered += 1;
+    fn settle_affected(
+        &mut self,
+        now: Time,
+        scenario: &Scenario,
+        job: &mut Job,
+        breakdown: &LatencyBreakdown,
+    ) {
+        if job.direction == Direction::Outgoing {
+            self.end_watch(now, job);
         }
-
-        for Claim { index, is_held } in self.claims.remove(&job.id).unwrap_or_default() {
-            let open = &mut self.accounts[index];
-            open.unfinished -= 1;
-            let repaired_at = open.account.up_at;
-            // A lost fax may get its outcome long after it has left the backlog.
-            if is_lost || job.due > repaired_at.unwrap_or(now) {
-                continue;
-            }
-            if is_held {
-                open.held_until = open.held_until.max(ended_at);
-                let has_waited = repaired_at.map_or(ended_at == Time::MAX, |at| ended_at > at);
-                open.account.waited_for_repair +=
-                    u64::from(has_waited && open.account.number == entry.outage);
-            } else {
-                open.submitted_until = open.submitted_until.max(ended_at);
-            }
+        let blamed = self.blamed_outage(now, breakdown);
+        if let Some(index) = blamed
+            && job.account.is_none_or(|entry| entry.outage as usize != index + 1)
+        {
+            let group = self.accounts[index].group_of_newcomer(scenario, job);
+            job.account = Some(AccountEntry { outage: index as u32 + 1, group });
         }
-    }
-
-    /// Returns the accounts as they stand at `end`, the end of the run, but with the outcomes of all faxes. Leaves
-    /// out those that were over before the time `from`.
-    pub(crate) fn accounts(&self, from: Time, end: Time) -> impl Iterator<Item = OutageAccount> {
-        let measured = Window { from, until: Time::MAX };
-        self.accounts
-            .iter()
-            .filter(move |open| open.overlaps(measured))
-            .map(move |open| open.as_of(end))
-    }
-
-    /// Adds to `record` the outages that, with their backlogs, overlap `window`. `end` is the end of the run.
-    pub(crate) fn sum_up(&self, record: &mut ServiceRecord, window: Window, end: Time) {
-        record.outages = OutageTotals::default();
-        for open in self.accounts.iter().filter(|open| open.overlaps(window)) {
-            let account = open.as_of(end);
-            record.outages.add(&account);
-            let recovery = match account.backlog_gone_after() {
-                Some(after) => after.as_secs_f64(),
-                // Its faxes are still being followed.
-                None if open.unfinished > 0 => 0.0,
-                // A site may cope without a part that stays down, unless that part keeps faxes.
-                None if account.up_at.is_none() && open.held_until <= end => 0.0,
-                None => UNRECOVERED,
-            };
-            record.recovery_time = record.recovery_time.max(recovery);
+        if let Some(AccountEntry { outage, group }) = job.account {
+            let membership = Membership { group, is_blamed: blamed.is_some() };
+            self.accounts[outage as usize - 1].add_fax(now, scenario, job, breakdown, membership);
         }
     }
 }
 
-impl OpenAccount {
-    /// Returns when the part was repaired and all its faxes had ended, or `Time::MAX`.
-    fn over_at(&self) -> Time {
-        match self.account.up_at {
-            Some(up_at) if self.unfinished == 0 => {
-                up_at.max(self.held_until).max(self.submitted_until)
-            }
-            _ => Time::MAX,
+/// The results. `period` is the time that the run has measured, although its faxes may have been followed further.
+impl OutageBook {
+    /// Returns the accounts of the outages that were not over before `period`.
+    pub(crate) fn accounts(&self, period: Window) -> impl Iterator<Item = OutageAccount> {
+        let measured = Window { until: Time::MAX, ..period };
+        let overlapping = self.accounts.iter().filter(move |open| open.overlaps(measured));
+        overlapping.map(move |open| open.to_account(period.until))
+    }
+
+    /// Sums up the outages that, with their backlogs, overlap `window`.
+    pub(crate) fn totals(&self, window: Window, period: Window) -> OutageTotals {
+        let mut totals = OutageTotals::default();
+        for open in self.accounts.iter().filter(|open| open.overlaps(window)) {
+            totals.add(&open.to_account(period.until));
         }
+        totals
     }
 
-    fn overlaps(&self, window: Window) -> bool {
-        self.account.down_at < window.until && self.over_at() >= window.from
-    }
-
-    fn as_of(&self, end: Time) -> OutageAccount {
-        let by_the_end = |time: Option<Time>| time.filter(|&at| at <= end);
-        let mut account = self.account.clone();
-        account.up_at = by_the_end(account.up_at);
-        account.notice.take_if(|notice| notice.at > end);
-        account.service_back_at = account.service_back_at.map(by_the_end);
-        account.backlog_gone_at = by_the_end(Some(self.over_at()));
-        account
+    /// Returns each period in which faxes were [stranded](super::service_return), with the scope of its outage.
+    pub(crate) fn stranded_periods(&self) -> impl Iterator<Item = (Window, &OutageScope)> {
+        self.accounts.iter().filter_map(|open| Some((open.service.stranded_period()?, &open.scope)))
     }
 }

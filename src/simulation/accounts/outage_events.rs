@@ -1,26 +1,46 @@
 //! Enters the events of a run in the [`OutageBook`](super::outage_book::OutageBook).
 
+use smallvec::SmallVec;
+
 use super::Accounts;
+use super::open_account::{Incident, OutageCause};
+use super::outage_book::OutageBook;
 use super::outage_scope::OutageScope;
-use crate::base::ids::{Part, ServerId};
+use crate::base::ids::{JobId, Part, ServerId};
+use crate::base::units::{Span, Time};
 use crate::protocol::CallEnd;
 use crate::protocol::Medium;
 use crate::record::events::Annotation;
-use crate::record::events::Noticer;
+use crate::record::events::{Direction, Noticer};
 use crate::record::findings::PartState;
+use crate::scenario::calendar::DAY;
+use crate::scenario::run_length::MAX_REPAIR_DAYS;
 use crate::simulation::Context;
 use crate::simulation::telephony::calls::{Call, CallKind};
 
 impl Accounts<'_, '_> {
-    /// Opens the account of an outage, with the faxes that it finds. Called before the failure takes effect.
-    pub(crate) fn record_outage_start(&mut self, part: Part, state: PartState) {
+    /// Opens the account of an outage, with the faxes that it finds. Called once for all parts of the
+    /// `incident`, before their failure takes effect.
+    pub(crate) fn record_outage_start(
+        &mut self,
+        incident: Incident,
+        state: PartState,
+        repair_time: Option<Span>,
+    ) {
         let Context { scenario, now, .. } = *self.context;
-        let scope = OutageScope::new(part, self.servers);
-        let Some(index) =
-            self.outage_book.begin(now, scenario, scope, state, self.service.served_at(now))
-        else {
-            return;
+        let parts: SmallVec<Part, 1> = match incident {
+            Incident::Fault(index) => {
+                let faults = self.servers.joint_faults(&scenario.faults, index);
+                faults.iter().map(|fault| fault.part).collect()
+            }
+            Incident::Drain(index) => {
+                [Part::Server(scenario.drains[index as usize].server.id())].into()
+            }
         };
+        let latest_repair = Time::ZERO + scenario.length + DAY * MAX_REPAIR_DAYS;
+        let repair_due = repair_time.map(|time| now + time).filter(|due| *due <= latest_repair);
+        let cause = OutageCause { incident, state, repair_due };
+        let scope = OutageScope::new(parts, self.servers);
         let mut met = Vec::new();
         for job in self.faxes.iter() {
             if !job.counted || !job.is_offered || job.outcome.is_some() || job.has_no_copy() {
@@ -33,13 +53,60 @@ impl Accounts<'_, '_> {
                 scope.group_at_failure(scenario, job, calling_server).map(|group| (job.id, group)),
             );
         }
+        let index =
+            self.outage_book.begin(now, scenario, cause, scope, self.service.served_at(now));
         for (id, group) in met {
-            self.outage_book.enter(index, self.faxes.get_mut(id), group);
+            OutageBook::enter(index, self.faxes.get_mut(id), group);
         }
     }
 
-    pub(crate) fn record_outage_end(&mut self, part: Part) {
-        self.outage_book.end(self.context.now, part);
+    /// Records the repair of the oldest unrepaired outage of `incident`.
+    pub(crate) fn record_outage_end(&mut self, incident: Incident) {
+        self.outage_book.end(self.context.now, incident);
+    }
+
+    /// Enters a job that is offered during an outage.
+    #[cold]
+    pub(super) fn record_offer_in_outage(&mut self, id: JobId) {
+        let Context { scenario, now, .. } = *self.context;
+        self.outage_book.enter_offer(scenario, self.faxes.get_mut(id));
+        let job = self.faxes.get(id);
+        let is_due = job.direction == Direction::Outgoing && job.due <= now;
+        if is_due && job.account.is_some() && self.has_line_for_new_fax() {
+            self.outage_book.watch(scenario, job, self.service.served_at(now));
+        }
+    }
+
+    /// Stops watching recent faxes if no line is spare. Called whenever a fax moves on during an outage, as it does
+    /// when it takes a line.
+    pub(super) fn review_spare_lines(&mut self) {
+        if self.outage_book.watched.needs_spare_line(self.context.now)
+            && !self.has_line_for_new_fax()
+        {
+            self.outage_book.watched.record_shortage();
+        }
+    }
+
+    /// Returns whether a working server has a line that it keeps neither for callers nor for its own clients.
+    fn has_line_for_new_fax(&self) -> bool {
+        (0..self.context.scenario.servers.len()).map(ServerId::from).any(|server| {
+            let site = &self.servers[server];
+            site.lines.spare() > site.config.own_lines()
+                && !site.has_only_last_line()
+                && self.telephony.trunks().idle_channels(server) > 0
+                && !self.servers.is_idle_standby(server)
+                && !site.renderer.is_failed()
+                && self.outages.part_if_down(Part::Disk(server)).is_none()
+                && self.blame().failure_to_call(server).is_none()
+        })
+    }
+
+    /// Records that a server dials for job `id`.
+    #[inline(always)]
+    pub(crate) fn record_dial_in_outage(&mut self, id: JobId) {
+        if !self.outage_book.watched.is_empty() {
+            self.outage_book.end_watch(self.context.now, self.faxes.get(id));
+        }
     }
 
     /// Records that `part` is declared dead, if it is.

@@ -6,6 +6,7 @@ use crate::base::ids::{Part, ServerId};
 use crate::base::units::{Span, Time};
 use crate::protocol::Input;
 use crate::record::findings::PartState;
+use crate::simulation::accounts::open_account::Incident;
 use crate::simulation::observer::TraceEvent;
 use crate::simulation::{Context, Core, SimEvent};
 
@@ -36,6 +37,12 @@ impl Core<'_, '_> {
         match stage {
             DrainStage::Start => {
                 self.emit(&TraceEvent::DrainBegins(server));
+                let incident = Incident::Drain(index);
+                self.accounts().record_outage_start(
+                    incident,
+                    PartState::Drained,
+                    Some(drain.r#for),
+                );
                 self.start_outage(part, PartState::Drained, &mut |run| {
                     run.stop_taking_jobs(server);
                 });
@@ -56,6 +63,7 @@ impl Core<'_, '_> {
                 schedule_drain_check(&mut self.context, index, ends_at);
             }
             DrainStage::End => {
+                self.accounts().record_outage_end(Incident::Drain(index));
                 // Drains of one server can overlap. It accepts jobs again only when the last one
                 // ends.
                 self.servers[server].lifecycle.end_drain();

@@ -7,9 +7,8 @@ use crate::scenario::Fault;
 use crate::simulation::Core;
 
 impl Core<'_, '_> {
-    /// Fails as many working lines of `server` as fault `index` names, and returns whether there were
-    /// any. Lines that hang let incoming calls ring unanswered.
-    pub(crate) fn fail_lines(&mut self, server: ServerId, index: u32) -> bool {
+    /// Fails as many working lines of `server` as fault `index` names. Lines that hang let incoming calls ring unanswered.
+    pub(crate) fn fail_lines(&mut self, server: ServerId, index: u32) {
         let Fault { lines: count, hangs, .. } = self.context.scenario.faults[index as usize];
         let mut failed = Vec::new();
         while failed.len() < count as usize
@@ -23,11 +22,7 @@ impl Core<'_, '_> {
         if hangs {
             self.update_service_state();
         }
-        if failed.is_empty() {
-            return false;
-        }
         self.faults.states[index as usize].failed_lines.push_back(failed);
-        true
     }
 
     /// Fails one line and drops the call on it, if any.
@@ -54,9 +49,11 @@ impl Core<'_, '_> {
         let Some(index) = site.pending_stuck_lines.pop_front() else { return false };
         site.lines.stick(self.context.now, line, call);
         self.emit(&TraceEvent::FaultBegins { part: Part::Hook(server), line: Some(line) });
+        let repair_time = self.faults.sample_repair_time(&self.context, index);
+        self.open_account(index, PartState::Down, repair_time);
         self.start_outage(Part::Hook(server), PartState::Down, &mut |_| {});
         self.faults.states[index as usize].failed_lines.push_back(vec![line]);
-        if let Some(repair_time) = self.faults.sample_repair_time(&self.context, index) {
+        if let Some(repair_time) = repair_time {
             self.faults.request_repair(&mut self.context, index, repair_time);
         }
         true

@@ -10,6 +10,7 @@ use crate::base::units::Time;
 use crate::protocol::{CallEnd, Input};
 use crate::record::events::TraceEvent;
 use crate::record::findings::PartState;
+use crate::simulation::accounts::open_account::Incident;
 use crate::simulation::servers::lifecycle::Resumption;
 use crate::simulation::{Core, FollowUp};
 
@@ -66,6 +67,7 @@ impl Core<'_, '_> {
 
     /// Ends the pause caused by fault `index`. A pause needs no repair crew.
     pub(crate) fn on_pause_end(&mut self, index: u32) {
+        self.accounts().record_outage_end(Incident::Fault(index));
         if let Some(server) = self.context.scenario.faults[index as usize].paused_server() {
             self.resume_server(server);
         }

@@ -15,8 +15,7 @@ impl Core<'_, '_> {
         }
         let end = self.servers[server].renderer.slow_down(self.context.now, fault, speed);
         self.outages.begin(self.context.now, Part::Imaging(server), PartState::Slow);
-        self.accounts().record_outage_start(Part::Imaging(server), PartState::Slow);
-        self.record_service_failure();
+        self.update_service_state();
         self.schedule_rendering(server, end);
         // A shared queue or a dispatcher assigns faxes without a further diagnosis.
         if self.servers.have_common_queue(&self.context) {
@@ -30,8 +29,7 @@ impl Core<'_, '_> {
             self.emit(&TraceEvent::SlowNoMore(server));
         }
         self.outages.end(self.context.now, Part::Imaging(server), PartState::Slow);
-        self.accounts().record_outage_end(Part::Imaging(server));
-        self.record_service_repair();
+        self.update_service_state();
         self.schedule_rendering(server, end);
         self.announce_renderer(server);
     }

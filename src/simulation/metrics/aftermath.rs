@@ -1,16 +1,14 @@
 //! Continues a run beyond its end, so that no result leaves out a fax.
 //!
 //! Every fax that is due and unfinished is followed to its end, and counts as failed if it is stuck.
-//! Later faxes still compete for the lines, but are not measured, and nothing else fails.
+//! Later faxes still compete for the lines, but are not measured, and nothing else fails. An outage is followed
+//! until its service is back.
 
 use crate::base::ids::JobId;
 use crate::base::units::{Span, Time};
 use crate::record::causes::Cause;
 use crate::record::events::{Annotation, Direction};
 use crate::record::window::Window;
-use crate::scenario::calendar::DAY;
-use crate::scenario::run_length::MAX_REPAIR_DAYS;
-use crate::scenario::{FaultSchedule, Scenario};
 use crate::simulation::accounts::ledger::settlement;
 use crate::simulation::context::RunStage;
 use crate::simulation::faxes::jobs::{Job, Outcome};
@@ -25,30 +23,6 @@ const TAKEOVER_TIME: Span = Span::from_secs(3_600);
 
 const MIN_STEP: Span = Span::from_secs(60);
 
-/// Returns the end of each scheduled outage that begins in the run, or `None` if it has no repair.
-fn repair_times(scenario: &Scenario) -> Vec<Option<Time>> {
-    let (end, mut repairs) = (Time::ZERO + scenario.length, Vec::new());
-    for fault in scenario.active_faults() {
-        let (start, duration) = match &fault.when {
-            FaultSchedule::At { instants, repair_after } => {
-                (instants.iter().copied().rfind(|at| *at < end), repair_after)
-            }
-            FaultSchedule::Between { earliest, latest, repair_after } => {
-                ((*earliest < end).then_some(end.min(*latest)), repair_after)
-            }
-            FaultSchedule::Outputs { repair_after, .. } => (Some(end), repair_after),
-            FaultSchedule::Random { .. } => continue,
-        };
-        repairs.extend(start.map(|start| Some(start + (*duration)?)));
-    }
-    let drains = scenario.drains.iter().filter(|drain| drain.active && drain.at < end);
-    repairs.extend(drains.map(|drain| Some(drain.at + drain.r#for)));
-    for repair in &mut repairs {
-        *repair = repair.filter(|at| *at <= end + DAY * MAX_REPAIR_DAYS);
-    }
-    repairs
-}
-
 /// Follows the unfinished faxes of `run`, which has reached its length. The end of an `outage` counts as a
 /// repair even if nothing fails in it, so that runs can be compared.
 pub(in crate::simulation) fn follow(
@@ -62,13 +36,14 @@ pub(in crate::simulation) fn follow(
     for job in in_flight(run) {
         if job.due <= end { &mut followed } else { &mut not_due }.push(job.id);
     }
-    if followed.is_empty() {
+    if followed.is_empty() && !awaits_service(run) {
         return Ok(());
     }
     for id in not_due {
         run.accounts().stop_measuring(id);
     }
-    let aftermath = Aftermath::new(run, outage, followed);
+    let outage_end = outage.map_or(end, |outage| outage.until.max(end));
+    let aftermath = Aftermath { end, outage_end, followed };
     run.context.stage = RunStage::Following;
     aftermath.run(run, progress)?;
     run.context.stage = RunStage::Closing;
@@ -79,39 +54,27 @@ pub(in crate::simulation) fn follow(
 /// The faxes that are followed after the end of a run.
 struct Aftermath {
     end: Time,
-    /// The last repair, or the end of the run if that is later.
-    repaired_at: Time,
-    lacks_repair: bool,
+    /// The end of the outage that the run is compared with, or that of the run if it is later.
+    outage_end: Time,
     /// The faxes that were due and unfinished at the end, in the order of their IDs.
     followed: Vec<JobId>,
 }
 
 impl Aftermath {
-    fn new(run: &Core<'_, '_>, outage: Option<Window>, followed: Vec<JobId>) -> Self {
-        let end = run.context.now;
-        let mut repairs = repair_times(run.context.scenario);
-        repairs.extend(outage.map(|outage| Some(outage.until)));
-        Self {
-            end,
-            repaired_at: repairs.iter().flatten().copied().fold(end, Time::max),
-            lacks_repair: repairs.contains(&None),
-            followed,
-        }
-    }
-
     /// Simulates until every followed fax has an outcome, or none can get any further.
     fn run(&self, run: &mut Core<'_, '_>, progress: Progress) -> Result<(), RunStopped> {
         // The limits on further traffic bound the cost of a site that never catches up.
         let length = run.context.scenario.length;
-        let further_traffic = if self.lacks_repair { length.min(TAKEOVER_TIME) } else { length };
+        let further_traffic =
+            if run.outage_book.lacks_repair() { length.min(TAKEOVER_TIME) } else { length };
         (run.traffic_until, run.faults_until) = (self.end + further_traffic, self.end);
         loop {
             let now = run.context.now;
             let mut until =
                 now + MIN_STEP.max(Span::from_nanos(now.since(self.end).as_nanos() / 2));
-            if now < self.deadline() && self.can_progress(run) {
-                until = until.min(self.deadline());
-            } else if !self.awaits_deadline(run) {
+            if now < self.deadline(run) && self.can_progress(run) {
+                until = until.min(self.deadline(run));
+            } else if !self.awaits_deadline(run) && !awaits_service(run) {
                 break;
             }
             if self.unfinished(run).all(is_stored) {
@@ -129,7 +92,8 @@ impl Aftermath {
     fn give_up(&self, run: &mut Core<'_, '_>) {
         for id in self.unfinished(run).map(|job| job.id).collect::<Vec<_>>() {
             let job = run.faxes.get(id);
-            let until = job.expires.unwrap_or(Time::MAX).min(self.deadline()).max(run.context.now);
+            let until =
+                job.expires.unwrap_or(Time::MAX).min(self.deadline(run)).max(run.context.now);
             let must_fail = is_stuck(job);
             run.emit_annotation(Annotation::NeverDelivered(settlement(job), until));
             if must_fail {
@@ -138,8 +102,18 @@ impl Aftermath {
         }
     }
 
-    fn deadline(&self) -> Time {
-        self.repaired_at + MAX_AFTERMATH
+    /// Returns the last repair, or the end of the run if that is later. It is the present while one is to come.
+    fn repaired_at(&self, run: &Core<'_, '_>) -> Time {
+        let last_repair = if run.outage_book.awaits_repair() {
+            run.context.now
+        } else {
+            run.outages.changed_at()
+        };
+        last_repair.max(self.outage_end)
+    }
+
+    fn deadline(&self, run: &Core<'_, '_>) -> Time {
+        self.repaired_at(run) + MAX_AFTERMATH
     }
 
     fn unfinished<'r>(&self, run: &'r Core<'_, '_>) -> impl Iterator<Item = &'r Job> {
@@ -149,7 +123,8 @@ impl Aftermath {
     /// Returns whether a followed fax waits for something that may still come.
     fn can_progress(&self, run: &Core<'_, '_>) -> bool {
         let patience = TAKEOVER_TIME.max(run.context.scenario.late_after);
-        let is_final = self.lacks_repair && run.context.now > self.repaired_at + patience;
+        let is_final =
+            run.outage_book.lacks_repair() && run.context.now > self.repaired_at(run) + patience;
         self.unfinished(run).any(|job| {
             let has_timer =
                 matches!(job.time_account.cause(), Cause::Call | Cause::Pause | Cause::Caller);
@@ -162,6 +137,12 @@ impl Aftermath {
         let deadline = |job: &Job| job.due + run.context.scenario.late_limit(job.flow);
         self.unfinished(run).any(|job| !is_stored(job) && run.context.now <= deadline(job))
     }
+}
+
+/// Returns whether a repair or a failover is to come that may bring the service back.
+fn awaits_service(run: &Core<'_, '_>) -> bool {
+    run.outage_book.awaits_service()
+        && (run.outage_book.awaits_repair() || run.service.has_change_ahead(run.context.now))
 }
 
 /// Returns the measured faxes that have no outcome yet, in the order of their IDs.

@@ -37,7 +37,7 @@ pub(crate) fn results_in_batches(
             collector.record_on_time_only(until, &ledger::settlement(job));
         }
         let mut resources = metrics::ResourceMetrics::read(simulation);
-        resources.add_outage_accounts(&simulation.outage_book);
+        resources.add_outages(simulation);
         simulation.reporting.collector = Some(Box::new(collector.fresh(scenario)));
         let batch_event_count = simulation.event_count - earlier_event_count;
         results.push(collector.results(

@@ -15,6 +15,7 @@ pub(crate) mod inspection;
 mod on_time;
 mod outcomes;
 pub(crate) mod service;
+mod service_history;
 pub(crate) mod state_recorder;
 mod takeovers;
 pub(crate) mod time_series;
@@ -42,7 +43,6 @@ use crate::record::spans::{SpanSample, by_direction};
 use crate::record::window::Window;
 use crate::record::{self, CallStats, Record, Results};
 use crate::scenario::{LanSpec, Scenario};
-use crate::simulation::accounts::outage_book::OutageBook;
 use blocking::BlockingCounter;
 use harm::HarmCounts;
 use on_time::OnTimeCounter;
@@ -367,7 +367,10 @@ impl Observer for MetricsCollector {
             Annotation::Referred(_) => self.referred += 1,
             Annotation::TookOver(job, kind) => self.taken_over.add(job, kind),
             Annotation::Returned(job, server) => self.taken_over.withdraw(job, server),
-            Annotation::Unanswered(ref call) => self.blocking.record_unanswered(call),
+            Annotation::Unanswered(ref call) => {
+                self.blocking.record_unanswered(call);
+                self.servers[call.dial.server.index()].not_answered += u64::from(call.has_rung);
+            }
             Annotation::Duplicate { direction, is_result_only: is_result, failed_part, .. } => {
                 self.harm.add_duplicate(direction, is_result, failed_part);
             }
@@ -596,21 +599,29 @@ impl ResourceMetrics {
             untriggered_faults: simulation
                 .faults
                 .untriggered(simulation.context.scenario, &simulation.servers),
-            service: simulation.service.record(simulation.context.scenario, now),
-            service_by_window: simulation.service.window_records(simulation.context.scenario, now),
+            service: simulation.service.record(now),
+            service_by_window: simulation.service.window_records(now),
             service_windows: simulation.service.windows().collect(),
             period: Window { from: start, until: now },
             outage_accounts: Arc::default(),
         }
     }
 
-    /// Completes the metrics with the outages in `book`. Their faxes may have been followed beyond the period.
-    pub(super) fn add_outage_accounts(&mut self, book: &OutageBook) {
-        let Window { from, until: end } = self.period;
-        self.outage_accounts = book.accounts(from, end).collect();
-        book.sum_up(&mut self.service, Window { from, until: Time::MAX }, end);
+    /// Completes the metrics with the outages of `run`, and with the downtime, which their faxes may have
+    /// lengthened. These may have been followed beyond the period.
+    pub(super) fn add_outages(&mut self, run: &Core<'_, '_>) {
+        let (book, period) = (&run.outage_book, self.period);
+        self.outage_accounts = book.accounts(period).collect();
+        let history = run.service_history();
+        let may_fail = run.context.scenario.has_faults();
+        let complete = |record: &mut ServiceRecord, window: Window| {
+            history.measure(record, Window { until: window.until.min(period.until), ..window });
+            record.outages = book.totals(window, period);
+            record.may_have_outages = may_fail || record.outages.outages > 0;
+        };
+        complete(&mut self.service, Window { until: Time::MAX, ..period });
         for (record, &window) in self.service_by_window.iter_mut().zip(&self.service_windows) {
-            book.sum_up(record, window, end);
+            complete(record, window);
         }
     }
 }

@@ -257,8 +257,10 @@ fn run_sampled(
     });
     let trunks = trunks.collect();
     let undelivered = recorder.undelivered.into_values().flatten();
-    let outages =
-        results.record.outage_accounts.iter().take(MAX_OUTAGES).map(OutagePeriod::of).collect();
+    let accounts = results.record.outage_accounts.iter();
+    let end = Time::ZERO + scenario.length;
+    let periods = accounts.flat_map(|account| OutagePeriod::of_parts(account, end));
+    let outages = periods.take(MAX_OUTAGES).collect();
     let time_series = TimeSeries {
         from: scenario.warm_up.as_secs_f64(),
         stretch: interval_nanos / 1e9,

@@ -14,6 +14,7 @@ use crate::base::ids::{JobId, ServerId};
 use crate::base::units::{Span, Time};
 use crate::models::network::pstn::CallerReserve;
 use crate::record::causes::Cause;
+use crate::simulation::servers::site::Site;
 use crate::simulation::{Core, SimEvent};
 
 /// The time between two samples of the load.
@@ -87,6 +88,13 @@ impl CallerProtection {
 
     pub(crate) const fn is_enabled(&self) -> bool {
         self.is_enabled
+    }
+}
+
+impl Site {
+    /// Returns whether the server protects callers, and has a single idle line that is not reserved.
+    pub(crate) fn has_only_last_line(&self) -> bool {
+        self.caller_protection.load.is_some() && self.lines.idle() == self.lines.reserved() + 1
     }
 }
 
@@ -171,9 +179,7 @@ impl Core<'_, '_> {
     /// Returns whether `server` would rather not use its last idle line for `job`. This matters where the reserve
     /// cannot keep that line, above all on a server with a single line.
     pub(crate) fn spares_last_line(&self, server: ServerId, job: JobId) -> bool {
-        let site = &self.servers[server];
-        site.caller_protection.load.is_some()
-            && site.lines.idle() == site.lines.reserved() + 1
+        self.servers[server].has_only_last_line()
             && !(self.faxes.is_alive(job) && self.overdue_at(job) <= self.context.now)
     }
 

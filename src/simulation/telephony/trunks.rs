@@ -299,7 +299,7 @@ impl TrunkTable {
     /// Returns the number of channels available for calls from `server`, or `u32::MAX` if it does
     /// not track channels.
     #[inline]
-    fn idle_channels(&self, server: ServerId) -> u32 {
+    pub(crate) fn idle_channels(&self, server: ServerId) -> u32 {
         let (mut idle, mut waits) = (0, false);
         for trunk in self.trunks_of(server) {
             idle += trunk.idle(ChannelUse::Outgoing);
@@ -339,6 +339,16 @@ impl TrunkTable {
     /// Like [`Self::first_obstacle`], if all trunks of `server` are blocked.
     pub(crate) fn cut_off_by(&self, server: ServerId) -> Option<Part> {
         self.first_obstacle(server).filter(|_| self.first_working(server).is_none())
+    }
+
+    /// Returns a trunk that has failed silently, if `server` has no other for its calls.
+    pub(crate) fn silenced_by(&self, server: ServerId) -> Option<Part> {
+        let trunks = self.all_of(server);
+        if trunks.iter().any(|&(_, access)| access == TrunkAccess::Open) {
+            return None;
+        }
+        let (silent, _) = trunks.iter().find(|&&(_, access)| access == TrunkAccess::Silent)?;
+        Some(Part::Trunk(*silent))
     }
 
     /// Returns the fraction of the channels of `server` that the failure of `part` takes away.

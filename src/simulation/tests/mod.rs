@@ -185,6 +185,7 @@ impl<'s> ScriptedRun<'s> {
     }
 
     fn fail(&mut self, part: ids::Part) {
+        self.sim.core_mut().foresee_failure(part);
         self.sim.core_mut().fail_part(part);
         self.run_follow_ups();
     }

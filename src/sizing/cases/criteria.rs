@@ -9,6 +9,7 @@ use crate::base::units::Span;
 use crate::record::events::Direction;
 use crate::record::metrics::Subject;
 use crate::record::metrics::{self, is_clear_majority, needs_deliveries};
+use crate::record::outage_means::Censoring;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
 use crate::scenario::canonical_metric_name;
@@ -96,6 +97,10 @@ pub(crate) struct TargetCheck {
     pub(crate) offered_probe: Option<usize>,
     /// For a time per fax, the probes that tell how many faxes have none.
     pub(crate) loss_probes: Option<LossProbes>,
+    /// For a time of an outage, the probe that marks a run in which it never comes.
+    pub(crate) never_probe: Option<usize>,
+    /// The same for a run in which it is only a lower bound.
+    pub(crate) lower_bound_probe: Option<usize>,
     /// Whether it applies only in the cases whose [repair hour](Scenario::repair_hour) is its window.
     pub(crate) is_of_repair: bool,
     /// Whether the target has over twice the faxes in another hour, or in the same outage at another time.
@@ -118,7 +123,13 @@ pub(crate) struct LossProbes {
 impl TargetCheck {
     /// Returns the indices of all probes that the check needs.
     fn probes(&self) -> impl Iterator<Item = usize> {
-        let optional = [self.weight_probe, self.offered_probe, self.unfinished_probe];
+        let optional = [
+            self.weight_probe,
+            self.offered_probe,
+            self.unfinished_probe,
+            self.never_probe,
+            self.lower_bound_probe,
+        ];
         let losses = self.loss_probes.iter().flat_map(|probes| [probes.offered, probes.outcome]);
         [self.value_probe].into_iter().chain(optional.into_iter().flatten()).chain(losses)
     }
@@ -131,6 +142,15 @@ impl TargetCheck {
             .map(|probe| runs.iter().filter_map(|run| run.as_ref()[probe]).sum::<f64>());
         let undelivered = if probes.counts_delivered { offered - count } else { count };
         is_clear_majority(undelivered, offered)
+    }
+
+    pub(super) fn censoring(&self, runs: &[impl AsRef<[Option<f64>]>]) -> Censoring {
+        let mut total = Censoring::default();
+        for run in runs {
+            let value = |probe: Option<usize>| run.as_ref()[probe?];
+            total += Censoring::of_run(value(self.never_probe), value(self.lower_bound_probe));
+        }
+        total
     }
 
     /// Returns whether all its faxes had ended before the outage began, in each of `runs`.
@@ -340,12 +360,17 @@ impl Criteria {
         let offered_probe =
             needs_jobs.then(|| self.ensure_probe(&metrics::offered_metric(metric), None));
         let loss_probes = self.ensure_loss_probes(target, metric, window);
+        let [never_probe, lower_bound_probe] =
+            [metrics::never_flag(metric), metrics::lower_bound_flag(metric)]
+                .map(|flag| Some(self.ensure_probe(flag?, window)));
         self.checks.push_mut(TargetCheck {
             target,
             value_probe,
             weight_probe,
             offered_probe,
             loss_probes,
+            never_probe,
+            lower_bound_probe,
             is_of_repair: false,
             is_minor: false,
             is_of_large_batch: false,

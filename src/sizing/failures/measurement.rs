@@ -10,7 +10,6 @@ use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::metrics::Subject;
 use crate::record::outage_means::{OutageFigure, OutageMeans};
-use crate::record::service::is_unrecovered;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
@@ -148,6 +147,12 @@ impl Measurement {
         [undelivered, undelivered + late]
     }
 
+    /// Returns the fraction of the traffic that cannot get through, averaged over the outage and `runs`.
+    fn mean_cut_off(&self, runs: &[RunValues]) -> f64 {
+        let availabilities = runs.iter().map(|run| run[self.availability_probe].unwrap_or(1.0));
+        estimate(&mut availabilities.map(|available| 1.0 - available)).value
+    }
+
     /// Withdraws the statement that a direction is down if its faxes get through in `runs`. Downtime
     /// comes from a model of the wiring, which may miss a way that a protocol finds.
     fn check_stop(&self, impact: &mut Impact, runs: &[RunValues], baseline: &[RunValues]) {
@@ -202,7 +207,11 @@ impl Measurement {
         };
 
         let recovery_probe = self.account_probes[OutageFigure::BacklogGoneAfter as usize];
-        let uncleared_runs = column(recovery_probe).filter(|it| is_unrecovered(*it)).count();
+        let accounts: Vec<_> =
+            runs.iter().map(|run| self.account_probes.map(|probe| run[probe])).collect();
+        let account = OutageMeans::of(&accounts);
+        let recovery_metric = OutageFigure::BacklogGoneAfter.metric();
+        let censoring = account.as_ref().map_or_default(|means| means.censoring(recovery_metric));
         let first_interval = first_count + Self::count_names().count();
         let mut totals = Vec::new();
         for run in runs {
@@ -218,14 +227,12 @@ impl Measurement {
             faxes: HarmEstimates { missed, late, lost, duplicated, unfinished },
             stopped,
             service_stop: downtimes[2],
-            cut_off: runs[0][self.availability_probe].map_or(0.0, |available| 1.0 - available),
+            cut_off: self.mean_cut_off(runs),
             cut_off_at_end: 0.0,
             peak_backlog: estimate(&mut column(self.backlog_probe)),
-            recovery: (uncleared_runs == 0).then(|| estimate(&mut column(recovery_probe))),
-            uncleared_runs: uncleared_runs as u32,
-            account: OutageMeans::of(
-                runs.iter().map(|run| self.account_probes.map(|probe| run[probe])).collect(),
-            ),
+            recovery: (censoring.never == 0).then(|| estimate(&mut column(recovery_probe))),
+            recovery_censoring: censoring,
+            account,
             backlog: (first_interval..first_interval + BACKLOG_INTERVALS).map(average).collect(),
             targets: Vec::new(),
             missed_only_at: None,

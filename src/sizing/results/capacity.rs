@@ -13,6 +13,7 @@ use crate::record::causes::Cause;
 use crate::record::findings::Component;
 use crate::record::lateness::LateLimits;
 use crate::record::metrics;
+use crate::record::outage_means::Censoring;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 use crate::scenario::equipment::Equipment;
@@ -441,6 +442,7 @@ pub(crate) struct TargetResult {
     /// Whether any traffic that the target concerns is offered.
     pub(crate) applies: bool,
     pub(crate) mean: Option<MeanEstimate>,
+    pub(crate) censoring: Censoring,
     pub(crate) verdict: TargetVerdict,
     /// The distance from the limit on the passing side, relative to what the target allows.
     pub(crate) slack: f64,

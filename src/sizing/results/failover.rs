@@ -7,7 +7,7 @@ use crate::base::statistics::interval::MeanEstimate;
 use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::lateness::LateLimits;
-use crate::record::outage_means::OutageMeans;
+use crate::record::outage_means::{Censoring, OutageMeans};
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
 
@@ -265,11 +265,10 @@ pub(crate) struct Impact {
     /// If service stops and resumes during the outage, the fraction that stays cut off.
     pub(crate) cut_off_at_end: f64,
     pub(crate) peak_backlog: MeanEstimate,
-    /// The seconds from the repair until the backlog is gone. `None` if any run ends
-    /// before that, because a mean of the other runs would be too low.
+    /// The seconds from the repair until the backlog is gone. `None` if it never is in some run, because a mean
+    /// of the other runs would be too low.
     pub(crate) recovery: Option<MeanEstimate>,
-    /// The number of runs that end before the backlog has cleared.
-    pub(crate) uncleared_runs: u32,
+    pub(crate) recovery_censoring: Censoring,
     /// `None` if nothing fails.
     pub(crate) account: Option<OutageMeans>,
     /// The mean backlog in equal intervals of [`FailoverFindings::measured`].
@@ -282,6 +281,11 @@ pub(crate) struct Impact {
 }
 
 impl Impact {
+    /// Returns the number of runs that reach their length before the backlog is gone.
+    pub(crate) const fn uncleared_runs(&self) -> usize {
+        self.recovery_censoring.never + self.recovery_censoring.lower_bounds
+    }
+
     pub(crate) const fn stops_service(&self) -> bool {
         !self.stopped.is_empty()
     }

@@ -12,7 +12,6 @@ use crate::migrate::golden::{digested_outcome, is_redefined, upgrade_line};
 use crate::record::Results;
 use crate::record::metrics::MetricValue;
 use crate::record::revision::REVISION;
-use crate::record::service::if_known;
 use crate::scenario::Scenario;
 use crate::simulation::{Observer, Outcome, Settlement, TraceEvent};
 use crate::verify::letters;
@@ -104,7 +103,7 @@ fn str_pairs(metrics: &[(String, String)]) -> impl Iterator<Item = (&str, &str)>
 
 /// Returns a metric's name and formatted value, or `None` if it has no value.
 fn format_metric(MetricValue { name, unit, value }: MetricValue) -> Option<(String, String)> {
-    let Some(value) = if_known(value?) else { return Some((name, "never".to_owned())) };
+    let value = value?;
     let scientific = format!("{value:.*e}", SIGNIFICANT_DIGITS - 1);
     let exponent = scientific.split_once('e').and_then(|(_, exponent)| exponent.parse().ok());
     let decimals = (SIGNIFICANT_DIGITS as i32 - 1 - exponent.unwrap_or(0)).clamp(0, 12) as usize;

@@ -9,6 +9,7 @@ use super::releases::{
     REPLAY_COMMAND, ReleaseFiles, commands_with_saved_answers, contents_of, passed_checks,
     saved_answer,
 };
+use crate::support::folders::read_table;
 
 const RELEASE: &str = "da12d7c2";
 
@@ -73,20 +74,56 @@ fn folders_give_their_saved_answers_without_further_runs() {
 #[test]
 fn folders_are_merged_to_the_same_tables() {
     let files = ReleaseFiles::new(RELEASE);
-    for (folder, table, exit_code) in [
-        ("study", "runs.csv", 0),
-        ("two-files", "summary.csv", 0),
-        ("outage-study", "runs.csv", 0),
-        ("outage-study", "summary.csv", 0),
-        ("two-designs", "failures.csv", 1),
-        ("outage-failover", "failures.csv", 1),
+    for (folder, table) in [
+        ("study", "runs.csv"),
+        ("two-files", "summary.csv"),
+        ("outage-study", "runs.csv"),
+        ("outage-study", "summary.csv"),
     ] {
         let name = format!("{folder}/data/{table}");
-        let original = files.read(&name);
+        let original = read_table(&files.path(&name));
         fs::remove_file(files.path(&name)).unwrap();
-        files.faxsim(&format!("merge {folder}"), exit_code);
-        assert_eq!(files.read(&name), original, "{name}");
+        files.faxsim(&format!("merge {folder}"), 0);
+        // Today's `summary.csv` has further columns, and further rows for the outages.
+        let mut merged = read_table(&files.path(&name));
+        if table == "summary.csv" {
+            merged.truncate(original.len());
+            for row in &mut merged {
+                row.retain(|column, _| original[0].contains_key(column));
+            }
+        }
+        assert_eq!(merged, original, "{name}");
     }
+}
+
+/// Their runs are of another model revision, so `merge` shows the saved answer.
+#[test]
+fn folders_of_failover_keep_their_verdicts_and_files() {
+    let files = ReleaseFiles::new(RELEASE);
+    for folder in ["two-designs", "outage-failover"] {
+        let original = contents_of(&files.path(folder));
+        files.faxsim(&format!("merge {folder}"), 1);
+        assert!(contents_of(&files.path(folder)) == original, "{folder} has changed");
+    }
+}
+
+#[test]
+fn time_that_never_came_is_a_missing_value_with_a_count() {
+    let files = ReleaseFiles::new(RELEASE);
+    let name = "outage-study/.faxsim/journal-0-of-1.csv";
+    let mut lines: Vec<_> = files.read(name).lines().map(str::to_owned).collect();
+    let (_, metrics) = lines[0].split_once("metrics,").unwrap();
+    let column = metrics.split(',').position(|metric| metric == "recovery_time").unwrap();
+    // A line starts with its variation and replication. That release stored "never" as this number.
+    let mut cells: Vec<_> = lines[1].split(',').collect();
+    cells[2 + column] = "1000000000000000000000000000000";
+    lines[1] = cells.join(",");
+    fs::write(files.path(name), lines.join("\n") + "\n").unwrap();
+
+    let study = leading_json(&files.faxsim("merge outage-study --format json", 0));
+    let recovery = &study["outages"][0]["metrics"]["recovery_time"];
+    assert_eq!([&recovery["replications"], &recovery["never_runs"]], [2, 1]);
+    assert!(recovery["mean"].as_f64() < Some(3_600.0), "{recovery}");
 }
 
 /// Parses the JSON with which `printed` starts. Notes may follow it.

@@ -24,7 +24,6 @@ pub(crate) fn repository() -> &'static Path {
 pub(crate) fn rows_without_outages(answer: &str) -> usize {
     let lines: Vec<_> = answer.lines().collect();
     let blocks = lines.split(|line| line.trim().is_empty());
-    let outages =
-        blocks.filter(|block| block.first().is_some_and(|line| line.starts_with("Outages")));
+    let outages = blocks.filter(|block| block.iter().any(|line| line.contains("backlog gone")));
     lines.len() - outages.map(|block| block.len() + 1).sum::<usize>()
 }

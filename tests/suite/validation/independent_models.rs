@@ -110,11 +110,11 @@ fn comparison_of_messages_notices_planted_bugs() {
 }
 
 #[test]
-fn accounts_of_overlapping_outages_equal_a_recount_of_the_trace() {
+fn groups_of_an_outage_equal_a_recount_of_the_trace() {
     if !is_installed("python3") {
         return;
     }
-    let arguments = [first_seed(1), quick_or_full(4, 100)].map(|number| number.to_string());
+    let arguments = [first_seed(1), quick_or_full(12, 100)].map(|number| number.to_string());
     let output = compare("tests/references/outage_recount.py", &[&arguments[0], &arguments[1]]);
     assert!(output.status.success(), "{}", text(&output));
     let seen: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();

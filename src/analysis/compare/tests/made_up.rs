@@ -81,12 +81,17 @@ impl Means {
             | "takeovers" => 0.0,
             "outage.count" => self.outage_seconds.and(Some(1.0))?,
             "outage.service_back_after" => self.outage_seconds? * factor,
+            "outage.sent_by_peers" => count(40_000.0 / self.outage_seconds?),
+            "outage.delayed" => count(self.outage_seconds? / 30.0),
+            "outage.late" => count(self.outage_seconds? / 300.0),
             "outage.held" => self.outage_seconds.and(Some(count(6.0)))?,
             "outage.in_call" => self.outage_seconds.and(Some(2.0))?,
             "outage.waited_for_repair" => count(self.outage_seconds? / 900.0),
             "outage.held_undelivered" => self.outage_seconds.and(Some(0.0))?,
             "outage.during" => self.outage_seconds.and(Some(count(120.0)))?,
-            "outage.during_undelivered" => self.outage_seconds.and(Some(failed))?,
+            "outage.undelivered" | "outage.during_undelivered" => {
+                self.outage_seconds.and(Some(failed))?
+            }
             "recovery_time" => self.outage_seconds? * factor / 4.0,
             _ => return None,
         })

@@ -188,7 +188,7 @@ fn advice(site: &LoadedScenario, Results { record }: &Results) -> Vec<Vec<String
     }
     let assumptions = site.scenario.configured_policy().assumptions();
     let has_trapped_faxes = record.outage_accounts.iter().any(|account| {
-        matches!(account.component.part, Part::Server(_) | Part::Disk(_))
+        account.failed.parts().any(|part| matches!(part, Part::Server(_) | Part::Disk(_)))
             && account.waited_for_repair + account.total(|tally| tally.lost) > 0
     });
     let has_mirror = servers.len() - site.scenario.standbys.len() > 1;

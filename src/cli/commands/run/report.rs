@@ -15,6 +15,7 @@ use crate::report::busy_calls::CallMetricNames;
 use crate::report::format;
 use crate::report::origin::Command;
 use crate::report::outage::picture::OutagePicture;
+use crate::report::outage::qualify;
 use crate::report::page::run::{self, ExpectationResult, RunReport};
 use crate::report::page::{self, FILE};
 use crate::scenario::Scenario;
@@ -91,9 +92,12 @@ fn evaluate_expectations(scenario: &Scenario, results: &Results) -> Vec<Expectat
     let evaluated = claims.map(|claim| {
         let value = expect::find_metric_value(claim, &values);
         let evaluation = expect::evaluate(claim, false, &[(results.record.seed, value)]);
+        let censoring = expect::find_censoring(claim, &values);
+        let evaluation = evaluation.with_censoring(claim, censoring);
         let format_value =
             |it| format::value_against_limit(it, claim.unit, claim.limit, &claim.limit_text);
-        let mut observed = value.map_or_else(|| "no value".to_owned(), format_value);
+        let mut observed =
+            qualify(value.map(format_value), censoring).unwrap_or_else(|| "no value".to_owned());
         if let Some(call_metrics) = CallMetricNames::for_blocked_metric(&claim.measure, scenario) {
             observed += &call_metrics
                 .counts_in_run(&values)

@@ -17,7 +17,6 @@ use crate::record::metrics::{self, Better, MAX_LEFT_OUT, MetricSpec};
 use crate::record::metrics::{Statistic, Subject};
 use crate::record::ranking::{RankedStudy, Ranking};
 use crate::record::run_details::RunDetails;
-use crate::record::service::is_unrecovered;
 use crate::record::study::StudyMetric;
 use crate::record::sweep_ranges::SweepRanges;
 use crate::report::chart::axis::ValueAxis;
@@ -210,9 +209,7 @@ impl StudyCharts<'_> {
 
     fn point(&self, at: FindingIndex, unit: DisplayUnit) -> Option<[f64; 3]> {
         let mean = self.study.table.get(at).mean?;
-        let is_known =
-            self.study.table.plan.metrics[at[2]].unit != "s" || !is_unrecovered(mean.value);
-        is_known.then(|| with_bounds(mean.value, mean.interval, unit).map(|value| value.max(0.0)))
+        Some(with_bounds(mean.value, mean.interval, unit).map(|value| value.max(0.0)))
     }
 
     fn exact(&self, [variation, _, metric]: FindingIndex, unit: DisplayUnit) -> Option<f64> {

@@ -4,6 +4,7 @@
 use super::judge::{Evidence, Judge};
 use super::run_limit::RunLimit;
 use crate::analysis::experiment::run_source::{CaseRun, Extent, RunSource};
+use crate::record::outage_means::Censoring;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 use crate::sizing::cases::criteria::{Criteria, TargetCheck};
@@ -375,6 +376,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
             days: self.criteria.sampled_days(check, runs.len()),
             has_random_surges: self.criteria.has_random_surges,
             are_most_undelivered: self.criteria.checks[check].are_most_undelivered(runs),
+            censoring: self.criteria.checks[check].censoring(runs),
             is_minor: self.criteria.checks[check].is_minor,
         }
     }
@@ -464,6 +466,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
                 },
                 applies: false,
                 mean: None,
+                censoring: Censoring::default(),
                 verdict: TargetVerdict::Undecided,
                 slack: 0.0,
                 margin: None,
@@ -477,6 +480,7 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
                 result = TargetResult {
                     applies: true,
                     mean: evidence.reported_mean(),
+                    censoring: evidence.censoring,
                     verdict: self.verdicts[case][check],
                     slack: evidence.slack(),
                     margin: self.judge.margin(&evidence),

@@ -7,6 +7,7 @@ use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstima
 use crate::base::statistics::moments::Moments;
 use crate::base::statistics::significance::{self, Difference, PairedVerdict};
 use crate::record::metrics;
+use crate::record::outage_means::Censoring;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::verdict::{is_extreme_limit, met_if};
 use crate::scenario::{Comparison, MetricClaim};
@@ -93,16 +94,20 @@ pub(super) struct Evidence<'c> {
     pub(super) has_random_surges: bool,
     /// Whether the check is of a time per fax, but most faxes never arrive.
     pub(super) are_most_undelivered: bool,
+    pub(super) censoring: Censoring,
     /// Whether the target is also judged at a time with far more faxes.
     pub(super) is_minor: bool,
 }
 
 impl Evidence<'_> {
+    /// Returns whether the check is of a time that is beyond every limit, whatever its mean.
+    const fn is_unbounded(&self) -> bool {
+        self.are_most_undelivered || self.censoring.never > 0 && self.claim.is_upper_bound()
+    }
+
     pub(super) fn reported_mean(&self) -> Option<MeanEstimate> {
-        let mean = self
-            .estimate
-            .at_confidence(DEFAULT_CONFIDENCE)
-            .filter(|_| !self.are_most_undelivered)?;
+        let mean =
+            self.estimate.at_confidence(DEFAULT_CONFIDENCE).filter(|_| !self.is_unbounded())?;
         Some(if self.is_exact { mean.without_error() } else { mean })
     }
 
@@ -189,7 +194,7 @@ impl Evidence<'_> {
     /// Returns the distance from the limit on the passing side, relative to what the target allows,
     /// so that different targets can be compared.
     pub(super) fn slack(&self) -> f64 {
-        if self.are_most_undelivered {
+        if self.is_unbounded() {
             return -1.0;
         }
         let excess = self.estimate.value().map_or(0.0, |value| value - self.claim.limit);
@@ -274,7 +279,7 @@ impl Judge {
     /// Tests the estimate against its limit. A pass stays undecided while the runs contain too few
     /// calls or faxes (see `MIN_EXPECTED_FAILURES`) or too few days (see `MIN_DAYS`).
     pub(super) fn verdict(self, evidence: &Evidence<'_>) -> TargetVerdict {
-        if evidence.are_most_undelivered {
+        if evidence.is_unbounded() {
             return TargetVerdict::No;
         }
         if let Some(value) = evidence.estimate.value().filter(|_| evidence.is_exact) {
@@ -322,7 +327,7 @@ impl Judge {
     pub(super) fn wants_runs(self, evidence: &Evidence<'_>) -> bool {
         if evidence.is_exact {
             // Any value decides it at the next checkpoint.
-            return evidence.estimate.value().is_some() || evidence.are_most_undelivered;
+            return evidence.estimate.value().is_some() || evidence.is_unbounded();
         }
         let judge = self.for_check(evidence);
         let is_futile = evidence.outlook.is_some_and(|outlook| {

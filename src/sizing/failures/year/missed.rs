@@ -7,7 +7,7 @@ use crate::analysis::experiment::run_source::{KeyedRun, Measured, ShouldContinue
 use crate::base::engine::{RandomStream, RandomStreams};
 use crate::base::statistics::interval::{self, DEFAULT_CONFIDENCE, Interval};
 use crate::base::units::{Span, Time};
-use crate::record::service::is_unrecovered;
+use crate::record::outage_account::OutageTime;
 use crate::scenario::calendar::{DAY, Moment, WEEK};
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::{Arrivals, Fault, FaultSchedule, RateStage, Scenario};
@@ -186,7 +186,10 @@ impl KeyedRun for YearRun<'_> {
         let jobs = results.record.jobs();
         Ok((
             (jobs.rejected + jobs.failed + jobs.lost) as f64,
-            is_unrecovered(results.record.service.recovery_time),
+            !matches!(
+                results.record.service.outages.backlog_gone_after,
+                OutageTime::Exact(_) | OutageTime::Undefined
+            ),
         ))
     }
 }

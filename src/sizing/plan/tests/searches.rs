@@ -415,8 +415,9 @@ fn unequal_servers_get_sizes_that_are_enough_and_not_wasteful() {
             let lost = loads[0] * erlang_b(east, loads[0]) + loads[1] * erlang_b(west, loads[1]);
             lost / (loads[0] + loads[1])
         };
-        let found = minimum(&plan_from(&ErlangRuns::new(seed), &site, &request_for(LIMIT)));
-        let Some(&[east, west]) = found.as_deref() else { panic!("{found:?}\n{site}") };
+        let plan = plan_from(&ErlangRuns::new(seed), &site, &request_for(LIMIT));
+        let found = minimum(&plan);
+        let Some(&[east, west]) = found.as_deref() else { panic!("{}\n{site}", plan.to_json()) };
         assert!(blocking(east, west) <= LIMIT, "{found:?}\n{site}");
         assert!(
             blocking(east - 2, west).min(blocking(east, west - 2)) > LIMIT,

@@ -9,6 +9,7 @@ use crate::record::metrics;
 use crate::record::metrics::Subject;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, spell_out_span};
+use crate::report::outage::{describe_censoring, qualify};
 use crate::report::screen::numbers::{self, Rounding};
 use crate::sizing::results::capacity::{ServiceTarget, TargetResult};
 
@@ -257,10 +258,24 @@ impl TargetResult {
         let ServiceTarget { metric, text, .. } = &self.target;
         let labels = TargetLabels { is_value_inverted: false, ..TargetLabels::new(&self.target) };
         let name = self.participle().unwrap_or_else(|| metric.clone());
-        if self.mean.is_none() && self.verdict == TargetVerdict::No {
-            return Some(format!("{name}: most never arrive ({text})"));
+        let value = self.mean.map(|mean| labels.format_value(&self.target, mean.value));
+        match self.qualified(value) {
+            Some(value) => Some(format!("{name} {value} ({text})")),
+            None if self.verdict == TargetVerdict::No => {
+                Some(format!("{name}: most never arrive ({text})"))
+            }
+            None => None,
         }
-        Some(format!("{name} {} ({text})", labels.format_value(&self.target, self.mean?.value)))
+    }
+
+    /// Adds to a formatted `value` in how many runs it is not known exactly, or says that in its place.
+    fn qualified(&self, value: Option<String>) -> Option<String> {
+        let has_value = value.is_some();
+        let text = qualify(value, self.censoring)?;
+        Some(match describe_censoring(self.censoring) {
+            Some(counts) if has_value => format!("{text}, {counts}"),
+            counts => counts.unwrap_or(text),
+        })
     }
 
     /// Returns the words that follow the value of a usual target, such as "sent in 10 min".
@@ -276,6 +291,10 @@ impl TargetResult {
 
     /// Formats the value with as few digits as its interval and its limit allow.
     pub(crate) fn short_value(&self) -> Option<String> {
+        self.qualified(self.short_mean())
+    }
+
+    fn short_mean(&self) -> Option<String> {
         let ServiceTarget { metric, unit, is_upper_bound, limit, text } = &self.target;
         let mean = self.mean?;
         let margin = numbers::margin(mean);

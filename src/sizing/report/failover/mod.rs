@@ -450,9 +450,14 @@ pub(super) fn notes(findings: &FailoverFindings) -> Vec<String> {
                 .to_owned(),
         );
     }
-    if failures.iter().any(|it| it.impact.recovery.is_none()) {
-        notes
-            .push("To see when a backlog clears, simulate longer with --set length=...".to_owned());
+    let censorings = failures.iter().map(|failure| failure.impact.recovery_censoring);
+    if let Some(worst) = censorings.max_by_key(|censoring| censoring.lower_bounds)
+        && worst.lower_bounds > 0
+    {
+        notes.push(format!(
+            "\"At least\" marks a backlog that outlasted up to {} of {} runs; simulate longer with --set length=...",
+            worst.lower_bounds, worst.runs
+        ));
     }
     if failures.iter().any(|it| it.impact.cut_off > 0.0 && it.impact.service_stop == 0.0) {
         let note = "\"Cut off\" is the share of the site's usual traffic that has no way through during the outage.";

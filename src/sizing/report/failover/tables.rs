@@ -55,7 +55,7 @@ pub(super) fn has_fewer_undelivered_than_lost(findings: &FailoverFindings) -> bo
 
 fn leaves_unfinished(impact: &Impact) -> bool {
     let unfinished = &impact.faxes.unfinished;
-    is_above_zero(unfinished) || impact.recovery.is_none() && unfinished.value > 0.0
+    is_above_zero(unfinished) || impact.uncleared_runs() > 0 && unfinished.value > 0.0
 }
 
 pub(crate) fn service(impact: &Impact) -> String {
@@ -74,11 +74,15 @@ pub(crate) fn service(impact: &Impact) -> String {
 }
 
 fn recovery(impact: &Impact) -> String {
-    match impact.recovery.map(|it| it.value) {
-        None => "not cleared by the end".to_owned(),
-        Some(..1.0) => "at once".to_owned(),
-        Some(seconds @ ..60.0) => format::short_span(seconds.round()),
-        Some(seconds) => format::short_span((seconds / 60.0).round() * 60.0),
+    let Some(MeanEstimate { value: seconds, .. }) = impact.recovery else {
+        return "never".to_owned();
+    };
+    let rounded = if seconds < 60.0 { seconds.round() } else { (seconds / 60.0).round() * 60.0 };
+    match impact.recovery_censoring.lower_bounds {
+        0 if seconds < 1.0 => "at once".to_owned(),
+        0 => format::short_span(rounded),
+        _ if seconds < 1.0 => "at least 0 s".to_owned(),
+        _ => format!("at least {}", format::short_span(rounded)),
     }
 }
 

@@ -95,7 +95,7 @@ struct ImpactJson<'a> {
     #[serde(flatten)]
     faxes: ByCount<f64>,
     peak_backlog: f64,
-    /// Null if the backlog is not cleared by the end, which happened in `uncleared_runs`.
+    /// Null if the backlog is never gone in some run. It is a lower bound if there are `uncleared_runs`.
     recovery_s: Option<f64>,
     intervals: IntervalsJson,
     /// The outage that these figures describe: the worst, if several times are tried.
@@ -105,7 +105,8 @@ struct ImpactJson<'a> {
     /// The faxes that are not offered because their clients are down, at the outage time with the most.
     not_submitted: f64,
     moved_numbers: Vec<MovedNumberJson<'a>>,
-    uncleared_runs: u32,
+    /// The runs that reached their length before the backlog was gone.
+    uncleared_runs: usize,
     /// Whether a whole direction stops throughout the outage.
     single_point: bool,
     /// The directions that stop.
@@ -427,7 +428,7 @@ fn impact_json(impact: &Impact) -> ImpactJson<'_> {
         moved_numbers: moved_numbers
             .map(|it| MovedNumberJson { number: &it.number, trunk: &it.trunk })
             .collect(),
-        uncleared_runs: impact.uncleared_runs,
+        uncleared_runs: impact.uncleared_runs(),
         single_point: impact.stops_service(),
         stopped: impact.stopped.iter().map(|direction| direction.name()).collect(),
         downtime_s: round_portably(impact.service_stop),

@@ -8,7 +8,7 @@ use super::situation::{
 };
 use crate::record::revision::REVISION;
 use crate::record::sizing::{Sizing, SizingTrial, TargetVerdict};
-use crate::report::json::{Keyed, bounds, metric_value, round_portably};
+use crate::report::json::{Keyed, bounds, round_portably};
 use crate::sizing::report::capacity::advice::describe_changes;
 use crate::sizing::report::capacity::{designs, verdict};
 use crate::sizing::results::capacity::{
@@ -316,7 +316,7 @@ fn trial_json(trial: &SizingTrial) -> TrialJson<'_> {
         value: &trial.value,
         target: &trial.target,
         verdict: verdict_name(trial.met),
-        mean: trial.mean.and_then(|it| metric_value(it.value)),
+        mean: trial.mean.map(|it| round_portably(it.value)),
         interval: bounds(trial.mean.and_then(|it| it.interval)),
         runs: trial.mean.map_or(0, |it| it.count),
     }

@@ -6,7 +6,7 @@ use crate::record::findings::Component;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
-use crate::report::json::{Keyed, bounds, estimator_name, metric_value, round_portably};
+use crate::report::json::{CensoringJson, Keyed, bounds, estimator_name, round_portably};
 use crate::sizing::report::capacity::describe_change;
 use crate::sizing::results::capacity::{
     Assessment, BlindSpot, Bottleneck, CapacityPlan, Counter, FailedParts, Headroom, OutageSubject,
@@ -89,6 +89,8 @@ pub(super) struct TargetJson<'a> {
     estimator: &'static str,
     /// The runs with a value.
     runs: usize,
+    #[serde(flatten)]
+    censoring: CensoringJson,
 }
 
 #[derive(Serialize)]
@@ -270,12 +272,13 @@ pub(super) fn target_json(result: &TargetResult) -> TargetJson<'_> {
         metric: &result.metric,
         window_s: result.window.map(window_json),
         worst_case: failed_parts_json(result.failed_part.as_ref()),
-        mean: result.mean.and_then(|it| metric_value(it.value)),
+        mean: result.mean.map(|it| round_portably(it.value)),
         interval: bounds(result.mean.and_then(|it| it.interval)),
-        margin: result.margin.and_then(metric_value),
+        margin: result.margin.map(round_portably),
         limit: result.target.limit,
         estimator: estimator_name(&result.metric),
         runs: result.mean.map_or(0, |mean| mean.count),
+        censoring: result.censoring.into(),
     }
 }
 

@@ -7,7 +7,7 @@ use serde_json::Value as Json;
 use tempfile::TempDir;
 
 use super::{lines_naming, numbers};
-use crate::support::folders::read_table;
+use crate::support::folders::{Row, read_table};
 use crate::support::programs::faxsim;
 
 /// The main server fails five minutes after a batch.
@@ -38,15 +38,18 @@ fn rows(text: &str) -> Vec<Vec<f64>> {
     text.lines().map(numbers).collect()
 }
 
+fn is_sent_by_peer(fax: &Row) -> bool {
+    let is_member = !["", "others"].contains(&&*fax["outage_group"]);
+    is_member && fax["direction"] == "outgoing" && fax["handled_by"] == "lab"
+}
+
 #[test]
 fn screen_tables_and_page_of_a_run_tell_the_same_account() {
     let folder = folder_with_site();
     let text = output(folder.path(), "run site.toml --report out");
-    for names in [
-        &["main", "1 h", "Mon 10:00"][..],
-        &["10:00:30", "30 s"],
-        &["`--set settings.hardened.copies=2`"],
-    ] {
+    for names in
+        [&["main", "1 h", "Mon 10:00"][..], &["30 s"], &["`--set settings.hardened.copies=2`"]]
+    {
         assert_eq!(lines_naming(&text, names).len(), 1, "{names:?}: {text}");
     }
 
@@ -56,6 +59,14 @@ fn screen_tables_and_page_of_a_run_tell_the_same_account() {
     let faxes = read_table(&folder.path().join("out/data/faxes.csv"));
     let columns = ["part", "down_s", "up_s", "service_back_after_s"];
     assert_eq!(columns.map(|column| &outage[column]), ["main", "3600", "7200", "30"]);
+    for (column, count) in [
+        ("late", faxes.iter().filter(|fax| fax["late"] == "true").count()),
+        ("sent_by_peers", faxes.iter().filter(|fax| is_sent_by_peer(fax)).count()),
+    ] {
+        assert_eq!(outage[column], count.to_string());
+        assert!(rows(&text).contains(&vec![count as f64]), "{column}: {text}");
+    }
+    let text = output(folder.path(), "run site.toml --all --causes none");
     for group in ["waiting", "in_call", "during_outgoing"] {
         let count = faxes.iter().filter(|fax| fax["outage_group"] == group).count();
         assert_eq!(outage[group], count.to_string());
@@ -77,18 +88,18 @@ fn comparison_shows_the_means_of_the_accounts() {
     // Under both policies, service is back after the `failover-time`.
     assert!(rows(&text).contains(&vec![30.0, 30.0]), "{text}");
 
-    let mut held = 0.0;
+    let mut delayed = 0.0;
     for seed in 1..=3 {
         let json = output(
             folder.path(),
             &format!("run site.toml --policy conventional --seed {seed} --json --causes none"),
         );
-        held += serde_json::from_str::<Json>(&json).unwrap()["metrics"]["outage.held"]
+        delayed += serde_json::from_str::<Json>(&json).unwrap()["metrics"]["outage.delayed"]
             .as_f64()
             .unwrap();
     }
-    let mean_held = format!(" {:.0} ±", held / 3.0);
-    assert!(text.contains(&mean_held), "{mean_held}: {text}");
+    let mean_delayed = format!(" {:.0} ±", delayed / 3.0);
+    assert!(text.contains(&mean_delayed), "{mean_delayed}: {text}");
     let accounts = read_table(&folder.path().join("out/data/outages.csv"));
     let noticers: Vec<_> =
         accounts.iter().map(|row| [&row["policy"], &row["noticed_by"]]).collect();

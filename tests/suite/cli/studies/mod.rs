@@ -6,6 +6,7 @@ mod cluster;
 mod compare;
 mod figures;
 mod oracle;
+mod outages;
 mod page;
 mod ranking;
 mod regressions;

@@ -92,7 +92,10 @@ impl Study {
         let output = command.current_dir(repository()).output().unwrap();
         assert!(output.status.success(), "{output:?}");
         let mut reader = csv::Reader::from_reader(output.stdout.as_slice());
-        let rows: Vec<Row> = reader.deserialize().map(Result::unwrap).collect();
+        let mut rows: Vec<Row> = reader.deserialize().map(Result::unwrap).collect();
+        // The account of an outage follows the study's own metric.
+        let metric = rows[0]["metric"].clone();
+        rows.retain(|row| row["metric"] == metric);
         let mut curves = Vec::new();
         for value in self.curves {
             let own_rows = rows.iter().filter(|row| row[self.curve_column] == *value);

@@ -75,3 +75,36 @@ fn undeclared_load_sharing_is_reported() {
     }
     assert!(!output_without_declaration("run site.toml --set policy=hardened").contains("declare"));
 }
+
+/// It declares that it hands faxes to the next server, and never does.
+const IDLE_NODE: &str = r#"
+import json, sys
+for line in sys.stdin:
+    request = json.loads(line)
+    hello = {"version": 1, "spooler": True, "inputs": ["fax-blocked"], "state": 0, "load_sharing": {"peers": "proxy"}}
+    reply = hello if request["type"] == "hello" else {"outputs": [], "state": 0}
+    print(json.dumps({"id": request["id"], **reply}), flush=True)
+"#;
+
+#[test]
+fn node_that_hands_no_fax_over_has_no_service_until_the_repair() {
+    if !tools::is_installed("python3") {
+        return;
+    }
+    let folder = tempfile::tempdir().expect("a temporary folder can be created");
+    let site = "length = '2 h'\nservers.s.count = 2\nclients.pc.server = 's1'\ntraffic = [{ interval = '5 min' }]\n\
+        faults = [{ part = 's1.modem', at = '61 min', repair-after = '30 min' }]\n";
+    fs::write(folder.path().join("site.toml"), site).expect("the folder is writable");
+    fs::write(folder.path().join("node.py"), IDLE_NODE).expect("the folder is writable");
+    let output = programs::faxsim()
+        .current_dir(folder.path())
+        .args(["run", "site.toml", "--json", "--policy", "idle", "--node", "idle=python3 node.py"])
+        .output()
+        .expect("the program starts");
+    let run: serde_json::Value = serde_json::from_slice(&output.stdout).expect("it prints JSON");
+    let figures = ["outage.service_back_after", "downtime", "availability"];
+    assert_eq!(
+        figures.map(|name| run["metrics"][name].as_f64()),
+        [1_800.0, 1_800.0, 0.75].map(Some)
+    );
+}

@@ -118,7 +118,10 @@ fn asking_one_of_two_peers_once_halves_the_service() {
         )
     };
     assert_eq!(run(&site("patent/d-peers")).get("availability.weighted"), 0.75);
-    assert_eq!(run(&site("hardened/d-peers")).get("availability.weighted"), 1.0);
+    // `hardened` asks again, so the model lets every fax through. But some wait minutes for the right peer.
+    let hardened = site("hardened/d-peers");
+    assert_eq!(run(&format!("load = 0.000001\n{hardened}")).get("availability.weighted"), 1.0);
+    assert!((0.5..1.0).contains(&run(&hardened).get("availability.weighted")));
 }
 
 /// Two servers, each with its own number and a half of the inbound faxes.

@@ -7,6 +7,7 @@ mod key_coverage;
 mod outage_accounts;
 mod overflow;
 mod recovery;
+mod twins;
 
 use faxsim::internals::engine::{RandomStream, RandomStreams};
 use faxsim::scenario::{self, Overrides};

@@ -3,10 +3,7 @@
 use faxsim::simulation::{Observer, TraceEvent};
 use faxsim::units::Time;
 
-use super::{fault, observe, pick, run, stream};
-
-/// Longer than any run.
-const CENTURY: f64 = 36_525.0 * 86_400.0;
+use super::{Metrics, fault, observe, pick, run, stream};
 
 /// Returns an outbound site whose calls take two minutes, so that a line sends 30 faxes an hour.
 fn site(header: &str, lines: u32, arrivals: &str) -> String {
@@ -21,18 +18,6 @@ fn site(header: &str, lines: u32, arrivals: &str) -> String {
 /// Follows the number of faxes that have been offered and not yet dialled.
 #[derive(Default)]
 struct Undialled(Vec<(f64, u32)>);
-
-/// Collects the times at which each fax is offered and ends.
-#[derive(Default)]
-struct Lifetimes(Vec<[f64; 2]>);
-
-impl Observer for Lifetimes {
-    fn see(&mut self, now: Time, event: &TraceEvent) {
-        if let TraceEvent::Settled(fax) = event {
-            self.0.push([fax.arrived, now].map(Time::as_secs_f64));
-        }
-    }
-}
 
 impl Observer for Undialled {
     fn see(&mut self, now: Time, event: &TraceEvent) {
@@ -49,23 +34,21 @@ impl Observer for Undialled {
 fn backlog_and_recovery_follow_the_fluid_model() {
     for seed in 0..20 {
         let random = &mut stream(seed);
-        let (lines, minutes) = (2 + random.below(5), 40 + random.below(80));
+        let (lines, minutes) = (2 + random.below(5), 120 + random.below(120));
         let capacity = f64::from(lines) * 30.0;
-        let rate = capacity * (0.3 + 0.5 * random.unit_open());
+        let rate = capacity * (0.5 + 0.3 * random.unit_open());
         let arrivals = format!("interval = \"{:.3} s\"", 3_600.0 / rate);
         let part = pick(&["sip", "fax", "fax.modem", "fax.imaging"], random);
-        let text = site("length = \"14 h\"", lines, &arrivals) + &fault(part, 60, minutes);
+        let text = site("length = \"26 h\"", lines, &arrivals) + &fault(part, 60, minutes);
         let metrics = run(&text);
         let backlog = rate * f64::from(minutes) / 60.0;
-        // The queue is served in order, so later faxes do not delay the backlog.
-        let recovery = backlog / capacity * 3_600.0;
+        let recovery = backlog / (capacity - rate) * 3_600.0;
         // The fluid model ignores the calls in progress: those dropped by the failure, and those
         // that have left the backlog when it is cleared.
         let slack = f64::from(lines) + 2.0;
         let [peak, measured] = ["backlog.max", "recovery_time"].map(|name| metrics.get(name));
         assert!((peak - backlog).abs() <= slack, "{peak} for {backlog}\n{text}");
-        let time_slack = slack / capacity * 3_600.0 + 60.0;
-        assert!((measured - recovery).abs() <= time_slack, "{measured} for {recovery}\n{text}");
+        assert!((measured / recovery - 1.0).abs() <= 0.05, "{measured} for {recovery}\n{text}");
     }
 }
 
@@ -76,55 +59,83 @@ fn backlog_and_recovery_match_the_trace() {
         let stages =
             "stages = [{ at = \"0 s\", rate = \"0 /h\" }, { at = \"1 h\", rate = \"70 /h\" }]";
         let header = format!("seed = {seed}\nlength = \"9 h\"");
-        let mut observers = (Undialled::default(), Lifetimes::default());
+        let mut undialled = Undialled::default();
         let metrics =
-            observe(&(site(&header, 4, stages) + &fault("fax.imaging", 60, 60)), &mut observers);
-        let (undialled, lifetimes) = observers;
+            observe(&(site(&header, 4, stages) + &fault("fax.imaging", 60, 60)), &mut undialled);
         let peak = undialled.0.iter().map(|&(_, level)| level).max().expect("faxes were offered");
-        let of_outage = lifetimes.0.iter().filter(|[offered, _]| *offered < 7_200.0);
         assert_eq!(metrics.get("backlog.max"), f64::from(peak));
-        let recovery = of_outage.map(|[_, ended]| *ended).fold(0.0, f64::max) - 7_200.0;
-        assert!((metrics.get("recovery_time") - recovery).abs() < 1e-6);
+        let mut levels = undialled.0.iter();
+        let (emptied_at, _) = levels.find(|&&(at, level)| at > 7_200.0 && level == 0).unwrap();
+        // The last delayed faxes are then in their calls.
+        let rest = metrics.get("recovery_time") - (emptied_at - 7_200.0);
+        assert!((0.0..=120.001).contains(&rest), "seed {seed}: {rest}");
     }
 }
 
 #[test]
 fn busy_site_recovers_without_an_empty_queue() {
-    // A burst leaves a standing queue of 300 faxes, of which 290 are left at the failure. The outage adds
-    // 45, and four lines send these 335 in 10,050 s. The queue is empty only after 12 hours.
+    // A burst leaves a queue that shrinks by 30 faxes an hour, from 296 to 286 at the failure. With the 45 of the
+    // outage, it takes 4,800 s to get back to its mean of 291. The last of those faxes ends 8,850 s later, and the
+    // queue is empty only after 12 hours.
     let burst = "[[traffic]]\nat = \"0 s\"\nbatch = 300\nexpires-after = \"9 d\"\n";
     let text =
         site("length = \"6 h\"", 4, "interval = \"40 s\"") + burst + &fault("fax.modem", 20, 30);
     let recovery = run(&text).get("recovery_time");
-    assert!((recovery - 10_050.0).abs() < 700.0, "{recovery}");
+    assert!((recovery - 13_650.0).abs() < 700.0, "{recovery}");
 }
 
 #[test]
 fn mean_recovery_under_random_arrivals_is_near_the_fluid_value() {
-    // At 90 % utilisation, about 7 faxes are held. With the 54 of the outage, they take half an hour.
+    // At 90 % utilisation, the 54 faxes of the outage take 54 / (120 - 108) = 4.5 hours. The standard error of
+    // 30 runs is the root of 54 * 108 / 12^3 / 30, or 0.34 hours.
     let recoveries = (1..=30).map(|seed| {
         let header = format!("seed = {seed}\nlength = \"30 h\"");
         run(&(site(&header, 4, "rate = \"108 /h\"") + &fault("fax.modem", 240, 30)))
             .get("recovery_time")
     });
     let hours = recoveries.sum::<f64>() / 30.0 / 3_600.0;
-    assert!((0.4..0.65).contains(&hours), "{hours} h");
+    assert!((3.5..5.5).contains(&hours), "{hours} h");
+}
+
+/// Runs 90 faxes an hour for five hours.
+fn run_with(lines: u32, faults: &str) -> Metrics {
+    run(&(site("length = \"5 h\"", lines, "interval = \"40 s\"") + faults))
+}
+
+/// Returns the recovery time, and whether it is a lower bound and never comes.
+fn recovery_of(metrics: &Metrics) -> (Option<f64>, [bool; 2]) {
+    let flags = ["recovery_time.lower_bound", "recovery_time.never"];
+    (metrics.find("recovery_time"), flags.map(|flag| metrics.get(flag) > 0.0))
 }
 
 #[test]
-fn only_a_run_that_ends_impaired_never_recovers() {
-    let recovery = |lines, faults: &str| {
-        run(&(site("length = \"5 h\"", lines, "interval = \"40 s\"") + faults)).get("recovery_time")
-    };
-    assert!(recovery(4, &fault("sip", 220, 60)) > CENTURY, "the run ends too early");
-    assert!(recovery(9, &fault("sip", 290, 60)) > CENTURY, "the service is still down");
-    let dead_lines = fault("fax.line", 60, 999) + "lines = 2\n";
-    assert!(recovery(4, &dead_lines) > CENTURY, "the remaining lines cannot cope");
-    assert_eq!(recovery(9, &dead_lines), 0.0, "the remaining lines cope");
-    assert_eq!(recovery(2, ""), 0.0, "nothing fails");
-    // Seven lines send the 93 faxes of the second outage in 1,600 s.
-    let despite_dead_lines = recovery(9, &(dead_lines + &fault("fax.modem", 120, 60)));
-    assert!((despite_dead_lines - 1_600.0).abs() < 300.0, "{despite_dead_lines}");
+fn run_that_ends_before_the_recovery_gives_a_lower_bound() {
+    // By the end of the run, 120 faxes have been offered since the failure. They take an hour.
+    let (recovery, flags) = recovery_of(&run_with(4, &fault("fax.modem", 220, 60)));
+    assert!((recovery.unwrap() - 3_600.0).abs() < 300.0, "{recovery:?}");
+    assert_eq!(flags, [true, false]);
+
+    // The 15 faxes of the last ten minutes and the 3 dropped calls take two rounds of nine lines.
+    let metrics = run_with(9, &fault("fax.modem", 290, 60));
+    let (recovery, flags) = recovery_of(&metrics);
+    assert!((240.0..480.0).contains(&recovery.unwrap()), "{recovery:?}");
+    assert_eq!(flags, [true, false]);
+    assert_eq!(metrics.get("outage.service_back_after"), 3_600.0);
+}
+
+#[test]
+fn only_a_site_that_needs_a_part_without_a_repair_never_recovers() {
+    let for_good = |part: &str| format!("[[faults]]\npart = \"{part}\"\nat = \"1 h\"\n");
+    let dead_lines = for_good("fax.line") + "lines = 2\n";
+    let never = (None, [false, true]);
+    assert_eq!(recovery_of(&run_with(9, &for_good("fax.modem"))), never, "nothing is sent");
+    assert_eq!(recovery_of(&run_with(4, &dead_lines)), never, "two lines cannot cope");
+    assert_eq!(recovery_of(&run_with(9, &dead_lines)), (None, [false; 2]), "seven lines cope");
+    assert_eq!(recovery_of(&run_with(2, "")), (Some(0.0), [false; 2]), "nothing fails");
+    // Seven lines gain 120 faxes an hour on the 90 of the second outage.
+    let despite_dead_lines =
+        run_with(9, &(dead_lines + &fault("fax.modem", 120, 60))).get("recovery_time");
+    assert!((despite_dead_lines - 2_700.0).abs() < 300.0, "{despite_dead_lines}");
 }
 
 #[test]
@@ -153,7 +164,7 @@ fn earlier_failure_during_a_backlog_does_not_hide_a_recovery() {
         + burst
         + "[trunks.spare]\nchannels = 1\n"
         + &fault("fax.modem", 720, 60);
-    // The hour adds 90 faxes, and four lines send 120 an hour.
+    // The hour adds 90 faxes, and four lines gain 30 an hour.
     let hours = run(&(text + &fault("spare", 65, 9_999))).get("recovery_time") / 3_600.0;
-    assert!((0.65..0.9).contains(&hours), "{hours}");
+    assert!((2.5..3.5).contains(&hours), "{hours}");
 }

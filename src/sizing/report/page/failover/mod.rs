@@ -195,7 +195,7 @@ fn failure_card(rank: usize, failure: &FailureFinding, chart: &SvgChart, file: &
         p {
             (capitalise(&text::describe_harm(&failure.impact))) "."
             @if let Some(stop) = text::describe_stop(&failure.impact) { " " (stop) }
-            @if failure.impact.recovery.is_none() { " The backlog is not cleared by the end." }
+            @if failure.impact.uncleared_runs() > 0 { " The backlog is not cleared by the end." }
             @if !identical.is_empty() { " Stands for " (text::list(identical, text::MAX_LISTED)) " too." }
         }
         (chart.to_html())

@@ -28,15 +28,15 @@ fn run_reports_when_the_backlog_is_cleared() {
     let dir = TestDir::new(BACKLOG);
     let metrics = &dir.faxsim("run office.toml --json").json()["metrics"];
     let value = |name: &str| metrics[name].as_f64().expect("the metric has a value");
-    // Four lines send the 85 or so faxes of the outage at 120 an hour.
+    // Four lines gain 30 faxes an hour on the 85 or so of the outage.
     assert!((78.0..=90.0).contains(&value("backlog.max")), "{metrics}");
-    assert!((0.65..0.8).contains(&(value("recovery_time") / 3_600.0)), "{metrics}");
+    assert!((2.5..3.0).contains(&(value("recovery_time") / 3_600.0)), "{metrics}");
     assert!(
         (value("availability") - 0.9).abs() < 1e-9 && (value("downtime") - 3_600.0).abs() < 1e-6,
         "{metrics}"
     );
     let too_short = dir.run(["run", "office.toml", "--json", "--set", "length=200 min"]).json();
-    assert!(too_short["outage_accounts"][0]["backlog_gone_after_s"].is_null(), "{too_short}");
+    assert_eq!(too_short["outage_accounts"][0]["backlog_gone"], "lower_bound", "{too_short}");
 }
 
 #[test]
@@ -45,17 +45,25 @@ fn plan_finds_the_lines_that_clear_the_backlog_in_time() {
     let target = "recovery_time <= 1 h";
     let plan = dir.run(["plan", "office.toml", "--choose", "fax.lines=1..12", "--target", target]);
     let text = plan.expect_success();
-    // A line sends 30 of the 87 faxes in an hour.
-    assert!(text.contains("fax.lines = 3 is the minimum"), "{text}");
+    // Three lines keep up with new faxes, and each further one sends 30 of the 85 or so in an hour.
+    assert!(text.contains("fax.lines = 6 is the minimum"), "{text}");
 }
 
 #[test]
 fn expectations_on_a_backlog_that_never_clears_fail() {
     let expect = "\n[[expect]]\nthat = [\"availability >= 89 %\", \"recovery_time < 30 d\"]\n";
     TestDir::new(&format!("{BACKLOG}{expect}")).faxsim("test office.toml").expect_success();
-    let too_short = BACKLOG.replace("10 h", "200 min");
+    let for_good = BACKLOG.replace("repair-after = \"1 h\"", "");
     let expect = "\n[[expect]]\nthat = [\"recovery_time < 30 d\"]\n";
-    assert_eq!(TestDir::new(&(too_short + expect)).faxsim("test office.toml").code, 1);
+    assert_eq!(TestDir::new(&(for_good + expect)).faxsim("test office.toml").code, 1);
+}
+
+#[test]
+fn no_size_meets_a_limit_on_a_backlog_that_never_clears() {
+    let dir = TestDir::new(&BACKLOG.replace("repair-after = \"1 h\"", ""));
+    let target = "recovery_time <= 30 d";
+    let plan = dir.run(["plan", "office.toml", "--choose", "fax.lines=4..6", "--target", target]);
+    assert_eq!(plan.code, 1, "{}", plan.stdout);
 }
 
 #[test]

@@ -239,21 +239,23 @@ fn second_trunk_removes_the_single_point() {
 }
 
 #[test]
-fn backlog_clears_at_the_capacity_of_the_lines_or_is_said_not_to() {
+fn backlog_clears_at_the_spare_capacity_or_is_said_not_to() {
     let dir = TestDir::new(OUTBOUND).with_details();
     let options = "--replications|2|--part|sip|--at|09:00";
     let findings = failover(&dir, &format!("{options}|--json")).json();
     let trunk = failure(&findings, "sip");
-    // The lines send 120 faxes an hour.
+    // The lines send 120 faxes an hour, and 90 arrive.
     let (peak, hours) = (number(&trunk["peak_backlog"]), number(&trunk["recovery_s"]) / 3_600.0);
-    assert!((75.0..100.0).contains(&peak) && (hours - peak / 120.0).abs() < 0.1, "{trunk}");
+    assert!((75.0..100.0).contains(&peak) && (hours - peak / 30.0).abs() < 0.5, "{trunk}");
     let options = format!("{options}|--set|length=150 min");
     let findings = failover(&dir, &format!("{options}|--json")).json();
     let trunk = failure(&findings, "sip");
-    assert!(trunk["recovery_s"].is_null() && trunk["uncleared_runs"] == 2, "{trunk}");
+    // The lower bound is the time in which the lines send the faxes that the run has offered.
+    let hours = number(&trunk["recovery_s"]) / 3_600.0;
+    assert!((hours - (peak + 45.0) / 120.0).abs() < 0.2 && trunk["uncleared_runs"] == 2, "{trunk}");
     assert!((number(&trunk["unfinished"]) - (peak - 15.0)).abs() < 10.0, "{trunk}");
     let text = failover(&dir, &options).stdout;
-    assert!(text.contains("not cleared by the end") && text.contains("unfinished"), "{text}");
+    assert!(text.contains("at least") && text.contains("unfinished"), "{text}");
 }
 
 #[test]
