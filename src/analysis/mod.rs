@@ -64,7 +64,7 @@ impl Analysis {
         scenario::parse(name, text, &overrides(set)).map(Self::of_site)
     }
 
-    fn of_site(loaded: LoadedScenario) -> Self {
+    pub(crate) fn of_site(loaded: LoadedScenario) -> Self {
         let file = ComparedFile { name: file_name(loaded.file().name.as_ref()), loaded };
         Self::new(vec![file], Storage::default(), RunStore::new(None, Box::new(())))
     }

@@ -11,6 +11,7 @@
 
 use super::metrics::upgrade_name;
 use crate::record::metrics;
+use crate::record::run_row::{Cell, RunRow};
 
 const REVISION_LABEL: &str = "revision,";
 const METRICS_LABEL: &str = "metrics,";
@@ -74,13 +75,15 @@ pub(crate) fn missing_flags(revision: u32, stored: &[String]) -> Vec<(&'static s
 
 /// Puts the values of the [`missing_flags`] before those of a run, and removes the times that never came.
 /// A flag that is not raised has no value.
-pub(crate) fn add_flags(flags: &[(&str, usize)], values: &mut Vec<Option<f64>>) {
+pub(crate) fn add_flags(flags: &[(&str, usize)], row: &mut RunRow) {
     let mut added = Vec::new();
     for &(_, position) in flags {
-        let is_never = values[position].take_if(|seconds| *seconds >= NEVER_SECONDS).is_some();
-        added.push(is_never.then_some(1.0));
+        let is_never = row.numbers[position].take_if(|seconds| *seconds >= NEVER_SECONDS).is_some();
+        added.push(Cell::Number(is_never.then_some(1.0)));
     }
-    values.splice(0..0, added);
+    if !added.is_empty() {
+        *row = added.into_iter().chain(row.cells()).collect();
+    }
 }
 
 /// Returns the count that is closest to the weight of `metric`. Journals up to revision 5 have no weights.

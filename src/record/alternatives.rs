@@ -28,6 +28,9 @@ pub(crate) struct Focus {
     /// Those targets with their limits. A stored study may lack them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) limits: Vec<StudyTarget>,
+    /// In such a study, the metrics of `--metric +NAME`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) added: Vec<String>,
 }
 
 impl Focus {

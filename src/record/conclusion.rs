@@ -117,6 +117,8 @@ pub(crate) struct FindingsTable<'a> {
     pub(crate) targets: &'a [String],
     /// Those targets with their limits, if these are known.
     pub(crate) limits: &'a [StudyTarget],
+    /// The metrics that the user has added to the default ones.
+    pub(crate) added: &'a [String],
     /// The findings that leave out over [`MAX_LEFT_OUT`] of their faxes, in order, each with that
     /// fraction.
     pub(crate) partial: &'a [(FindingIndex, f64)],
@@ -196,6 +198,15 @@ impl<'a> FindingsTable<'a> {
         own_rank.or(named_harm_rank(name).map(|rank| DEFAULT_HARMS.len() + rank))
     }
 
+    /// Returns whether `metric` is a time of a failover in a study of the default metrics.
+    pub(crate) fn is_default_of_failover(&self, metric: usize) -> bool {
+        self.has_default_metrics() && metrics::is_of_failover(&self.plan.metrics[metric].name)
+    }
+
+    pub(crate) fn is_added(&self, metric: usize) -> bool {
+        self.added.contains(&self.plan.metrics[metric].name)
+    }
+
     /// Returns whether `metric` only says why faxes are undelivered, in a study that ranks by their sum.
     pub(crate) fn is_breakdown(&self, metric: usize) -> bool {
         self.has_default_metrics() && self.harm_rank(metric) >= Some(DEFAULT_HARMS.len())
@@ -215,7 +226,9 @@ impl<'a> FindingsTable<'a> {
         names.extend(DEFAULT_HARMS);
         names.push("late_results");
         names.extend(self.targets.iter().map(String::as_str));
-        names.extend(self.plan.metrics[DEFAULT_METRICS.len()..].iter().map(|metric| &*metric.name));
+        let further = self.plan.metrics[DEFAULT_METRICS.len()..].iter().map(|metric| &*metric.name);
+        names.extend(further.filter(|name| !metrics::is_of_failover(name)));
+        names.extend(self.added.iter().map(String::as_str));
         names.push(DEFAULT_BALANCE);
         let mut order = Vec::new();
         for metric in names.into_iter().filter_map(|name| self.position(name)) {

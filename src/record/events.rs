@@ -801,6 +801,7 @@ pub struct Takeover {
 
 /// The final state of a job that has ended, or is still in flight at the end of the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "these facts about a job are independent")]
 pub struct Settlement {
     /// The job.
     pub job: JobId,
@@ -835,6 +836,9 @@ pub struct Settlement {
     pub stored: Option<Time>,
     /// Whether the client or caller found its server down while another server was up.
     pub stranded: bool,
+    /// Whether this is a fax for a client that counts as lost only because its server stays down. The disk still
+    /// has it, so it has arrived.
+    pub(crate) is_only_unreadable: bool,
     /// The outage in whose account the job is.
     pub(crate) account: Option<AccountEntry>,
 }

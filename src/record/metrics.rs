@@ -14,11 +14,13 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use super::events::Direction;
+use super::run_row::{Cell, RunRow};
 use super::service::ServiceRecord;
 use super::{
     BridgeRecord, FaxStats, LanRecord, Record, Results, ServerRecord, ServiceLevel, TrafficRecord,
     TrunkRecord, VoiceCalls,
 };
+use crate::base::ordering::CompactMap;
 use crate::base::units::Span;
 use table::METRICS;
 
@@ -318,6 +320,11 @@ pub(crate) fn percentile_family(name: &str) -> Option<&str> {
     name.rsplit_once('.').map(|(family, _)| family)
 }
 
+/// Returns the share of the values that do not exceed the percentile `name`, such as 0.95.
+pub(crate) fn percentile_level(name: &str) -> Option<f64> {
+    Some(1.0 - statistic(name)?.fraction_above()?)
+}
+
 /// Returns whether the metric is a time that faxes take to reach some stage. It leaves out those that
 /// have not got there.
 pub(crate) fn is_time_of_faxes(name: &str) -> bool {
@@ -379,6 +386,27 @@ pub(crate) fn is_about_jobs(name: &str) -> bool {
     MetricSpec::find(name).is_none_or(|spec| spec.needs_jobs)
 }
 
+/// Returns whether the metric measures failures, downtime or recovery themselves.
+pub(crate) fn is_about_outages(name: &str) -> bool {
+    !is_about_jobs(name) && name != UNTRIGGERED_FAULTS
+}
+
+/// Returns whether the metric is one of the [`FAILOVER_TIMES`], or marks the runs in which one never comes.
+pub(crate) fn is_of_failover(name: &str) -> bool {
+    FAILOVER_TIMES.contains(&name.strip_suffix(".never").unwrap_or(name))
+}
+
+/// Returns the metric by which a target on `name` is judged. A server that is down gives no busy signal, but must
+/// not meet a target on blocking.
+pub(crate) fn for_target(name: &str) -> String {
+    let all_hours = without_busy_hour(name);
+    if subject(name) == Subject::BusySignals && all_hours.ends_with("busy") {
+        format!("{all_hours}_or_unanswered{}", &name[all_hours.len()..])
+    } else {
+        name.to_owned()
+    }
+}
+
 /// Returns whether the metric says when the service is up, which depends on the peers that a protocol tries.
 pub(crate) fn is_about_availability(name: &str) -> bool {
     subject(name) == Subject::Availability
@@ -417,9 +445,14 @@ pub(crate) fn undelivered_metric(name: &str) -> String {
 /// Starts the name of a metric's denominator. Journals and probes have such values, but no table does.
 const WEIGHT_PREFIX: &str = "weight:";
 
-/// Returns the name of the denominator of the metric `name`, if it is pooled over runs.
+/// Returns the name of the denominator of the metric `name`, if it is pooled over runs. All percentiles of a time
+/// share that of the median, which has [their histogram](RunRow).
 pub(crate) fn weight_of(name: &str) -> Option<String> {
-    MetricSpec::find(name)?.weight.map(|_| format!("{WEIGHT_PREFIX}{name}"))
+    let spec = MetricSpec::find(name)?;
+    match percentile_family(name) {
+        Some(family) => Some(format!("{WEIGHT_PREFIX}{family}.p50")),
+        None => spec.weight.map(|_| format!("{WEIGHT_PREFIX}{name}")),
+    }
 }
 
 /// Returns the metric of which `name` is the [weight](weight_of), or else `name` itself.
@@ -493,6 +526,10 @@ pub(crate) fn voice_trunk(name: &str) -> Option<&str> {
     name.strip_suffix(BLOCKED_VOICE)
 }
 
+/// The times that say how well a site fails over.
+pub(crate) const FAILOVER_TIMES: [&str; 4] =
+    ["outage.service_back_after", "recovery_time", "outgoing.downtime", "incoming.downtime"];
+
 /// The count of the faults whose trigger a run never reached.
 pub(crate) const UNTRIGGERED_FAULTS: &str = "untriggered_faults";
 
@@ -520,9 +557,22 @@ impl Results {
         self.record.values()
     }
 
-    /// Like [`Self::values`], but only for the metrics and [weights](weight_of) called `names`.
-    pub(crate) fn values_of(&self, names: &[&str]) -> Vec<MetricValue> {
-        collect_values(&self.record, Some(names))
+    /// Returns the values of the metrics and [weights](weight_of) called `names`, in that order.
+    pub(crate) fn row(&self, names: &[&str]) -> RunRow {
+        let mut values = CompactMap::new();
+        for MetricValue { name, value, .. } in collect_values(&self.record, Some(names)) {
+            values.entry(name).or_insert(value);
+        }
+        let mut cells = Vec::new();
+        for &name in names {
+            cells.push(match name.strip_prefix(WEIGHT_PREFIX) {
+                Some(metric) if percentile_family(metric).is_some() => {
+                    self.record.histogram(metric).map_or(Cell::Number(None), Cell::Durations)
+                }
+                _ => Cell::Number(values.get(name).copied().flatten()),
+            });
+        }
+        cells.into()
     }
 }
 

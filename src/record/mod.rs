@@ -21,6 +21,7 @@ pub(crate) mod ranking;
 pub(crate) mod reruns;
 pub(crate) mod revision;
 pub(crate) mod run_details;
+pub(crate) mod run_row;
 pub(crate) mod service;
 pub mod sizing;
 pub(crate) mod spans;
@@ -30,6 +31,7 @@ pub(crate) mod study_context;
 pub(crate) mod study_targets;
 pub(crate) mod sweep_ranges;
 pub(crate) mod takeovers;
+pub(crate) mod time_samples;
 pub(crate) mod time_series;
 pub(crate) mod timeline;
 pub(crate) mod variation;
@@ -42,6 +44,7 @@ pub use self::metrics::MetricValue;
 use self::outage_account::OutageAccount;
 use self::service::ServiceRecord;
 use self::takeovers::TakenFaxes;
+use self::time_samples::{FaxTimes, TimeSamples};
 use crate::base::ids::ServerId;
 use crate::base::units::{Bytes, Span};
 use std::sync::Arc;
@@ -197,6 +200,7 @@ pub struct Record {
     /// The outages after the warm-up, in the order in which they began.
     pub(crate) outage_accounts: Arc<[OutageAccount]>,
     pub(crate) unobserved: Unobserved,
+    pub(crate) time_samples: TimeSamples,
 }
 
 impl Record {
@@ -229,6 +233,7 @@ pub(crate) struct FaxStats {
     pub(crate) late_results: u64,
     pub(crate) delivery_time: TimeStats,
     pub(crate) result_time: TimeStats,
+    pub(crate) times: Arc<FaxTimes>,
     pub(crate) causes: CauseTotals,
     /// For the same limits as [`Record::within`].
     pub(crate) within: Vec<ServiceLevel>,
@@ -282,7 +287,7 @@ impl std::ops::Add for JobCounts {
 
 /// The number of jobs offered, and how many were delivered within a time limit. A document for a
 /// client counts as delivered once a server has stored all of it. It misses every limit if it
-/// is lost before it is read.
+/// is destroyed before it is read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ServiceLevel {
@@ -542,4 +547,6 @@ pub struct CallCounts {
     pub engaged: u64,
     /// Inbound calls that did not get through.
     pub(crate) unanswered: u64,
+    /// Those of `unanswered` that got no busy signal.
+    pub(crate) unanswered_without_busy: u64,
 }

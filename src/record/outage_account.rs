@@ -138,7 +138,7 @@ impl MemberCount {
 /// The time until service is back or a backlog is gone.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum OutageTime {
-    /// There is nothing to count it from: no outage, or no repair of a part that the site copes without.
+    /// There is nothing to count it from: no outage that began in the run, or no repair of a part that the site copes without.
     #[default]
     Undefined,
     Exact(Span),
@@ -149,16 +149,6 @@ pub(crate) enum OutageTime {
 }
 
 impl OutageTime {
-    /// Returns the name of the variant in output files.
-    pub(crate) const fn kind(self) -> &'static str {
-        match self {
-            Self::Undefined => "no_repair",
-            Self::Exact(_) => "exact",
-            Self::AtLeast(_) => "lower_bound",
-            Self::Never => "never",
-        }
-    }
-
     /// Returns the time or its lower bound.
     pub(crate) const fn known(self) -> Option<Span> {
         match self {
@@ -243,6 +233,8 @@ pub(crate) struct OutageAccount {
     pub(crate) fault: String,
     pub(crate) failed: FailedParts,
     pub(crate) down_at: Time,
+    /// Whether a random fault was under way at the start of the run. Its outage then has no times.
+    pub(crate) began_before_run: bool,
     /// `None` if there is no repair. This and the following times may lie beyond the run's length.
     pub(crate) up_at: Option<Time>,
     /// That of the first part which was noticed.
@@ -280,6 +272,7 @@ impl OutageAccount {
             fault,
             failed,
             down_at,
+            began_before_run: false,
             up_at: None,
             notice: None,
             service_back_at: [None; 3],
@@ -311,11 +304,26 @@ impl OutageAccount {
     }
 
     pub(crate) fn noticed_after(&self) -> Option<Span> {
-        self.notice.as_ref().map(|notice| notice.at.since(self.down_at))
+        self.time_until(self.notice.as_ref()?.at)
     }
 
     pub(crate) fn service_back_after(&self) -> Option<Span> {
-        self.all_service_back_at().map(|at| at.since(self.down_at))
+        self.time_until(self.all_service_back_at()?)
+    }
+
+    fn time_until(&self, at: Time) -> Option<Span> {
+        (!self.began_before_run).then(|| at.since(self.down_at))
+    }
+
+    /// Returns the word for the kind of its `backlog_gone_after` in output files.
+    pub(crate) const fn backlog_kind(&self) -> &'static str {
+        match self.backlog_gone_after {
+            _ if self.began_before_run => "began_before_run",
+            OutageTime::Undefined => "no_repair",
+            OutageTime::Exact(_) => "exact",
+            OutageTime::AtLeast(_) => "lower_bound",
+            OutageTime::Never => "never",
+        }
     }
 
     /// Returns when the backlog was gone at the earliest, or the repair if that is later.
@@ -345,7 +353,7 @@ impl OutageAccount {
 
     /// Returns whether the outage met a fax or interrupted the service.
     pub(crate) fn is_notable(&self) -> bool {
-        !self.groups.is_empty() || self.service_back_after() != Some(Span::ZERO)
+        !self.groups.is_empty() || self.all_service_back_at() != Some(self.down_at)
     }
 
     /// Returns a key that is larger for a worse outage.
@@ -354,7 +362,7 @@ impl OutageAccount {
             self.total(|tally| tally.lost),
             self.undelivered + self.duplicated(),
             self.late,
-            self.service_back_after().unwrap_or(Span::MAX),
+            self.all_service_back_at().map_or(Span::MAX, |at| at.since(self.down_at)),
             self.delayed,
         )
     }
@@ -389,11 +397,14 @@ pub(crate) struct OutageTotals {
 
 impl OutageTotals {
     pub(crate) fn add(&mut self, account: &OutageAccount) {
-        self.outages += 1;
-        self.noticed_after = self.noticed_after.max(account.noticed_after());
-        let back_after = account.service_back_after().map_or(OutageTime::Never, OutageTime::Exact);
-        self.service_back_after = self.service_back_after.longest(back_after);
-        self.backlog_gone_after = self.backlog_gone_after.longest(account.backlog_gone_after);
+        if !account.began_before_run {
+            self.outages += 1;
+            self.noticed_after = self.noticed_after.max(account.noticed_after());
+            let back_after =
+                account.service_back_after().map_or(OutageTime::Never, OutageTime::Exact);
+            self.service_back_after = self.service_back_after.longest(back_after);
+            self.backlog_gone_after = self.backlog_gone_after.longest(account.backlog_gone_after);
+        }
         self.held.add(account.held);
         self.during.add(account.during);
         self.in_call += account.faxes_in(FaxGroup::InCall);

@@ -24,6 +24,10 @@ impl SpanSample {
         self.sum_of_squares += span.as_secs_f64() * span.as_secs_f64();
     }
 
+    pub(crate) fn durations(&self) -> QuantileSketch {
+        self.sketch.clone()
+    }
+
     pub(crate) fn statistics(&self) -> TimeStats {
         let count = self.sketch.count();
         if count == 0 {

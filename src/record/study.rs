@@ -3,6 +3,7 @@
 //! variation under one policy. This module does not depend on how runs are executed.
 
 use super::metrics::Better;
+use super::run_row::RunRow;
 pub(crate) use super::variation::Variation;
 use crate::base::statistics::autocorrelation::Correlation;
 pub use crate::base::statistics::interval::{Interval, MeanEstimate};
@@ -154,7 +155,7 @@ impl StudyPlan {}
 /// The results of one replication of a variation. There is one row per batch and policy, with the
 /// policy varying fastest, and one value per metric in each row. A value is `None` if there were no
 /// observations.
-pub(crate) type ReplicationValues = Vec<Vec<Option<f64>>>;
+pub(crate) type ReplicationValues = Vec<RunRow>;
 
 /// The result for one metric in one variation under one policy.
 #[derive(Clone, Debug, PartialEq)]

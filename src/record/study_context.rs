@@ -70,4 +70,5 @@ pub(crate) struct StudyContext {
     pub(crate) collapse: Option<Collapse>,
     /// Whether the question is that of `--fail-if-worse`, and not which alternative is best.
     pub(crate) is_gate: bool,
+    pub(crate) has_faults: bool,
 }

@@ -30,6 +30,14 @@ impl CheckVerdict {
     }
 }
 
+/// The result of one of a file's `targets`.
+#[derive(Clone, Debug)]
+pub(crate) struct JudgedTarget {
+    pub(crate) verdict: CheckVerdict,
+    /// The value in the worst window, in a few words.
+    pub(crate) seen: String,
+}
+
 /// The result of one check.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct CheckRecord {

@@ -484,12 +484,26 @@ impl RankedStudy<'_> {
         }
     }
 
-    /// Names the first target that the first leader of `ranking` misses.
+    /// Names the first target that the first leader of `ranking` misses, and all others that miss it too.
     pub(super) fn describe_missed_target(&self, ranking: &Ranking) -> Option<String> {
         let leader = ranking.leaders[0];
         let value = self.target_values(leader).find(|value| !value.is_met())?;
+        let mut others = ranking.group.members.clone();
+        others.retain(|&member| {
+            let judged = self.judged_value(member, value.criterion);
+            member != leader && judged.is_some_and(|judged| !judged.is_met())
+        });
+        let of_others = if others.is_empty() {
+            String::new()
+        } else {
+            format!(
+                " So {} {}.",
+                by_count(others.len(), "does", "do"),
+                self.names(&ranking.group, &others)
+            )
+        };
         Some(format!(
-            "{} misses the target of {} for {}, with {}{}.",
+            "{} misses the target of {} for {}, with {}{}.{of_others}",
             self.name(&ranking.group, leader),
             self.format_limit(value.criterion)?,
             self.title(value.criterion.metric),
@@ -766,6 +780,8 @@ impl RankedStudy<'_> {
             "Incoming calls are routed by their load balancer, not by the policy: to compare that, \
              vary its `routing` and `overflow`. For outgoing calls, a higher load or a \
              fault may reveal a difference."
+        } else if self.context.has_faults {
+            "A higher load or another fault may reveal a difference."
         } else {
             "A higher load or a fault may reveal a difference."
         }

@@ -213,7 +213,7 @@ pub(crate) fn outage_cells(account: &OutageAccount) -> Vec<String> {
     ];
     let groups = FaxGroup::ALL.map(|group| account.faxes_in(group));
     cells.extend(groups.iter().chain(&harms).map(u64::to_string));
-    cells.push(account.backlog_gone_after.kind().to_owned());
+    cells.push(account.backlog_kind().to_owned());
     cells.push(text_cell(&account.fault));
     cells
 }

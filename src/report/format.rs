@@ -196,12 +196,9 @@ pub(crate) fn short_span(seconds: f64) -> String {
     text.trim_end_matches(" 00 s").trim_end_matches(" 00 min").trim_end_matches(" 00 h").to_owned()
 }
 
-/// Returns the suffix that marks a mean of percentiles or extremes, or nothing for another `metric`.
+/// Returns the suffix that marks a mean of maxima, or nothing for another `metric`.
 pub(crate) fn per_run_note(metric: &str) -> &'static str {
     match metrics::statistic(metric) {
-        Some(Statistic::Median | Statistic::P95 | Statistic::P99) => {
-            " (mean of per-run percentiles)"
-        }
         Some(Statistic::Max) => " (mean of per-run maxima)",
         _ => "",
     }

@@ -25,6 +25,7 @@ mod observations;
 pub(crate) mod origin;
 pub(crate) mod outage;
 pub(crate) mod page;
+pub(crate) mod rare_faults;
 pub(crate) mod regressions;
 mod reruns;
 pub(crate) mod run_summary;

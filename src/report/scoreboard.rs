@@ -252,6 +252,8 @@ impl BoardBuilder<'_> {
                 self.missed_targets().iter().map(|target| self.quantity(target.metric)).collect();
             candidates.extend(missed.first());
             candidates.extend(reasons);
+            let added = table.added.iter().filter_map(|name| table.position(name));
+            candidates.extend(added.map(|metric| self.quantity(metric)));
             candidates.extend(metrics_of(&DEFAULT_HARMS));
             candidates.extend(missed);
             candidates.extend(table.delivery_time().map(|metric| self.quantity(metric)));

@@ -229,7 +229,7 @@ impl<'p, W: Write> RunTable<'p, W> {
         for (index, values) in values.iter().enumerate() {
             let keys = self.keys.row_cells(variation, seed, index);
             let Some(servers) = self.servers else {
-                for (metric, &value) in self.keys.plan.metrics.iter().zip(values) {
+                for (metric, &value) in self.keys.plan.metrics.iter().zip(values.iter()) {
                     let cells =
                         [text_cell(&metric.name), cell(value), unit_name(&metric.name).into()];
                     self.out.write_record(keys.iter().chain(&cells))?;

@@ -12,6 +12,7 @@ use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::conclusion::{DEFAULT_HARMS, constant_value};
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::{Gap, RankedStudy, Ranking, Standing, StudyCriterion};
+use crate::record::study::StudyMetric;
 use crate::record::sweep_ranges::{Attainment, SweepRanges};
 
 /// The most values of a sweep that its table shows.
@@ -164,7 +165,7 @@ impl RankedStudy<'_> {
         headings.extend(group.members.iter().map(|&member| self.name(group, member)));
         headings.extend((group.members.len() == 2).then(|| "difference".to_owned()));
         let mut table = Table::new(headings);
-        for metric in self.shown_metrics() {
+        for metric in self.shown_metrics(ranking) {
             let mut row = vec![Cell::from(metric_title(&self.table.plan.metrics[metric].name))];
             row.extend(group.members.iter().map(|&member| self.mean_cell(ranking, member, metric)));
             let mut gaps =
@@ -191,15 +192,19 @@ impl RankedStudy<'_> {
         Some(row)
     }
 
-    /// Returns the metrics that the user has named, or else the delivery time, the harms that occur, and
+    /// Returns the metrics that the user has named, or else the delivery time, the harms that occur, missed targets and
     /// the default metrics that tell alternatives apart.
-    fn shown_metrics(&self) -> Vec<usize> {
+    fn shown_metrics(&self, ranking: &Ranking) -> Vec<usize> {
         let table = self.table;
         if !table.has_default_metrics() {
             return (0..table.plan.metrics.len()).collect();
         }
         let mut metrics = table.directed_metrics();
-        metrics.extend(table.position("takeovers"));
+        let undirected = (0..table.plan.metrics.len()).filter(|&metric| {
+            let StudyMetric { name, better, .. } = &table.plan.metrics[metric];
+            better.is_none() && (name == "takeovers" || table.is_added(metric))
+        });
+        metrics.extend(undirected);
         let rankings = [Dimension::Policy, self.subject].map(|dimension| self.rankings(dimension));
         let gaps: Vec<_> = rankings
             .into_iter()
@@ -210,10 +215,18 @@ impl RankedStudy<'_> {
         metrics.retain(|&metric| {
             table.delivery_time() == Some(metric)
                 || deciding.contains(&metric)
+                || table.is_added(metric)
+                || self.is_target_missed(ranking, metric)
                 || table.harm_rank(metric).is_some() && table.varies(metric)
                 || gaps.iter().any(|gap| gap.metric == metric && gap.is_clear())
         });
         metrics
+    }
+
+    fn is_target_missed(&self, ranking: &Ranking, metric: usize) -> bool {
+        let mut values =
+            ranking.group.members.iter().flat_map(|&member| self.target_values(member));
+        values.any(|value| value.criterion.metric == metric && !value.is_met())
     }
 
     fn mean_cell(&self, ranking: &Ranking, member: Alternative, metric: usize) -> Cell {

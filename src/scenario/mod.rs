@@ -29,6 +29,7 @@ pub(crate) mod calendar;
 mod changes;
 mod checks;
 pub(crate) mod content_hash;
+pub(crate) mod fault_odds;
 pub(crate) mod hours;
 pub(crate) mod limits;
 pub(crate) mod logs;
@@ -54,7 +55,7 @@ pub(crate) use sections::expect::canonical_metric_name;
 pub(crate) use sections::expect::{Comparison, Expectation, MetricClaim};
 pub(crate) use sections::fault_classes::FaultClass;
 pub use sections::faults::Fault;
-pub(crate) use sections::faults::FaultSchedule;
+pub(crate) use sections::faults::{FaultSchedule, RepairTime};
 pub(crate) use sections::load_balancers::{LoadBalancer, Routing};
 pub(crate) use sections::page_files::{CallEstimates, estimate_calls};
 pub(crate) use sections::phone_numbers::PhoneNumber;
@@ -209,6 +210,16 @@ impl LoadedScenario {
     /// `expectation`.
     pub(crate) fn line_in_expectation(&self, expectation: usize, key: &str) -> Option<usize> {
         let node = self.root.tables("expect").nth(expectation)?.get(key)?;
+        self.source.line(&node.location)
+    }
+
+    /// Returns the one-based line number of the target at `index`.
+    pub(crate) fn line_of_target(&self, index: usize) -> Option<usize> {
+        let targets = self.root.get("targets")?;
+        let node = match &targets.value {
+            tree::Value::List(nodes) => nodes.get(index)?,
+            _ => targets,
+        };
         self.source.line(&node.location)
     }
 

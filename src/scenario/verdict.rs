@@ -2,9 +2,10 @@
 
 use crate::base::statistics::estimate::Estimate;
 use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, Interval};
+use crate::base::statistics::percentile::PooledPercentile;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
-use crate::scenario::MetricClaim;
+use crate::scenario::{Comparison, MetricClaim};
 
 /// Judges a claim that is tested once, by itself: it is met if its whole confidence interval meets
 /// the limit, and missed if none of it does.
@@ -21,6 +22,26 @@ pub(crate) fn single_test(claim: &MetricClaim, estimate: &Estimate) -> TargetVer
     let [at_low, at_high] = [low, high].map(|end| comparison.holds(end, limit));
     let contains_limit = low < limit && limit < high;
     if at_low == at_high && !contains_limit { met_if(at_low) } else { TargetVerdict::Undecided }
+}
+
+impl MetricClaim {
+    /// For a limit on a percentile, returns the equivalent limit on the share of the faxes within that time.
+    pub(crate) fn as_share(&self) -> Option<Self> {
+        let comparison = match self.comparison {
+            Comparison::Less | Comparison::AtMost => Comparison::AtLeast,
+            Comparison::More | Comparison::AtLeast => Comparison::Less,
+            Comparison::Equal | Comparison::Unequal | Comparison::Agrees => return None,
+        };
+        let limit = metrics::percentile_level(&self.measure)?;
+        let measure = format!("within({})", self.limit_text);
+        Some(Self { measure, unit: "1", comparison, limit, limit_text: limit.to_string() })
+    }
+
+    /// Estimates the share of [`Self::as_share`].
+    pub(crate) fn share_of(&self, percentile: &PooledPercentile<'_>) -> Estimate {
+        let is_inclusive = matches!(self.comparison, Comparison::AtMost | Comparison::More);
+        percentile.share_within(self.limit, is_inclusive)
+    }
 }
 
 pub(crate) const fn met_if(condition: bool) -> TargetVerdict {

@@ -76,6 +76,9 @@ impl Core<'_, '_> {
     /// Opens the account of an occurrence of fault `index`, for all its parts together.
     pub(super) fn open_account(&mut self, index: u32, state: PartState, repair_time: Option<Span>) {
         self.accounts().record_outage_start(Incident::Fault(index), state, repair_time);
+        if self.faults.began_before_run(index) {
+            self.outage_book.mark_latest_as_begun_before_run();
+        }
     }
 
     /// Fails the part of fault `index`, or all parts of its failure domain.

@@ -1,5 +1,5 @@
 //! Lists the checks (test cases) of a scenario file, without running them. Checks come from the
-//! file's expectations (`[[expect]]` tables), and from golden records stored next to it. An
+//! file's expectations (`[[expect]]` tables) and `targets`, and from golden records stored next to it. An
 //! expectation has claims about metrics, such as `lost == 0`, and may have a sequence of expected
 //! messages.
 
@@ -9,11 +9,12 @@ use super::Host;
 use super::find::{GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile, is_log};
 use super::protocol_cases::ProtocolCase;
 use super::runs::runs_of;
-use super::sampling::Sampling;
+use super::sampling::{Sampling, accepts_forced_faults, affordable_runs};
 use crate::base::ordering::CompactSet;
 use crate::migrate::words::Spelling;
 use crate::record::metrics;
 use crate::record::verdict::{belongs_to_file, full_name};
+use crate::scenario::fault_odds::FORCE_FAULTS;
 use crate::scenario::{
     Comparison, Expectation, LoadedScenario, Overrides, Scenario, ScenarioError,
 };
@@ -29,7 +30,7 @@ pub(crate) struct TestSuite {
     pub(super) loaded: Option<LoadedScenario>,
     /// Modified copies of the scenario that expectations require.
     variants: Vec<ScenarioVariant>,
-    /// The checks: first the expectations in file order, then the golden records.
+    /// The checks: first the expectations in file order, then the targets, then the golden records.
     pub(super) cases: Vec<TestCase>,
 }
 
@@ -75,6 +76,8 @@ pub(super) enum CaseKind {
     NoChecks,
     /// A claim about a metric holds.
     Claim(CheckSpec),
+    /// The target with this index is met.
+    Target(usize),
     /// In each run, the messages of some fax include the expected sequence.
     Messages(CheckSpec),
     /// The run matches the `.golden` file.
@@ -125,6 +128,10 @@ impl TestSuite {
                 for (index, expectation) in expectations.filter(|(_, it)| full || !it.only_full) {
                     suite.add_expectation(host, index, expectation, &loaded, full);
                     suite.add_saved_logs(&loaded, index);
+                }
+                for (index, target) in loaded.scenario.targets().iter().enumerate() {
+                    let line = loaded.line_of_target(index);
+                    suite.add_case(&format!("target {target}"), line, CaseKind::Target(index));
                 }
                 suite.loaded = Some(loaded);
             }
@@ -224,14 +231,41 @@ impl TestSuite {
                     }
                     Err(problem) => CaseKind::Invalid(problem),
                 };
-                self.add_case(
-                    &format!("{assertion}{runs_text}{overrides_text}{policy_text}"),
-                    loaded.line_of_claim(index, claim),
-                    kind,
-                );
+                let line = loaded.line_of_claim(index, claim);
+                let forced = self.with_forced_faults(host, loaded, &kind, &overrides);
+                let name = format!("{assertion}{runs_text}{overrides_text}{policy_text}");
+                self.add_case(&name, line, kind);
+                if let Some(kind) = forced {
+                    let name = format!("{assertion}{overrides_text}, {FORCE_FAULTS}{policy_text}");
+                    self.add_case(&name, line, kind);
+                }
             }
             self.add_protocol_checks(host, (loaded, index), &overrides);
         }
+    }
+
+    /// Returns the further check of a claim that must hold in each run, if a random fault is too rare for the runs
+    /// of its own check, which has this `kind` and these `overrides`.
+    fn with_forced_faults(
+        &mut self,
+        host: &dyn Host,
+        loaded: &LoadedScenario,
+        kind: &CaseKind,
+        overrides: &[String],
+    ) -> Option<CaseKind> {
+        let &CaseKind::Claim(spec) = kind else { return None };
+        let claim = &loaded.scenario.expect[spec.expectation].that[spec.claim];
+        let scenario =
+            spec.variant.map_or(&loaded.scenario, |index| &self.variants[index].scenario);
+        let runs = spec.replications.unwrap_or_else(|| affordable_runs(scenario));
+        if !accepts_forced_faults(claim) || !scenario.needs_forced_faults(runs) {
+            return None;
+        }
+        let overrides = [overrides, &[FORCE_FAULTS.to_owned()]].concat();
+        Some(match self.ensure_variant(host, &overrides, false) {
+            Ok(variant) => CaseKind::Claim(CheckSpec { variant, replications: None, ..spec }),
+            Err(problem) => CaseKind::Invalid(problem),
+        })
     }
 
     /// Returns the index of the variant for `overrides` and `full`, loading it if it is new; `None`

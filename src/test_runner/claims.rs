@@ -5,15 +5,19 @@ use super::culprit::FailedRun;
 use super::evaluate::{CaseResult, replay_command};
 use super::fax_account::FaxAccount;
 use super::runs::{RunOutput, RunOutputs, seeds};
-use super::sampling::{RUN_COUNTS, Sampling};
+use super::sampling::{RUN_COUNTS, Sampling, accepts_forced_faults, affordable_runs};
 use super::{Host, TestError, violations};
+use crate::analysis::experiment::target_windows::TargetWindows;
 use crate::base::statistics::interval::{Interval, MeanEstimate};
-use crate::record::metrics::UNTRIGGERED_FAULTS;
+use crate::base::statistics::percentile::PooledPercentile;
+use crate::record::metrics::{self, UNTRIGGERED_FAULTS};
 use crate::record::outage_means::Censoring;
 use crate::record::verdict::{CheckVerdict, ExactComparison};
 use crate::report::busy_calls::CallMetricNames;
 use crate::report::format;
 use crate::report::outage::describe_censoring;
+use crate::report::rare_faults;
+use crate::scenario::fault_odds::{FaultOdds, RandomFailure};
 use crate::scenario::{Comparison, Expectation, MetricClaim, Scenario};
 use crate::verify::expect::{self, Evaluation};
 
@@ -33,7 +37,8 @@ pub(super) fn check(
         None | Some(1) => Sampling::OneRun,
         Some(_) => Sampling::of_replications(claim),
     };
-    let check = ClaimCheck { host, suite, spec, expectation, claim, sampling };
+    let odds = FaultOdds::of(suite.scenario(spec.variant));
+    let check = ClaimCheck { host, suite, spec, expectation, claim, sampling, odds };
     if spec.replications.is_some() || sampling == Sampling::OneRun {
         let output_for_seed = |seed| outputs.get(suite_index, spec.variant, seed);
         let runs: Vec<_> = seeds(spec.replications).into_iter().map(output_for_seed).collect();
@@ -43,9 +48,7 @@ pub(super) fn check(
     for count in RUN_COUNTS {
         decisive_count = count;
         let runs = outputs.sample(host, (suite_index, suite), spec.variant, count)?;
-        if runs.iter().any(|run| run.has_crashed)
-            || check.evaluate(&runs).verdict != CheckVerdict::Undecided
-        {
+        if runs.iter().any(|run| run.has_crashed) || !check.wants_runs(&runs) {
             break;
         }
     }
@@ -59,6 +62,7 @@ struct ClaimCheck<'c> {
     expectation: &'c Expectation,
     claim: &'c MetricClaim,
     sampling: Sampling,
+    odds: FaultOdds,
 }
 
 impl ClaimCheck<'_> {
@@ -91,6 +95,63 @@ impl ClaimCheck<'_> {
         self.claim.measure.starts_with("outage.") && runs.iter().all(|run| run.outages == 0)
     }
 
+    /// Pools the claim's metric, if it is a percentile of several `runs` that differ.
+    fn percentile<'r>(&self, runs: &[&'r RunOutput]) -> Option<PooledPercentile<'r>> {
+        let level = metrics::percentile_level(&self.claim.measure)?;
+        if self.sampling != Sampling::Mean || self.are_repetitions(runs) {
+            return None;
+        }
+        let durations = runs.iter().map(|run| {
+            (run.value(self.spec).map(|observation| observation.value), run.histogram(self.spec))
+        });
+        PooledPercentile::new(level, durations)
+    }
+
+    /// Returns whether the `runs` repeat each other, so that their calls are no sample.
+    fn are_repetitions(&self, runs: &[&RunOutput]) -> bool {
+        let values: Vec<_> = runs.iter().filter_map(|run| run.value(self.spec)).collect();
+        self.scenario().is_scripted() && values.iter().all(|value| *value == values[0])
+    }
+
+    /// Returns whether further runs may decide the claim, or would cover further random faults.
+    fn wants_runs(&self, runs: &[&RunOutput]) -> bool {
+        let evaluation = self.evaluate(runs);
+        let most = affordable_runs(self.scenario());
+        match evaluation.verdict {
+            CheckVerdict::Undecided => true,
+            CheckVerdict::Passed | CheckVerdict::Vacuous => {
+                let missing = self.missing_failure(&evaluation, runs);
+                runs.len() < self.odds.runs_to_cover(most) as usize
+                    || missing.is_some_and(|failure| failure.runs_needed() <= most)
+            }
+            CheckVerdict::Failed | CheckVerdict::Wrong => false,
+        }
+    }
+
+    /// Returns a random failure without which the claim cannot pass, and which `runs` do not cover.
+    fn missing_failure(
+        &self,
+        evaluation: &Evaluation,
+        runs: &[&RunOutput],
+    ) -> Option<RandomFailure> {
+        let claim = self.claim;
+        // A further check forces the faults for such a claim.
+        if accepts_forced_faults(claim) {
+            return None;
+        }
+        let needed = match (claim.as_share(), self.percentile(runs)) {
+            (Some(share), Some(percentile)) => {
+                self.odds.needed_for(&share, claim.share_of(&percentile).value()?)
+            }
+            _ if metrics::is_about_outages(&claim.measure) => {
+                self.odds.needed_for(claim, evaluation.mean.map_or(0.0, |mean| mean.value))
+            }
+            _ => self.odds.needed_for(claim, evaluation.mean?.value),
+        };
+        let is_spared = runs.iter().all(|run| run.outages == 0);
+        needed.filter(|failure| is_spared || runs.len() < failure.runs_needed() as usize)
+    }
+
     fn evaluate(&self, runs: &[&RunOutput]) -> Evaluation {
         let Self { spec, claim, .. } = *self;
         let mut values: Vec<_> =
@@ -98,16 +159,22 @@ impl ClaimCheck<'_> {
         if self.lacks_outage(runs) {
             values.clear();
         }
-        if self.scenario().is_scripted() && values.iter().all(|(_, run)| *run == values[0].1) {
-            // The runs repeat each other, so their calls are no sample.
+        if self.are_repetitions(runs) {
             for (_, run) in &mut values {
                 run.weight = None;
             }
         }
+        let percentile = self.percentile(runs);
         let mut evaluation = if self.is_exact_comparison() {
             let allowance = self.expectation.allowance.unwrap_or(0.0);
             let max_half_width = spec.limits_interval_width.then(|| self.max_half_width());
+            let stand_ins = percentile.map_or_default(|percentile| percentile.linearised());
+            for ((_, run), stand_in) in values.iter_mut().zip(stand_ins.into_iter().flatten()) {
+                *run = stand_in;
+            }
             expect::evaluate_pooled_agreement(claim, allowance, max_half_width, &values)
+        } else if let Some(percentile) = &percentile {
+            expect::evaluate_pooled(claim, true, &values).with_percentile(claim, percentile)
         } else {
             expect::evaluate_pooled(claim, self.sampling == Sampling::Mean, &values)
         };
@@ -143,7 +210,16 @@ impl ClaimCheck<'_> {
         }
         let Self { host, suite, spec, claim, .. } = *self;
         let evaluation = self.evaluate(runs);
-        let summary = self.summary(&evaluation, runs);
+        if evaluation.verdict != CheckVerdict::Failed
+            && let Some(failure) = self.missing_failure(&evaluation, runs)
+        {
+            return Ok(self.undecided_without(&failure, &evaluation, runs));
+        }
+        let mut summary = self.summary(&evaluation, runs);
+        let rare = self.odds.rare_in(runs.len() as u32);
+        if evaluation.verdict == CheckVerdict::Passed && !rare.is_empty() {
+            summary = format!("{summary}; {}", rare_faults::describe(rare));
+        }
         let worst = evaluation.worst.filter(|_| self.sampling != Sampling::OneRun);
         let worst_seed = worst.map(|(seed, _)| seed);
         let mut report = self.report(&summary, evaluation.verdict, worst, runs);
@@ -174,6 +250,37 @@ impl ClaimCheck<'_> {
         })
     }
 
+    /// Returns the result of `runs` that lack a `failure` which the claim needs.
+    fn undecided_without(
+        &self,
+        failure: &RandomFailure,
+        evaluation: &Evaluation,
+        runs: &[&RunOutput],
+    ) -> CaseResult {
+        let reason = rare_faults::describe(std::slice::from_ref(failure));
+        let summary = match evaluation.mean {
+            Some(mean) => format!("{}, but {reason}", format_value(self.claim, mean.value)),
+            None => reason,
+        };
+        // Longer runs may leave the budget no room for more than the least number.
+        let least = runs.len().min(self.spec.replications.map_or(RUN_COUNTS[0], |_| usize::MAX));
+        let mut remedy = rare_faults::remedy(failure, self.scenario(), least as u32);
+        let metric = &self.claim.measure;
+        let is_total = !metrics::is_fraction(metric) && !metrics::is_extremum(metric);
+        if is_total && metrics::is_about_outages(metric) {
+            remedy += ". The limit is for one run, so scale it with `length`";
+        }
+        CaseResult::with_advice(CheckVerdict::Undecided, summary, &remedy)
+    }
+
+    /// Says that the claim covers the whole run, if a target would also cover its peak hours.
+    fn scope_note(&self) -> &'static str {
+        let metric = &self.claim.measure;
+        let scenario = self.scenario().with_timed_batches();
+        let has_peaks = !TargetWindows::new(&scenario).peak_hours(metric).is_empty();
+        if has_peaks && !metrics::is_of_busy_hour(metric) { " over the whole run" } else { "" }
+    }
+
     /// Describes what was seen, in one line.
     fn summary(&self, evaluation: &Evaluation, runs: &[&RunOutput]) -> String {
         let claim = self.claim;
@@ -183,7 +290,8 @@ impl ClaimCheck<'_> {
             (Some(mean), Sampling::OneRun) => format_value(claim, mean.value),
             (Some(_), Sampling::EachRun) => self.describe_each_run(evaluation, runs),
             (Some(mean), Sampling::Mean) => {
-                let text = format_mean(claim, mean) + format::per_run_note(&claim.measure);
+                let text = format_mean(claim, mean, self.scope_note())
+                    + format::per_run_note(&claim.measure);
                 // Otherwise the name of the check has the number of runs.
                 match self.spec.replications {
                     None => text + &self.sampling.describe(runs.len()),
@@ -282,16 +390,21 @@ fn busy_calls_note(
     Some(CallMetricNames::for_blocked_metric(&claim.measure, scenario)?.claim_suffix(&total))
 }
 
-fn format_mean(claim: &MetricClaim, MeanEstimate { value, interval, .. }: MeanEstimate) -> String {
+fn format_mean(
+    claim: &MetricClaim,
+    MeanEstimate { value, interval, .. }: MeanEstimate,
+    scope: &str,
+) -> String {
     let (format, confidence_percent): (fn(&MetricClaim, f64) -> String, _) = match claim.comparison
     {
         Comparison::Agrees => (format_precise, 99),
         _ => (format_value, 95),
     };
-    let mean = format(claim, value);
+    let mean = format(claim, value) + scope;
     let Some(Interval { low, high }) = interval else {
         return format!("{mean}, from a single run");
     };
+    let high = if metrics::is_fraction(&claim.measure) { high.min(1.0) } else { high };
     format!(
         "{mean}, {confidence_percent} % interval {} to {}",
         // No metric can be negative.

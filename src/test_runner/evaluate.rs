@@ -5,6 +5,7 @@ use super::cases::{CaseKind, CheckSpec, TestSuite};
 use super::culprit::FailedRun;
 use super::protocol_checks::ProtocolChecker;
 use super::runs::{RunOutput, RunOutputs, runs_of, seeds};
+use super::targets::TargetChecker;
 use super::{Host, TestError, claims, golden, violations};
 use crate::base::ids::JobId;
 use crate::record::verdict::{CheckVerdict, ExactComparison};
@@ -79,11 +80,17 @@ pub(super) struct Evaluator<'h> {
     /// Whether golden records are written instead of compared.
     bless: bool,
     protocol_checker: ProtocolChecker<'h>,
+    target_checker: TargetChecker,
 }
 
 impl<'h> Evaluator<'h> {
     pub(super) fn new(host: &'h dyn Host, bless: bool) -> Self {
-        Self { host, bless, protocol_checker: ProtocolChecker::new(host) }
+        Self {
+            host,
+            bless,
+            protocol_checker: ProtocolChecker::new(host),
+            target_checker: TargetChecker::default(),
+        }
     }
 
     /// Evaluates a check of `suite`, which has this index in `runs`.
@@ -112,6 +119,7 @@ impl<'h> Evaluator<'h> {
             },
             _ if let Some(failure) = find_crash(suite, variant, &own_runs)? => Ok(failure),
             CaseKind::Invalid(ref problem) => Ok(invalid_scenario_result(suite, problem)),
+            CaseKind::Target(index) => self.target_checker.check(host, suite, suite_index, index),
             CaseKind::NoChecks => Ok(no_checks_result(suite)),
             CaseKind::Claim(_) => unreachable!("claims choose their own runs"),
             CaseKind::Messages(spec) => check_messages(host, suite, spec, &output_for_seed),
@@ -158,7 +166,8 @@ fn invalid_scenario_result(suite: &TestSuite, problem: &ScenarioError) -> CaseRe
 /// Returns the result for a scenario that the user named but that has nothing to check.
 fn no_checks_result(suite: &TestSuite) -> CaseResult {
     if !suite.options(None).is_empty() {
-        let report = "the scenario has no expectations, and --set skips golden records\n";
+        let report =
+            "the scenario has no expectations or targets, and --set skips golden records\n";
         return CaseResult::new(
             CheckVerdict::Vacuous,
             "there is nothing to check".to_owned(),
@@ -166,7 +175,7 @@ fn no_checks_result(suite: &TestSuite) -> CaseResult {
         );
     }
     let report = format!(
-        "the scenario has no expectations and no golden record; add an [[expect]] table, or run\n\
+        "the scenario has no expectations, targets or golden record; add an [[expect]] table, or run\n\
          faxsim test {} --bless\n",
         format::path_argument(&suite.file)
     );

@@ -21,10 +21,7 @@ impl FaxAccount {
         if !is_upper_limit || !needs_deliveries(measure) {
             return None;
         }
-        let count = |name: &str| {
-            let mut values = results.values_of(&[name]).into_iter();
-            values.find(|metric| metric.name == name).and_then(|metric| metric.value).unwrap_or(0.0)
-        };
+        let count = |name: &str| results.row(&[name])[0].unwrap_or(0.0);
         let offered = count(&metrics::offered_metric(measure));
         let undelivered = count(&metrics::undelivered_metric(measure));
         Some(Self { offered, undelivered })

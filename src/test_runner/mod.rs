@@ -1,4 +1,4 @@
-//! Checks scenarios against their expectations (`[[expect]]` tables) and their golden records
+//! Checks scenarios against their expectations (`[[expect]]` tables), their `targets` and their golden records
 //! (stored outputs of earlier runs), and protocols against their invariants.
 //!
 //! [`find_scenarios`] finds the files, each [`TestSuite`] lists the checks of one file,
@@ -20,6 +20,7 @@ mod runs;
 mod sampling;
 mod saved_logs;
 mod schedule;
+mod targets;
 mod violations;
 
 use std::io;
@@ -27,7 +28,8 @@ use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::record::verdict::CheckRecord;
+use crate::analysis::error::AnalysisError;
+use crate::record::verdict::{CheckRecord, JudgedTarget};
 use crate::scenario::{LoadedScenario, Overrides, ScenarioError};
 use crate::simulation::{Progress, RunStopped};
 use crate::trace::{RunDriver, RunError, TraceError};
@@ -55,6 +57,9 @@ pub(crate) trait Host: RunDriver {
         run: &(dyn Fn(usize, Progress) -> Result<RunOutput, RunStopped> + Sync),
         consumer: &mut dyn RunConsumer,
     ) -> Result<(), TestError>;
+
+    /// Judges the `targets` of a file as `faxsim plan` does, in their order.
+    fn judge_targets(&self, loaded: &LoadedScenario) -> Result<Vec<JudgedTarget>, AnalysisError>;
 
     /// Takes the final result of the next check, with the time that it took.
     fn report(&self, check: CheckRecord, duration: Duration);
@@ -91,6 +96,8 @@ pub(crate) enum TestError {
     Write { path: PathBuf, error: io::Error },
     /// A file that one check needs is invalid. The other checks go on.
     Input(ScenarioError),
+    /// The runs of a target could not be made.
+    Targets(AnalysisError),
     /// The policy of this name is not deterministic, so no result about it holds.
     HiddenState(&'static str),
 }

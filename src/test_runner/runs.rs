@@ -10,6 +10,7 @@ use super::{Host, RunConsumer, TestError};
 use crate::base::engine::chance;
 use crate::base::ordering::{CompactMap, CompactSet};
 use crate::base::statistics::estimate::Observation;
+use crate::base::statistics::histogram::Histogram;
 use crate::base::units::Time;
 use crate::node::systems::crash;
 use crate::record::Results;
@@ -68,7 +69,10 @@ impl RequiredOutputs {
             CaseKind::Protocol(ProtocolCase::Invariants { scope, .. }) => {
                 self.scope = self.scope.max(Some(scope));
             }
-            CaseKind::Invalid(_) | CaseKind::NoChecks | CaseKind::Protocol(_) => {}
+            CaseKind::Invalid(_)
+            | CaseKind::NoChecks
+            | CaseKind::Target(_)
+            | CaseKind::Protocol(_) => {}
         }
     }
 }
@@ -89,6 +93,8 @@ pub(crate) struct RunOutput {
     /// The value of each claim's metric.
     values: CompactMap<ClaimKey, Option<Observation>>,
     censorings: CompactMap<ClaimKey, Censoring>,
+    /// The durations of each claim about a percentile.
+    histograms: CompactMap<ClaimKey, Histogram>,
     /// What became of the faxes of each limit on their times.
     accounts: CompactMap<ClaimKey, FaxAccount>,
     /// The faults that never happened, because their triggers were not reached.
@@ -113,6 +119,10 @@ impl RunOutput {
     /// Returns the value of the claim's metric, if the run has one.
     pub(super) fn value(&self, spec: CheckSpec) -> Option<Observation> {
         self.values[&(spec.expectation, spec.claim)]
+    }
+
+    pub(super) fn histogram(&self, spec: CheckSpec) -> Option<&Histogram> {
+        self.histograms.get(&(spec.expectation, spec.claim))
     }
 
     /// Returns whether the claim's metric is a time that never came, or only a lower bound.
@@ -304,7 +314,9 @@ pub(super) fn runs_of(kind: &CaseKind) -> Option<(Option<usize>, Vec<Option<u64>
         CaseKind::Protocol(ProtocolCase::Invariants { variant, seeds, .. }) => {
             Some((*variant, seeds.clone()))
         }
-        CaseKind::Invalid(_) | CaseKind::NoChecks | CaseKind::Protocol(_) => None,
+        CaseKind::Invalid(_) | CaseKind::NoChecks | CaseKind::Target(_) | CaseKind::Protocol(_) => {
+            None
+        }
         CaseKind::Golden | CaseKind::Story | CaseKind::Letters => Some((None, vec![None])),
         CaseKind::Claim(spec) | CaseKind::Messages(spec) => {
             Some((spec.variant, seeds(spec.replications)))
@@ -422,9 +434,14 @@ fn measure_claims(
         // `that` holds the expectation's claims.
         let claim = &scenario.expect[expectation].that[position];
         let weight_name = metrics::weight_of(&claim.measure);
-        let weights = results.values_of(weight_name.as_deref().as_slice());
-        let weight = weights.iter().find(|weight| Some(&weight.name) == weight_name.as_ref());
-        let weight = weight.and_then(|weight| weight.value);
+        let mut weight = None;
+        if let Some(name) = &weight_name {
+            let row = results.row(&[name]);
+            weight = row[0];
+            if let Some(histogram) = row.histogram(0) {
+                output.histograms.insert(key, histogram.clone());
+            }
+        }
         let value = expect::find_metric_value(claim, &values);
         output.values.insert(key, value.map(|value| Observation { value, weight }));
         output.censorings.insert(key, expect::find_censoring(claim, &values));

@@ -1,11 +1,24 @@
 //! Decides how many runs judge a claim, so that no lucky seed passes it.
 
 use crate::record::metrics;
-use crate::scenario::{Comparison, MetricClaim};
+use crate::scenario::fault_odds::CHECK_BUDGET;
+use crate::scenario::{Comparison, MetricClaim, Scenario};
 
 /// The numbers of runs after which a limit without `replications` is judged, until it is decided. A limit
-/// that must hold in each run is decided by the first.
+/// that must hold in each run is decided by the first, unless random faults need more.
 pub(super) const RUN_COUNTS: [usize; 5] = [20, 40, 80, 160, 200];
+
+/// Returns whether runs with forced faults can judge `claim`. They cannot say how long or how often a site is down.
+pub(super) fn accepts_forced_faults(claim: &MetricClaim) -> bool {
+    Sampling::of_random_scenario(claim) == Sampling::EachRun
+        && !metrics::is_about_outages(&claim.measure)
+}
+
+/// Returns the most runs that a check of `scenario` makes for the sake of its random faults.
+pub(super) fn affordable_runs(scenario: &Scenario) -> u32 {
+    let is_affordable = |&count: &usize| count as f64 * scenario.run_cost() <= CHECK_BUDGET;
+    RUN_COUNTS.into_iter().rfind(is_affordable).unwrap_or(RUN_COUNTS[0]) as u32
+}
 
 /// The way in which the runs of a check decide its claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,6 +8,7 @@
 use crate::base::statistics::binomial::max_chance_failures;
 use crate::base::statistics::estimate::{Estimate, Observation, PooledSample};
 use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, Interval, MeanEstimate};
+use crate::base::statistics::percentile::PooledPercentile;
 use crate::base::statistics::quantiles::{MAX_EXACT_VALUES, MAX_RELATIVE_ERROR};
 use crate::record::metrics::{self, MetricValue};
 use crate::record::outage_means::Censoring;
@@ -148,6 +149,19 @@ pub(crate) fn find_censoring(claim: &MetricClaim, values: &[MetricValue]) -> Cen
 }
 
 impl Evaluation {
+    /// Judges a limit on a `percentile` by the faxes of all runs, in place of the mean of the runs' own.
+    pub(crate) fn with_percentile(
+        self,
+        claim: &MetricClaim,
+        percentile: &PooledPercentile<'_>,
+    ) -> Self {
+        let verdict = match claim.as_share() {
+            Some(share) => verdict_on_mean(&share, &claim.share_of(percentile)),
+            None => self.verdict,
+        };
+        Self { verdict, mean: Some(percentile.at_confidence(DEFAULT_CONFIDENCE)), ..self }
+    }
+
     /// Takes in the runs in which the claim's time never came. They have no value, but are beyond every limit.
     pub(crate) fn with_censoring(mut self, claim: &MetricClaim, censoring: Censoring) -> Self {
         if censoring.never > 0 && !claim.comparison.holds(f64::INFINITY, claim.limit) {
@@ -157,6 +171,14 @@ impl Evaluation {
             self.verdict = CheckVerdict::Passed;
         }
         self
+    }
+}
+
+fn verdict_on_mean(claim: &MetricClaim, estimate: &Estimate) -> CheckVerdict {
+    match single_test(claim, estimate) {
+        TargetVerdict::Yes => CheckVerdict::Passed,
+        TargetVerdict::No => CheckVerdict::Failed,
+        TargetVerdict::Undecided => CheckVerdict::Undecided,
     }
 }
 
@@ -184,11 +206,7 @@ pub(crate) fn evaluate_pooled(
             let met = runs.iter().all(|(_, run)| claim.comparison.holds(run.value, claim.limit));
             if met { CheckVerdict::Passed } else { CheckVerdict::Failed }
         }
-        Some(_) => match single_test(claim, &estimate) {
-            TargetVerdict::Yes => CheckVerdict::Passed,
-            TargetVerdict::No => CheckVerdict::Failed,
-            TargetVerdict::Undecided => CheckVerdict::Undecided,
-        },
+        Some(_) => verdict_on_mean(claim, &estimate),
     };
     let severity = |value: f64| match claim.comparison {
         Comparison::Less | Comparison::AtMost => value,

@@ -1,11 +1,11 @@
 //! Turns a request into the alternatives, metrics and stopping rule of a study.
 
-use super::default_metrics::with_site_metrics;
+use super::default_metrics::{self, with_further_metrics};
 use super::{CompareRequest, MSER_5, targets};
 use crate::analysis::Analysis;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::experiment::design::{Design, path_of, variations};
-use crate::analysis::experiment::stopping::{Precision, StoppingRule};
+use crate::analysis::experiment::stopping::{MIN_REPLICATIONS, Precision, StoppingRule};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::monitor::Monitor;
 use crate::analysis::policies::{expand_all, resolve};
@@ -24,10 +24,23 @@ use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Scenario, Study
 
 const DEFAULT_POLICIES: [&str; 4] = ["conventional", "patent", "hardened", "ideal-pool"];
 
-const DEFAULT_REPLICATIONS: u32 = 20;
+/// Starts the name of a metric that is added to the default ones.
+const ADD_MARK: char = '+';
+
+pub(super) const DEFAULT_REPLICATIONS: u32 = 20;
 
 /// The limit on replications with `--precision`, unless `--replications` is given.
 const DEFAULT_MAX_REPLICATIONS: u32 = 10_000;
+
+/// The names of the metrics that a study records.
+struct MetricLists {
+    /// The metrics that the user lists, or else those of every study.
+    names: Vec<String>,
+    /// The metrics of `--metric +NAME`.
+    added: Vec<String>,
+    /// The default metrics of this site.
+    further: Vec<String>,
+}
 
 impl CompareRequest {
     /// Builds the study's design: its variations, policies and metrics. `warm_up` is an
@@ -91,12 +104,7 @@ impl CompareRequest {
                     "the baseline `{baseline}` is not among the policies; add it to --policy"
                 ))
             })?;
-        let mut names = self.listed_metrics(&study, &loaded.scenario)?;
-        if let Some(saved) = analysis.storage.outdated_study() {
-            names = saved.stored_meanings(&names);
-        } else if files.iter().any(|file| file.loaded.scenario.has_permanent_fault()) {
-            add_never_flags(&mut names);
-        }
+        let MetricLists { names, added, further } = self.metric_lists(analysis, &study)?;
         let metrics: Vec<_> = names.iter().map(String::as_str).collect();
         let mut variations =
             self.variations(&study, loaded.overrides(), monitor).map_err(invalid)?;
@@ -125,7 +133,7 @@ impl CompareRequest {
         };
         // Runs record the metrics of the site even if others are named, for a later command on their
         // folder. The study of another model revision has them only if it lists them.
-        let mut design = with_site_metrics(loaded, &metrics, &build)?;
+        let mut design = with_further_metrics(&metrics, further, &added, &build)?;
         if let Some(saved) = analysis.storage.outdated_study() {
             let listed = saved.metric_names();
             if !design.plan.metrics.iter().all(|metric| listed.contains(&metric.name)) {
@@ -141,12 +149,40 @@ impl CompareRequest {
         Ok(design)
     }
 
+    fn metric_lists(
+        &self,
+        analysis: &Analysis,
+        study: &Study,
+    ) -> Result<MetricLists, AnalysisError> {
+        let loaded = analysis.site();
+        let mut names = self.listed_metrics(study, &loaded.scenario)?;
+        let added = self.added_metrics(&loaded.scenario);
+        let mut further = default_metrics::of_site(loaded, &added);
+        if let Some(saved) = analysis.storage.outdated_study() {
+            names = saved.stored_meanings(&names);
+        } else {
+            let files = &analysis.files;
+            if files.iter().any(|file| file.loaded.scenario.has_faults()) {
+                add_new(&mut further, default_metrics::of_failover(&loaded.scenario));
+            }
+            if files.iter().any(|file| file.loaded.scenario.has_permanent_fault()) {
+                add_never_flags(&mut names);
+                add_never_flags(&mut further);
+            }
+        }
+        Ok(MetricLists { names, added, further })
+    }
+
     /// Returns the metrics that the request or the `study` names, or else those of every default study.
     fn listed_metrics(&self, study: &Study, site: &Scenario) -> Result<Vec<String>, AnalysisError> {
-        let mut metrics = for_each_server(&self.metrics, site);
-        if metrics.is_empty() {
+        let mut metrics = if self.names_metrics_itself() {
+            for_each_server(&self.metrics, site)
+        } else {
             let defaults = || DEFAULT_METRICS.iter().map(|&name| name.to_owned()).collect();
-            metrics = study.metrics.clone().unwrap_or_else(defaults);
+            study.metrics.clone().unwrap_or_else(defaults)
+        };
+        if study.metrics.is_some() {
+            add_new(&mut metrics, self.added_metrics(site));
         }
         match (1..metrics.len()).find(|&index| metrics[..index].contains(&metrics[index])) {
             Some(index) => Err(invalid(format!("the metric `{}` is listed twice", metrics[index]))),
@@ -154,8 +190,22 @@ impl CompareRequest {
         }
     }
 
-    const fn names_metrics(&self, study: &Study) -> bool {
-        !self.metrics.is_empty() || study.metrics.is_some()
+    /// Returns the metrics that the request adds to the usual ones. One [`ADD_MARK`] applies to its whole list.
+    fn added_metrics(&self, site: &Scenario) -> Vec<String> {
+        if self.names_metrics_itself() {
+            return Vec::new();
+        }
+        let names = self.metrics.iter().map(|name| name.trim_start_matches(ADD_MARK).to_owned());
+        let names = for_each_server(&names.collect::<Vec<_>>(), site);
+        names.iter().map(|name| canonical_metric_name(name)).collect()
+    }
+
+    fn names_metrics_itself(&self) -> bool {
+        !self.metrics.is_empty() && !self.metrics.iter().any(|name| name.starts_with(ADD_MARK))
+    }
+
+    fn names_metrics(&self, study: &Study) -> bool {
+        self.names_metrics_itself() || study.metrics.is_some()
     }
 
     /// Returns the overrides for all runs: `--set`, plus `--warm-up` if it is a duration.
@@ -237,7 +287,11 @@ impl CompareRequest {
         let max_replications = requested.unwrap_or(DEFAULT_MAX_REPLICATIONS);
         Ok(StoppingRule {
             most: max_replications,
-            precision: Some(Precision { metric: metric_index, share: fraction }),
+            precision: Some(Precision {
+                metric: metric_index,
+                share: fraction,
+                least_replications: MIN_REPLICATIONS,
+            }),
         })
     }
 
@@ -297,6 +351,7 @@ impl CompareRequest {
         Ok(Focus {
             targets: if has_site_metrics { targets::metric_names(loaded) } else { Vec::new() },
             limits: Vec::new(),
+            added: if has_site_metrics { self.added_metrics(&loaded.scenario) } else { Vec::new() },
             x: x.map(str::to_owned),
             policy: (varies_site && !names_policies).then(|| loaded.scenario.policy.to_owned()),
             conditions: conditions
@@ -329,10 +384,15 @@ fn default_policies(analysis: &Analysis, study: &Study) -> Vec<&'static str> {
 
 /// Adds the metrics that count the runs which the times among `names` leave out.
 fn add_never_flags(names: &mut Vec<String>) {
-    let flags: Vec<_> = names.iter().filter_map(|name| never_flag(name)).collect();
-    for flag in flags {
-        if !names.iter().any(|name| name == flag) {
-            names.push(flag.to_owned());
+    let flags: Vec<_> =
+        names.iter().filter_map(|name| Some(never_flag(name)?.to_owned())).collect();
+    add_new(names, flags);
+}
+
+fn add_new(names: &mut Vec<String>, further: Vec<String>) {
+    for name in further {
+        if !names.contains(&name) {
+            names.push(name);
         }
     }
 }

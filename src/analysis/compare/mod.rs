@@ -15,6 +15,7 @@ mod tests;
 use std::path::PathBuf;
 
 use self::added_runs::{AddedRuns, Question};
+use self::definition::DEFAULT_REPLICATIONS;
 use self::results::StudyResults;
 use self::saved_baseline::SavedBaseline;
 use super::Analysis;
@@ -32,10 +33,13 @@ use crate::analysis::study_store::breakdowns;
 use crate::analysis::study_store::manifest::StudyManifest;
 use crate::analysis::study_store::pooling::StoredFindings;
 use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
+use crate::base::words::capitalise;
 use crate::record::metrics::is_about_availability;
 use crate::record::study::{Finding, ReplicationValues, StudyPlan};
 use crate::report::origin::{Command, option_args};
+use crate::report::rare_faults;
 use crate::scenario::canonical_metric_name;
+use crate::scenario::fault_odds::FaultOdds;
 use crate::scenario::{Scenario, canonical_policy_name};
 
 /// The value of `--warm-up` that estimates the warm-up from pilot runs, using the Marginal Standard
@@ -79,7 +83,7 @@ impl CompareRequest {
         self
     }
 
-    /// Adds a metric, as `faxsim metrics` names it.
+    /// Adds a metric, as `faxsim metrics` names it. With `+` before its name, the default metrics stay.
     #[must_use]
     pub fn metric(mut self, name: &str) -> Self {
         self.metrics.push(name.to_owned());
@@ -158,6 +162,8 @@ pub(crate) struct Study {
     /// Present if the study may get more runs than the stopping rule gives it.
     pub(crate) added_runs: Option<AddedRuns>,
     pub(crate) manifest: StudyManifest,
+    /// Whether a random fault is so rare that only `force-faults` shows what it does.
+    pub(crate) needs_forced_faults: bool,
     busy_signals: BusySignalMetrics,
     queue_warning: Option<String>,
 }
@@ -248,6 +254,20 @@ impl Analysis {
         } else {
             AddedRuns::new(&design, request.question, stopping.most)
         };
+        let most = added_runs.map_or(stopping.most, |added| added.most);
+        if let Some(precision) = &mut stopping.precision {
+            precision.least_replications =
+                precision.least_replications.max(design.runs_to_cover_faults(most));
+        }
+        let needs_forced_faults =
+            design.scenarios_to_simulate().any(|scenario| scenario.needs_forced_faults(most));
+        if let Some(warning) = rare_fault_warning(&design, most) {
+            // A gate goes on to force those faults.
+            if request.question == Question::Ranking || !needs_forced_faults {
+                monitor.message("warning: ", &warning);
+            }
+            warnings.push(warning);
+        }
         let plan = &design.plan;
         let mut manifest = StudyManifest::new(
             first.name.as_ref(),
@@ -265,7 +285,15 @@ impl Analysis {
         for file in &self.files[1..] {
             manifest.add_file(&file.loaded, file.changes_from(first, &set));
         }
-        Ok(Study { design, stopping, added_runs, manifest, busy_signals, queue_warning })
+        Ok(Study {
+            design,
+            stopping,
+            added_runs,
+            manifest,
+            needs_forced_faults,
+            busy_signals,
+            queue_warning,
+        })
     }
 
     /// Shows the notes about `design`, and returns the warnings that accompany its results.
@@ -277,10 +305,6 @@ impl Analysis {
         for note in Scenario::caveats_of(&scenarios).into_iter().chain(seed_notes) {
             monitor.note(&note);
         }
-        let batches_warning = steady_state::uneven_batches_warning(design);
-        if let Some(warning) = &batches_warning {
-            monitor.message("warning: ", warning);
-        }
         let mut warnings = Scenario::warnings_of(&scenarios);
         let reports_availability =
             design.plan.metrics.iter().any(|metric| is_about_availability(&metric.name));
@@ -291,7 +315,7 @@ impl Analysis {
                 warnings.retain(|warning| *warning != note);
             }
         }
-        warnings.extend(queue_warning.into_iter().chain(batches_warning));
+        warnings.extend(queue_warning);
         warnings
     }
 
@@ -319,6 +343,17 @@ impl Analysis {
         runs.note_revision();
         Ok(runs)
     }
+}
+
+/// Names the random faults that so many `replications` of `design` do not cover.
+fn rare_fault_warning(design: &Design, replications: u32) -> Option<String> {
+    design.scenarios_to_simulate().find_map(|scenario| {
+        let odds = FaultOdds::of(scenario);
+        let rare = odds.rare_in(replications);
+        let remedy =
+            rare_faults::remedy(rare.first()?, scenario, replications.min(DEFAULT_REPLICATIONS));
+        Some(format!("{}; {remedy}.", capitalise(&rare_faults::describe(rare))))
+    })
 }
 
 /// A folder records all metrics, because a later command may ask for others.
@@ -411,9 +446,7 @@ impl Study {
             check_replications(target.iter().copied().map(u64::from).sum())?;
             let units = units_between(completed, &target);
             runs.complete(&units, ["replications", ""], &self.design)?;
-            for unit in units {
-                stored.add(&mut runs.journal, unit)?;
-            }
+            stored.add(&mut runs.journal, &units)?;
             *completed = target;
         }
     }

@@ -70,6 +70,7 @@ impl<'m> StudyResults<'m> {
             findings: &self.findings,
             targets: &self.manifest.focus.targets,
             limits: &self.manifest.focus.limits,
+            added: &self.manifest.focus.added,
             partial: &self.partial,
         };
         self.stored.rank(table, &self.manifest.focus, journal, &self.replications)
@@ -98,6 +99,7 @@ impl<'m> StudyResults<'m> {
                 (0..plan.variations.len()).map(|variation| design.scenario(variation, 0));
             context.lengths =
                 scenarios.clone().map(|scenario| scenario.measured_window().length()).collect();
+            context.has_faults = scenarios.clone().any(Scenario::has_faults);
             let mut outages: Vec<_> = scenarios.map(Scenario::sole_outage).collect();
             outages.dedup();
             if outages.len() == 1 {

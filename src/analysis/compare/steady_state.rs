@@ -1,12 +1,11 @@
-//! Applies the two options that assume a steady state: `--warm-up mser-5` and `--batches`.
+//! Applies `--warm-up mser-5`, which assumes a steady state.
 
 use crate::analysis::error::AnalysisError;
 use crate::analysis::experiment::design::Design;
-use crate::analysis::experiment::steady_state::{are_batches_alike, first_scheduled_change};
+use crate::analysis::experiment::steady_state::first_scheduled_change;
 use crate::analysis::experiment::warm_up::WarmUp;
 use crate::analysis::store::RunStore;
 use crate::base::units::{Span, Time};
-use crate::record::metrics;
 
 /// Estimates one warm-up for all variations from pilot runs, so that their counts cover the same period.
 pub(super) fn estimate_warm_up(design: &Design, store: &RunStore) -> Result<Span, AnalysisError> {
@@ -32,27 +31,4 @@ pub(super) fn estimate_warm_up(design: &Design, store: &RunStore) -> Result<Span
         warm_up = warm_up.min(limit.since(Time::ZERO));
     }
     Ok(warm_up)
-}
-
-/// Returns a warning if `design` takes a percentile from batches that differ by their schedule. The mean of
-/// their percentiles is then not the percentile of their faxes.
-pub(super) fn uneven_batches_warning(design: &Design) -> Option<String> {
-    let plan = &design.plan;
-    let has_percentile =
-        plan.metrics.iter().any(|metric| metrics::percentile_family(&metric.name).is_some());
-    let scenarios: Vec<_> =
-        design.all_scenarios().into_iter().step_by(plan.policies.len()).collect();
-    if !has_percentile || are_batches_alike(&scenarios, plan.batches) {
-        return None;
-    }
-    let remedy = match (2..plan.batches).rfind(|&count| are_batches_alike(&scenarios, count)) {
-        Some(count) => format!("`--batches {count}` gives batches that are alike."),
-        None => "No smaller number avoids that, so leave out the batches, and use replications."
-            .to_owned(),
-    };
-    Some(format!(
-        "The {} batches differ in their scheduled traffic or outages, so the mean of their percentiles can be \
-         far from the percentile of all faxes. {remedy}",
-        plan.batches
-    ))
 }

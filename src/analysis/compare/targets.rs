@@ -26,6 +26,7 @@ pub(crate) fn of_site(site: &LoadedScenario) -> Vec<StudyTarget> {
             Comparison::Equal | Comparison::Unequal | Comparison::Agrees => return Vec::new(),
         };
         let metric = canonical_metric_name(metrics::without_busy_hour(&claim.measure));
+        let metric = metrics::for_target(&metric);
         // A run in which the time never comes misses the target, whatever the mean of the others.
         if let Some(flag) = metrics::never_flag(&metric)
             && claim.is_upper_bound()

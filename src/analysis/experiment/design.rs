@@ -10,16 +10,18 @@ use super::saved_version::{SavedVersion, pair_with_saved};
 use super::source::Source;
 use super::theory;
 use super::warm_up::{WarmUp, warm_up};
-use crate::base::ordering::{CompactMap, CompactSet};
+use crate::base::ordering::CompactSet;
 use crate::migrate::words;
 use crate::record::Results;
 use crate::record::alternatives::Alternative;
 use crate::record::metrics::{MetricValue, better, weight_of};
 use crate::record::run_details::FirstRun;
+use crate::record::run_row::RunRow;
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
 use crate::record::study_targets::StudyTarget;
 use crate::scenario::canonical_metric_name;
 use crate::scenario::content_hash::{SimulatedSite, SiteWithoutProtocol, hash_of};
+use crate::scenario::fault_odds::FaultOdds;
 use crate::scenario::{Axis, Combine, Constraint, Scenario, ScenarioFile, hint, unquote};
 use crate::simulation::{self, RunStopped};
 
@@ -196,6 +198,12 @@ impl Design {
             .flat_map(|by_policy| &by_policy[usize::from(!self.saved.is_empty())..])
     }
 
+    /// Returns the replications that cover every random fault which the `most` would cover.
+    pub(crate) fn runs_to_cover_faults(&self, most: u32) -> u32 {
+        let odds = self.scenarios_to_simulate().map(FaultOdds::of);
+        odds.map(|odds| odds.runs_to_cover(most)).max().unwrap_or(0)
+    }
+
     /// Estimates the warm-up period of a variation from pilot runs. Fails if `should_continue` cancels
     /// them.
     pub fn warm_up(
@@ -253,9 +261,10 @@ impl Design {
         &self,
         unit: WorkUnit,
         should_continue: &mut dyn FnMut() -> bool,
-    ) -> Result<ReplicationValues, RunStopped> {
+    ) -> Result<Vec<Vec<Option<f64>>>, RunStopped> {
         let metrics: Vec<_> = self.plan.metrics.iter().map(|metric| metric.name.clone()).collect();
-        self.run_with_metrics(&metrics, unit, should_continue)
+        let rows = self.run_with_metrics(&metrics, unit, should_continue)?;
+        Ok(rows.into_iter().map(|row| row.numbers).collect())
     }
 
     /// Like [`Self::run`], but returns the values of `metrics`.
@@ -284,8 +293,8 @@ impl Design {
                 let (results, peak_values) =
                     simulation::run_with_probes(&scenario, &probes, &mut |_| should_continue())?;
                 let row = rows.push_mut(metric_values(&results, metrics));
-                for (&column, value) in peak_columns.iter().zip(peak_values) {
-                    row[column] = value;
+                for (&column, value) in peak_columns.iter().zip(peak_values.cells()) {
+                    row.fill(column, value);
                 }
             }
             by_policy.push(rows);
@@ -304,7 +313,7 @@ impl Design {
         alternative: Alternative,
         animated: &[Alternative],
         should_continue: &mut dyn FnMut() -> bool,
-    ) -> Result<(FirstRun, Vec<Option<f64>>), RunStopped> {
+    ) -> Result<(FirstRun, RunRow), RunStopped> {
         let scenario = Scenario {
             seed: 1,
             ..self.scenario(alternative.variation, alternative.policy).clone()
@@ -357,13 +366,8 @@ impl Scenario {
 }
 
 /// Looks up the value of each of `metrics` in a run's results.
-fn metric_values(results: &Results, metrics: &[String]) -> Vec<Option<f64>> {
-    let names: Vec<_> = metrics.iter().map(String::as_str).collect();
-    let mut values = CompactMap::new();
-    for MetricValue { name, value, .. } in results.values_of(&names) {
-        values.entry(name).or_insert(value);
-    }
-    metrics.iter().map(|name| *values.get(name)?).collect()
+fn metric_values(results: &Results, metrics: &[String]) -> RunRow {
+    results.row(&metrics.iter().map(String::as_str).collect::<Vec<_>>())
 }
 
 /// Runs `scenario` and returns its results. Fails if `should_continue` cancels the run.

@@ -4,8 +4,9 @@
 
 use crate::base::statistics::autocorrelation::SuccessiveDifferences;
 use crate::base::statistics::estimate::{Observation, PairedSample, PooledSample};
-use crate::base::statistics::interval::MeanEstimate;
+use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 use crate::base::statistics::moments::Moments;
+use crate::base::statistics::percentile::PooledPercentile;
 use crate::base::statistics::significance;
 use crate::record::metrics::is_fraction;
 use crate::record::study::{Finding, ReplicationValues, StudyPlan};
@@ -32,6 +33,8 @@ struct Cell {
     /// The correlation between successive batches, if runs are divided into periods for the method
     /// of batch means.
     autocorrelation: SuccessiveDifferences,
+    /// Replaces the estimate from `pooled`. It has the default confidence.
+    percentile: Option<MeanEstimate>,
 }
 
 impl Findings {
@@ -96,6 +99,28 @@ impl Findings {
         }
     }
 
+    /// Estimates the percentile `metric` of `variation` from all its runs so far, which `by_policy` has.
+    pub(crate) fn pool_percentile(
+        &mut self,
+        variation: usize,
+        metric: usize,
+        by_policy: &[Option<PooledPercentile<'_>>],
+    ) {
+        let StudyPlan { policies, metrics, baseline, .. } = &self.plan;
+        let baseline_runs =
+            by_policy[*baseline].as_ref().map_or_default(PooledPercentile::linearised);
+        for (policy, pooled) in by_policy.iter().enumerate() {
+            let Some(pooled) = pooled else { continue };
+            let cell =
+                &mut self.cells[(variation * policies.len() + policy) * metrics.len() + metric];
+            cell.percentile = Some(pooled.at_confidence(DEFAULT_CONFIDENCE));
+            cell.difference = PairedSample::default();
+            for (own, &baseline) in pooled.linearised().into_iter().zip(&baseline_runs) {
+                cell.difference.add(own, baseline);
+            }
+        }
+    }
+
     /// Returns all findings, ordered by variation, then metric, then policy. The confidence `level`
     /// applies to each mean individually, and to all differences jointly.
     pub(crate) fn all(&self, level: f64) -> impl Iterator<Item = Finding> {
@@ -117,8 +142,9 @@ impl Findings {
         let [variation, policy, metric] = at;
         let cell = &self.cells[(variation * policies.len() + policy) * metrics.len() + metric];
         let comparisons = self.plan.comparisons();
-        let mut mean =
-            cell.pooled.estimate(is_fraction(&metrics[metric].name)).at_confidence(level);
+        let mut mean = cell.percentile.or_else(|| {
+            cell.pooled.estimate(is_fraction(&metrics[metric].name)).at_confidence(level)
+        });
         let mut difference = cell.difference.difference();
         if self.exact_variations[variation] {
             (mean, difference) =
@@ -137,7 +163,7 @@ impl Findings {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
+    use crate::record::run_row::RunRow;
     use crate::record::study::{StudyMetric, Variation};
 
     #[test]
@@ -166,7 +192,11 @@ mod tests {
             (Some(3_000.0), Some(2_999.0)),
         ];
         for (value, baseline) in pairs {
-            findings.add_weighted(0, &vec![vec![value], vec![baseline]], &Vec::new());
+            findings.add_weighted(
+                0,
+                &vec![RunRow::from_iter([value]), RunRow::from_iter([baseline])],
+                &Vec::new(),
+            );
         }
         let found: Vec<_> = findings.all(DEFAULT_CONFIDENCE).collect();
         // `at` is `[variation, policy, metric]`.

@@ -32,7 +32,7 @@ impl SavedVersion {
         let columns: CompactMap<_, _> = self.metrics.iter().zip(0..).collect();
         let mut rows = Vec::new();
         for row in self.runs.get(replication as usize - 1).into_iter().flatten() {
-            rows.push(metrics.iter().map(|name| row[*columns.get(&name)?]).collect());
+            rows.push(row.select(metrics.iter().map(|name| columns.get(&name).copied())));
         }
         rows
     }

@@ -1,12 +1,8 @@
-//! Finds where a scenario's schedule rules out a steady state. An estimated warm-up and batch means both
-//! assume one, and would otherwise hide the outage or the busy hour that a study is about.
+//! Finds where a scenario's schedule rules out a steady state. An estimated warm-up
+//! assumes one, and would otherwise hide the outage or the busy hour that a study is about.
 
-use crate::base::units::{Span, Time};
-use crate::record::window::Window;
+use crate::base::units::Time;
 use crate::scenario::{Arrivals, FaultSchedule, Scenario};
-
-/// Batches count as alike if their expected faxes and outages differ by at most this factor.
-const MAX_RATIO: f64 = 1.1;
 
 /// Returns the time of the first change that `scenario` schedules, if it has any. That is the start of the
 /// run if the time is not known beforehand.
@@ -46,25 +42,4 @@ pub(crate) fn first_scheduled_change(scenario: &Scenario) -> Option<Time> {
     let has_opening_hours = scenario.facsimiles.iter().any(|machine| machine.hours.is_some());
     changes.extend(has_opening_hours.then_some(Time::ZERO));
     changes.into_iter().min()
-}
-
-/// Returns whether `count` batches of each of `scenarios` all expect about the same faxes and outages.
-pub(crate) fn are_batches_alike(scenarios: &[&Scenario], count: u32) -> bool {
-    scenarios.iter().all(|scenario| has_even_schedule(scenario, count))
-}
-
-fn has_even_schedule(scenario: &Scenario, count: u32) -> bool {
-    let measured = scenario.measured_window();
-    let length = Span::from_nanos(measured.length().as_nanos() / u64::from(count));
-    let outages = scenario.scheduled_outages();
-    let expectations = |batch: u32| {
-        let from = measured.from + length * u64::from(batch);
-        let window = Window { from, until: from + length };
-        let faxes = scenario.active_traffic().map(|traffic| traffic.due_in(scenario, window, None));
-        let overlaps = outages.iter().filter_map(|outage| outage.intersection(window));
-        [faxes.sum::<f64>(), overlaps.map(|overlap| overlap.length().as_secs_f64()).sum()]
-    };
-    let first = expectations(0);
-    let is_close = |(own, other): (f64, f64)| own.max(other) <= MAX_RATIO * own.min(other);
-    (1..count).all(|batch| expectations(batch).into_iter().zip(first).all(is_close))
 }

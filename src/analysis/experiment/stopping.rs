@@ -11,6 +11,8 @@ pub(crate) struct Precision {
     pub metric: usize,
     /// The maximum half-width of the confidence interval, as a fraction of the mean's magnitude.
     pub share: f64,
+    /// The replications before the precision is first checked.
+    pub least_replications: u32,
 }
 
 /// The number of replications to run before precision is first checked. With fewer, confidence
@@ -44,7 +46,7 @@ impl StoppingRule {
     ) -> u32 {
         let Some(precision) = &self.precision else { return self.most };
         if completed == 0 {
-            return MIN_REPLICATIONS.min(self.most);
+            return precision.least_replications.min(self.most);
         }
         if is_precise(findings, variation, precision, level) {
             completed

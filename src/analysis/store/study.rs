@@ -20,6 +20,7 @@ use crate::base::ordering::{CompactMap, CompactSet, StableSort as _};
 use crate::base::user_files::staging::is_read_only;
 use crate::migrate::folder::state_folder;
 use crate::record::revision::REVISION;
+use crate::record::run_row::RunRow;
 use crate::record::study::{ReplicationValues, StudyPlan};
 use crate::report::format;
 use crate::scenario::limits::REPLICATIONS;
@@ -197,10 +198,7 @@ impl<'s> StudyRuns<'s> {
     }
 
     /// Returns the values of a finished unit, in a study with one policy and no batches.
-    pub(crate) fn row(
-        &mut self,
-        unit: WorkUnit,
-    ) -> Result<Measured<Vec<Option<f64>>>, AnalysisError> {
+    pub(crate) fn row(&mut self, unit: WorkUnit) -> Result<Measured<RunRow>, AnalysisError> {
         Ok(Measured {
             value: self.journal.outcome(unit)?.swap_remove(0),
             is_exact: self.journal.is_exact(unit)?,
@@ -290,7 +288,7 @@ impl<'s> StudyRuns<'s> {
             let Measured { mut value, is_exact } =
                 Measured::by(|| simulator.simulate(units[index], &metrics, should_continue))?;
             for row in value.iter_mut().filter(|_| records_exactness) {
-                row.push(Some(is_exact.into()));
+                row.numbers.push(Some(is_exact.into()));
             }
             let _deferral = self.store.monitor.defer_exit();
             Ok(lock(&journal).append(units[index], &value)?)

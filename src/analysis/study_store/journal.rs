@@ -7,7 +7,7 @@
 //! The header line gives the revision of the simulation model, the build of the first runs and the
 //! names of the metrics. A line `build,HASH` precedes the runs that another build has added. All
 //! metrics of a run are stored, so that a study can later report on other metrics without new runs.
-//! The column `weight:METRIC` has the denominator of a pooled metric. `peak1:METRIC`, `peak2:METRIC`
+//! The column `weight:METRIC` has the denominator of a pooled metric, or the histogram of a percentile. `peak1:METRIC`, `peak2:METRIC`
 //! and so on are a target in the peak hours of that variation.
 
 #[cfg(not(windows))]
@@ -26,6 +26,7 @@ use crate::base::user_files::Signature;
 use crate::migrate;
 use crate::migrate::folder::state_folder;
 use crate::record::revision::REVISION;
+use crate::record::run_row::{Cell, RunRow};
 use crate::record::study::{ReplicationValues, StudyMetric, StudyPlan};
 
 /// Minimum time between syncs of the journal to disk.
@@ -350,7 +351,7 @@ impl Journal {
     ) -> Option<(WorkUnit, ReplicationValues)> {
         let metric_columns = &self.files[file].metric_columns;
         let (unit, outcome) = self.parse_all_metrics(file, line)?;
-        let select = |values: Vec<_>| metric_columns.iter().map(|&column| values[column]).collect();
+        let select = |row: RunRow| row.select(metric_columns.iter().copied().map(Some));
         Some((unit, outcome.into_iter().map(select).collect()))
     }
 
@@ -391,14 +392,11 @@ impl Journal {
         let stored = &self.files[position.file].header.metrics;
         let parsed = self.parse_all_metrics(position.file, &text);
         let (_, rows) = parsed.ok_or_else(|| self.file_changed_error(position))?;
-        let mut selected = vec![Vec::new(); rows.len()];
+        let mut columns = Vec::new();
         for name in names {
-            let column = stored.iter().position(|metric| Some(metric) == name.as_ref());
-            for (values, row) in selected.iter_mut().zip(&rows) {
-                values.push(column.and_then(|column| row[column]));
-            }
+            columns.push(stored.iter().position(|metric| Some(metric) == name.as_ref()));
         }
-        Ok(selected)
+        Ok(rows.iter().map(|row| row.select(columns.iter().copied())).collect())
     }
 
     /// Returns the model revision of the runs. Call this only after checking that all files have
@@ -620,12 +618,9 @@ fn is_first_line(line: &str) -> bool {
 }
 
 /// Formats a journal line: the variation (from 1), the replication, then the values by batch,
-/// policy and metric. Each value uses the shortest text that parses back to the same number.
+/// policy and metric.
 fn format_line(unit: WorkUnit, outcome: &ReplicationValues) -> String {
-    let values = outcome.iter().flatten().map(|value| match value {
-        Some(value) => format!(",{value}"),
-        None => ",".to_owned(),
-    });
+    let values = outcome.iter().flat_map(RunRow::cells).map(|cell| format!(",{cell}"));
     format!("{},{}{}\n", unit.variation + 1, unit.replication, values.collect::<String>())
 }
 
@@ -638,12 +633,11 @@ fn parse_line(
     let mut cells = line.split(',');
     let variation = cells.next()?.parse::<u32>().ok()?.checked_sub(1)?;
     let replication = cells.next()?.parse().ok().filter(|&number| number > 0)?;
-    let values: Vec<Option<f64>> = cells
-        .map(|cell| if cell.is_empty() { Some(None) } else { cell.parse().ok().map(Some) })
-        .collect::<Option<_>>()?;
+    let values: Vec<Cell> = cells.map(|cell| cell.parse().ok()).collect::<Option<_>>()?;
     let is_complete = values.len() == rows_per_unit * metric_count;
     is_complete.then(|| {
-        let outcome = values.chunks(metric_count.max(1)).map(<[_]>::to_vec).collect();
+        let outcome =
+            values.chunks(metric_count.max(1)).map(|cells| cells.to_vec().into()).collect();
         (WorkUnit { variation, replication }, outcome)
     })
 }
@@ -684,7 +678,7 @@ mod tests {
             variation in 0_u32..1_000, replication in 1_u32..,
         ) {
             let unit = WorkUnit { variation, replication };
-            let outcome: ReplicationValues = values.chunks(3).map(<[_]>::to_vec).collect();
+            let outcome: ReplicationValues = values.chunks(3).map(|row| row.iter().copied().collect()).collect();
             let line = format_line(unit, &outcome);
             prop_assert_eq!(parse_line(line.trim_end(), [2, 3]), Some((unit, outcome)));
             prop_assert_eq!(parse_line(line.trim_end(), [3, 3]), None);

@@ -54,7 +54,7 @@ fn mean_loads(
             if shares.reduce(|sum, share| sum + share).is_some_and(|sum| sum < 1.0 - 1e-6) {
                 return None;
             }
-            for (mean, value) in means[policy].iter_mut().zip(row) {
+            for (mean, value) in means[policy].iter_mut().zip(row.numbers) {
                 if let Some(value) = value {
                     *mean.get_or_insert(0.0) += value / runs;
                 }

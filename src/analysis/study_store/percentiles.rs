@@ -5,7 +5,8 @@ use super::journal::Journal;
 use crate::analysis::experiment::design::WorkUnit;
 use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, mean_from_moments};
 use crate::base::statistics::moments::Moments;
-use crate::record::metrics::percentile_family;
+use crate::base::statistics::percentile::PooledPercentile;
+use crate::record::metrics::{percentile_family, weight_of};
 use crate::record::ranking::RankedStudy;
 use crate::record::run_details::{PERCENTILES, TimePercentiles};
 
@@ -27,7 +28,8 @@ pub(super) fn read_percentiles(
     {
         return Ok(None);
     }
-    let names = PERCENTILES.map(|percent| Some(format!("{family}.p{percent}")));
+    let mut names = Vec::from(PERCENTILES.map(|percent| Some(format!("{family}.p{percent}"))));
+    names.push(weight_of(&plan.metrics[metric].name));
     let mut means = Vec::new();
     for &member in members {
         let mut runs = Vec::new();
@@ -37,11 +39,17 @@ pub(super) fn read_percentiles(
             runs.extend(rows.into_iter().skip(member.policy).step_by(plan.policies.len()));
         }
         let mut estimates = Vec::new();
-        for column in 0..names.len() {
-            let moments: Moments = runs.iter().filter_map(|run| run[column]).collect();
-            let Some(estimate) = mean_from_moments(&moments, DEFAULT_CONFIDENCE) else {
-                return Ok(None);
+        for (column, percent) in PERCENTILES.into_iter().enumerate() {
+            let durations = runs.iter().map(|run| (run[column], run.histogram(PERCENTILES.len())));
+            let pooled = PooledPercentile::new(f64::from(percent) / 100.0, durations);
+            let estimate = if let Some(pooled) = pooled {
+                Some(pooled.at_confidence(DEFAULT_CONFIDENCE))
+            } else {
+                // An older journal has no histograms.
+                let moments: Moments = runs.iter().filter_map(|run| run[column]).collect();
+                mean_from_moments(&moments, DEFAULT_CONFIDENCE)
             };
+            let Some(estimate) = estimate else { return Ok(None) };
             estimates.push(estimate);
         }
         means.push((member, estimates));

@@ -2,12 +2,13 @@
 
 use super::StoreError;
 use super::journal::Journal;
-use super::run_values::RunColumns;
+use super::run_values::{RunColumns, RunValues};
 use crate::analysis::experiment::design::WorkUnit;
 use crate::analysis::experiment::findings::Findings;
 use crate::base::ordering::CompactMap;
 use crate::base::statistics::estimate::PooledSample;
 use crate::base::statistics::moments::Moments;
+use crate::base::statistics::percentile::PooledPercentile;
 use crate::record::alternatives::{Alternative, Focus};
 use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::metrics::{self, MAX_LEFT_OUT};
@@ -46,7 +47,56 @@ impl StoredFindings {
         RunColumns::further_metrics(plan, targets)
     }
 
-    pub(crate) fn add(&mut self, journal: &mut Journal, unit: WorkUnit) -> Result<(), StoreError> {
+    /// Adds the next replications of some variations, in order.
+    pub(crate) fn add(
+        &mut self,
+        journal: &mut Journal,
+        units: &[WorkUnit],
+    ) -> Result<(), StoreError> {
+        let mut replications = CompactMap::new();
+        for &unit in units {
+            self.add_unit(journal, unit)?;
+            replications.insert(unit.variation as usize, unit.replication);
+        }
+        let percentiles = self.columns.percentiles();
+        if percentiles.is_empty() {
+            return Ok(());
+        }
+        // A percentile needs all its runs at once, so only one variation is held in memory.
+        for (variation, count) in replications {
+            let runs = self.read_variation(journal, variation, count)?;
+            for &(metric, level) in &percentiles {
+                let mut by_policy = Vec::new();
+                for own in &runs {
+                    let durations = own.iter().map(|run| run.metrics[metric].durations());
+                    by_policy.push(PooledPercentile::new(level, durations));
+                }
+                self.findings.pool_percentile(variation, metric, &by_policy);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the runs or batches of each policy in the first `replications` of `variation`.
+    fn read_variation(
+        &self,
+        journal: &mut Journal,
+        variation: usize,
+        replications: u32,
+    ) -> Result<Vec<Vec<RunValues>>, StoreError> {
+        let mut by_policy: Vec<_> =
+            self.findings.plan().policies.iter().map(|_| Vec::new()).collect();
+        for replication in 1..=replications {
+            let unit = WorkUnit { variation: variation as u32, replication };
+            let runs = self.columns.read(journal, unit)?;
+            for (policy, run) in (0..by_policy.len()).cycle().zip(runs) {
+                by_policy[policy].push(run);
+            }
+        }
+        Ok(by_policy)
+    }
+
+    fn add_unit(&mut self, journal: &mut Journal, unit: WorkUnit) -> Result<(), StoreError> {
         let plan = self.findings.plan();
         let variation = unit.variation as usize;
         let runs = self.columns.read(journal, unit)?;
@@ -121,22 +171,17 @@ impl StoredFindings {
         members: &[Alternative],
         replications: &[u32],
     ) -> Result<Vec<AlternativeRuns>, StoreError> {
-        let policy_count = self.findings.plan().policies.len();
         let mut all_series = Vec::new();
         for neighbours in members.chunk_by(|first, second| first.variation == second.variation) {
             let variation = neighbours[0].variation;
             let is_exact = self.findings.exact_variations[variation];
-            let empty = AlternativeRuns { is_exact, ..self.columns.empty_series() };
-            let mut own_series = vec![empty; neighbours.len()];
-            for replication in 1..=replications[variation] {
-                let unit = WorkUnit { variation: variation as u32, replication };
-                for batch in self.columns.read(journal, unit)?.chunks(policy_count) {
-                    for (member, series) in neighbours.iter().zip(&mut own_series) {
-                        self.columns.append(&batch[member.policy], series);
-                    }
-                }
+            let runs = self.read_variation(journal, variation, replications[variation])?;
+            for member in neighbours {
+                all_series.push(AlternativeRuns {
+                    is_exact,
+                    ..self.columns.series(&runs[member.policy])
+                });
             }
-            all_series.extend(own_series);
         }
         Ok(all_series)
     }

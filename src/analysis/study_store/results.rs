@@ -107,7 +107,8 @@ fn read_details(
         for replication in 1..=replications[member.variation].min(MAX_RUNS_SHOWN) {
             let rows =
                 journal.outcome(WorkUnit { variation: member.variation as u32, replication })?;
-            runs.extend(rows.into_iter().skip(member.policy).step_by(plan.policies.len()));
+            let own = rows.into_iter().skip(member.policy).step_by(plan.policies.len());
+            runs.extend(own.map(|row| row.numbers));
         }
         details.runs.push((member, runs));
     }

@@ -4,9 +4,12 @@ use super::StoreError;
 use super::journal::{EXACT_COLUMN, Journal};
 use crate::analysis::experiment::design::WorkUnit;
 use crate::base::statistics::estimate::Observation;
+use crate::base::statistics::histogram::Histogram;
+use crate::base::statistics::percentile::PooledPercentile;
 use crate::migrate::journal::substitute_weight;
 use crate::record::metrics::{self, DELIVERED_SHARE, UNTRIGGERED_FAULTS};
 use crate::record::ranking::series::{AlternativeRuns, Series};
+use crate::record::run_row::RunRow;
 use crate::record::study::StudyPlan;
 use crate::record::study_targets::StudyTarget;
 
@@ -28,9 +31,10 @@ const COLUMNS_PER_METRIC: usize = 4;
 pub(super) struct RunColumns {
     /// Those of each metric, the value and the weight of each peak hour, and the [`STANDARD_COLUMNS`].
     names: Vec<Option<String>>,
-    metric_count: usize,
-    /// The number of peak hours of each target.
-    peak_hours: Vec<usize>,
+    /// The level of each metric that is a percentile.
+    levels: Vec<Option<f64>>,
+    /// The number of peak hours of each target, and its level.
+    peak_hours: Vec<(usize, Option<f64>)>,
 }
 
 impl RunColumns {
@@ -56,8 +60,12 @@ impl RunColumns {
             *denominator = Some(expected);
         }
         columns.extend(standard);
-        let peak_hours = targets.iter().map(|target| target.peak_hours).collect();
-        Self { names: columns, metric_count: plan.metrics.len(), peak_hours }
+        let levels = plan.metrics.iter().map(|metric| metrics::percentile_level(&metric.name));
+        let mut peak_hours = Vec::new();
+        for target in targets {
+            peak_hours.push((target.peak_hours, metrics::percentile_level(&target.metric)));
+        }
+        Self { names: columns, levels: levels.collect(), peak_hours }
     }
 
     /// Returns the values that a journal needs besides the metrics of `plan`.
@@ -77,6 +85,12 @@ impl RunColumns {
         self.names[metric * COLUMNS_PER_METRIC + 1].is_some()
     }
 
+    /// Returns the metrics that are percentiles with histograms, each with its level.
+    pub(super) fn percentiles(&self) -> Vec<(usize, f64)> {
+        let levels = self.levels.iter().enumerate().filter(|(metric, _)| self.has_weight(*metric));
+        levels.filter_map(|(metric, level)| Some((metric, (*level)?))).collect()
+    }
+
     /// Returns the values of each batch and policy of `unit`, with the policy varying fastest.
     pub(super) fn read(
         &self,
@@ -86,20 +100,18 @@ impl RunColumns {
         let mut runs = Vec::new();
         for row in journal.named_values(unit, &self.names)? {
             let (others, standard) = row.split_last_chunk().expect("each name has a value");
-            let (by_metric, by_peak_hour) = others.split_at(self.metric_count * COLUMNS_PER_METRIC);
             let [delivered, expected, offered, undelivered, page_balance, exact, untriggered] =
                 *standard;
+            let first_peak_column = self.levels.len() * COLUMNS_PER_METRIC;
             let mut metrics = Vec::new();
-            for &[value, weight, covered, faxes] in by_metric.as_chunks::<COLUMNS_PER_METRIC>().0 {
+            for column in (0..first_peak_column).step_by(COLUMNS_PER_METRIC) {
                 // A run without a value leaves out all its faxes.
-                let covered = value.and(covered).unwrap_or(0.0);
-                let coverage = fraction(Some(covered), faxes);
-                metrics.push(MetricValues { value, weight, coverage });
+                let covered = row[column].and(row[column + 2]).unwrap_or(0.0);
+                let coverage = fraction(Some(covered), row[column + 3]);
+                metrics.push(MetricValues { coverage, ..MetricValues::at(&row, column) });
             }
-            let mut peak_hours = Vec::new();
-            for &[value, weight] in by_peak_hour.as_chunks().0 {
-                peak_hours.push(value.map(|value| Observation { value, weight }));
-            }
+            let peak_columns = (first_peak_column..others.len()).step_by(2);
+            let peak_hours = peak_columns.map(|column| MetricValues::at(&row, column)).collect();
             runs.push(RunValues {
                 metrics,
                 peak_hours,
@@ -114,47 +126,80 @@ impl RunColumns {
         Ok(runs)
     }
 
-    /// Returns the series of an alternative before its first run.
-    pub(super) fn empty_series(&self) -> AlternativeRuns {
-        let series = |count: usize| vec![Series::default(); count];
-        AlternativeRuns {
-            metrics: series(self.metric_count),
-            coverages: series(self.metric_count),
-            peak_hours: self.peak_hours.iter().copied().map(series).collect(),
-            ..AlternativeRuns::default()
+    /// Returns the series of an alternative with these `runs`.
+    pub(super) fn series(&self, runs: &[RunValues]) -> AlternativeRuns {
+        let mut series = AlternativeRuns::default();
+        for (metric, &level) in self.levels.iter().enumerate() {
+            let own = runs.iter().map(|run| &run.metrics[metric]);
+            series.metrics.push(series_of(level, own.clone()));
+            let has_coverage = self.names[metric * COLUMNS_PER_METRIC + 2].is_some();
+            let coverages = own.map(|values| values.coverage);
+            series.coverages.push(if has_coverage {
+                coverages.collect()
+            } else {
+                Series::default()
+            });
         }
-    }
-
-    /// Appends `run` to the series of its alternative.
-    pub(super) fn append(&self, run: &RunValues, series: &mut AlternativeRuns) {
-        for (metric, &MetricValues { value, weight, coverage }) in run.metrics.iter().enumerate() {
-            series.metrics[metric].push(value.map(|value| Observation { value, weight }));
-            if self.names[metric * COLUMNS_PER_METRIC + 2].is_some() {
-                series.coverages[metric].push(coverage);
+        let mut first = 0;
+        for &(count, level) in &self.peak_hours {
+            let hours = series.peak_hours.push_mut(Vec::new());
+            for hour in first..first + count {
+                hours.push(series_of(level, runs.iter().map(|run| &run.peak_hours[hour])));
             }
+            first += count;
         }
-        for (hour, &observation) in series.peak_hours.iter_mut().flatten().zip(&run.peak_hours) {
-            hour.push(observation);
+        for run in runs {
+            series.delivered_share.push(run.delivered_share);
+            let undelivered = Observation { value: run.undelivered.unwrap_or(0.0), weight: None };
+            series.undelivered.push(Some(undelivered));
+            series
+                .page_balance
+                .push(run.page_balance.map(|value| Observation { value, weight: None }));
         }
-        series.delivered_share.push(run.delivered_share);
-        let undelivered = Observation { value: run.undelivered.unwrap_or(0.0), weight: None };
-        series.undelivered.push(Some(undelivered));
-        series.page_balance.push(run.page_balance.map(|value| Observation { value, weight: None }));
+        series
+    }
+}
+
+/// Returns the series of a metric in these `runs`. It is a percentile if it has a `level`.
+fn series_of<'r>(
+    level: Option<f64>,
+    runs: impl Iterator<Item = &'r MetricValues> + Clone,
+) -> Series {
+    let durations = runs.clone().map(MetricValues::durations);
+    match level.and_then(|level| PooledPercentile::new(level, durations)) {
+        Some(pooled) => pooled.linearised().into_iter().collect(),
+        None => {
+            runs.map(|run| Some(Observation { value: run.value?, weight: run.weight })).collect()
+        }
     }
 }
 
 pub(super) struct MetricValues {
     pub(super) value: Option<f64>,
     pub(super) weight: Option<f64>,
+    histogram: Option<Histogram>,
     /// The fraction of its faxes that the value covers, if it can leave out any.
     pub(super) coverage: Option<Observation>,
+}
+
+impl MetricValues {
+    /// Reads a value and the weight that follows it.
+    fn at(row: &RunRow, column: usize) -> Self {
+        let histogram = row.histogram(column + 1).cloned();
+        Self { value: row[column], weight: row[column + 1], histogram, coverage: None }
+    }
+
+    /// Returns a run of a [`PooledPercentile`].
+    pub(super) const fn durations(&self) -> (Option<f64>, Option<&Histogram>) {
+        (self.value, self.histogram.as_ref())
+    }
 }
 
 /// The values of one run or batch.
 pub(super) struct RunValues {
     pub(super) metrics: Vec<MetricValues>,
     /// By target, and then by hour.
-    peak_hours: Vec<Option<Observation>>,
+    peak_hours: Vec<MetricValues>,
     delivered_share: Option<Observation>,
     /// `None` if an older journal lacks it.
     pub(super) offered: Option<f64>,

@@ -2,6 +2,8 @@
 //! interval's ends may differ between platforms, so intervals are used only in reports, where they
 //! are rounded.
 
+use std::cell::Cell;
+
 use statrs::distribution::{ContinuousCDF, StudentsT};
 
 use super::moments::Moments;
@@ -67,9 +69,21 @@ pub(crate) fn mean_from_moments(sample: &Moments, confidence: f64) -> Option<Mea
 
 /// Returns the half-width of a two-sided t interval, in standard errors.
 pub(crate) fn t_quantile(degrees_of_freedom: f64, confidence: f64) -> f64 {
+    thread_local! {
+        /// The latest arguments and result. A quantile is slow to compute, and callers repeat one many times.
+        static LATEST: Cell<Option<([f64; 2], f64)>> = const { Cell::new(None) };
+    }
+    let arguments = [degrees_of_freedom, confidence];
+    if let Some((known, quantile)) = LATEST.get()
+        && known.map(f64::to_bits) == arguments.map(f64::to_bits)
+    {
+        return quantile;
+    }
     let distribution =
         StudentsT::new(0.0, 1.0, degrees_of_freedom).expect("at least one degree of freedom");
-    distribution.inverse_cdf(upper_end_probability(confidence))
+    let quantile = distribution.inverse_cdf(upper_end_probability(confidence));
+    LATEST.set(Some((arguments, quantile)));
+    quantile
 }
 
 /// Returns the cumulative probability at the upper end of a two-sided interval.

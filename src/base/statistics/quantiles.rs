@@ -4,6 +4,8 @@
 
 use std::collections::BTreeMap;
 
+use super::histogram;
+
 /// The maximum number of values that are stored individually. When another value is added, the
 /// stored ones are moved into buckets.
 pub(crate) const MAX_EXACT_VALUES: usize = 1 << 17;
@@ -19,14 +21,14 @@ const SIGNIFICANT_BITS: u32 = 13;
 pub(crate) const MAX_RELATIVE_ERROR: f64 = 1.0 / (1 << (SIGNIFICANT_BITS - 1)) as f64;
 
 /// Collects integer values and estimates their quantiles.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct QuantileSketch {
     exact_values: Vec<u64>,
     buckets: BTreeMap<u64, Bucket>,
 }
 
 /// A summary of the values in one narrow range.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Bucket {
     count: u64,
     min: u64,
@@ -38,6 +40,13 @@ impl QuantileSketch {
     pub(crate) fn count(&self) -> u64 {
         self.exact_values.len() as u64
             + self.buckets.values().map(|bucket| bucket.count).sum::<u64>()
+    }
+
+    /// Returns the values as counts for a histogram of nanoseconds.
+    pub(crate) fn counts(&self) -> impl Iterator<Item = (histogram::Bucket, u64)> {
+        let exact = self.exact_values.iter().map(|&value| (value, 1));
+        let merged = self.buckets.values().map(|bucket| (bucket.min, bucket.count));
+        exact.chain(merged).map(|(value, count)| (histogram::Bucket::of_nanos(value), count))
     }
 
     /// Adds a value.

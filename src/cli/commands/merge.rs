@@ -128,9 +128,7 @@ impl Merge {
         store.note_saved_runs();
         restore_limits(&mut manifest, folder);
         let mut stored = StoredFindings::new(&plan, &manifest.focus.limits, &runs.journal);
-        for unit in units {
-            stored.add(&mut runs.journal, unit)?;
-        }
+        stored.add(&mut runs.journal, &units)?;
         let results = StudyResults::new(&manifest, stored, replications, runs.journal.revision());
         scenario_notes::print_new(&results.warnings);
         results.check_has_content()?;

@@ -74,7 +74,7 @@ fn read(folder: &Path, manifest: &StudyManifest) -> Result<Vec<StoredVariation>,
         let mut runs = Vec::new();
         for &unit in units {
             let (names, rows) = journal.full_outcome(unit)?;
-            let values = names.into_iter().zip(&rows[0]);
+            let values = names.into_iter().zip(rows[0].iter());
             let values = values.filter_map(|(name, value)| Some((name, (*value)?))).collect();
             runs.push(StoredRun { replication: unit.replication, values });
         }

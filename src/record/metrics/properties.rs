@@ -28,6 +28,8 @@ pub(crate) enum Subject {
     DeliveryTime,
     StoredTime,
     ResultTime,
+    ReadingTime,
+    TakeoverTime,
     /// The wait for the first call.
     Wait,
     /// The fraction of faxes that wait longer than is acceptable.

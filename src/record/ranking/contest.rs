@@ -101,6 +101,33 @@ impl<'a> StudyContest<'a> {
         }
     }
 
+    /// Returns whether the criterion is the time of an outage, and too few runs of `member` have one to judge it.
+    pub(super) fn lacks_outages(&self, member: usize, criterion: usize) -> bool {
+        const MIN_OUTAGES: usize = 3;
+        let name = &self.table.plan.metrics[self.criteria.all[criterion].metric].name;
+        let has_few = |judged: JudgedSeries<'_>| {
+            judged.series.value_count() < MIN_OUTAGES.min(judged.series.len())
+        };
+        metrics::never_flag(name).is_some() && self.series(member, criterion).is_some_and(has_few)
+    }
+
+    /// Returns whether a time of a failover is worse by an amount that matters. Its relative rise is taken over the
+    /// runs that differ, so that the long outages of one part do not hide a slower failover from another.
+    pub(super) fn has_slower_failover(&self, pair: Pair, index: usize) -> Option<bool> {
+        let criterion = self.criteria.all[index];
+        if !self.table.is_default_of_failover(criterion.metric) {
+            return None;
+        }
+        let [own, other] = self.harms(pair, index)?;
+        let [own_runs, other_runs] =
+            [pair.own, pair.other].map(|member| self.series(member, index));
+        let [changed, before] = own_runs?.series.means_where_different(other_runs?.series)?;
+        Some(
+            own - other >= criterion.rule.threshold.absolute
+                && criterion.rule.is_worse(changed, before),
+        )
+    }
+
     pub(super) fn is_of_peak_hour(&self, member: usize, criterion: usize) -> bool {
         self.series(member, criterion).is_some_and(|judged| judged.is_of_peak_hour)
     }

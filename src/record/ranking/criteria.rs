@@ -5,6 +5,7 @@
 //! - Metrics that the user names have the thresholds of their kind, and no limits. Before a named
 //!   time, the fraction of the faxes that it covers is compared, so that delivering fewer faxes
 //!   never wins.
+//! - The times of a failover rank nothing by default, but the gate holds them.
 //! - Load balance ranks only policies, because spare lines make a load less even.
 //! - Two default metrics rank only if they are named. `delivery_time.p95` includes the time until
 //!   somebody reads a fax, and `jain.carried` rewards equal traffic on unequal servers.
@@ -18,6 +19,8 @@ use crate::record::study_targets::StudyTarget;
 
 pub(super) const PERCENTAGE_POINT: Threshold = Threshold { absolute: 0.01, relative: 0.0 };
 const SECONDS: Threshold = Threshold { absolute: 0.1, relative: 0.01 };
+/// A backlog varies by more than [`SECONDS`] with any change to a protocol.
+const FAILOVER_SECONDS: Threshold = Threshold { absolute: 30.0, relative: 0.1 };
 /// One percent of the delivered faxes is one percentage point of their share.
 const DELIVERED_FAXES: Threshold = Threshold { absolute: 1.0, relative: 0.01 };
 /// A percentage point of availability is over three days a year. This is an hour, and 5 % of the downtime.
@@ -64,6 +67,7 @@ impl StudyCriterion {
         let kind = MetricSpec::find(name).map_or(ValueKind::Index, |spec| spec.kind);
         let threshold = match kind {
             _ if table.is_load_balance(metric) => LOAD_BALANCE,
+            ValueKind::Time(_) if table.is_default_of_failover(metric) => FAILOVER_SECONDS,
             ValueKind::Time(_) => SECONDS,
             ValueKind::Count if better == Better::More => DELIVERED_FAXES,
             ValueKind::Count => Threshold::FAXES,
@@ -155,40 +159,41 @@ impl StudyCriteria {
         }
         all.extend(AFTER_TARGETS.into_iter().filter_map(of_name));
         all.extend(table.delivery_time().and_then(|metric| directed(table, metric)));
-        let listing_order = (0..all.len()).rev().collect();
+        let added = (0..table.plan.metrics.len()).filter(|&metric| table.is_added(metric));
+        // The load balance has its own place.
+        for metric in
+            added.clone().filter(|&metric| table.position(DEFAULT_BALANCE) != Some(metric))
+        {
+            add_criteria(table, metric, &mut all);
+        }
+        let is_listed = |&index: &usize| all[index].aspect != Aspect::Coverage;
+        let listing_order = (0..all.len()).rev().filter(is_listed).collect();
         // A site with spare lines is less evenly loaded, and no worse for it.
-        if dimension == Dimension::Policy
-            && let Some(balance) = of_name(DEFAULT_BALANCE)
+        if let Some(balance) = of_name(DEFAULT_BALANCE)
+            && (dimension == Dimension::Policy || table.is_added(balance.metric))
         {
             all.push(StudyCriterion { aspect: Aspect::TieBreaker, ..balance });
         }
-        Self { ranked_count: all.len(), all, listing_order }
+        let ranked_count = all.len();
+        for metric in
+            (0..table.plan.metrics.len()).filter(|&metric| table.is_default_of_failover(metric))
+        {
+            add_criteria(table, metric, &mut all);
+        }
+        all.extend(added.filter_map(|metric| of_message_count(table, metric)));
+        Self { all, ranked_count, listing_order }
     }
 
     fn named(table: FindingsTable<'_>) -> Self {
         let mut all = Vec::new();
-        let mut message_counts = Vec::new();
-        for (index, metric) in table.plan.metrics.iter().enumerate() {
-            if metrics::is_time_of_faxes(&metric.name) {
-                all.push(StudyCriterion::of_coverage(index));
-            }
-            // The runs in which a time never comes are compared before the times of the others.
-            let never = metrics::never_flag(&metric.name).and_then(|flag| table.position(flag));
-            for metric in never.into_iter().chain([index]) {
-                let is_known =
-                    |known: &StudyCriterion| (known.metric, known.aspect) == (metric, Aspect::Mean);
-                if !all.iter().any(is_known) {
-                    all.extend(directed(table, metric));
-                }
-            }
-            if MESSAGE_COUNTS.contains(&metric.name.as_str()) {
-                message_counts.push(StudyCriterion::of_mean(table, index, Better::Less));
-            }
+        let metrics = 0..table.plan.metrics.len();
+        for metric in metrics.clone() {
+            add_criteria(table, metric, &mut all);
         }
         let ranked_count = all.len();
         let is_listed = |&index: &usize| all[index].aspect != Aspect::Coverage;
         let listing_order = (0..ranked_count).filter(is_listed).collect();
-        all.extend(message_counts);
+        all.extend(metrics.filter_map(|metric| of_message_count(table, metric)));
         Self { all, ranked_count, listing_order }
     }
 
@@ -196,6 +201,26 @@ impl StudyCriteria {
     pub(crate) fn ranked(&self) -> &[StudyCriterion] {
         &self.all[..self.ranked_count]
     }
+}
+
+/// Adds the criteria for the metric at `index` to `all`, unless it has them.
+fn add_criteria(table: FindingsTable<'_>, index: usize, all: &mut Vec<StudyCriterion>) {
+    let name = &table.plan.metrics[index].name;
+    if metrics::is_time_of_faxes(name) {
+        all.push(StudyCriterion::of_coverage(index));
+    }
+    // The runs in which a time never comes are compared before the times of the others.
+    let never = metrics::never_flag(name).and_then(|flag| table.position(flag));
+    for metric in never.into_iter().chain([index]) {
+        if !all.iter().any(|known| (known.metric, known.aspect) == (metric, Aspect::Mean)) {
+            all.extend(directed(table, metric));
+        }
+    }
+}
+
+fn of_message_count(table: FindingsTable<'_>, metric: usize) -> Option<StudyCriterion> {
+    let is_count = MESSAGE_COUNTS.contains(&table.plan.metrics[metric].name.as_str());
+    is_count.then(|| StudyCriterion::of_mean(table, metric, Better::Less))
 }
 
 /// Returns the criterion for the mean of `metric`, if it has a preferred direction.

@@ -46,7 +46,14 @@ pub(crate) struct Judgement {
 pub(super) fn judge(contest: &StudyContest<'_>, pair: Pair) -> Vec<Judgement> {
     let mut judgements = Vec::new();
     for (index, criterion) in contest.criteria.all.iter().enumerate() {
-        if contest.estimate(pair.other, index).is_none() {
+        // Nobody has asked for the times of an alternative that does without the fault.
+        let is_spared = contest.table.is_default_of_failover(criterion.metric)
+            && (contest.estimate(pair.own, index).is_none()
+                || contest.lacks_outages(pair.own, index));
+        if contest.estimate(pair.other, index).is_none()
+            || contest.lacks_outages(pair.other, index)
+            || is_spared
+        {
             continue;
         }
         let mut judgement = Judgement {
@@ -94,7 +101,9 @@ impl Setback {
             criterion,
             own,
             baseline,
-            matters: criterion.rule.is_worse(own, baseline) || tolerates_no_rise(name),
+            matters: criterion.rule.is_worse(own, baseline)
+                || contest.has_slower_failover(pair, index) == Some(true)
+                || tolerates_no_rise(name),
             significant_rise: contest.significant_setback(pair, index),
             margin: contest.margin(pair, index),
         })

@@ -133,6 +133,7 @@ fn rank(policies: &[&AlternativeRuns]) -> Ranking {
         peak_hours: 1,
     };
     let table = FindingsTable {
+        added: &[],
         plan: &plan,
         findings: &findings,
         targets: &[],

@@ -59,6 +59,10 @@ impl Series {
         self.runs.len()
     }
 
+    pub(super) const fn value_count(&self) -> usize {
+        self.value_count
+    }
+
     pub(super) fn mean(&self) -> Option<f64> {
         (self.value_count > 0).then(|| self.weighted_sum / self.total_weight)
     }
@@ -103,6 +107,21 @@ impl Series {
         Some([self.shared_with(other).mean()?, other.shared_with(self).mean()?])
     }
 
+    /// Returns the means of this series and of `other`, over the runs in which they differ.
+    pub(super) fn means_where_different(&self, other: &Self) -> Option<[f64; 2]> {
+        let mut own = Self::default();
+        let mut theirs = Self::default();
+        for pair in self.observations().zip(other.observations()) {
+            if let (Some(first), Some(second)) = pair
+                && first != second
+            {
+                own.push(Some(first));
+                theirs.push(Some(second));
+            }
+        }
+        Some([own.mean()?, theirs.mean()?])
+    }
+
     /// Returns a number for each run, such that their plain mean and its standard error are those of the
     /// pooled mean. Returns `None` if too few runs have a value to show any spread.
     fn linearised(&self) -> Option<Vec<f64>> {
@@ -121,6 +140,16 @@ impl Series {
         let own = self.shared_with(other).linearised()?;
         let theirs = other.shared_with(self).linearised()?;
         Some(own.iter().zip(theirs).map(|(own, theirs)| own - theirs).collect())
+    }
+}
+
+impl FromIterator<Option<Observation>> for Series {
+    fn from_iter<I: IntoIterator<Item = Option<Observation>>>(observations: I) -> Self {
+        let mut series = Self::default();
+        for observation in observations {
+            series.push(observation);
+        }
+        series
     }
 }
 

@@ -158,7 +158,8 @@ struct AccountJson {
     service_back_after_s: Option<f64>,
     /// The time from the repair.
     backlog_gone_after_s: Option<f64>,
-    /// `exact` or `lower_bound`; without that time, `never`, or `no_repair` if the site copes without one.
+    /// `exact` or `lower_bound`; without that time, `never`, `no_repair` if the site copes without one, or
+    /// `began_before_run` for a random fault that was under way at the start.
     backlog_gone: &'static str,
     /// This and the next four counts are those of the `outage` metrics.
     sent_by_peers: u64,
@@ -307,7 +308,7 @@ fn account_json(account: &OutageAccount, record: &Record) -> AccountJson {
         noticed_by: account.notice.as_ref().map(|notice| notice.by.clone()),
         service_back_after_s: account.service_back_after().map(Span::as_secs_f64),
         backlog_gone_after_s: account.backlog_gone_after.seconds(),
-        backlog_gone: account.backlog_gone_after.kind(),
+        backlog_gone: account.backlog_kind(),
         sent_by_peers: account.sent_by_peers.total(),
         delayed: account.delayed,
         late: account.late,

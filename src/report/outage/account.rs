@@ -106,10 +106,14 @@ impl<'a> AccountText<'a> {
 
     fn rows(&self) -> Vec<Row> {
         let account = self.account;
-        let mut rows = vec![
-            Row { label: "service back", text: self.service() },
-            Row { label: "backlog gone", text: self.backlog() },
-        ];
+        let mut rows = if account.began_before_run {
+            vec![Row { label: "times", text: "none, as it began before the run".to_owned() }]
+        } else {
+            vec![
+                Row { label: "service back", text: self.service() },
+                Row { label: "backlog gone", text: self.backlog() },
+            ]
+        };
         if account.sent_by_peers.total() > 0 {
             rows.push(Row { label: "sent by peers", text: self.sent_by_peers() });
         }
@@ -130,6 +134,7 @@ impl<'a> AccountText<'a> {
     fn notice(&self) -> Option<Row> {
         let account = self.account;
         let text = match &account.notice {
+            _ if account.began_before_run => return None,
             Some(notice) => {
                 format!("after {}, by {}", duration(notice.at.since(account.down_at)), notice.by)
             }
@@ -313,11 +318,11 @@ fn sum_up(accounts: &[&OutageAccount]) -> Option<String> {
     for account in accounts {
         totals.add(account);
     }
-    let outages = pluralise(totals.outages, "other outage", "other outages");
+    let outages = pluralise(accounts.len() as u64, "other outage", "other outages");
     let [delayed, late, undelivered] =
         [totals.delayed, totals.late, totals.undelivered].map(format_thousands);
     let mut text = format!("{outages}: {delayed} delayed, {late} late, {undelivered} undelivered");
-    let preposition = by_count(totals.outages, "after", "within");
+    let preposition = by_count(accounts.len(), "after", "within");
     for (event, time) in
         [("service back", totals.service_back_after), ("backlog gone", totals.backlog_gone_after)]
     {

@@ -270,6 +270,9 @@ impl<'a> OutagePicture<'a> {
 /// Returns the notice, the return of service and the end of the backlog.
 fn marks(account: &OutageAccount) -> Vec<Mark> {
     let mut marks = Vec::new();
+    if account.began_before_run {
+        return marks;
+    }
     let after = |span| format!("after {}", duration(span));
     if account.notice.is_some() || account.is_server_failure() {
         let text = account.noticed_after().map_or_else(|| "never".to_owned(), after);

@@ -394,7 +394,8 @@ fn source(name: &str, offered: u64) -> TrafficRecord {
 }
 
 const fn calls(made: u64, busy: u64) -> CallStats {
-    let counts = CallCounts { made, busy, engaged: 0, unanswered: busy };
+    let counts =
+        CallCounts { made, busy, engaged: 0, unanswered: busy, unanswered_without_busy: 0 };
     CallStats { all: counts, busiest_hour: counts }
 }
 

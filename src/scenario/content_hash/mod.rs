@@ -14,14 +14,15 @@ pub(crate) use self::site::{SimulatedSite, SiteWithoutProtocol};
 use super::calendar::{Clock, Moment};
 use super::{
     Arrivals, ClientSpec, Direction, DocumentSpec, Endpoint, FailedCall, Fault, FaultSchedule,
-    LogRow, LoggedCalls, MessageFault, Named, PhoneNumber, RateStage, Replay, RetryIntervals,
-    Route, Scenario, Service, Traffic, TrafficMix, WhenFull,
+    LogRow, LoggedCalls, MessageFault, Named, PhoneNumber, RateStage, RepairTime, Replay,
+    RetryIntervals, Route, Scenario, Service, Traffic, TrafficMix, WhenFull,
 };
 use crate::base::engine::Distribution;
 use crate::base::ordering::CompactMap;
 use crate::base::{ids, units};
 use crate::models::network;
 use crate::protocol;
+use crate::record::run_row::RunRow;
 use crate::record::window::{Window, WindowedMetric};
 
 /// The hash of some values, which is the same for every word size.
@@ -127,6 +128,7 @@ container!([A: HasContent, B: HasContent] (A, B), |pair| [&pair.0 as &dyn HasCon
 container!([K: HasContent + Ord, V: HasContent] CompactMap<K, V>, |map| Vec::from_iter(map));
 container!([T: HasContent] Named<T>, |named| (&named.name, &named.spec));
 container!([I: HasContent + Copy] super::Name<I>, |name| name.id());
+container!([] RunRow, |row| row.numbers);
 container!([] f64, |number| number.to_bits());
 container!([] Clock, |clock| clock.since_monday());
 
@@ -194,8 +196,12 @@ has_content!(variants of Arrivals {
 has_content!(variants of FaultSchedule {
     "At" => At { instants, repair_after },
     "Between" => Between { earliest, latest, repair_after },
-    "Random" => Random { mean_time_to_failure, mean_time_to_repair },
+    "Random" => Random { mean_time_to_failure, repair },
     "Outputs" => Outputs { numbers, repair_after },
+});
+has_content!(variants of RepairTime {
+    "Exponential" => Exponential(mean),
+    "Fixed" => Fixed(time),
 });
 has_content!(variants of Distribution {
     "Constant" => Constant(value),

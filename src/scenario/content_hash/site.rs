@@ -27,7 +27,7 @@ impl HasContent for SiteWithoutProtocol<'_> {
             policy, equipment, length, warm_up, load, start, late_after, acceptable_wait, repair_crews, neighbours,
             failover, protect_callers, setup_time, lans, bridges, servers, queues, load_balancers, trunks, clients,
             facsimiles, documents, traffic, faults, drains, disturbances,
-            reactions, failure_domains, excerpt, withheld_source,
+            reactions, failure_domains, excerpt, withheld_source, force_faults,
             // These follow from the servers and the load balancers.
             standbys: _, balancing_groups: _,
             // The seed is a part of the run. The policy and the documents hold what they use.
@@ -45,5 +45,8 @@ impl HasContent for SiteWithoutProtocol<'_> {
             failure_domains, excerpt, withheld_source,
         ];
         values.write_to(out);
+        if *force_faults {
+            "force-faults".write_to(out);
+        }
     }
 }

@@ -23,7 +23,7 @@ use crate::scenario::syntax::tree::{Node, Table, Value};
 
 section! {
     /// A component that fails: at fixed times (`at`), once at a random time (`between`), repeatedly
-    /// at random (`mean-time-to-failure` and `mean-time-to-repair`), or in the middle of an
+    /// at random (`mean-time-to-failure`), or in the middle of an
     /// operation (`before-output`).
     pub(in crate::scenario) struct FaultKeys => Fault, resolve_fault {
         /// Its name. Default: fault1, fault2 and so on.
@@ -45,8 +45,8 @@ section! {
         before_output: Option<Vec<u32>> = one_or_many(integer(1, u32::MAX)), optional;
         /// Downtime after each failure. Default: never repaired.
         repair_after: Option<Span> = quantity("1 ms", "36525 d"), optional;
-        /// Mean uptime from the start or a repair to the next failure (MTTF, often quoted as MTBF;
-        /// exponential).
+        /// Mean uptime from a repair to the next failure (MTTF, often quoted as MTBF; exponential). It
+        /// needs `mean-time-to-repair` or `repair-after`. A run may start with the part down, as often as it is down in the long run.
         mean_time_to_failure: Option<Span> = quantity("1 s", "36525 d"), optional;
         /// Mean downtime per failure (MTTR; exponential). Availability is MTTF / (MTTF + MTTR).
         mean_time_to_repair: Option<Span> = quantity("1 ms", "36525 d"), optional;
@@ -147,12 +147,12 @@ pub enum FaultSchedule {
         /// Downtime after the failure. If `None`, the component is never repaired.
         repair_after: Option<Span>,
     },
-    /// Fails repeatedly, with exponentially distributed uptimes and downtimes.
+    /// Fails repeatedly, with exponentially distributed uptimes.
     Random {
-        /// Mean time from the start or the last repair to a failure.
+        /// Mean time from a repair to the next failure.
         mean_time_to_failure: Span,
-        /// Mean time from a failure to its repair.
-        mean_time_to_repair: Span,
+        /// The time from a failure to its repair.
+        repair: RepairTime,
     },
     /// A server crashes just before it performs certain outputs. An output is an action of its
     /// protocol: sending a message, making a call or setting a timer.
@@ -162,6 +162,23 @@ pub enum FaultSchedule {
         /// Downtime after each crash. If `None`, the server never restarts.
         repair_after: Option<Span>,
     },
+}
+
+/// The downtime after each failure of a random fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RepairTime {
+    /// Exponentially distributed, with this mean.
+    Exponential(Span),
+    /// Always the same, as for a reboot.
+    Fixed(Span),
+}
+
+impl RepairTime {
+    pub(crate) const fn mean(self) -> Span {
+        match self {
+            Self::Exponential(mean) | Self::Fixed(mean) => mean,
+        }
+    }
 }
 
 impl FaultSchedule {
@@ -328,8 +345,8 @@ fn resolve_fault(
     Ok(Fault { name, part, active, when: schedule, lines, hangs, slows_to })
 }
 
-/// Builds the failure schedule. Exactly one of `at`, `between`, `before-output` and the pair of
-/// mean times must be set.
+/// Builds the failure schedule. Exactly one of `at`, `between`, `before-output` and
+/// `mean-time-to-failure` must be set.
 fn resolve_schedule(
     keys: &FaultKeys,
     table: &Table,
@@ -360,19 +377,25 @@ fn resolve_schedule(
         (Some(_), Some(_), _) => {
             error_at(&["between"], "`at` and `between` both set the failure time; keep only one")
         }
-        (.., (Some(_), _) | (_, Some(_))) if has_failure_time || repair_after.is_some() => {
-            error_at(
-                &RANDOM_KEYS,
-                "this fault mixes scheduled and random failures; keep either `at` or `between` with \
-             `repair-after`, or `mean-time-to-failure` with `mean-time-to-repair`",
-            )
-        }
+        (.., (Some(_), _) | (_, Some(_))) if has_failure_time => error_at(
+            &RANDOM_KEYS,
+            "this fault mixes scheduled and random failures; keep either `at` or `between` with \
+             `repair-after`, or `mean-time-to-failure` with a repair time",
+        ),
         (Some(instants), ..) => Ok(FaultSchedule::At { instants: instants.clone(), repair_after }),
         (_, Some((earliest, latest)), _) => {
             Ok(FaultSchedule::Between { earliest, latest, repair_after })
         }
-        (.., (Some(mean_time_to_failure), Some(mean_time_to_repair))) => {
-            Ok(FaultSchedule::Random { mean_time_to_failure, mean_time_to_repair })
+        (.., (Some(_), Some(_))) if repair_after.is_some() => error_at(
+            &["repair-after"],
+            "`repair-after` and `mean-time-to-repair` both set the repair time; keep only one",
+        ),
+        (.., (Some(mean_time_to_failure), Some(mean))) => Ok(FaultSchedule::Random {
+            mean_time_to_failure,
+            repair: RepairTime::Exponential(mean),
+        }),
+        (.., (Some(mean_time_to_failure), None)) if let Some(time) = repair_after => {
+            Ok(FaultSchedule::Random { mean_time_to_failure, repair: RepairTime::Fixed(time) })
         }
         (.., (None, None)) => error_at(
             &[],
@@ -381,8 +404,8 @@ fn resolve_schedule(
         ),
         _ => error_at(
             &RANDOM_KEYS,
-            "a random fault needs both `mean-time-to-failure` and `mean-time-to-repair`; add the \
-             missing one",
+            "a random fault needs `mean-time-to-failure`, and `mean-time-to-repair` or \
+             `repair-after`; add the missing one",
         ),
     }
 }

@@ -82,6 +82,9 @@ section! {
         /// How many components can be under repair at once. Others wait in order of failure, which
         /// adds downtime. Default: unlimited.
         pub(crate) repair_crews: Option<u32> = integer(1, 10_000), optional;
+        /// Makes rare faults happen. The random faults that are expected less than once in a run take turns by the seed, and
+        /// one fails at a random time of each run. `faxsim test` and `--fail-if-worse` set this for their further runs.
+        pub(crate) force_faults: bool = boolean(), default "false";
         /// Number of peers per server: its nearest in a ring of all servers, ordered by LAN, half
         /// on each side. Default: all others, or its `peers`. With second copies for redundancy, a
         /// server accepts faxes only while a peer is up and has free space, so K peers tolerate K -

@@ -290,7 +290,7 @@ fn faults_drains_and_disturbances_are_resolved_to_simulation_time() {
     );
     let random = FaultSchedule::Random {
         mean_time_to_failure: Span::from_secs(30 * 86_400),
-        mean_time_to_repair: Span::from_secs(7_200),
+        repair: RepairTime::Exponential(Span::from_secs(7_200)),
     };
     assert_eq!(scenario.faults[1].when, random);
     assert_eq!((scenario.faults[1].lines, scenario.faults[1].slows_to), (2, None));

@@ -128,6 +128,10 @@ pub(crate) fn settlement(job: &Job) -> Settlement {
         coded: job.ready_at,
         stored: stored_at(job),
         stranded: job.stranded,
+        is_only_unreadable: job.outcome == Some(Outcome::Lost)
+            && job.direction != Direction::Outgoing
+            && job.failure_reason == Some(FailureReason::ServerDown)
+            && job.stored_at.is_some(),
         account: job.account,
     }
 }

@@ -109,6 +109,24 @@ impl OpenAccount {
         self.account.up_at = Some(now);
     }
 
+    pub(super) const fn mark_as_begun_before_run(&mut self) {
+        self.account.began_before_run = true;
+    }
+
+    /// If the outage was under way at the start of the run, returns when the model last let a direction through
+    /// again before `until`.
+    pub(super) fn end_of_initial_failover(&self, until: Time) -> Option<Time> {
+        if !self.account.began_before_run {
+            return None;
+        }
+        self.service.modelled_at().into_iter().flatten().filter(|&at| at < until).max()
+    }
+
+    /// Returns the first failure or repair of this outage within the run.
+    pub(super) const fn first_change(&self) -> Option<Time> {
+        if self.account.began_before_run { self.repaired_at() } else { Some(self.account.down_at) }
+    }
+
     pub(super) fn record_switchover(&mut self, standby: ServerId) {
         self.account.standby.get_or_insert(standby);
     }
@@ -263,6 +281,7 @@ impl OpenAccount {
         }
         let is_served = !account.service_back_at.contains(&None);
         account.backlog_gone_after = match account.up_at {
+            _ if account.began_before_run => OutageTime::Undefined,
             Some(up_at) => self.recovery.time_after_repair(up_at),
             None if is_served && self.recovery.copes_without_repair(end) => OutageTime::Undefined,
             None => OutageTime::Never,

@@ -101,6 +101,10 @@ impl OutageBook {
         index
     }
 
+    pub(crate) fn mark_latest_as_begun_before_run(&mut self) {
+        self.accounts.last_mut().expect("an account has been opened").mark_as_begun_before_run();
+    }
+
     /// Records the repair of the oldest ongoing outage of `incident`.
     pub(super) fn end(&mut self, now: Time, incident: Incident) {
         let position = self.ongoing_accounts().position(|open| open.cause.incident == incident);
@@ -356,6 +360,14 @@ impl OutageBook {
             totals.add(&open.to_account(period.until));
         }
         totals
+    }
+
+    /// Returns when the site had failed over from the outages that were under way at the start of the run.
+    /// Service that returns after any further failure or repair need not be due to that.
+    pub(crate) fn end_of_initial_failover(&self) -> Option<Time> {
+        let changes = self.accounts.iter().filter_map(OpenAccount::first_change);
+        let until = changes.min().unwrap_or(Time::MAX);
+        self.accounts.iter().filter_map(|open| open.end_of_initial_failover(until)).max()
     }
 
     /// Returns each period in which faxes were [stranded](super::service_return), with the scope of its outage.

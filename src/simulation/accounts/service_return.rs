@@ -52,6 +52,10 @@ impl ServiceReturn {
         self.served_before
     }
 
+    pub(super) const fn modelled_at(&self) -> [Option<Time>; 3] {
+        self.modelled_at
+    }
+
     fn is_as_before(&self, direction: usize, served: [f64; 3]) -> bool {
         served[direction] + SERVICE_TOLERANCE >= self.served_before[direction]
     }

@@ -29,7 +29,7 @@ use crate::base::engine::{Distribution, RandomStream, RandomStreams};
 use crate::base::ids::{Part, ServerId};
 use crate::base::units::{Span, Time};
 use crate::node::systems::DispatcherAction;
-use crate::scenario::{Fault, FaultSchedule, Scenario};
+use crate::scenario::{Fault, FaultSchedule, RepairTime, Scenario};
 use crate::simulation::faults::availability::Availability;
 use crate::simulation::servers::Servers;
 use crate::simulation::{Context, SimEvent};
@@ -52,13 +52,17 @@ pub(crate) struct Faults {
 
 impl Faults {
     pub(crate) fn new(scenario: &Scenario, streams: &RandomStreams) -> Self {
-        let stream = |name: &str| streams.stream(&format!("fault {name}"));
-        let states = scenario
-            .faults
-            .iter()
-            .map(|fault| FaultState { stream: stream(&fault.name), failed_lines: VecDeque::new() });
+        let forced = scenario.forced_fault();
+        let mut states = Vec::new();
+        for (index, fault) in scenario.faults.iter().enumerate() {
+            states.push(FaultState {
+                stream: streams.stream(&format!("fault {}", fault.name)),
+                start: FaultStart::draw(scenario, fault, forced == Some(index), streams),
+                failed_lines: VecDeque::new(),
+            });
+        }
         Self {
-            states: states.collect(),
+            states,
             switch_off_counts: BTreeMap::new(),
             stopped_by_drain: vec![false; scenario.drains.len()],
             crash_points: BTreeMap::new(),
@@ -129,7 +133,11 @@ impl Faults {
                 let delay = latest.since(*earliest).as_secs_f64() * fraction;
                 context.queue.push(*earliest + Span::from_secs_f64(delay), event);
             }
-            FaultSchedule::Random { .. } => self.schedule_next_failure(context, index),
+            FaultSchedule::Random { .. } => match self.states[index as usize].start {
+                FaultStart::Up => self.schedule_next_failure(context, index),
+                FaultStart::Down { .. } => context.queue.push(Time::ZERO, event),
+                FaultStart::Forced { at } => context.queue.push(at, event),
+            },
             FaultSchedule::Outputs { numbers, .. } => {
                 // The dispatcher of an ideal pool never fails, so it has no crash points.
                 if let Part::Server(server) = fault.part
@@ -217,18 +225,28 @@ impl Faults {
             FaultSchedule::At { repair_after, .. }
             | FaultSchedule::Between { repair_after, .. }
             | FaultSchedule::Outputs { repair_after, .. } => repair_after,
-            FaultSchedule::Random { mean_time_to_repair, .. } => Some(sample_exponential(
-                mean_time_to_repair,
-                &mut self.states[index as usize].stream,
-            )),
+            FaultSchedule::Random { repair, .. } => {
+                let FaultState { start, stream, .. } = &mut self.states[index as usize];
+                Some(match (*start, repair) {
+                    (FaultStart::Down { remaining }, _) => remaining,
+                    (_, RepairTime::Exponential(mean)) => sample_exponential(mean, stream),
+                    (_, RepairTime::Fixed(time)) => time,
+                })
+            }
         }
+    }
+
+    /// Returns whether the present occurrence of fault `index` was under way when the run began.
+    pub(crate) fn began_before_run(&self, index: u32) -> bool {
+        matches!(self.states[index as usize].start, FaultStart::Down { .. })
     }
 
     /// Schedules the next occurrence of fault `index` if it is a random fault.
     pub(crate) fn schedule_next_failure(&mut self, context: &mut Context<'_>, index: u32) {
         let fault = &context.scenario.faults[index as usize];
         if let FaultSchedule::Random { mean_time_to_failure, .. } = fault.when {
-            let stream = &mut self.states[index as usize].stream;
+            let FaultState { start, stream, .. } = &mut self.states[index as usize];
+            *start = FaultStart::Up;
             let delay = sample_exponential(mean_time_to_failure, stream);
             context.queue.push(context.now + delay, SimEvent::Fault { fault: index });
         }
@@ -238,8 +256,53 @@ impl Faults {
 /// The run-time state of one of the scenario's faults.
 struct FaultState {
     stream: RandomStream,
+    /// It applies until the first repair.
+    start: FaultStart,
     /// The lines taken out by each unrepaired occurrence of the fault, oldest first.
     failed_lines: VecDeque<Vec<u32>>,
+}
+
+/// The state in which a run finds a random fault.
+#[derive(Clone, Copy)]
+enum FaultStart {
+    Up,
+    Down {
+        remaining: Span,
+    },
+    /// The part is up, and fails at this time because of `force-faults`.
+    Forced {
+        at: Time,
+    },
+}
+
+impl FaultStart {
+    /// Draws the stationary state, so that short runs have the downtime of long ones. Each fault is drawn by itself,
+    /// as if no repair had to wait for a crew.
+    fn draw(scenario: &Scenario, fault: &Fault, is_forced: bool, streams: &RandomStreams) -> Self {
+        let (true, FaultSchedule::Random { mean_time_to_failure, repair }) =
+            (fault.active, &fault.when)
+        else {
+            return Self::Up;
+        };
+        let stream = &mut streams.stream(&format!("start of fault {}", fault.name));
+        if is_forced {
+            let measured = scenario.measured_window();
+            return Self::Forced { at: measured.from + sample_uniform(measured.length(), stream) };
+        }
+        let cycle = *mean_time_to_failure + repair.mean();
+        if sample_uniform(cycle, stream) >= repair.mean() {
+            return Self::Up;
+        }
+        let remaining = match *repair {
+            RepairTime::Exponential(mean) => sample_exponential(mean, stream),
+            RepairTime::Fixed(time) => sample_uniform(time, stream),
+        };
+        Self::Down { remaining }
+    }
+}
+
+fn sample_uniform(longest: Span, stream: &mut RandomStream) -> Span {
+    Span::from_secs_f64(longest.as_secs_f64() * stream.unit_open())
 }
 
 fn schedule_repair_end(context: &mut Context<'_>, repair: Repair) {

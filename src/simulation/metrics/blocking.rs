@@ -169,11 +169,14 @@ impl BlockingCounter {
     /// Records a call from a facsimile (a remote fax machine) that did not get through. The call
     /// counts for the hour in which it was dialled.
     pub(crate) fn record_unanswered(&mut self, call: &UnansweredCall) {
-        let tally = &mut self.endpoint_tallies[self.grouping.endpoints.for_dial(&call.dial)];
-        tally.all.unanswered += 1;
-        for (hours, counts) in &mut tally.busy_hours {
-            counts.unanswered +=
-                u64::from(self.grouping.busy_intervals[*hours].contains(call.dialled_at));
+        let endpoint = &mut self.endpoint_tallies[self.grouping.endpoints.for_dial(&call.dial)];
+        for tally in [endpoint, &mut self.traffic_tallies[call.dial.flow as usize]] {
+            tally.all.add_unanswered(call.dial.finds);
+            for (hours, counts) in &mut tally.busy_hours {
+                if self.grouping.busy_intervals[*hours].contains(call.dialled_at) {
+                    counts.add_unanswered(call.dial.finds);
+                }
+            }
         }
     }
 
@@ -228,6 +231,7 @@ struct DialCounts {
     no_channel: u64,
     far_end_busy: u64,
     unanswered: u64,
+    unanswered_without_busy: u64,
 }
 
 impl DialCounts {
@@ -241,6 +245,12 @@ impl DialCounts {
             // Nobody answered, or the call got a line.
             DialOutcome::Nobody | DialOutcome::Line => {}
         }
+    }
+
+    fn add_unanswered(&mut self, outcome: DialOutcome) {
+        self.unanswered += 1;
+        self.unanswered_without_busy +=
+            u64::from(!matches!(outcome, DialOutcome::NoLine | DialOutcome::NoChannel));
     }
 
     fn blocked(&self) -> u64 {
@@ -295,6 +305,7 @@ fn sum_tallies<'a>(
         sum.busy += count_blocked(counts);
         sum.engaged += counts.far_end_busy;
         sum.unanswered += counts.unanswered;
+        sum.unanswered_without_busy += counts.unanswered_without_busy;
     };
     for tally in tallies {
         add(&mut calls.all, &tally.all);

@@ -40,13 +40,14 @@ use crate::record::findings::{Downtime, HarmKind, RunFindings};
 use crate::record::outage_account::OutageAccount;
 use crate::record::service::ServiceRecord;
 use crate::record::spans::{SpanSample, by_direction};
+use crate::record::time_samples::TimeSamples;
 use crate::record::window::Window;
 use crate::record::{self, CallStats, Record, Results};
 use crate::scenario::{LanSpec, Scenario};
 use blocking::BlockingCounter;
 use harm::HarmCounts;
 use on_time::OnTimeCounter;
-use outcomes::OutcomeCounter;
+use outcomes::{FaxTotals, OutcomeCounter};
 use std::sync::Arc;
 
 /// `(requester, helper, part, medium)`: the server that asked for help, and the peer that took over
@@ -329,7 +330,7 @@ impl Observer for MetricsCollector {
         self.taken_over.settle(job.job, job.direction);
         let is_stored = job.direction != Direction::Outgoing && job.stored.is_some();
         self.delivered_or_stored += u64::from(match job.outcome {
-            Some(outcome) => outcome == Outcome::Delivered,
+            Some(outcome) => outcome == Outcome::Delivered || job.is_only_unreadable,
             None => is_stored,
         });
     }
@@ -792,6 +793,13 @@ impl MetricsCollector {
             detection_time: self.detection_time.statistics(),
             reading_time: self.reading_time.statistics(),
             takeover_time: self.takeover_time.statistics(),
+            time_samples: TimeSamples {
+                directions: directions.map(FaxTotals::times),
+                stored: self.stored_time.durations(),
+                wait: self.first_dial_wait.durations(),
+                reading: self.reading_time.durations(),
+                takeover: self.takeover_time.durations(),
+            },
             takeovers: takeovers
                 .iter()
                 .map(|(&(requester, helper, part, medium), &count)| record::TakeoverCount {

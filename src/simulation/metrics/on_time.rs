@@ -124,6 +124,7 @@ impl OnTimeCounter {
             Some(Outcome::Delivered) if is_outgoing => Some(now),
             Some(Outcome::Delivered) => job.stored.or(Some(now)),
             None if !is_outgoing => job.stored,
+            Some(Outcome::Lost) if job.is_only_unreadable => job.stored,
             _ => None,
         };
         let observed = if self.follows_jobs { Span::MAX } else { self.until.since(due) };

@@ -1,11 +1,14 @@
 //! Counts the outcomes and times of faxes, for each direction and for each traffic source.
 
+use std::sync::Arc;
+
 use super::on_time::OnTimeCounter;
 use crate::base::units::{Span, Time};
 use crate::record::causes::{CauseTotals, LatencyBreakdown};
 use crate::record::events::{Direction, Outcome, Settlement};
 use crate::record::lateness::LateLimits;
 use crate::record::spans::SpanSample;
+use crate::record::time_samples::FaxTimes;
 use crate::record::{FaxStats, JobCounts, Record};
 use crate::scenario::{Scenario, Traffic};
 
@@ -34,6 +37,13 @@ pub(super) struct FaxTotals {
     /// The time until the client was notified of the result or of the received fax.
     pub(super) result_time: SpanSample,
     pub(super) causes: CauseTotals,
+}
+
+impl FaxTotals {
+    pub(super) fn times(&self) -> Arc<FaxTimes> {
+        let delivery = self.delivery_time.durations();
+        Arc::new(FaxTimes { delivery, result: self.result_time.durations() })
+    }
 }
 
 #[derive(Debug)]
@@ -160,12 +170,17 @@ impl OutcomeCounter {
                 ),
                 None => (own, [&own.delivery_time, &own.result_time].map(SpanSample::statistics)),
             };
+            let times = match self.sole_directions[flow] {
+                Some(direction) => Arc::clone(&record.time_samples.directions[direction as usize]),
+                None => own.times(),
+            };
             stats.push(FaxStats {
                 jobs: totals.jobs,
                 late: totals.late,
                 late_results: *late_results,
                 delivery_time,
                 result_time,
+                times,
                 causes: totals.causes.clone(),
                 within: on_time.results_of_source(flow, &record.within),
             });

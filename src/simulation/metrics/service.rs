@@ -211,6 +211,10 @@ impl<'s> Core<'s, '_> {
         let model = self.service.model.as_deref();
         let mut history =
             ServiceHistory::new(model, self.service.states.clone(), directions_in_use(scenario));
+        // A real site would have failed over before the run began.
+        if let Some(end) = self.outage_book.end_of_initial_failover() {
+            history.start_with_state_at(end);
+        }
         if let Some(model) = model {
             for (period, scope) in self.outage_book.stranded_periods() {
                 let is_stranded = |lan, server| scope.has_client(scenario, lan, server);

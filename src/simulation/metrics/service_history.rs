@@ -35,6 +35,16 @@ impl<'r, 's> ServiceHistory<'r, 's> {
         index
     }
 
+    /// Lets the state `at` this time hold from the first failure on.
+    pub(super) fn start_with_state_at(&mut self, at: Time) {
+        let count = self.states.partition_point(|&(from, _)| from <= at);
+        if let Some((&mut (_, served), earlier)) = self.states[..count].split_last_mut() {
+            for state in earlier {
+                state.1 = served;
+            }
+        }
+    }
+
     /// Takes this `share` of the outgoing traffic out of what gets through in `period`.
     pub(super) fn cut_off_outgoing(&mut self, period: Window, share: f64) {
         let first = self.split(period.from);

@@ -9,7 +9,8 @@ use crate::record::Results;
 use crate::record::causes::{Cause, LatencyBreakdown};
 use crate::record::events::{Annotation, Takeover};
 use crate::record::metrics::Subject;
-use crate::record::metrics::{self, MetricSpec, MetricValue};
+use crate::record::metrics::{self, MetricSpec};
+use crate::record::run_row::RunRow;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::Outcome;
@@ -30,7 +31,7 @@ pub(crate) fn measure_probes(
     outage: Option<Window>,
     observer: &mut dyn Observer,
     progress: Progress,
-) -> Result<Vec<Option<f64>>, RunStopped> {
+) -> Result<RunRow, RunStopped> {
     let checkpoints = Checkpoints { times: &[], visit: &mut |_, _| ControlFlow::Continue(()) };
     measure_with_checkpoints(scenario, (probes, outage), observer, checkpoints, progress)
 }
@@ -40,7 +41,7 @@ pub(crate) fn run_with_probes(
     scenario: &Scenario,
     probes: &[WindowedMetric],
     progress: Progress,
-) -> Result<(Results, Vec<Option<f64>>), RunStopped> {
+) -> Result<(Results, RunRow), RunStopped> {
     let (mut collectors, indices) = ScopedCollectors::for_probes(scenario, probes, None);
     let run = try_run(scenario, &mut collectors, progress)?;
     let read =
@@ -83,7 +84,7 @@ pub(crate) fn measure_with_checkpoints(
     observer: &mut dyn Observer,
     mut checkpoints: Checkpoints<'_>,
     progress: Progress,
-) -> Result<Vec<Option<f64>>, RunStopped> {
+) -> Result<RunRow, RunStopped> {
     let end = Time::ZERO + scenario.length;
     let (mut collectors, indices) = ScopedCollectors::for_probes(scenario, probes, outage);
     let mut run = Simulation::new(scenario, (&mut collectors, observer));
@@ -100,7 +101,7 @@ pub(crate) fn measure_with_checkpoints(
         outage.and_then(|it| it.intersection(scenario.measured_window()))
     {
         if checkpoints.run_until(simulation, from, progress)?.is_break() {
-            return Ok(Vec::new());
+            return Ok(RunRow::default());
         }
         simulation.reset_all_metrics();
         simulation.run_until(until, progress)?;
@@ -121,14 +122,13 @@ pub(crate) fn measure_with_checkpoints(
     let (resources, events, digest) =
         (resources.unwrap_or(finished.parts), finished.events, finished.digest);
     let read = |metrics: &MetricsCollector| metrics.results(&resources, scenario, events, &digest);
-    let values = collectors.values(probes, &indices, &read);
-    let probe_value = |position: usize| {
-        if let Some((get, window)) = service_probes[position] {
-            return get(&service_records[window?]);
+    let mut values = collectors.values(probes, &indices, &read);
+    for (value, service_probe) in values.numbers.iter_mut().zip(service_probes) {
+        if let Some((get, Some(window))) = service_probe {
+            *value = get(&service_records[window]);
         }
-        values[position]
-    };
-    Ok((0..probes.len()).map(probe_value).collect())
+    }
+    Ok(values)
 }
 
 /// Returns whether `metric` follows from the offers, dials and outcomes of calls and faxes alone. These are
@@ -268,8 +268,9 @@ impl ScopedCollector {
         let spent = breakdown.spent_until_destination.as_ref().unwrap_or(&breakdown.spent);
         let is_failed_by_outage =
             breakdown.failed_part.is_some() && !breakdown.is_dropped_by_trunk();
-        let missed_limits = match job.outcome {
-            // A received fax that is lost before it is read has met no limit.
+        let outcome = if job.is_only_unreadable { None } else { job.outcome };
+        let missed_limits = match outcome {
+            // A received fax that is destroyed before it is read has met no limit.
             Some(Outcome::Lost) if breakdown.spent_until_destination.is_some() => {
                 Span::ZERO..Span::MAX
             }
@@ -353,17 +354,16 @@ impl ScopedCollectors {
         probes: &[WindowedMetric],
         indices: &[Option<usize>],
         read: &dyn Fn(&MetricsCollector) -> Results,
-    ) -> Vec<Option<f64>> {
-        let mut values_by_collector: Vec<Vec<MetricValue>> = Vec::new();
+    ) -> RunRow {
+        let mut values = RunRow::without_values(probes.len());
         for (collector, scoped) in self.scoped.iter().enumerate() {
-            let own = probes.iter().zip(indices).filter(|(_, index)| **index == Some(collector));
-            let names: Vec<&str> = own.map(|(probe, _)| &*probe.metric).collect();
-            values_by_collector.push(read(&scoped.metrics).values_of(&names));
+            let columns = (0..probes.len()).filter(|&column| indices[column] == Some(collector));
+            let names: Vec<&str> = columns.clone().map(|column| &*probes[column].metric).collect();
+            for (column, cell) in columns.zip(read(&scoped.metrics).row(&names).cells()) {
+                values.fill(column, cell);
+            }
         }
-        let probe_value = |(probe, index): (&WindowedMetric, &Option<usize>)| {
-            values_by_collector[(*index)?].iter().find(|value| value.name == probe.metric)?.value
-        };
-        probes.iter().zip(indices).map(probe_value).collect()
+        values
     }
 
     #[inline(never)]
@@ -514,7 +514,7 @@ mod tests {
             let with_traffic = Window { from: Time::ZERO, until: end };
             scenario.restrict_traffic_to(&[with_traffic]);
             let measure = |probes: &[WindowedMetric]| {
-                measure_probes(&scenario, probes, None, &mut (), &mut |_| true).unwrap()
+                measure_probes(&scenario, probes, None, &mut (), &mut |_| true).unwrap().numbers
             };
             let run = crate::simulation::run(&scenario, &mut (), &mut |_| true).unwrap();
             let values = run.results(&scenario).values();
@@ -551,7 +551,7 @@ mod tests {
         for expected in values {
             let probes = [WindowedMetric { metric: expected.name.clone(), window: None }];
             let measured = measure_probes(&scenario, &probes, None, &mut (), &mut |_| true);
-            assert_eq!(measured.unwrap(), [expected.value], "{}", expected.name);
+            assert_eq!(measured.unwrap().numbers, [expected.value], "{}", expected.name);
         }
     }
 
@@ -561,7 +561,9 @@ mod tests {
         let scenario = loaded.expect("the scenario is valid").scenario;
         let probe = |metric: &str, window| WindowedMetric { metric: metric.to_owned(), window };
         let measure = |probes: &[WindowedMetric]| {
-            measure_probes(&scenario, probes, None, &mut (), &mut |_| true).expect("not cancelled")
+            measure_probes(&scenario, probes, None, &mut (), &mut |_| true)
+                .expect("not cancelled")
+                .numbers
         };
         let run = crate::simulation::run(&scenario, &mut (), &mut |_| true).expect("not cancelled");
         let mut values = run.results(&scenario).values();

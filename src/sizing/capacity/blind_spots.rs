@@ -1,5 +1,5 @@
-//! Detects blind spots: failures that the user's targets do not measure. For example, `calls.busy`
-//! is zero while a server is down, and delivery times exclude faxes that are never delivered.
+//! Detects blind spots: failures that the user's targets do not measure. For example, delivery times
+//! exclude faxes that are never delivered.
 
 use super::observer::RunObservation;
 use super::trial::Trial;
@@ -40,9 +40,6 @@ struct BlindSpotCheck {
     tolerated: f64,
     /// The fraction of calls or faxes that succeed.
     success: TargetCheck,
-    /// The fraction of calls that get a busy signal. If a target limits those, `find` subtracts
-    /// it from the failure fraction before comparing that with `tolerated`.
-    busy_signals: Option<TargetCheck>,
 }
 
 impl BlindSpotProbes {
@@ -68,14 +65,12 @@ impl BlindSpotProbes {
 
         let mut checks = Vec::new();
         for window in outages.iter().copied().chain(whole_run).filter(|_| ignores_calls) {
-            let busy_signals = Some(criteria.observe("calls.incoming.busy", window));
             let success = criteria.observe(ANSWERED_METRIC, window);
             checks.push(BlindSpotCheck {
                 metric: ANSWERED_METRIC,
                 window,
                 tolerated: TOLERATED_FAILURES[0],
                 success,
-                busy_signals,
             });
         }
         for window in outages.iter().copied().chain(faxes_in_whole_run).filter(|_| ignores_faxes) {
@@ -85,7 +80,6 @@ impl BlindSpotProbes {
                 window,
                 tolerated: TOLERATED_FAILURES[1],
                 success,
-                busy_signals: None,
             });
         }
         Self { checks, voice: Vec::new() }
@@ -107,27 +101,19 @@ impl BlindSpotProbes {
     pub(super) fn find(&self, trial: &Trial<'_>) -> Vec<BlindSpot> {
         let situation = trial.situation;
         let (scenario, claims) = (situation.scenario(), &situation.criteria.claims);
-        let discounts_busy = covers_all_calls(scenario, claims, Direction::Incoming, counts_busy);
         let accepts_delay = covers_all_calls(scenario, claims, Direction::Outgoing, counts_delay);
         let find_blind_spot = |(case, spot_check): (usize, &BlindSpotCheck)| {
-            let fraction = |check: &TargetCheck| {
-                situation.criteria.estimate(check, trial.evaluator.runs(case)).value()
-            };
-            let failure_fraction = 1.0 - fraction(&spot_check.success)?;
-            let discounted_fraction = spot_check
-                .busy_signals
-                .as_ref()
-                .filter(|_| discounts_busy)
-                .and_then(fraction)
-                .unwrap_or(0.0);
+            let runs = trial.evaluator.runs(case);
+            let failure_fraction =
+                1.0 - situation.criteria.estimate(&spot_check.success, runs).value()?;
             let BlindSpotCheck { metric, window, tolerated, .. } = *spot_check;
             // A target may allow a longer delay on purpose, but it still leaves out failed faxes.
             let counts_only_failed = accepts_delay && metric == ON_TIME_METRIC && window.is_none();
-            if counts_only_failed && failed_fraction(trial.evaluator.runs(case)) <= tolerated {
+            if counts_only_failed && failed_fraction(runs) <= tolerated {
                 return None;
             }
             let failed_part = situation.failed_part(case);
-            (failure_fraction - discounted_fraction > tolerated).then_some(BlindSpot {
+            (failure_fraction > tolerated).then_some(BlindSpot {
                 metric: metric.to_owned(),
                 fraction: failure_fraction,
                 window,
@@ -164,10 +150,7 @@ fn failed_fraction(runs: &[RunObservation]) -> f64 {
 /// Returns the default targets for the directions in which none of `claims` limits the effects of
 /// too few lines.
 pub(crate) fn missing_targets(scenario: &Scenario, claims: &[MetricClaim]) -> Vec<String> {
-    let limits = |metric: &str, direction| {
-        counts_failures(metric, direction) || counts_busy(metric, direction)
-    };
-    let is_limited = |direction| covers_all_calls(scenario, claims, direction, limits);
+    let is_limited = |direction| covers_all_calls(scenario, claims, direction, counts_failures);
     let unlimited = [Direction::Incoming, Direction::Outgoing]
         .into_iter()
         .filter(|&direction| !is_limited(direction));
@@ -200,14 +183,6 @@ fn covers_all_calls(
     !prefixes.iter().all(is_scoped) || scopes.iter().any(are_all_named)
 }
 
-/// Returns whether `metric` gets worse with every busy signal in `direction`. Outgoing faxes wait
-/// instead.
-fn counts_busy(metric: &str, direction: Direction) -> bool {
-    direction == Direction::Incoming
-        && metrics::subject(metric) == Subject::BusySignals
-        && metrics::direction(metric).is_none_or(|it| it == direction)
-}
-
 /// Returns whether `metric` measures how long faxes in `direction` take.
 fn counts_delay(metric: &str, direction: Direction) -> bool {
     matches!(metrics::subject(metric), Subject::DeliveryTime | Subject::Wait | Subject::LongWait)
@@ -219,6 +194,7 @@ fn counts_failures(metric: &str, direction: Direction) -> bool {
     let counts_all_failures = match metrics::subject(metric) {
         Subject::Within | Subject::Delivered => true,
         Subject::AnsweredCalls
+        | Subject::BusySignals
         | Subject::Blocked
         | Subject::BlockedVoice
         | Subject::Rejected

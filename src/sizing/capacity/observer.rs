@@ -7,9 +7,11 @@ use serde::{Deserialize, Serialize};
 
 use super::resource::SizedResource;
 use crate::base::ids::Part;
+use crate::base::statistics::histogram::Histogram;
 use crate::base::units::{Span, Time};
 use crate::record::causes::{Cause, FailureReason, LatencyBreakdown, MIN_NOTICEABLE_DELAY};
 use crate::record::events::{Annotation, Obstacle};
+use crate::record::run_row::RunRow;
 use crate::record::window::Window;
 use crate::scenario::Scenario;
 use crate::scenario::content_hash::has_content;
@@ -29,7 +31,7 @@ const HOUR: Span = Span::from_secs(3_600);
 pub(crate) struct RunObservation {
     /// The value of each probe (a metric, possibly limited to a time window), in the order of
     /// `Criteria::probes`.
-    pub(super) values: Vec<Option<f64>>,
+    pub(super) values: RunRow,
     pub(super) counts: Counters,
     /// Each entry has a kind of traffic, an obstacle, and the number of such calls or faxes that
     /// encountered it.
@@ -44,6 +46,8 @@ pub(crate) struct RunObservation {
 #[derive(Debug, Serialize, Deserialize)]
 struct StoredObservation {
     values: Vec<Option<u64>>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    histograms: Vec<(usize, Histogram)>,
     /// Another build may have stored fewer counters.
     counts: Vec<u64>,
     obstacles: Vec<(Affected, Obstacle, u32)>,
@@ -55,6 +59,7 @@ impl From<RunObservation> for StoredObservation {
     fn from(run: RunObservation) -> Self {
         Self {
             values: run.values.iter().map(|value| value.map(f64::to_bits)).collect(),
+            histograms: run.values.histograms,
             counts: run.counts.0.map(f64::to_bits).to_vec(),
             obstacles: run.obstacles,
             in_use: run.in_use.iter().map(|hour| hour.map(f64::to_bits)).collect(),
@@ -66,7 +71,10 @@ impl From<RunObservation> for StoredObservation {
 impl From<StoredObservation> for RunObservation {
     fn from(run: StoredObservation) -> Self {
         Self {
-            values: run.values.iter().map(|value| value.map(f64::from_bits)).collect(),
+            values: RunRow {
+                numbers: run.values.iter().map(|value| value.map(f64::from_bits)).collect(),
+                histograms: run.histograms,
+            },
             counts: Counters(std::array::from_fn(|index| {
                 run.counts.get(index).map_or(0.0, |&bits| f64::from_bits(bits))
             })),
@@ -77,8 +85,8 @@ impl From<StoredObservation> for RunObservation {
     }
 }
 
-impl AsRef<[Option<f64>]> for RunObservation {
-    fn as_ref(&self) -> &[Option<f64>] {
+impl AsRef<RunRow> for RunObservation {
+    fn as_ref(&self) -> &RunRow {
         &self.values
     }
 }
@@ -163,7 +171,7 @@ impl CapacityObserver {
     }
 
     /// Ends the observation at `end`, and attaches the probe `values`.
-    pub(super) fn finish(mut self, end: Time, values: Vec<Option<f64>>) -> RunObservation {
+    pub(super) fn finish(mut self, end: Time, values: RunRow) -> RunObservation {
         self.advance_to(end);
         let in_use = self.hours.iter().map(|hour| [hour.busy_secs / HOUR.as_secs_f64(), hour.peak]);
         RunObservation {
@@ -334,7 +342,8 @@ fn find_earlier_obstacle(
     breakdown: &LatencyBreakdown,
     deadline: Span,
 ) -> Option<Obstacle> {
-    let is_undelivered = job.outcome.is_some_and(|outcome| outcome != Outcome::Delivered);
+    let is_undelivered =
+        job.outcome.is_some_and(|outcome| outcome != Outcome::Delivered) && !job.is_only_unreadable;
     let obstacle = match breakdown.failed_part {
         Some(part) if is_undelivered && breakdown.end != Some(FailureReason::CallerBroken) => {
             Obstacle::Outage(part)

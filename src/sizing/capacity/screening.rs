@@ -4,6 +4,7 @@
 
 use super::trial::{PlanRuns, Situation};
 use crate::analysis::experiment::run_source::{CaseRun, Extent, Measured};
+use crate::record::run_row::RunRow;
 use crate::record::sizing::TargetVerdict;
 use crate::sizing::cases::criteria::Criteria;
 use crate::sizing::cases::evaluation::{Evaluator, Judge, RUN_OVERHEAD, RunLimit};
@@ -141,7 +142,7 @@ impl Situation {
         &self,
         wanted: &[CaseRun],
         (source, purpose): (PlanRuns<'_, E>, &str),
-    ) -> Result<Vec<Measured<Vec<Option<f64>>>>, E> {
+    ) -> Result<Vec<Measured<RunRow>>, E> {
         let mut specs = Vec::new();
         for &CaseRun { case, replication, .. } in wanted {
             let seed = FIRST_SEED + replication;

@@ -5,14 +5,17 @@
 use super::evaluation::has_uneven_runs;
 use crate::analysis::experiment::target_windows::{TargetWindows, is_diluted_by_time};
 use crate::base::statistics::estimate::{Estimate, Observation, PooledSample};
+use crate::base::statistics::percentile::PooledPercentile;
 use crate::base::units::Span;
 use crate::record::events::Direction;
 use crate::record::metrics::Subject;
 use crate::record::metrics::{self, is_clear_majority, needs_deliveries};
 use crate::record::outage_means::Censoring;
+use crate::record::run_row::RunRow;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::calendar::DAY;
 use crate::scenario::canonical_metric_name;
+use crate::scenario::fault_odds::FaultOdds;
 use crate::scenario::traffic_load::scope::FaxScope;
 use crate::scenario::{Arrivals, MetricClaim, Scenario};
 
@@ -136,7 +139,7 @@ impl TargetCheck {
 
     /// Returns whether this is a time per fax, and clearly most faxes of its window never arrive.
     /// The time of the few others then says nothing about the service.
-    pub(super) fn are_most_undelivered(&self, runs: &[impl AsRef<[Option<f64>]>]) -> bool {
+    pub(super) fn are_most_undelivered(&self, runs: &[impl AsRef<RunRow>]) -> bool {
         let Some(probes) = self.loss_probes else { return false };
         let [count, offered] = [probes.outcome, probes.offered]
             .map(|probe| runs.iter().filter_map(|run| run.as_ref()[probe]).sum::<f64>());
@@ -144,7 +147,7 @@ impl TargetCheck {
         is_clear_majority(undelivered, offered)
     }
 
-    pub(super) fn censoring(&self, runs: &[impl AsRef<[Option<f64>]>]) -> Censoring {
+    pub(super) fn censoring(&self, runs: &[impl AsRef<RunRow>]) -> Censoring {
         let mut total = Censoring::default();
         for run in runs {
             let value = |probe: Option<usize>| run.as_ref()[probe?];
@@ -154,7 +157,7 @@ impl TargetCheck {
     }
 
     /// Returns whether all its faxes had ended before the outage began, in each of `runs`.
-    pub(super) fn has_ended_early(&self, runs: &[impl AsRef<[Option<f64>]>]) -> bool {
+    pub(super) fn has_ended_early(&self, runs: &[impl AsRef<RunRow>]) -> bool {
         self.unfinished_probe
             .is_some_and(|probe| runs.iter().all(|run| run.as_ref()[probe] == Some(0.0)))
     }
@@ -173,6 +176,9 @@ impl TargetCheck {
 pub(crate) struct Criteria {
     /// The targets, each a limit on one metric.
     pub(crate) claims: Vec<MetricClaim>,
+    /// For each target on a percentile, the [limit on a share](MetricClaim::as_share) by which it is judged.
+    pub(super) share_claims: Vec<Option<MetricClaim>>,
+    fault_odds: FaultOdds,
     /// A target has no checks if it is evaluated only during an outage, and the outage has none of
     /// the traffic that its metric covers.
     pub(crate) checks: Vec<TargetCheck>,
@@ -196,6 +202,8 @@ impl Criteria {
         let days = scenario.measured_window().length().as_secs_f64() / DAY.as_secs_f64();
         let mut criteria = Self {
             claims: targets.claims.clone(),
+            share_claims: targets.claims.iter().map(MetricClaim::as_share).collect(),
+            fault_odds: FaultOdds::of(scenario),
             checks: Vec::new(),
             probes: Vec::new(),
             days_per_run: scenario.has_day_variation().then_some(days.max(1.0)),
@@ -347,6 +355,7 @@ impl Criteria {
         metric: &str,
         window: Option<Window>,
     ) -> &mut TargetCheck {
+        let metric = &metrics::for_target(metric);
         let value_probe = self.ensure_probe(metric, window);
         let is_same =
             |check: &TargetCheck| (check.target, check.value_probe) == (target, value_probe);
@@ -425,16 +434,46 @@ impl Criteria {
     }
 
     /// Estimates the metric of `check` from `runs`, each of which holds one value per probe.
-    pub(crate) fn estimate(
+    pub(crate) fn estimate(&self, check: &TargetCheck, runs: &[impl AsRef<RunRow>]) -> Estimate {
+        if let Some(percentile) = self.percentile(check, runs) {
+            let sample: PooledSample = percentile.linearised().into_iter().flatten().collect();
+            return sample.estimate(false);
+        }
+        let observations = runs.iter().filter_map(|run| check.observe(run.as_ref()));
+        let is_fraction = metrics::is_fraction(&self.probes[check.value_probe].metric);
+        observations.collect::<PooledSample>().estimate(is_fraction && self.has_trials(check, runs))
+    }
+
+    /// Returns whether the calls or faxes of `runs` are a sample. They are none if the runs repeat each other.
+    pub(super) fn has_trials(&self, check: &TargetCheck, runs: &[impl AsRef<RunRow>]) -> bool {
+        let observations = runs.iter().filter_map(|run| check.observe(run.as_ref()));
+        let mut pairs = observations.clone().zip(observations.skip(1));
+        !self.may_repeat || pairs.any(|(a, b)| a.weight != b.weight)
+    }
+
+    /// Pools the metric of `check`, if it is a percentile with a value in any of `runs`.
+    pub(super) fn percentile<'r>(
         &self,
         check: &TargetCheck,
-        runs: &[impl AsRef<[Option<f64>]>],
-    ) -> Estimate {
-        let observations = runs.iter().filter_map(|run| check.observe(run.as_ref()));
-        let mut pairs = observations.clone().zip(observations.clone().skip(1));
-        let counts_trials = !self.may_repeat || pairs.any(|(a, b)| a.weight != b.weight);
-        let is_fraction = metrics::is_fraction(&self.probes[check.value_probe].metric);
-        observations.collect::<PooledSample>().estimate(is_fraction && counts_trials)
+        runs: &'r [impl AsRef<RunRow>],
+    ) -> Option<PooledPercentile<'r>> {
+        let level = metrics::percentile_level(&self.probes[check.value_probe].metric)?;
+        let weight_probe = check.weight_probe?;
+        let durations = runs.iter().map(AsRef::as_ref).map(|run| {
+            (check.observe(run).map(|observation| observation.value), run.histogram(weight_probe))
+        });
+        PooledPercentile::new(level, durations)
+    }
+
+    /// Returns the runs that cover the random faults which the check at index `check` needs to pass with this
+    /// `value`. Only a limit on outages needs any: all other targets are those of an ordinary day.
+    pub(super) fn runs_for_faults(&self, check: usize, value: Option<f64>) -> u32 {
+        let claim = self.claim(check);
+        if !metrics::is_about_outages(&claim.measure) || self.probe_of(check).window.is_some() {
+            return 0;
+        }
+        let needed = self.fault_odds.needed_for(claim, value.unwrap_or(0.0));
+        needed.map_or(0, |failure| failure.runs_needed())
     }
 
     /// Returns whether `check` does not apply in the `case`: its senders are down, or no batch waits for
@@ -467,12 +506,12 @@ impl Criteria {
     }
 
     /// Returns the `values` of a run, without those that no check needs.
-    pub(crate) fn only_checked(&self, values: &[Option<f64>]) -> Vec<Option<f64>> {
-        let mut checked = vec![None; values.len()];
+    pub(crate) fn only_checked(&self, values: &RunRow) -> RunRow {
+        let mut columns = vec![None; values.len()];
         for probe in self.checks.iter().flat_map(TargetCheck::probes) {
-            checked[probe] = values[probe];
+            columns[probe] = Some(probe);
         }
-        checked
+        values.select(columns)
     }
 
     /// Returns the target that the check at index `check` tests.

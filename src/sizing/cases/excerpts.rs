@@ -15,6 +15,7 @@ use crate::base::statistics::moments::Moments;
 use crate::base::units::{Span, Time};
 use crate::record::events::Direction;
 use crate::record::metrics;
+use crate::record::run_row::RunRow;
 use crate::record::window::Window;
 use crate::scenario::{FaultSchedule, Scenario};
 
@@ -156,7 +157,7 @@ impl CorrectedEstimate {
     /// Estimates the value of `check`. The first excerpts have the seeds of `full_runs`. Returns
     /// `None` unless there are at least two full runs, and more excerpts, of which some have a
     /// value.
-    pub(super) fn new<R: AsRef<[Option<f64>]>>(
+    pub(super) fn new<R: AsRef<RunRow>>(
         check: &TargetCheck,
         full_runs: &[R],
         excerpts: &[R],

@@ -84,7 +84,9 @@ impl<'a> Confirmer<'a> {
                 scenario: peaks.scenario().clone(),
                 #[cfg(test)]
                 outline: super::tests::RunOutline::default(),
-                simulate: Box::new(|_, _, should_continue| peaks.simulate(should_continue)),
+                simulate: Box::new(|_, _, should_continue| {
+                    Ok(peaks.simulate(should_continue)?.into_iter().collect())
+                }),
             };
             request.work_peaks = WorkPeaks::times(&runs.fetch(&case.list(1..2))?[0].value);
         }

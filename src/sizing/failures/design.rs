@@ -420,8 +420,11 @@ impl<'a> FailoverDesign<'a> {
                     runs.run_failure(&scenario, &baseline.value)?
                 }
             };
-        let mut row = vec![None; self.measurements.iter().map(Measurement::value_count).sum()];
-        row[self.columns(case)][..values.len()].copy_from_slice(&values);
+        let length = self.measurements.iter().map(Measurement::value_count).sum();
+        let mut row = RunValues::without_values(length);
+        for (column, cell) in self.columns(case).zip(values.cells()) {
+            row.fill(column, cell);
+        }
         Ok(row)
     }
 

@@ -10,6 +10,7 @@ use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::metrics::Subject;
 use crate::record::outage_means::{OutageFigure, OutageMeans};
+use crate::record::run_row::RunRow;
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::Scenario;
@@ -20,7 +21,7 @@ use crate::sizing::results::failover::{HarmEstimates, Impact};
 
 /// The values of one run: the probes of the criteria, the [counts](super::harm::HarmCounts) of
 /// faxes, and the backlog over time.
-pub(crate) type RunValues = Vec<Option<f64>>;
+pub(crate) type RunValues = RunRow;
 
 /// Service counts as stopped for the whole outage if it is down for at least this fraction of it.
 /// The difference from 1 allows for rounding.
@@ -126,9 +127,9 @@ impl Measurement {
 
     /// Completes the `values` of the first probes of a run.
     pub(super) fn row(&self, mut values: RunValues, tally: HarmTally) -> RunValues {
-        values.resize(self.probes().len(), None);
-        values.extend(tally.counts.map(|count| Some(f64::from(count))));
-        values.extend(tally.backlog.finish().into_iter().map(Some));
+        values.numbers.resize(self.probes().len(), None);
+        values.numbers.extend(tally.counts.map(|count| Some(f64::from(count))));
+        values.numbers.extend(tally.backlog.finish().into_iter().map(Some));
         values
     }
 

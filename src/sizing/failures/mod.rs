@@ -295,7 +295,7 @@ impl<'a, 's, E> Analysis<'a, 's, E> {
         if rows.iter().any(|row| row.is_exact) {
             self.exact_cases.insert(case);
         }
-        let select = |values: RunValues| values[columns.clone()].to_vec();
+        let select = |values: RunValues| values.select(columns.clone().map(Some));
         Ok(rows.into_iter().map(|row| row.map(select)).collect())
     }
 

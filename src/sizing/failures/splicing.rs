@@ -265,11 +265,11 @@ impl Replication<'_> {
             *count += baseline.final_counts[index] - rest[0].counts[index];
         }
         let later_peak = rest.iter().map(|it| it.peak_backlog).max().unwrap_or(0);
-        let peak = &mut probes[self.measurement.backlog_probe];
+        let peak = &mut probes.numbers[self.measurement.backlog_probe];
         *peak = peak.map(|peak| peak.max(later_peak as f64));
         let mut values = self.measurement.row(probes, tally);
         let first_copied = values.len() - rest.len();
-        values[first_copied..].copy_from_slice(&baseline.values[first_copied..]);
+        values.numbers[first_copied..].copy_from_slice(&baseline.values[first_copied..]);
         Ok(Some(values))
     }
 }

@@ -32,11 +32,19 @@ pub struct Plan {
     pub(crate) cancellation: Option<String>,
     /// Whether the folder is from another revision, and so takes no further files.
     pub(crate) has_outdated_folder: bool,
+    /// Says how `faxsim test` can guard the answer.
+    pub(super) guard: String,
 }
 
 impl Plan {
     pub(super) const fn new(answer: Answer, advice: PlanAdvice) -> Self {
-        Self { answer, advice, cancellation: None, has_outdated_folder: false }
+        Self {
+            answer,
+            advice,
+            cancellation: None,
+            has_outdated_folder: false,
+            guard: String::new(),
+        }
     }
 
     /// Returns the smallest or cheapest design that is known to meet the targets in all requested
@@ -69,6 +77,12 @@ impl Plan {
     }
 
     pub(crate) fn summary(&self) -> Summary {
+        let mut summary = self.summary_of_answer();
+        summary.next_steps.insert(0, self.guard.clone());
+        summary
+    }
+
+    fn summary_of_answer(&self) -> Summary {
         match &self.answer {
             Answer::Capacity(plan) => summary::of_capacity(plan, &self.advice),
             Answer::Designs(plan) => summary::of_designs(plan, &self.advice),
@@ -84,6 +98,10 @@ impl Plan {
     }
 
     pub(crate) fn to_text(&self) -> String {
+        format!("{}\n{}\n", self.text_of_answer(), self.guard)
+    }
+
+    fn text_of_answer(&self) -> String {
         match &self.answer {
             Answer::Capacity(plan) => capacity::render_text(plan, &self.advice),
             Answer::Designs(plan) => capacity::designs::render_text(plan, &self.advice),

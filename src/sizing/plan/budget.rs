@@ -9,6 +9,7 @@ use super::source::PlanSource;
 use crate::analysis::error::AnalysisError;
 use crate::analysis::experiment::run_source::{KeyedRun, Measured, RunSource};
 use crate::analysis::store::RunStore;
+use crate::record::run_row::RunRow;
 use crate::scenario::Scenario;
 use crate::sizing::capacity::{RunObservation, RunSpec};
 use crate::sizing::cases::evaluation::{FaxBudget, RunLimit};
@@ -104,12 +105,12 @@ impl RunSource<RunSpec<'_>, RunObservation, AnalysisError> for BudgetedRuns<'_> 
     }
 }
 
-impl RunSource<SearchRun<'_>, Vec<Option<f64>>, AnalysisError> for BudgetedRuns<'_> {
+impl RunSource<SearchRun<'_>, RunRow, AnalysisError> for BudgetedRuns<'_> {
     fn fetch(
         &mut self,
         purpose: &str,
         runs: &[SearchRun<'_>],
-    ) -> Result<Vec<Measured<Vec<Option<f64>>>>, AnalysisError> {
+    ) -> Result<Vec<Measured<RunRow>>, AnalysisError> {
         self.charge(purpose, runs)?;
         self.store.results(purpose, runs)
     }

@@ -17,6 +17,7 @@ mod budget;
 mod capacity;
 mod designs;
 mod errors;
+mod guard;
 mod judge;
 mod parts;
 mod pilot_runs;
@@ -157,7 +158,7 @@ impl Analysis {
         if let Some(program) = loaded.scenario.configured_policy().program() {
             program.mark_as_used();
         }
-        request.requirements(&[]).targets(loaded)?;
+        let targets = request.requirements(&[]).targets(loaded)?.claims;
         let mut axes = Vec::new();
         for text in &request.choose {
             let parsed = Axis::parse(text);
@@ -199,7 +200,9 @@ impl Analysis {
         let has_outdated_folder = !self.open_run_log()?;
         let result = search.plan();
         self.store.monitor.end_budget();
-        let mut plan = Plan { has_outdated_folder, ..result? };
+        let guard = guard::describe(request, &loaded.scenario, &targets);
+        let mut plan = Plan { has_outdated_folder, guard, ..result? };
+        plan.answer.warnings_mut().extend(guard::fault_warning(&loaded.scenario, &targets, limit));
         plan.answer.add_changes(loaded);
         self.store.note_saved_runs();
         Ok(plan)

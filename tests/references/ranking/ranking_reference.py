@@ -14,12 +14,14 @@ import math
 import re
 import sys
 import tomllib
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 from itertools import permutations
 from pathlib import Path
 from statistics import fmean
 from typing import Any
+
+from percentiles import RunTimes, stand_ins
 
 RANKING_CONFIDENCE = 0.95
 GATE_CONFIDENCE = 0.99
@@ -28,6 +30,9 @@ ROUNDING = 1e-12
 
 BALANCE = "load_balance"
 PAGE_BALANCE = "jain.pages"
+OUTAGE_TIMES = ("outage.service_back_after", "recovery_time")
+DOWNTIMES = ("outgoing.downtime", "incoming.downtime")
+MIN_OUTAGES = 3
 UNITS = {"": 1, "%": 0.01, "s": 1, "min": 60, "h": 3600}
 
 PASSED = 0
@@ -147,6 +152,15 @@ class Gap:
     other: float
     # Empty if too few runs have a value to show any spread.
     differences: list[float]
+    # Both harms in each run that has changed them, if the criterion is one of failover.
+    changes: tuple[tuple[float, float], ...] = ()
+
+    def matters(self) -> bool:
+        if self.changes and self.own - self.other >= self.criterion.absolute:
+            own, other = map(fmean, zip(*self.changes, strict=True))
+            if self.criterion.is_worse(own, other):
+                return True
+        return self.criterion.is_worse(self.own, self.other)
 
     def own_at_worst(self) -> float:
         """Rare, large gains widen an interval, so a second bound counts only the setbacks."""
@@ -249,12 +263,25 @@ def gated_gaps(gaps: list[Gap]) -> list[Gap]:
     return gaps
 
 
+def failover_gaps(criteria: list[Criterion], own: Runs, other: Runs) -> list[Gap]:
+    """Leaves out the times of outages if too few runs have one."""
+    gaps = []
+    for gap in find_gaps(criteria, own, other):
+        metric = gap.criterion.metric
+        outages = min(sum(map(bool, runs[metric])) for runs in (own, other))
+        if metric not in OUTAGE_TIMES or outages >= MIN_OUTAGES:
+            pairs = zip(own[metric], other[metric], strict=True)
+            changes = [(ours.harm, theirs.harm) for ours, theirs in pairs if ours and theirs and ours != theirs]
+            gaps.append(replace(gap, changes=tuple(changes)))
+    return gaps
+
+
 def gate_exit_code(gaps: list[Gap], *, lacks_value: bool) -> int:
     """Holds `own` against the baseline `other`."""
     code = PASSED
     for gap in gated_gaps(gaps):
         criterion = gap.criterion
-        matters = criterion.is_worse(gap.own, gap.other) or criterion.metric in ("lost", "duplicates")
+        matters = gap.matters() or criterion.metric in ("lost", "duplicates")
         if matters and gap.is_significant_setback():
             return WORSE
         most = gap.own_at_worst()
@@ -307,6 +334,28 @@ def read_criteria(folder: Path, study: dict[str, Any]) -> list[Criterion]:
     return criteria
 
 
+def read_failover_criteria(study: dict[str, Any]) -> list[Criterion]:
+    """Returns the criteria that only the gate has."""
+    criteria = []
+    for metric in study["metrics"]:
+        if metric["name"] in OUTAGE_TIMES:
+            criteria.append(Criterion(metric["name"] + ".never", 1e-4, 0.05))
+        if metric["name"] in OUTAGE_TIMES + DOWNTIMES:
+            criteria.append(Criterion(metric["name"], 30, 0.1))
+    return criteria
+
+
+def read_series(rows: list[dict[str, str]], column: str) -> Series:
+    percentile = re.fullmatch(r"(.+)\.p(\d+)", column)
+    if not percentile:
+        return [read_sample(row, column) for row in rows]
+    level = int(percentile[2]) / 100
+    histogram = f"weight:{percentile[1]}.p50"
+    runs = [RunTimes(row[histogram], float(row[column]), level) for row in rows if row[column]]
+    samples = (Sample(value, run.count) for value, run in zip(stand_ins(runs, level), runs, strict=True))
+    return [next(samples) if row[column] else None for row in rows]
+
+
 def read_sample(row: dict[str, str], column: str) -> Sample | None:
     if not row[column]:
         return None
@@ -322,27 +371,28 @@ def read_runs(folder: Path, study: dict[str, Any], metrics: set[str], first_run:
     names = header[header.index("metrics") + 1 :]
     columns = [name for name in names if re.sub(r"^peak\d+:", "", name) in metrics]
     policies = study["policies"]
-    runs: dict[str, Runs] = {}
+    rows: dict[str, list[dict[str, str]]] = {}
     lines = [line for line in lines if line[0] != "build" and int(line[1]) >= first_run]
     for variation, _, *cells in sorted(lines, key=lambda line: int(line[1])):
         for index, policy in enumerate(policies):
             if policy == "ideal-pool" and len(policies) > 2:
                 continue
             name = policy if len(policies) > 1 else study["variations"][int(variation) - 1]["name"]
-            row = dict(zip(names, cells[index * len(names) :], strict=False))
-            for column in columns:
-                runs.setdefault(name, {}).setdefault(column, []).append(read_sample(row, column))
-    return runs
+            rows.setdefault(name, []).append(dict(zip(names, cells[index * len(names) :], strict=False)))
+    return {name: {column: read_series(rows[name], column) for column in columns} for name in rows}
 
 
 def main(folder: Path, first_run: int) -> None:
     study = json.loads((folder / ".faxsim" / "study.json").read_text())
     criteria = read_criteria(folder, study)
-    runs = read_runs(folder, study, {PAGE_BALANCE} | {criterion.metric for criterion in criteria}, first_run)
+    failover = read_failover_criteria(study)
+    metrics = {PAGE_BALANCE} | {criterion.metric for criterion in criteria + failover}
+    runs = read_runs(folder, study, metrics, first_run)
     gaps = {pair: find_gaps(criteria, runs[pair[0]], runs[pair[1]]) for pair in permutations(runs, 2)}
     result = rank(list(runs), gaps)
     result["gates"] = []
-    for (own, baseline), own_gaps in gaps.items():
+    for (own, baseline), ranked_gaps in gaps.items():
+        own_gaps = ranked_gaps + failover_gaps(failover, runs[own], runs[baseline])
         lacks_value = any(
             any(judged_series(criterion, runs[baseline])) and not any(judged_series(criterion, runs[own]))
             for criterion in criteria

@@ -29,6 +29,7 @@ fn interrupted_site(seed: u64) -> (String, &'static str) {
     let changes = format!(
         "policy = '{policy}'\nlength = '8 h'\nfaults = [{{ part = '{part}', at = '{minutes} min'{repair} }}]"
     );
+    site.remove("targets");
     site.extend(changes.parse::<toml::Table>().unwrap());
     (site.to_string(), policy)
 }

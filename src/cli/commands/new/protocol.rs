@@ -18,9 +18,8 @@ const PYTHON_EXAMPLE: &str = include_str!("../../../../examples/node.py");
 const EXAMPLE_POLICY: &str = "ring";
 const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
-/// The options with which two versions of a protocol are compared: in time, load balance and messages.
-const STUDY_OPTIONS: &str =
-    "--policy {name} --metric outgoing.delivery_time.p95,load_balance,messages.lan";
+/// The options with which two versions of a protocol are compared: in the default metrics, and in messages.
+const STUDY_OPTIONS: &str = "--policy {name} --metric +load_balance,+messages.lan";
 
 /// Default sources of faxsim, in order of preference. The first is the repository, named by
 /// `FAXSIM_REPOSITORY` at build time or else by the package manifest. The second is the folder that

@@ -187,7 +187,7 @@ impl SiteParameters {
             let _ = write!(comment, " Assumed because not specified: {}.", self.assumed.join(", "));
         }
         comment += "\n`faxsim explain` prints every key with its value and source.";
-        comment += "\nFor your own targets, add a line such as `targets = [\"calls.busy < 1 %\"]`.";
+        comment += "\nFor your own targets, add a line such as `targets = [\"calls.incoming.answered >= 99.5 %\"]`.";
         writer.comment(&comment);
         writer.key("title", self.title());
         if self.servers > 1 {

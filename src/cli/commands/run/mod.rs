@@ -153,9 +153,8 @@ impl Run {
     /// Files and JSON have every metric. The tables show the availability if an outage has lowered it.
     fn reports_availability(&self, results: &Results) -> bool {
         let has_all_metrics = self.json || self.out.is_some() || self.report.is_some();
-        let mut availability = results.values_of(&["availability.weighted"]).into_iter();
-        has_all_metrics
-            || self.all && availability.any(|metric| metric.value.is_some_and(|value| value < 1.0))
+        let availability = results.row(&["availability.weighted"])[0];
+        has_all_metrics || self.all && availability.is_some_and(|value| value < 1.0)
     }
 
     /// Runs the scenario and writes its output files to the folder `path`.

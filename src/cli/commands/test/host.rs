@@ -10,12 +10,13 @@ use std::time::Duration;
 
 use indicatif::ProgressBar;
 
+use crate::analysis::{Analysis, AnalysisError};
 use crate::base::workers::run_parallel;
 use crate::cli::exit::Failure;
 use crate::cli::load;
 use crate::cli::output::{check_results, counterexample_files, progress_lines};
 use crate::cli::runner::{self, ConsoleDriver, CountProgress};
-use crate::record::verdict::CheckRecord;
+use crate::record::verdict::{CheckRecord, JudgedTarget};
 use crate::scenario::{LoadedScenario, Overrides, Scenario, ScenarioError};
 use crate::simulation::{Progress, RunStopped};
 use crate::test_runner::{Host, RunConsumer, RunOutput, TestError};
@@ -75,6 +76,11 @@ impl Host for TestHost<'_> {
         });
         bar.clear();
         result
+    }
+
+    fn judge_targets(&self, loaded: &LoadedScenario) -> Result<Vec<JudgedTarget>, AnalysisError> {
+        let analysis = Analysis::of_site(loaded.clone()).jobs(self.threads());
+        analysis.on_progress(|_| !runner::is_interrupted()).judge_stated_targets()
     }
 
     fn report(&self, check: CheckRecord, duration: Duration) {

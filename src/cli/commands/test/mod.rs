@@ -43,7 +43,7 @@ const EXAMPLES: &str = "  faxsim test office.toml
 
 /// Check scenarios and protocols against their expectations and golden records
 ///
-/// Checks each scenario's `[[expect]]` tables, and compares its run with the records stored next to it. For
+/// Checks each scenario's `[[expect]]` tables and `targets`, and compares its run with the records stored next to it. For
 /// office.toml these are office.golden (messages, outcomes and metrics; written by --bless), office.story (the
 /// event log) and office.letters (the message sequence). In a folder, checks every scenario that has any of
 /// these, and reports those that cannot be read.
@@ -211,7 +211,7 @@ impl Test {
             .collect();
         for suite in suites.iter().filter(|suite| suite.names().next().is_none()) {
             scenario_notes::print_new(&[format!(
-                "not checked: {} has no [[expect]] or golden record that applies; `plan` and `failover` check its targets",
+                "not checked: {} has no [[expect]], `targets` or golden record that applies",
                 suite.path.display()
             )]);
         }
@@ -293,6 +293,7 @@ impl From<TestError> for Failure {
             TestError::Run(error) => error.into(),
             TestError::Trace(error) => error.into(),
             TestError::Input(error) => error.into(),
+            TestError::Targets(error) => error.into(),
             TestError::HiddenState(policy) => checker_findings::hidden_state(policy),
             TestError::Read { path, error } => {
                 let message = match error.kind() {

@@ -81,6 +81,8 @@ impl StudyCharts<'_> {
         for (metric, StudyMetric { name, .. }) in table.plan.metrics.iter().enumerate() {
             let is_wanted = !table.has_default_metrics()
                 || name == metrics::LOAD_BALANCE
+                || metrics::FAILOVER_TIMES.contains(&name.as_str())
+                || table.is_added(metric)
                 || self.is_chart_of_delivery_time(metric);
             if is_wanted && table.for_metric(metric).any(|finding| finding.mean.is_some()) {
                 charts.push(self.means(metric));

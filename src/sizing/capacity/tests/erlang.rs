@@ -21,6 +21,7 @@ use crate::base::ordering::StableSort as _;
 use crate::base::units::{Span, Time};
 use crate::record::events::Obstacle;
 use crate::record::metrics;
+use crate::record::run_row::RunRow;
 use crate::record::window::{Window, WindowedMetric};
 use crate::scenario::{FaultSchedule, Scenario};
 use crate::sizing::capacity::observer::Affected;
@@ -94,7 +95,7 @@ impl ErlangRuns {
         scenario: &Scenario,
         seed: u64,
         probes: &[WindowedMetric],
-    ) -> Measured<Vec<Option<f64>>> {
+    ) -> Measured<RunRow> {
         Measured { value: self.start(scenario, seed).values(probes), is_exact: false }
     }
 
@@ -156,14 +157,18 @@ struct Run<'s> {
 }
 
 impl Run<'_> {
-    fn values(&mut self, probes: &[WindowedMetric]) -> Vec<Option<f64>> {
+    fn values(&mut self, probes: &[WindowedMetric]) -> RunRow {
         probes.iter().map(|probe| self.value(probe)).collect()
     }
 
     fn value(&mut self, probe: &WindowedMetric) -> Option<f64> {
         let read: fn(&Tally) -> f64 = match metrics::without_busy_hour(&probe.metric) {
             "calls.incoming.answered" => |tally| 1.0 - tally.blocked / tally.calls,
-            "calls.busy" | "calls.incoming.busy" | "blocked" => |tally| tally.blocked / tally.calls,
+            "calls.busy"
+            | "calls.incoming.busy"
+            | "calls.busy_or_unanswered"
+            | "calls.incoming.busy_or_unanswered"
+            | "blocked" => |tally| tally.blocked / tally.calls,
             "undelivered" | "faxes:missed" => |tally| tally.blocked,
             "offered" | "incoming.offered" => |tally| tally.calls,
             name if metrics::without_weight(name) != name => |tally| tally.calls,

@@ -4,7 +4,9 @@
 use super::judge::{Evidence, Judge};
 use super::run_limit::RunLimit;
 use crate::analysis::experiment::run_source::{CaseRun, Extent, RunSource};
+use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, MeanEstimate};
 use crate::record::outage_means::Censoring;
+use crate::record::run_row::RunRow;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
 use crate::sizing::cases::criteria::{Criteria, TargetCheck};
@@ -43,7 +45,7 @@ pub(crate) struct Evaluator<'c, R> {
     excerpts: Option<Box<Self>>,
 }
 
-impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
+impl<'c, R: AsRef<RunRow>> Evaluator<'c, R> {
     pub(crate) fn new(criteria: &'c Criteria, cases: usize, judge: Judge) -> Self {
         Self {
             criteria,
@@ -365,10 +367,23 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
     }
 
     fn evidence_from(&self, check: usize, runs: &[R]) -> Evidence<'c> {
-        let estimate = self.criteria.estimate(&self.criteria.checks[check], runs);
+        let Self { criteria, .. } = *self;
+        let own = &criteria.checks[check];
+        let mut claim = criteria.claim(check);
+        let estimate = if let Some(share_claim) = &criteria.share_claims[own.target]
+            && let Some(percentile) = criteria.percentile(own, runs)
+        {
+            let mut share = claim.share_of(&percentile);
+            share.trials.take_if(|_| !criteria.has_trials(own, runs));
+            claim = share_claim;
+            share
+        } else {
+            criteria.estimate(own, runs)
+        };
         Evidence {
-            claim: self.criteria.claim(check),
+            claim,
             estimate,
+            runs_for_faults: criteria.runs_for_faults(check, estimate.value()),
             is_exact: false,
             outlook: Some(estimate.moments),
             runs: runs.len(),
@@ -445,7 +460,8 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
     /// Returns the value of `target` in its worst case and window.
     pub(crate) fn worst_value(&self, target: usize) -> Option<f64> {
         let (case, check) = self.worst_for_target(target)?;
-        self.evidence(case, check).estimate.value()
+        let percentile = self.criteria.percentile(&self.criteria.checks[check], &self.runs[case]);
+        percentile.map(|pooled| pooled.value()).or(self.evidence(case, check).estimate.value())
     }
 
     /// Returns the result of each target in its worst case and window. `failed_parts` names the
@@ -490,6 +506,17 @@ impl<'c, R: AsRef<[Option<f64>]>> Evaluator<'c, R> {
                     failed_part: failed_parts(case),
                     ..result
                 };
+                let percentile =
+                    self.criteria.percentile(&self.criteria.checks[check], &self.runs[case]);
+                if let (Some(percentile), Some(mean)) = (percentile, &mut result.mean) {
+                    // The evidence is that of the equivalent share.
+                    *mean = MeanEstimate {
+                        count: mean.count,
+                        ..percentile.at_confidence(DEFAULT_CONFIDENCE)
+                    };
+                    result.margin =
+                        mean.interval.map(|interval| interval.margin_around(mean.value));
+                }
             }
             results.push(result);
         }

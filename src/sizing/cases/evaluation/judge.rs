@@ -88,6 +88,8 @@ pub(super) struct Evidence<'c> {
     pub(super) runs: usize,
     /// Only these show the backlog that builds up on a busy day.
     pub(super) full_runs: usize,
+    /// The full runs that a pass needs, so that the random faults happen.
+    pub(super) runs_for_faults: u32,
     /// The days in the full runs, if their volume varies.
     pub(super) days: Option<f64>,
     /// Whether large batches make some runs far worse than most.
@@ -103,6 +105,10 @@ impl Evidence<'_> {
     /// Returns whether the check is of a time that is beyond every limit, whatever its mean.
     const fn is_unbounded(&self) -> bool {
         self.are_most_undelivered || self.censoring.never > 0 && self.claim.is_upper_bound()
+    }
+
+    const fn lacks_faults(&self) -> bool {
+        self.full_runs < self.runs_for_faults as usize
     }
 
     pub(super) fn reported_mean(&self) -> Option<MeanEstimate> {
@@ -252,6 +258,8 @@ impl Judge {
     /// Returns the checkpoint by which a check will be decided, or known to be near its limit.
     pub(super) fn last_checkpoint(self, evidence: &Evidence<'_>) -> u32 {
         let (RunLimit { usual, most, .. }, excess) = (self.limit, evidence.tested_excess());
+        let covers_faults = |&runs: &u32| runs >= usual.max(evidence.runs_for_faults);
+        let usual = self.checkpoints().find(covers_faults).unwrap_or(usual);
         if usual == most || excess.count() == 0 {
             return usual;
         }
@@ -317,6 +325,7 @@ impl Judge {
             };
         let is_screened = evidence.is_minor && has_enough_runs;
         match verdict {
+            TargetVerdict::Yes if evidence.lacks_faults() => TargetVerdict::Undecided,
             TargetVerdict::Yes | TargetVerdict::Undecided if is_screened => TargetVerdict::Yes,
             TargetVerdict::Yes if is_premature => TargetVerdict::Undecided,
             _ => verdict,
@@ -328,6 +337,9 @@ impl Judge {
         if evidence.is_exact {
             // Any value decides it at the next checkpoint.
             return evidence.estimate.value().is_some() || evidence.is_unbounded();
+        }
+        if evidence.lacks_faults() && evidence.slack() >= 0.0 {
+            return evidence.runs_for_faults <= self.limit.most;
         }
         let judge = self.for_check(evidence);
         let is_futile = evidence.outlook.is_some_and(|outlook| {
@@ -351,12 +363,12 @@ impl Judge {
     }
 
     /// Returns the distance from the limit within which a verdict stays undecided. There is none if
-    /// too few days were sampled to tell.
+    /// too few days or faults were sampled to tell.
     pub(super) fn margin(self, evidence: &Evidence<'_>) -> Option<f64> {
         if evidence.is_exact {
             return Some(0.0);
         }
-        if evidence.days.is_some_and(|days| days < FINAL_MIN_DAYS) {
+        if evidence.days.is_some_and(|days| days < FINAL_MIN_DAYS) || evidence.lacks_faults() {
             return None;
         }
         let least =

@@ -82,8 +82,8 @@ fn interval_covers_the_mean_of_full_runs_however_wrong_the_excerpts_are() {
         for run in 0..100 {
             let (value, calls) = (rng.random_range(0.3..0.5), rng.random_range(50.0..150.0));
             let excerpt_value = value - bias + rng.random_range(-noise..noise);
-            excerpts.push([Some(excerpt_value), Some(calls)]);
-            full_runs.extend((run < 10).then_some([Some(value), Some(calls)]));
+            excerpts.push(RunRow::from_iter([Some(excerpt_value), Some(calls)]));
+            full_runs.extend((run < 10).then(|| RunRow::from_iter([Some(value), Some(calls)])));
         }
         let estimate = CorrectedEstimate::new(&check, &full_runs, &excerpts).unwrap();
         let excess = mean_from_moments(&estimate.moments().excess_over(0.4), 0.95)

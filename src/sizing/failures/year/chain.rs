@@ -1,6 +1,6 @@
 //! The random faults of a scenario as a continuous-time Markov chain.
 //!
-//! Times to failure and to repair are exponential. With enough repair crews the faults are
+//! Times to failure and to repair are exponential, and a fixed repair time counts as a mean. With enough repair crews the faults are
 //! independent, and a state's probability is a product. Otherwise the balance equations are solved
 //! by Gauss-Seidel iteration. Either way only the likeliest states are visited, as in the state
 //! enumeration of Billinton and Allan, Reliability Evaluation of Engineering Systems (1992).
@@ -85,8 +85,7 @@ impl FaultChain {
         let all = &scenario.faults;
         let process = |index: usize| {
             let (fault, faults) = (&all[index], Fault::joint_range(all, index));
-            let FaultSchedule::Random { mean_time_to_failure, mean_time_to_repair } = fault.when
-            else {
+            let FaultSchedule::Random { mean_time_to_failure, repair } = fault.when else {
                 return None;
             };
             let listed: Vec<_> = all[faults.clone()].iter().map(|it| it.part).collect();
@@ -110,7 +109,7 @@ impl FaultChain {
                 parts,
                 hung: hung.repeat(fault.lines as usize),
                 failure_rate: 1.0 / mean_time_to_failure.as_secs_f64(),
-                repair_rate: 1.0 / mean_time_to_repair.as_secs_f64(),
+                repair_rate: 1.0 / repair.mean().as_secs_f64(),
                 needs_crew: !model.pauses_server(fault),
             })
         };

@@ -207,7 +207,7 @@ fn page_reports_sampling_error_of_borderline_results() {
     };
     let conclusive = page_for(&nine_erlangs(30));
     assert!(
-        conclusive.contains("<h2>Calls that get a busy signal</h2>")
+        conclusive.contains("<h2>Calls busy or unanswered</h2>")
             && !conclusive.contains("inconclusive"),
         "{conclusive}"
     );

@@ -309,7 +309,7 @@ mod tests {
         assert_eq!(percentages, ["99.99 %", "100 %", "99.00 %", "98.99 %"]);
         assert_eq!(
             TargetLabels::new(&blocking_target).question,
-            "Do 99 % of calls avoid a busy signal?"
+            "Are 99 % of calls neither busy nor unanswered?"
         );
         assert_eq!([4_001.0, 1_234_567.0, 86.4].map(format_approx), ["4,000", "1,230,000", "86"]);
         assert_eq!([0.01, 0.05, 0.5, 0.96].map(format_approx), ["0", "0.1", "0.5", "1"]);

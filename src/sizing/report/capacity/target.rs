@@ -87,15 +87,15 @@ impl TargetLabels {
             };
             let threshold = format_percent(1.0 - limit);
             return Self {
-                heading: format!("{} without a busy signal{busy_hour_suffix}", capitalise(calls)),
-                short_label: format!("of {calls} not blocked"),
-                question: format!(
-                    "Do {threshold} of {calls} avoid a busy signal{busy_hour_suffix}?"
-                ),
-                curve_title: format!(
-                    "{} that get a busy signal{busy_hour_suffix}",
+                heading: format!(
+                    "{} neither busy nor unanswered{busy_hour_suffix}",
                     capitalise(calls)
                 ),
+                short_label: format!("of {calls} not busy or unanswered"),
+                question: format!(
+                    "Are {threshold} of {calls} neither busy nor unanswered{busy_hour_suffix}?"
+                ),
+                curve_title: format!("{} busy or unanswered{busy_hour_suffix}", capitalise(calls)),
                 threshold,
                 is_value_inverted: true,
                 is_curve_inverted: false,
@@ -257,7 +257,13 @@ impl TargetResult {
     pub(crate) fn value_and_limit(&self) -> Option<String> {
         let ServiceTarget { metric, text, .. } = &self.target;
         let labels = TargetLabels { is_value_inverted: false, ..TargetLabels::new(&self.target) };
-        let name = self.participle().unwrap_or_else(|| metric.clone());
+        let name = match self.participle() {
+            Some(participle) => participle,
+            None if metrics::subject(metric) == Subject::BusySignals => {
+                "busy or unanswered".to_owned()
+            }
+            None => metric.clone(),
+        };
         let value = self.mean.map(|mean| labels.format_value(&self.target, mean.value));
         match self.qualified(value) {
             Some(value) => Some(format!("{name} {value} ({text})")),

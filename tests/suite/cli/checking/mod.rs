@@ -16,8 +16,10 @@ mod protocol_gate;
 #[cfg(unix)]
 mod pull_requests;
 mod random_starts;
+mod rare_faults;
 mod replay;
 mod results;
+mod targets;
 mod test;
 mod unfinished_faxes;
 mod verification_reports;

@@ -14,7 +14,7 @@ const RING: &str = include_str!("../../../../examples/node.py");
 const MIXED: &str = include_str!("../../../../examples/mixed.py");
 const PATENT: &str = include_str!("../../../../examples/patent.py");
 const GATE: &str = include_str!("../../../../src/cli/commands/new/templates/office.toml");
-const METRICS: &str = "outgoing.delivery_time.p95,load_balance,messages.lan";
+const METRICS: &str = "+load_balance,+messages.lan";
 
 /// A text of the ring, and its replacement.
 type Edit = (&'static str, &'static str);

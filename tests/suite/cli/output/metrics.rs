@@ -108,10 +108,12 @@ fn undelivered_document_counts_as_not_in_time() {
 fn incoming_fax_is_in_time_once_durably_stored() {
     let names = ["incoming.delivered", "incoming.within(1 min)", "outgoing.within(1 min)"];
     // The incoming fax is stored at about minute 10. It is in time although it is read an hour later,
-    // unless it is lost before that.
+    // unless it is destroyed before that.
     assert_eq!(metric_values(OFFICE, &["pc52.read-after=1 h"], names), ["1", "1", "1"]);
     let with_crash = format!("{OFFICE}[[faults]]\npart = \"server14\"\nat = \"15 min\"\n");
-    assert_eq!(metric_values(&with_crash, &["pc52.read-after=1 h"], names), ["0", "0", "1"]);
+    assert_eq!(metric_values(&with_crash, &["pc52.read-after=1 h"], names), ["0", "1", "1"]);
+    let with_disk_loss = format!("{OFFICE}[[faults]]\npart = \"server14.disk\"\nat = \"15 min\"\n");
+    assert_eq!(metric_values(&with_disk_loss, &["pc52.read-after=1 h"], names), ["0", "0", "1"]);
 }
 
 #[test]

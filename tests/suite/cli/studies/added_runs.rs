@@ -29,7 +29,7 @@ fn undecided_study_doubles_its_runs_whatever_the_threads_and_saved_runs() {
     assert_eq!(json_of(&dir, &format!("{STUDY} --replications {runs}")), study);
     // The folder first has fewer runs than are needed, and then more.
     for saved in [30, runs + 5] {
-        dir.faxsim(&format!("{STUDY} --replications {saved} --out study")).expect_success();
+        json_of(&dir, &format!("{STUDY} --replications {saved} --out study"));
         assert_eq!(json_of(&dir, &format!("{STUDY} --jobs 3 --out study")), study);
     }
     assert_eq!(dir.faxsim("merge study --format json").json(), study);
@@ -44,7 +44,7 @@ fn sweeps_shards_and_stated_runs_get_no_more() {
         let study = dir.faxsim(&format!("{command} --json")).json();
         assert!(replications(&study) == 20 && is_undecided(&study), "{command}");
     }
-    dir.faxsim(&format!("{STUDY} --out study --shard 0/1")).expect_success();
+    assert_eq!(dir.faxsim(&format!("{STUDY} --out study --shard 0/1")).code, 0);
     let merged = dir.faxsim("merge study --format json").json();
     assert!(replications(&merged) == 20 && is_undecided(&merged));
 }
@@ -68,15 +68,19 @@ fn budget_limits_the_runs_and_is_larger_for_the_gate() {
 #[test]
 fn gate_does_not_pass_for_lack_of_runs() {
     let dir = TestDir::new(RARE_OUTAGES);
-    let output = dir.faxsim(&format!("{STUDY} --fail-if-worse --replications 20"));
-    assert_eq!(output.code, 5, "{output:?}");
-    let (_, advice) = output.stderr.split_once("--replications ").unwrap();
-    for options in [format!("--replications {}", numbers_in(advice)[0]), String::new()] {
+    // Twenty runs have too few outages, but their further runs with forced faults show the setback.
+    for options in ["--replications 20", ""] {
         assert_eq!(dir.faxsim(&format!("{STUDY} --fail-if-worse {options}")).code, 1);
     }
-    // Each modem is expected to fail ten times in 150 runs. Without faults, the first runs suffice.
+    let gate = format!("{STUDY} --fail-if-worse --metric late --replications");
+    let output = dir.faxsim(&format!("{gate} 10"));
+    assert_eq!(output.code, 5, "{output:?}");
+    let (_, advice) = output.stderr.split_once("--replications ").unwrap();
+    let runs = numbers_in(advice)[0];
+    assert_eq!(dir.faxsim(&format!("{gate} {runs}")).code, 1);
+    // Each modem is expected to fail five times in 78 runs. Without faults, the first runs suffice.
     let harmless = "compare office.toml --policy conventional,patent --fail-if-worse";
-    assert_eq!(replications(&json_of(&dir, harmless)), 160);
+    assert_eq!(replications(&json_of(&dir, harmless)), 80);
     assert_eq!(replications(&json_of(&dir, &format!("{harmless} --set fault1.active=false"))), 20);
 }
 

@@ -118,10 +118,10 @@ struct Oracle {
 }
 
 impl Oracle {
-    /// Judges the runs in the folder `study` of `dir`, from the replication `first_run` on.
-    fn of(dir: &TestDir, first_run: u32) -> Self {
+    /// Judges the runs in a `folder` of `dir`, from the replication `first_run` on.
+    fn of(dir: &TestDir, folder: &str, first_run: u32) -> Self {
         let script = repository().join("tests/references/ranking/ranking_reference.py");
-        let arguments = [script.to_str().unwrap(), "study", &first_run.to_string()];
+        let arguments = [script.to_str().unwrap(), folder, &first_run.to_string()];
         let output = dir.command_for("python3", arguments).output().unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         serde_json::from_slice(&output.stdout).unwrap()
@@ -134,9 +134,12 @@ impl Oracle {
     /// Returns the exit code of a gate that holds all other alternatives against `baseline`.
     fn exit_code(&self, baseline: &str) -> i32 {
         let gates = self.gates.iter().filter(|gate| gate.baseline == baseline);
-        let codes: Vec<_> = gates.map(|gate| gate.exit_code).collect();
-        [1, 4, 5].into_iter().find(|code| codes.contains(code)).unwrap_or(0)
+        most_alarming(&gates.map(|gate| gate.exit_code).collect::<Vec<_>>())
     }
+}
+
+fn most_alarming(exit_codes: &[i32]) -> i32 {
+    [1, 4, 5].into_iter().find(|code| exit_codes.contains(code)).unwrap_or(0)
 }
 
 /// Checks one ranking of `compare --json`. The field `key` names its alternatives.
@@ -182,14 +185,13 @@ fn ranking_and_gate_agree_with_the_oracle() {
             "compare {subject} --replications {runs} --out study --json --fail-if-worse"
         ));
         let study: Json = serde_json::from_str(&output.stdout).expect(&output.stderr);
-        let oracle = Oracle::of(&dir, 1);
+        let oracle = Oracle::of(&dir, "study", 1);
         assert_agrees(&study["rankings"][0], key, &oracle, &site);
-        assert_eq!(
-            output.code,
-            oracle.exit_code(baseline),
-            "{site}\n{}\n{oracle:#?}",
-            output.stderr
-        );
+        let mut codes = vec![oracle.exit_code(baseline)];
+        if dir.path("study/forced-faults").exists() {
+            codes.push(Oracle::of(&dir, "study/forced-faults", 1).exit_code(baseline));
+        }
+        assert_eq!(output.code, most_alarming(&codes), "{site}\n{}\n{oracle:#?}", output.stderr);
     }
 }
 
@@ -302,7 +304,7 @@ mod experiments {
                 policies.join(",")
             ))
             .expect_success();
-            let truth = Oracle::of(&dir, OWN_RUNS + 1);
+            let truth = Oracle::of(&dir, "study", OWN_RUNS + 1);
             tally.add_study(&dir, &policies, &truth);
             for (index, first) in policies.iter().enumerate() {
                 for second in &policies[index + 1..] {

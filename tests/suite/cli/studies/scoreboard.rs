@@ -62,8 +62,8 @@ fn command_on_the_page_repeats_the_collapsed_run() {
     let dir = TestDir::new(FRAGILE_SITE);
     let command =
         "compare office.toml --policy conventional,patent --replications 20 --report study";
-    dir.faxsim(&format!("{command} --set load=1.1")).expect_success();
-    let pattern = Regex::new(r#"<p class="harm[^>]*>(.*?)<samp>faxsim (.*?)</samp>"#).unwrap();
+    assert_eq!(dir.faxsim(&format!("{command} --set load=1.1")).code, 0);
+    let pattern = Regex::new(r#"<p class="harm[^>]*>(.*?)<samp>faxsim (run .*?)</samp>"#).unwrap();
     let fragile = page(&dir);
     let found = pattern.captures(&fragile).expect("a run collapses");
     let repetition = found[2].replace("scenario.toml", "study/scenario.toml");
@@ -73,7 +73,7 @@ fn command_on_the_page_repeats_the_collapsed_run() {
     assert_mentions(&found[1], &[&missing.to_string()]);
 
     fs::write(dir.path("office.toml"), FRAGILE_SITE.replace("5 d", "5000 d")).unwrap();
-    dir.faxsim(&format!("{command} --force")).expect_success();
+    assert_eq!(dir.faxsim(&format!("{command} --force")).code, 0);
     assert!(!pattern.is_match(&page(&dir)));
 }
 

@@ -38,19 +38,6 @@ fn warm_up_that_covers_a_fault_gets_a_warning() {
 }
 
 #[test]
-fn percentile_of_unlike_batches_comes_with_a_number_of_batches_that_works() {
-    let day = "stages = [{ at = '06:00', rate = '30 /h' }, { at = '09:00', rate = '200 /h' },\
-               { at = '12:00', rate = '10 /h' }]\nevery = 'day'";
-    let dir = TestDir::new(&SITE.replace("rate = '80 /h'", day).replace("'8 h'", "'6 d'"));
-    let study =
-        |options: &str| dir.faxsim(&format!("compare office.toml --policy conventional {options}"));
-    let percentile = "--metric outgoing.delivery_time.p95";
-    assert!(study(&format!("{percentile} --batches 24")).stderr.contains("`--batches 6`"));
-    assert_eq!(study(&format!("{percentile} --batches 6")).stderr, "");
-    assert_eq!(study("--metric wait.mean --batches 24").stderr, "");
-}
-
-#[test]
 fn unused_seed_gets_a_note() {
     let site = SITE.replace("'8 h'", "'2 h'");
     let expectation = "[[expect]]\nthat = 'late < 900'\nreplications = 2\n";
@@ -71,8 +58,8 @@ fn interval_of_a_rare_count_starts_at_zero() {
     let expectation = "[[expect]]\nthat = 'late < 900'\nreplications = 10\n";
     let dir = TestDir::new(&format!("policy = 'conventional'\n{SITE}{rare_outage}{expectation}"));
     let text = dir.faxsim("test office.toml").expect_success();
-    // The line of the claim ends with the bounds of its interval.
-    let words = text.lines().next().unwrap().split(' ');
+    // The result of the claim ends with the bounds of its interval.
+    let words = text.split(';').next().unwrap().split(' ');
     let numbers: Vec<f64> = words.filter_map(|word| word.parse().ok()).collect();
     assert!(matches!(numbers[..], [.., 0.0, high] if high > 0.0), "{text}");
 }

@@ -19,7 +19,7 @@ fn read_rows(dir: &TestDir, name: &str) -> Vec<Row> {
 #[test]
 fn fax_records_add_up_to_the_metrics() {
     let dir = TestDir::new(OFFICE);
-    dir.faxsim(&format!("{STUDY} --out study --fax-records faxes.csv")).expect_success();
+    assert_eq!(dir.faxsim(&format!("{STUDY} --out study --fax-records faxes.csv")).code, 0);
     let (faxes, runs) = (read_rows(&dir, "faxes.csv"), read_rows(&dir, "study/data/runs.csv"));
     assert_eq!(runs.len(), 2 * 2 * 2 * 2);
     assert!(runs.iter().any(|run| run["metric"] == "rejected" && run["value"] != "0"));
@@ -33,7 +33,7 @@ fn fax_records_add_up_to_the_metrics() {
         assert_eq!(counted.count().to_string(), run["value"], "{run:?}");
     }
     let first = fs::read(dir.path("faxes.csv")).unwrap();
-    dir.faxsim(&format!("{STUDY} --jobs 1 --fax-records faxes.csv")).expect_success();
+    assert_eq!(dir.faxsim(&format!("{STUDY} --jobs 1 --fax-records faxes.csv")).code, 0);
     assert!(first == fs::read(dir.path("faxes.csv")).unwrap());
     for refused in ["study/data/runs.csv", "office.toml", "other.csv --batches 2"] {
         dir.faxsim(&format!("{STUDY} --fax-records {refused}")).expect_error(2);
@@ -44,7 +44,7 @@ fn fax_records_add_up_to_the_metrics() {
 #[test]
 fn load_of_each_server_is_that_of_a_single_run() {
     let dir = TestDir::new(OFFICE);
-    dir.faxsim(&format!("{STUDY} --out study")).expect_success();
+    assert_eq!(dir.faxsim(&format!("{STUDY} --out study")).code, 0);
     let rows = read_rows(&dir, "study/data/servers.csv");
     assert_eq!(rows.len(), 2 * 2 * 2 * 3);
     for servers in rows.chunks(3).step_by(quick_or_full(7, 1)) {

@@ -6,6 +6,7 @@ mod downtime;
 mod key_coverage;
 mod outage_accounts;
 mod overflow;
+mod random_faults;
 mod recovery;
 mod twins;
 

@@ -27,6 +27,7 @@ const EXEMPT: &[Exemption] = &[
     ("", "warm-up late-after acceptable-wait fit-warnings targets assume-redundant", REPORTS),
     ("", "policy protect-callers", POLICY),
     ("", "load", ARRIVAL_PROCESS),
+    ("", "force-faults", ENDLESS),
     ("", "equipment setup-time start repair-crews", TIMING),
     ("[[expect]]", "", REPORTS),
     ("[expect.check]", "", REPORTS),

@@ -44,6 +44,7 @@ const TOP_LEVEL: Options = &[
     ("late-after", "'5 min'"),
     ("acceptable-wait", "'1 min'"),
     ("repair-crews", "1"),
+    ("force-faults", "true"),
     ("failover", "true"),
     ("setup-time", "'4 s' | '14 s'"),
     ("equipment", "'1993'"),

@@ -344,7 +344,7 @@ fn page_names_the_scope_of_a_target() {
     dir.faxsim(
         "failover office.toml --target hq.calls.busy<5% --part br --replications 2 --report page",
     );
-    assert!(read_page(&dir).contains("of calls not blocked (hq)"));
+    assert!(read_page(&dir).contains("of calls not busy or unanswered (hq)"));
 }
 
 /// With failover, the faxes of the branch take the lines of callers who never redial.

@@ -502,7 +502,7 @@ fn target_without_any_margin_does_not_hide_the_others() {
         .faxsim("failover office.toml --part fax1.modem --target lost<=0 --target calls.busy<50%")
         .stdout;
     let row = text.lines().find(|line| line.starts_with("no failure")).expect(&text);
-    assert!(row.contains("calls.busy"), "{text}");
+    assert!(row.contains("(< 50%)"), "{text}");
 }
 
 #[test]

@@ -177,24 +177,6 @@ fn pooled_values_and_differences_match_a_recount_of_the_runs() {
     assert!(!fs::read_to_string(dir.path("study/data/runs.csv")).unwrap().contains("weight"));
 }
 
-#[test]
-fn mean_of_percentiles_is_labelled() {
-    let dir = TestDir::new(
-        "length = '1 h'\nservers.fax.lines = 2\ntraffic = [{ rate = '20 /h' }]\n\
-         targets = ['delivery_time.p95 < 1 h']\n\
-         expect = [{ that = 'delivery_time.p95 < 1 h', replications = 3 }]",
-    )
-    .with_details();
-    let mut labels = Vec::new();
-    for command in COMMANDS {
-        let text = dir.faxsim(&format!("{command} office.toml")).stdout;
-        let mut remarks = text.split('(').skip(1).filter_map(|rest| rest.split(')').next());
-        let label = remarks.find(|remark| remark.contains("per"));
-        labels.push(format!("{command}: {}", label.unwrap_or_default()));
-    }
-    insta::assert_snapshot!(labels.join("\n"));
-}
-
 mod experiments {
     use super::*;
 

@@ -1,6 +1,8 @@
 //! `faxsim compare`: runs alternatives many times, and ranks them. An alternative is a policy, a value
 //! of a varied key, or a file.
 
+mod gate;
+
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
 use std::path::PathBuf;
@@ -23,7 +25,7 @@ use crate::cli::study::output::ReportRequest;
 use crate::cli::study::{StudyArguments, fax_records, output, shard};
 use crate::node::systems;
 use crate::record::file_changes::FileChanges;
-use crate::record::ranking::{RankedStudy, Standing};
+use crate::record::ranking::RankedStudy;
 use crate::record::revision::REVISION;
 use crate::record::study::StudyPlan;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
@@ -84,7 +86,7 @@ pub(in crate::cli) struct Compare {
     /// Run only the combinations that satisfy this, such as "server1.lines <= server2.lines"; repeatable
     #[arg(long, value_name = "COMPARISON")]
     only: Vec<String>,
-    /// The metrics to show, separated by commas; `faxsim metrics` lists them. SERVER stands for every server
+    /// The metrics to show, separated by commas; `faxsim metrics` lists them. +NAME adds to the default ones, and SERVER stands for every server
     #[arg(long = "metric", value_name = "NAME", value_delimiter = ',')]
     metrics: Vec<String>,
     /// Exclude a warm-up period from every run: a duration, or `mser-5` to estimate it from pilot runs
@@ -99,7 +101,7 @@ pub(in crate::cli) struct Compare {
     /// Add replications until this metric's confidence interval is this narrow, such as `outgoing.delivery_time.p95=5%`
     #[arg(long, value_name = "METRIC=PERCENT")]
     precision: Option<String>,
-    /// Exit with 1 if an alternative is clearly worse than the baseline in a ranked or named metric, and with 5 if the
+    /// Exit with 1 if an alternative is clearly worse than the baseline in a ranked or named metric or in its failover, and with 5 if the
     /// runs cannot rule that out. If you name a count of messages, more are worse
     #[arg(long, conflicts_with = "shard")]
     fail_if_worse: bool,
@@ -171,34 +173,6 @@ fn imprecision_failure(replications: u32) -> Failure {
     Failure::new(Exit::Undecided, message)
 }
 
-/// Returns the result of `--fail-if-worse`. A regression takes precedence over the study's own `status`.
-fn hold_against_baseline(
-    study: &RankedStudy<'_>,
-    status: Result<(), Failure>,
-) -> Result<(), Failure> {
-    let verdict = |exit: Exit, standing: Standing| {
-        Failure::unshortened(exit, report::regressions::list(study, standing))
-    };
-    let standing = study.gate_standing();
-    if standing == Some(Standing::Worse) {
-        return Err(verdict(Exit::CheckFailed, Standing::Worse));
-    }
-    status?;
-    match standing {
-        Some(Standing::Incomparable) => Err(verdict(Exit::Vacuous, Standing::Incomparable)),
-        Some(Standing::Undecided) => Err(verdict(Exit::Undecided, Standing::Undecided)),
-        Some(_) => {
-            scenario_notes::print_new(&[report::regressions::describe_pass(study)]);
-            Ok(())
-        }
-        None => {
-            let message = "--fail-if-worse has nothing to judge; compare two policies, files or designs in a \
-                           metric that can be worse, such as outgoing.delivery_time.p95";
-            Err(Failure::new(Exit::Vacuous, message))
-        }
-    }
-}
-
 impl Compare {
     /// Lets `--open` write its page into the folder of `--out`.
     pub(in crate::cli) fn add_report_to_open(&mut self) {
@@ -258,7 +232,14 @@ impl Compare {
         for ((_, path), given) in ranked.context.files.iter_mut().zip(&self.files) {
             *path = given.to_string_lossy().into_owned();
         }
-        ranked.context.is_gate = self.fail_if_worse;
+        let mut verdict = None;
+        if self.fail_if_worse {
+            let gate = verdict.insert(self.judge(&study, &ranked)?);
+            // The study must not pass on the screen if further runs do not.
+            ranked.context.is_gate = gate.standing == ranked.gate_standing();
+        } else {
+            self.complete_baseline(&study)?;
+        }
         if let Some(folder) = &self.report
             && self.open
         {
@@ -267,7 +248,8 @@ impl Compare {
         screen::print(&match self.format {
             _ if self.json => results.to_json(&ranked),
             OutputFormat::Table if !self.all => {
-                let mut summary = results.summary(&ranked);
+                let of_forced_faults = verdict.as_mut().and_then(|verdict| verdict.screen.take());
+                let mut summary = of_forced_faults.unwrap_or_else(|| results.summary(&ranked));
                 summary.findings.extend(study.remarks(&runs));
                 if self.report.is_none() {
                     summary.next_steps.push("`--report DIR` draws the charts.".to_owned());
@@ -292,8 +274,10 @@ impl Compare {
         if let Some(file) = fax_file {
             fax_records::write(file, &study.design, &results.replications, self.study.jobs)?;
         }
-        let status =
-            if self.fail_if_worse { hold_against_baseline(&ranked, status) } else { status };
+        let status = match verdict {
+            Some(verdict) => verdict.into_result(status),
+            None => status,
+        };
         self.report_to_github(&results, &ranked, &status);
         status
     }

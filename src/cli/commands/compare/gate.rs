@@ -1,0 +1,125 @@
+//! Turns the standing of a study into the result of `--fail-if-worse`. If a random fault is too rare for its runs, a
+//! second study makes that fault happen, and the more alarming of the two decides.
+
+use std::path::Path;
+
+use super::Compare;
+use crate::analysis::compare::Study;
+use crate::analysis::study_store::ownership::Outputs;
+use crate::cli::exit::{Exit, Failure};
+use crate::cli::output::scenario_notes;
+use crate::cli::study::output;
+use crate::record::ranking::{RankedStudy, Standing};
+use crate::report::screen::Summary;
+use crate::report::{format, regressions};
+use crate::scenario::fault_odds::FORCE_FAULTS;
+
+/// The folder within that of a study, which has its runs with forced faults.
+const FORCED_FOLDER: &str = "forced-faults";
+
+/// The verdict of the gate on one study.
+pub(super) struct GateVerdict {
+    /// `None` if there is nothing to judge.
+    pub(super) standing: Option<Standing>,
+    text: String,
+    /// If the study has forced faults, the screen that takes the place of the usual one.
+    pub(super) screen: Option<Summary>,
+}
+
+impl GateVerdict {
+    fn of(study: &RankedStudy<'_>) -> Self {
+        let standing = study.gate_standing();
+        let text = match standing {
+            Some(Standing::NotWorse) => regressions::describe_pass(study),
+            Some(standing) => regressions::list(study, standing),
+            None => {
+                "--fail-if-worse has nothing to judge; compare two policies, files or designs in a \
+                     metric that can be worse, such as outgoing.delivery_time.p95"
+                    .to_owned()
+            }
+        };
+        Self { standing, text, screen: None }
+    }
+
+    /// Returns the result of the command. A regression takes precedence over the study's own `status`.
+    pub(super) fn into_result(self, status: Result<(), Failure>) -> Result<(), Failure> {
+        let exit = match self.standing {
+            Some(Standing::Worse) => {
+                return Err(Failure::unshortened(Exit::CheckFailed, self.text));
+            }
+            Some(Standing::Undecided) => Exit::Undecided,
+            Some(Standing::Incomparable) | None => Exit::Vacuous,
+            Some(Standing::NotWorse) => {
+                return status.inspect(|()| scenario_notes::print_new(&[self.text]));
+            }
+        };
+        status.and(Err(Failure::unshortened(exit, self.text)))
+    }
+}
+
+impl Compare {
+    /// Judges `study`, which has been `ranked`, and makes its further runs if it needs any.
+    pub(super) fn judge(
+        &self,
+        study: &Study,
+        ranked: &RankedStudy<'_>,
+    ) -> Result<GateVerdict, Failure> {
+        let mut own = GateVerdict::of(ranked);
+        if !study.needs_forced_faults || own.standing == Some(Standing::Worse) {
+            return Ok(own);
+        }
+        if let Some(saved) = &self.against
+            && !saved.join(FORCED_FOLDER).exists()
+        {
+            return Ok(lacking_baseline(saved));
+        }
+        let forced = self.run_with_forced_faults()?;
+        if forced.standing > own.standing {
+            return Ok(forced);
+        }
+        if forced.standing == Some(Standing::NotWorse) && own.standing == forced.standing {
+            own.text = format!("{}; nor with `--set {FORCE_FAULTS}`", own.text);
+        }
+        Ok(own)
+    }
+
+    /// Saves the runs with forced faults too, if `study` can only be meant as a baseline for `--against`.
+    pub(super) fn complete_baseline(&self, study: &Study) -> Result<(), Failure> {
+        let plan = &study.design.plan;
+        let is_alone = plan.variations.len() * plan.policies.len() == 1;
+        if study.needs_forced_faults && is_alone && self.study.out.is_some() {
+            self.run_with_forced_faults()?;
+        }
+        Ok(())
+    }
+
+    fn run_with_forced_faults(&self) -> Result<GateVerdict, Failure> {
+        let mut request = self.request();
+        request.against = request.against.map(|saved| saved.join(FORCED_FOLDER));
+        let mut storage = self.study.storage(self.report.as_ref(), Outputs::Tables, None);
+        storage.folder = storage.folder.map(|folder| folder.join(FORCED_FOLDER));
+        let set = [&self.set[..], &[FORCE_FAULTS.to_owned()]].concat();
+        let analysis =
+            self.study.analysis(&self.files, &request.overrides_with_warm_up(&set), storage)?;
+        let study = analysis.define_study(&request)?;
+        let mut runs = analysis.open_study(&study)?;
+        let results = study.run(&mut runs)?;
+        let mut ranked = results.rank_for_reports(&mut runs.journal, Some(&study.design))?;
+        output::write_results(&mut runs, &results, &ranked, None, &Ok(()))?;
+        ranked.context.is_gate = true;
+        let GateVerdict { standing, text, .. } = GateVerdict::of(&ranked);
+        let mut screen = results.summary(&ranked);
+        screen.findings.insert(0, format!("These are further runs, in which `--set {FORCE_FAULTS}` makes the rare faults happen."));
+        let text = format!("with `--set {FORCE_FAULTS}`, {text}");
+        Ok(GateVerdict { standing, text, screen: Some(screen) })
+    }
+}
+
+fn lacking_baseline(saved: &Path) -> GateVerdict {
+    let text = format!(
+        "a random fault is too rare for these runs, and the baseline has none in which it is made to happen; save \
+         them with the old version, by adding `--set {FORCE_FAULTS} --out {}` to its command",
+        format::path_argument(saved.join(FORCED_FOLDER))
+    );
+    GateVerdict { standing: Some(Standing::Undecided), text, screen: None }
+}
