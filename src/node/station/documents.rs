@@ -82,12 +82,11 @@ impl<W: Environment> EventContext<'_, W> {
         }
     }
 
-    /// Notifies the protocol node of free space, but only if the node may be waiting for it. That
-    /// is so if a received page is not confirmed yet, or if space was short when the server last
-    /// asked the shared queue for work.
+    /// Notifies the protocol node of free space, but only if the node may be waiting for it.
     #[inline]
     pub(super) fn on_space_available(&mut self) {
-        if std::mem::take(&mut self.state.was_short_of_space) || self.state.has_pending_page() {
+        if self.state.waits_for_space() {
+            self.state.was_short_of_space = false;
             self.notify_node(Input::Usable(Part::Disk));
         }
     }

@@ -85,6 +85,12 @@ impl<K, H> ServerState<K, H> {
     pub(crate) fn has_pending_page(&self) -> bool {
         !self.pages.is_empty()
     }
+
+    /// Returns whether the node may be waiting for disk space. That is so if a received page is not confirmed yet, or
+    /// if space was short when the server last asked the shared queue for work.
+    pub(crate) fn waits_for_space(&self) -> bool {
+        self.was_short_of_space || self.has_pending_page()
+    }
 }
 
 impl<W: Environment> EventContext<'_, W> {

@@ -35,7 +35,7 @@ pub(crate) struct StepState {
     /// The random choices of the last step, or `None` if the observer does not follow steps.
     recorded_choices: Option<Vec<u32>>,
     /// Whether the protocol is a custom one, whose steps are guarded and logged.
-    is_custom: bool,
+    pub(crate) is_custom: bool,
     loop_guard: LoopGuard,
     /// Only if a checker can report the loop.
     chain_guard: Option<ChainGuard>,
@@ -313,7 +313,7 @@ impl Core<'_, '_> {
             return;
         }
         match *output {
-            // The station would pass these three on unchanged, and they are the most frequent.
+            // The station would pass these on unchanged, and they are the most frequent.
             Output::Send { to, message, way: medium } => {
                 return self.send_server_message(server, to, message, medium);
             }
@@ -322,6 +322,9 @@ impl Core<'_, '_> {
                     .start_diagnosis(server, DiagnosisRequest { parts, subject, reserve: None });
             }
             Output::Answer(job) => return self.answer_call(job),
+            Output::Accept(job) => return self.accept_submission(server, job),
+            Output::Arm { timer, span } => return self.arm_timer(server, timer, span),
+            Output::Await(timer) => return self.arm_job_time_timer(server, timer),
             Output::Code(job) => return self.request_encoding(server, job),
             Output::Store { job, .. } if self.servers.dispatcher().is_some() => {
                 return self.store_page_in_pool(server, job);

@@ -222,6 +222,8 @@ impl<'s> Servers<'s> {
     pub(crate) fn notify_space_freed(&self, context: &mut Context<'_>, server: ServerId) {
         if let Some(dispatcher) = &self.dispatcher {
             dispatcher.on_space_freed();
+        } else if !self[server].has_waiter_for_space() {
+            return;
         }
         context.follow_ups.push_back(FollowUp::SpaceFreed(server));
     }

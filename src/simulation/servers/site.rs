@@ -135,6 +135,14 @@ impl Site {
         self.waiting_probes > 0 && self.can_call()
     }
 
+    /// Returns whether an upload, a call, a page, the node or a worker of a shared store waits for disk space.
+    pub(crate) fn has_waiter_for_space(&self) -> bool {
+        !self.admission_queue.is_empty()
+            || !self.calls_awaiting_space.is_empty()
+            || !self.store_waiters.is_empty()
+            || self.station.waits_for_space()
+    }
+
     /// Panics unless all stored bytes are accounted for, and the reserved lines and disk space match the
     /// station's reservations.
     pub(crate) fn audit(&self) {

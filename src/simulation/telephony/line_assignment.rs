@@ -68,6 +68,10 @@ impl Core<'_, '_> {
     /// Offers an idle line to the node of `server`, if the server could use it. Without a channel,
     /// the line can still go through its turnaround for a waiting fax.
     pub(crate) fn offer_idle_line(&mut self, server: ServerId) {
+        // A custom node may use an idle line to ask its peers for work.
+        if !self.step_state.is_custom && !self.servers.has_claim_to_line(server) {
+            return;
+        }
         if self.servers[server].can_call() && self.spare_lines(server) > 0 {
             self.context.follow_ups.push_back(FollowUp::OfferLine(server));
         } else {

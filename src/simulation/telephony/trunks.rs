@@ -444,12 +444,15 @@ impl TrunkTable {
     }
 
     /// Returns the servers that trunk `id` may be holding up, which are none if it has ample idle
-    /// channels.
+    /// channels, or if no fax or probe waits in its pool.
     #[inline]
     pub(super) fn servers_if_scarce(&self, id: TrunkId) -> &[ServerId] {
         let trunk = &self.trunks[id.index()];
         let idle = if trunk.is_up { trunk.idle(ChannelUse::Outgoing) } else { 0 };
-        let pool = self.pools.of_trunk(id).filter(|pool| idle < pool.ample_channels);
+        let pool = self
+            .pools
+            .of_trunk(id)
+            .filter(|pool| idle < pool.ample_channels && !pool.claimants.is_empty());
         pool.map_or(&[], |pool| &pool.servers)
     }
 
