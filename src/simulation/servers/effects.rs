@@ -32,6 +32,8 @@ impl Core<'_, '_> {
     /// copying it out would load the fields of all variants.
     fn apply_effect(&mut self, server: ServerId, index: usize) {
         match self.step_state.effects[index] {
+            StationEffect::QueueInput(server, Input::Usable(Part::Line))
+                if self.ignores_idle_lines(server) => {}
             StationEffect::QueueInput(server, input) => {
                 self.context.enqueue_input(server, input);
                 match input {

@@ -68,8 +68,7 @@ impl Core<'_, '_> {
     /// Offers an idle line to the node of `server`, if the server could use it. Without a channel,
     /// the line can still go through its turnaround for a waiting fax.
     pub(crate) fn offer_idle_line(&mut self, server: ServerId) {
-        // A custom node may use an idle line to ask its peers for work.
-        if !self.step_state.is_custom && !self.servers.has_claim_to_line(server) {
+        if self.ignores_idle_lines(server) {
             return;
         }
         if self.servers[server].can_call() && self.spare_lines(server) > 0 {
@@ -77,6 +76,13 @@ impl Core<'_, '_> {
         } else {
             self.start_advance_turnarounds(server);
         }
+    }
+
+    /// Returns whether an offer of a line can change nothing at `server`. A custom node may use one to ask its peers
+    /// for work.
+    #[inline]
+    pub(crate) fn ignores_idle_lines(&self, server: ServerId) -> bool {
+        !self.step_state.is_custom && !self.servers.has_claim_to_line(server)
     }
 
     /// Offers each spare line of `server` (see [`Self::spare_lines`]) to its node.
