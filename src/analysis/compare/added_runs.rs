@@ -26,8 +26,8 @@ pub(crate) struct AddedRuns {
     question: Question,
     /// The most replications that the budget allows.
     pub(crate) most: u32,
-    /// The replications that cover the random faults, as far as the budget allows.
-    for_faults: u32,
+    /// The replications that the random faults and the percentiles need.
+    least: u32,
 }
 
 impl AddedRuns {
@@ -48,23 +48,21 @@ impl AddedRuns {
         (most > first).then(|| Self {
             question,
             most,
-            for_faults: design.runs_to_cover_faults(most),
+            least: design.runs_to_cover_faults(most).max(design.runs_for_percentiles()),
         })
     }
 
     /// Returns the replications that a `study` with `completed` ones should reach, unless it is decided.
     pub(super) fn next_count(self, study: &RankedStudy<'_>, completed: u32) -> Option<u32> {
-        let lacks_faults = completed < self.for_faults;
+        let lacks_runs = completed < self.least;
         let is_undecided = match self.question {
-            Question::Ranking => {
-                lacks_faults || study.is_undecided() || study.is_ranking_marginal()
-            }
+            Question::Ranking => lacks_runs || study.is_undecided() || study.is_ranking_marginal(),
             Question::Gate => match study.gate_standing() {
-                Some(Standing::NotWorse) => lacks_faults || study.is_gate_marginal(),
+                Some(Standing::NotWorse) => lacks_runs || study.is_gate_marginal(),
                 Some(Standing::Worse) => study.is_gate_marginal(),
                 Some(Standing::Undecided) => true,
                 Some(Standing::Incomparable) => false,
-                None => lacks_faults,
+                None => lacks_runs,
             },
         };
         (is_undecided && completed < self.most).then(|| doubled(completed).min(self.most))

@@ -14,7 +14,7 @@ use crate::base::ordering::CompactSet;
 use crate::migrate::words;
 use crate::record::Results;
 use crate::record::alternatives::Alternative;
-use crate::record::metrics::{MetricValue, better, weight_of};
+use crate::record::metrics::{MetricValue, better, percentile_level, weight_of};
 use crate::record::run_details::FirstRun;
 use crate::record::run_row::RunRow;
 use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
@@ -202,6 +202,22 @@ impl Design {
     pub(crate) fn runs_to_cover_faults(&self, most: u32) -> u32 {
         let odds = self.scenarios_to_simulate().map(FaultOdds::of);
         odds.map(|odds| odds.runs_to_cover(most)).max().unwrap_or(0)
+    }
+
+    /// Returns the replications that the study's percentiles need. If runs differ much, one in a hundred can have
+    /// all faxes beyond the 99th.
+    pub(crate) fn runs_for_percentiles(&self) -> u32 {
+        let has_uneven_runs = |scenario: &Scenario| {
+            scenario.has_day_variation()
+                || scenario.has_random_surges()
+                || FaultOdds::of(scenario).runs_to_cover(u32::MAX) > 0
+        };
+        if !self.scenarios_to_simulate().any(has_uneven_runs) {
+            return 0;
+        }
+        let names = self.plan.metrics.iter().map(|metric| metric.name.as_str());
+        let levels = names.filter_map(percentile_level);
+        levels.map(|level| (1.0 / (1.0 - level)).round() as u32).max().unwrap_or(0)
     }
 
     /// Estimates the warm-up period of a variation from pilot runs. Fails if `should_continue` cancels

@@ -10,8 +10,7 @@ use super::estimate::{Estimate, Observation, PooledSample};
 use super::histogram::{Bucket, Histogram};
 use super::interval::{Interval, MeanEstimate};
 
-/// This many halvings find a duration to a microsecond in a range of ten days.
-const HALVINGS: u32 = 40;
+const NANOS_PER_SECOND: f64 = 1e9;
 
 /// The slope of the percentile against the share is taken over this many standard errors on either side (Woodruff
 /// 1952, Journal of the American Statistical Association 47, 635-646).
@@ -147,9 +146,12 @@ impl<'h> PooledPercentile<'h> {
         };
         let below = Interval { high: value, ..self.whole_range() };
         let above = Interval { low: value, ..self.whole_range() };
+        let low = first_in(below, &|seconds| share_bounds(seconds).high >= self.level);
+        let high = first_in(above, &|seconds| share_bounds(seconds).low >= self.level);
+        // Many faxes may take exactly the same time, anywhere in a bucket.
         let interval = Interval {
-            low: first_in(below, &|seconds| share_bounds(seconds).high >= self.level),
-            high: first_in(above, &|seconds| share_bounds(seconds).low >= self.level),
+            low: Bucket::of_seconds(low).lower_edge(),
+            high: Bucket::of_seconds(high).upper_edge(),
         };
         MeanEstimate { interval: Some(interval), ..mean }
     }
@@ -181,17 +183,19 @@ impl<'h> PooledPercentile<'h> {
     }
 }
 
-/// Returns the point of `range` from which `holds` is true, or else its end.
+/// Returns the point of `range` from which `holds` is true, or else its end. The search is over whole nanoseconds, so
+/// that equal percentiles come out equal whatever their ranges.
 fn first_in(range: Interval, holds: &dyn Fn(f64) -> bool) -> f64 {
-    let Interval { mut low, mut high } = range;
-    if low >= high || holds(low) {
-        return low;
+    if range.low >= range.high || holds(range.low) {
+        return range.low;
     }
-    for _ in 0..HALVINGS {
-        let middle = f64::midpoint(low, high);
-        if holds(middle) { high = middle } else { low = middle }
+    let mut low = (range.low * NANOS_PER_SECOND) as u64;
+    let mut high = (range.high * NANOS_PER_SECOND).ceil() as u64;
+    while high - low > 1 {
+        let middle = u64::midpoint(low, high);
+        if holds(middle as f64 / NANOS_PER_SECOND) { high = middle } else { low = middle }
     }
-    high
+    (high as f64 / NANOS_PER_SECOND).min(range.high)
 }
 
 #[cfg(test)]

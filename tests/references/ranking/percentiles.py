@@ -62,7 +62,7 @@ def pooled_percentile(runs: list[RunTimes], level: float) -> float:
             low = middle
         else:
             high = middle
-    return high
+    return round(high, 9)
 
 
 def stand_ins(runs: list[RunTimes], level: float) -> list[float]:

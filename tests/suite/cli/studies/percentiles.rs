@@ -86,22 +86,42 @@ fn limit_on_a_percentile_gets_the_verdict_of_the_equivalent_share() {
     assert!(codes.contains(&0) && codes.contains(&1), "{codes:?}");
 }
 
-#[test]
-#[ignore = "simulates five million faxes"]
-fn intervals_cover_the_percentile_of_the_long_run() {
-    const STUDIES: u64 = 100;
-    for kind in 0..2 {
-        let (_, truths) = study_with_recount(&TestDir::new(&uneven_sites("long-run")[kind]), 3_000);
-        let mut covered = [0; 3];
-        for seed in (first_seed(1)..).take(STUDIES as usize) {
-            let study = json_of(&TestDir::new(&uneven_sites(&format!("study{seed}"))[kind]), STUDY);
-            for (level, truth) in truths.into_iter().enumerate() {
-                let [low, high] =
-                    ["low", "high"].map(|end| study["found"][level][end].as_f64().unwrap());
-                covered[level] += u64::from((low..=high).contains(&truth));
+mod experiments {
+    use super::*;
+
+    /// Returns the sites of the study with this `number`. A day's volume follows from its date and the run's seed, so
+    /// each study has its traffic on a day of its own.
+    fn independent_sites(number: u64) -> [String; 2] {
+        let [with_outages, _] = uneven_sites(&format!("study{number}"));
+        let start = 24 * number;
+        let with_busy_days = format!(
+            "warm-up = '{start} h'\nlength = '{} h'\nservers.fax.lines = 3\n[[traffic]]\nname = 'study{number}'\n\
+         day-variation = 0.4\nstages = [{{ at = '0 h', rate = '0 /h' }}, {{ at = '{start} h', rate = '70 /h' }}]\n",
+            start + 6
+        );
+        [with_outages, with_busy_days]
+    }
+
+    #[test]
+    #[ignore = "an experiment"]
+    fn intervals_cover_the_percentile_of_the_long_run() {
+        const STUDIES: u64 = 100;
+        for kind in 0..2 {
+            let (_, truths) = study_with_recount(&TestDir::new(&independent_sites(1)[kind]), 3_000);
+            let mut covered = [0; 3];
+            for seed in (first_seed(2)..).take(STUDIES as usize) {
+                let study = json_of(&TestDir::new(&independent_sites(seed)[kind]), STUDY);
+                for (level, truth) in truths.into_iter().enumerate() {
+                    let [low, high] =
+                        [0, 1].map(|end| study["found"][level]["interval"][end].as_f64().unwrap());
+                    covered[level] += u64::from((low..=high).contains(&truth));
+                }
             }
+            println!("site {kind}: {covered:?} of {STUDIES} intervals cover {truths:?}");
+            assert!(
+                covered.iter().all(|&count| 10 * count >= 9 * STUDIES),
+                "site {kind}: {covered:?}"
+            );
         }
-        println!("site {kind}: {covered:?} of {STUDIES} intervals cover {truths:?}");
-        assert!(covered.iter().all(|&count| 10 * count >= 9 * STUDIES), "site {kind}: {covered:?}");
     }
 }

@@ -41,7 +41,7 @@ fn verdict_is_that_of_two_files_with_the_same_runs() {
             .unwrap();
         let study =
             format!("compare office.toml --policy conventional,patent --replications {runs}");
-        dir.faxsim(&format!("{study} --out saved")).expect_success();
+        assert_eq!(dir.faxsim(&format!("{study} --out saved")).code, 0);
         let saved = contents(&dir, "saved");
         let options = format!(
             "--metric late,outgoing.delivery_time.p95 --replications {runs} --fail-if-worse"

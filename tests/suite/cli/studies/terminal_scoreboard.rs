@@ -24,12 +24,14 @@ fn missed_targets(place: &Json) -> Vec<&Json> {
 #[test]
 fn eight_policies_fit_one_screen_in_the_order_of_their_places() {
     let row_pattern = Regex::new(r"(?m)^(\d\??|=|-) +([a-z-]+)  .*$").unwrap();
+    // So few runs get a warning about their random faults, above the answer.
+    let rare_faults = Regex::new(r"(?s)\Awarning: .*?year\.\n").unwrap();
     let first = first_seed(0);
     for seed in first..first + quick_or_full(1, 40) {
         let dir = TestDir::new(&generate_site(seed, &mut ChaCha8Rng::seed_from_u64(seed)));
         let runs = quick_or_full(3, 6);
         let command = format!("compare office.toml --policy all --replications {runs} --out study");
-        let screen = dir.on_terminal(&command);
+        let screen = rare_faults.replace(&dir.on_terminal(&command), "").into_owned();
         let study = dir.faxsim(&format!("{command} --json")).json();
         let places = study["rankings"][0]["places"].as_array().unwrap();
         assert!(rows_without_outages(&screen) <= 24, "{screen}");
