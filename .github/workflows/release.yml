@@ -27,6 +27,7 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install --yes gcc-mingw-w64-x86-64 gcc-aarch64-linux-gnu musl-tools
+      - run: rustup component add llvm-tools
       - run: .ci/release
         env:
           FAXSIM_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
