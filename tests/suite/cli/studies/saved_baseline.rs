@@ -41,7 +41,9 @@ fn verdict_is_that_of_two_files_with_the_same_runs() {
             .unwrap();
         let study =
             format!("compare office.toml --policy conventional,patent --replications {runs}");
-        assert_eq!(dir.faxsim(&format!("{study} --out saved")).code, 0);
+        for options in ["--out saved", "--set force-faults=true --out saved/forced-faults"] {
+            assert_eq!(dir.faxsim(&format!("{study} {options}")).code, 0);
+        }
         let saved = contents(&dir, "saved");
         let options = format!(
             "--metric late,outgoing.delivery_time.p95 --replications {runs} --fail-if-worse"
