@@ -35,7 +35,7 @@ pub(crate) struct StepState {
     /// The random choices of the last step, or `None` if the observer does not follow steps.
     recorded_choices: Option<Vec<u32>>,
     /// Whether the protocol is a custom one, whose steps are guarded and logged.
-    pub(crate) is_custom: bool,
+    is_custom: bool,
     loop_guard: LoopGuard,
     /// Only if a checker can report the loop.
     chain_guard: Option<ChainGuard>,
@@ -50,6 +50,12 @@ pub(crate) struct StepState {
 }
 
 impl StepState {
+    /// Returns whether a node must be offered idle lines even if nothing waits for one. A custom node may then ask its
+    /// peers for work, and saved journals have these steps.
+    pub(crate) const fn needs_every_line_offer(&self) -> bool {
+        self.is_custom || self.recorded_choices.is_some()
+    }
+
     pub(crate) fn new(
         scenario: &Scenario,
         policy: &Policy,

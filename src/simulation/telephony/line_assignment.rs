@@ -78,11 +78,10 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Returns whether an offer of a line can change nothing at `server`. A custom node may use one to ask its peers
-    /// for work.
+    /// Returns whether an offer of a line can change nothing at `server`.
     #[inline]
     pub(crate) fn ignores_idle_lines(&self, server: ServerId) -> bool {
-        !self.step_state.is_custom && !self.servers.has_claim_to_line(server)
+        !self.step_state.needs_every_line_offer() && !self.servers.has_claim_to_line(server)
     }
 
     /// Offers each spare line of `server` (see [`Self::spare_lines`]) to its node.
