@@ -107,6 +107,11 @@ fn network_with(overrides: &[&str], tables: &str) -> Scenario {
 struct EventLog(Vec<TraceEvent>);
 
 impl Observer for EventLog {
+    /// A script stands in for the node, which so seems to have no waiting fax. This gets it every offer of a line.
+    fn follows_steps(&self) -> bool {
+        true
+    }
+
     fn see(&mut self, _: Time, event: &TraceEvent) {
         self.0.push(*event);
     }
