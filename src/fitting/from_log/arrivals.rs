@@ -26,6 +26,7 @@ const EDGE_SECS: u64 = 600;
 const BLOCKING_LEVELS: [f64; 5] = [0.1, 0.03, 0.015, 0.01, 0.007];
 
 /// The arrivals of the faxes of one source.
+#[derive(Clone, PartialEq)]
 pub(super) struct Arrivals {
     /// The times in ascending order, from the midnight before the log.
     pub(super) seconds: Vec<u64>,

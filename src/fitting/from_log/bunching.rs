@@ -30,8 +30,13 @@ pub(super) fn measure_hour(seconds: &[u32]) -> Measures {
             sums[1] += bins * square * deviation;
             sums[2] += bins * square * square;
         };
-        for bin in seconds.chunk_by(|a, b| a / width == b / width) {
-            add(bin.len() as f64, 1.0);
+        let mut rest = seconds;
+        while let Some(first) = rest.first() {
+            // One division for each bin is much faster than one for each arrival.
+            let bin_end = (first / width + 1) * width;
+            let count = rest.iter().take_while(|second| **second < bin_end).count();
+            rest = &rest[count..];
+            add(count as f64, 1.0);
             empty_bins -= 1.0;
         }
         add(0.0, empty_bins);

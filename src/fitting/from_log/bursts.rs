@@ -6,7 +6,7 @@
 //! is closest to that of the log. Bunching says little about the rare large bursts, so the shape is
 //! then chosen by the lines that the arrivals need.
 
-use std::sync::LazyLock;
+use std::sync::{LazyLock, Mutex, PoisonError};
 
 use super::arrivals::{Arrivals, DAY_SECS};
 use super::bunching::{Bunching, HOUR_SECS, MEASURES, Measures, ORDERS, WIDTHS, measure_hour};
@@ -67,9 +67,26 @@ pub(super) struct FittedBursts {
     pub(super) spacing: Spacing,
 }
 
-impl FittedBursts {
+/// The fits that have been made for a log. Its model, its test and its warnings need the same ones, and they take nearly
+/// all the time of fitting.
+#[derive(Default)]
+pub(super) struct BurstFits(Mutex<Vec<(Arrivals, Option<FittedBursts>)>>);
+
+impl BurstFits {
     /// Fits bursts to `arrivals`. Returns `None` if they are no more bunched than Poisson arrivals.
-    pub(super) fn fit(arrivals: &Arrivals) -> Option<Self> {
+    pub(super) fn of(&self, arrivals: &Arrivals) -> Option<FittedBursts> {
+        let mut fits = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((_, fit)) = fits.iter().find(|(known, _)| known == arrivals) {
+            return fit.clone();
+        }
+        let fit = FittedBursts::fit(arrivals);
+        fits.push((arrivals.clone(), fit.clone()));
+        fit
+    }
+}
+
+impl FittedBursts {
+    fn fit(arrivals: &Arrivals) -> Option<Self> {
         let hours = arrivals.steady_hours();
         let bunching = Bunching::new(&hours);
         if hours.iter().map(Vec::len).sum::<usize>() < MIN_FAXES || !is_significant(&bunching) {
@@ -155,8 +172,8 @@ impl FittedBursts {
         let copies = MIN_GENERATED_FAXES.div_ceil(arrivals.seconds.len());
         let mut seconds = Vec::new();
         for (day, volume) in (0..).zip(std::iter::repeat_n(days, copies).flatten()) {
-            let end = seconds.len() + volume;
-            while seconds.len() < end {
+            let first = seconds.len();
+            while seconds.len() < first + volume {
                 let example =
                     arrivals.seconds[stream.below(arrivals.seconds.len() as u32) as usize];
                 let hour = day * DAY_SECS + example % DAY_SECS - example % u64::from(HOUR_SECS);
@@ -166,8 +183,10 @@ impl FittedBursts {
                     at += self.spacing.sample(&mut stream);
                 }
             }
+            // A burst of the day before may last past midnight.
+            let first_of_day = seconds[..first].partition_point(|&second| second < day * DAY_SECS);
+            seconds[first_of_day..].sort_unstable();
         }
-        seconds.sort_unstable();
         seconds
     }
 

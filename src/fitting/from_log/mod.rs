@@ -39,6 +39,7 @@ mod variation;
 pub(crate) use blocking::BlockingCurve;
 pub(crate) use summary::SiteSummary;
 
+use self::bursts::BurstFits;
 use self::hours::{HourlyCounts, pool_business_days};
 use self::lines::fewest_lines;
 use self::outages::{Outages, Scope};
@@ -83,6 +84,7 @@ pub(crate) struct SiteLog {
     lines: Vec<u32>,
     /// Whether any outgoing call has a duration, and whether any incoming one has.
     is_timed: [bool; 2],
+    burst_fits: BurstFits,
 }
 
 impl SiteLog {
@@ -143,6 +145,7 @@ impl SiteLog {
         });
         Self {
             is_timed,
+            burst_fits: BurstFits::default(),
             faxes,
             failed_receptions: failed,
             servers: LogServers::new(&log),

@@ -110,11 +110,11 @@ impl SiteLog {
             arrivals.undo_queueing(&has_waited, lines);
             main.has_queued = arrivals.queue_lines.is_some();
         }
-        main.bursts = FittedBursts::fit(&arrivals);
+        main.bursts = self.burst_fits.of(&arrivals);
         // If the logged batches arrive at random, they are all that is needed.
         if main.bursts.is_some() && main.faxes.len() > first_faxes.len() {
             arrivals = self.arrivals(&main.faxes);
-            main.bursts = FittedBursts::fit(&arrivals);
+            main.bursts = self.burst_fits.of(&arrivals);
         }
         if let Some(bursts) = &main.bursts {
             let dates =
@@ -162,7 +162,7 @@ impl SiteLog {
             let batches =
                 self.group_into_batches(&self.included_faxes(direction).collect::<Vec<_>>());
             let faxes: Vec<_> = batches.iter().map(|batch| batch[0]).collect();
-            let bursts = FittedBursts::fit(&self.arrivals(&faxes));
+            let bursts = self.burst_fits.of(&self.arrivals(&faxes));
             variance += bursts.map_or(1.0, |it| it.dispersion()) * faxes.len() as f64;
             mean += faxes.len() as f64;
         }
