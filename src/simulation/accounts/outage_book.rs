@@ -280,7 +280,8 @@ impl OutageBook {
     /// Returns the index of the outage that is to blame for a fax: that of its failed part, or else of the part
     /// that delayed it noticeably.
     fn blamed_outage(&self, now: Time, breakdown: &LatencyBreakdown) -> Option<usize> {
-        let failed_part = breakdown.failed_part.filter(|_| !breakdown.is_dropped_by_trunk());
+        let failed_part =
+            if breakdown.is_dropped_by_trunk() { None } else { breakdown.failed_part };
         if let Some(part) = failed_part {
             let own_delay = breakdown.outage.filter(|delay| delay.part == part);
             if let Some(index) = self.occurrence(part, own_delay.map_or(now, |delay| delay.since)) {
@@ -300,7 +301,7 @@ impl OutageBook {
         let Some(index) = suspected.and_then(|part| self.occurrence(part, now)).or(own) else {
             return;
         };
-        let entry = job.account.filter(|_| own == Some(index));
+        let entry = if own == Some(index) { job.account } else { None };
         self.accounts[index].record_duplicate(entry.map_or(FaxGroup::Others, |entry| entry.group));
     }
 

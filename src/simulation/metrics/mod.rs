@@ -611,7 +611,8 @@ impl ResourceMetrics {
     /// Completes the metrics with the outages of `run`, and with the downtime, which their faxes may have
     /// lengthened. These may have been followed beyond the period.
     pub(super) fn add_outages(&mut self, run: &Core<'_, '_>) {
-        let (book, period) = (&run.outage_book, self.period);
+        let book = &run.outage_book;
+        let period = self.period;
         self.outage_accounts = book.accounts(period).collect();
         let history = run.service_history();
         let may_fail = run.context.scenario.has_faults();
