@@ -2,9 +2,11 @@
 //! faxes. The two differ if callers retry: many calls may then get a busy signal even though few
 //! faxes are blocked for good.
 
-use super::store::study::StudyRuns;
-use crate::analysis::study_store::journal::{Journal, JournalSource};
-use crate::record::study::{StudyMetric, StudyPlan};
+use std::fmt::Write as _;
+
+use crate::analysis::experiment::design::WorkUnit;
+use crate::analysis::study_store::StoreError;
+use crate::analysis::study_store::study_runs::StudyRuns;
 use crate::report::busy_calls::{BusyCallCounts, CallMetricNames};
 use crate::report::format;
 use crate::scenario::Scenario;
@@ -30,75 +32,51 @@ impl BusySignalMetrics {
         self.0.iter().flat_map(|names| [&names.busy_fraction, &names.attempts])
     }
 
-    /// For each metric, sums the call counts over the runs of a study. Each sum is keyed by
-    /// `[variation index, policy index]`. The counts come from the study's journal (the file of
-    /// per-run results). Combinations without data are omitted, for example if an older release
-    /// wrote the journal.
-    #[expect(clippy::type_complexity, reason = "the doc comment describes the tuple")]
-    pub(crate) fn totals(
+    /// Formats one line for each metric, giving the range of busy-signal rates in a study with these `replications` of
+    /// each variation.
+    pub(crate) fn format_notes(
         &self,
-        runs: &StudyRuns<'_>,
-    ) -> Vec<(&CallMetricNames, Vec<([usize; 2], BusyCallCounts)>)> {
-        let plan = &runs.plan;
-        let read_journal = |names: &CallMetricNames| {
-            let metric = |name: &String| StudyMetric {
-                name: name.clone(),
-                unit: "1",
-                better: None,
-                exact: None,
-            };
-            let metrics = [&names.busy_fraction, &names.attempts].map(metric).into();
-            let plan = StudyPlan { metrics, ..plan.clone() };
-            let source = JournalSource { default_metrics: &[], ..runs.dir.journals() };
-            let mut outcomes = Journal::read(source, &plan).ok()?.all_outcomes().ok()?;
-            outcomes.retain(|(unit, _)| runs.has_used(*unit));
-            Some(outcomes)
-        };
-        let totals_by_metric = self.0.iter().map(|names| {
-            let policy_count = plan.policies.len();
-            let mut totals = vec![BusyCallCounts::default(); plan.variations.len() * policy_count];
-            // A work unit is one replication of one variation. Its rows cycle through the policies,
-            // and each holds the busy fraction and the number of attempts.
-            for (work_unit, rows) in read_journal(names).unwrap_or_default() {
-                for (row, values) in rows.iter().enumerate() {
-                    if let Some(run_counts) = BusyCallCounts::new([values[0], values[1]]) {
-                        let sum = &mut totals
-                            [work_unit.variation as usize * policy_count + row % policy_count];
-                        *sum = *sum + run_counts;
-                    }
-                }
-            }
-            let totals_with_data =
-                totals.into_iter().enumerate().filter(|(_, counts)| counts.runs > 0);
-            (
-                names,
-                totals_with_data
-                    .map(|(index, counts)| ([index / policy_count, index % policy_count], counts))
-                    .collect(),
-            )
-        });
-        totals_by_metric.collect()
-    }
-
-    /// Formats one line for each metric, giving the range of busy-signal rates in the study.
-    pub(crate) fn format_notes(&self, runs: &StudyRuns<'_>) -> String {
-        let format_note = |(names, totals): (
-            &CallMetricNames,
-            Vec<([usize; 2], BusyCallCounts)>,
-        )| {
-            let rates = totals.iter().map(|(_, counts)| counts.busy_fraction());
-            let min = rates.clone().min_by(f64::total_cmp)?;
-            let max = rates.max_by(f64::total_cmp)?;
-            let CallMetricNames {
-                blocked_faxes: blocked_metric, busy_fraction: busy_metric, ..
-            } = names;
+        runs: &StudyRuns,
+        replications: &[u32],
+    ) -> Result<String, StoreError> {
+        let mut notes = String::new();
+        for names in &self.0 {
+            let mut fractions = busy_fractions(names, runs, replications)?;
+            fractions.sort_unstable_by(f64::total_cmp);
+            let (Some(&min), Some(&max)) = (fractions.first(), fractions.last()) else { continue };
             let [min, max] = [min, max].map(format::percentage);
             let range = if min == max { max } else { format!("{min} to {max}") };
-            Some(format!(
-                "Callers retry, so {blocked_metric} counts only those who give up; {range} of calls get a busy \
-                 signal (see --metric {busy_metric})\n"
-            ))
-        };
-        self.totals(runs).into_iter().filter_map(format_note).collect()
+            let CallMetricNames { blocked_faxes, busy_fraction, .. } = names;
+            let _ = writeln!(
+                notes,
+                "Callers retry, so {blocked_faxes} counts only those who give up; {range} of calls get a busy \
+                 signal (see --metric {busy_fraction})"
+            );
+        }
+        Ok(notes)
     }
+}
+
+/// Returns the fraction of calls that get a busy signal, for each alternative that has any calls.
+fn busy_fractions(
+    names: &CallMetricNames,
+    runs: &StudyRuns,
+    replications: &[u32],
+) -> Result<Vec<f64>, StoreError> {
+    let columns = [Some(names.busy_fraction.clone()), Some(names.attempts.clone())];
+    let mut fractions = Vec::new();
+    for (variation, &count) in (0..).zip(replications) {
+        let mut by_policy = vec![BusyCallCounts::default(); runs.cases_of(variation).len()];
+        for replication in 1..=count {
+            let rows = runs.named_values(WorkUnit { variation, replication }, &columns)?;
+            for (policy, row) in (0..by_policy.len()).cycle().zip(rows) {
+                if let Some(counts) = BusyCallCounts::new([row[0], row[1]]) {
+                    by_policy[policy] = by_policy[policy] + counts;
+                }
+            }
+        }
+        by_policy.retain(|counts| counts.runs > 0);
+        fractions.extend(by_policy.iter().map(BusyCallCounts::busy_fraction));
+    }
+    Ok(fractions)
 }

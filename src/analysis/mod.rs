@@ -22,15 +22,10 @@ use self::files::ComparedFile;
 use self::monitor::Callback;
 use self::store::RunStore;
 use self::store::folder::Storage;
-use crate::analysis::study_store::answers;
-use crate::base::ordering::CompactSet;
-use crate::migrate;
-use crate::migrate::words::Spelling;
-use crate::node::systems;
+use crate::analysis::study_store::manifest::{Manifest, Request};
+use crate::migrate::words::upgrade_option;
 use crate::record::Results;
 use crate::report::origin::{Command, file_name};
-use crate::scenario::content_hash::hash_of;
-use crate::scenario::syntax::equivalence::normalised;
 use crate::scenario::{self, Arrivals, LoadedScenario, Overrides, Scenario, ScenarioError};
 use crate::simulation::{self, RunStopped};
 pub use crate::sizing::failover::{Failover, FailoverRequest};
@@ -50,7 +45,7 @@ pub struct Analysis {
 }
 
 fn overrides(set: &[&str]) -> Overrides {
-    Overrides { seed: None, set: set.iter().map(|option| Spelling::Today.option(option)).collect() }
+    Overrides { seed: None, set: set.iter().map(|option| upgrade_option(option)).collect() }
 }
 
 impl Analysis {
@@ -92,16 +87,6 @@ impl Analysis {
         self
     }
 
-    /// Reads the files with the defaults of the folder's runs, if those are of another model revision and so
-    /// can only be shown.
-    pub(crate) fn adopt_defaults_of_folder(&mut self) -> Result<(), ScenarioError> {
-        let Some(study) = self.storage.outdated_study() else { return Ok(()) };
-        for file in &mut self.files {
-            file.loaded = file.loaded.as_of(study.revision)?;
-        }
-        Ok(())
-    }
-
     /// Says how many runs of earlier commands have been used.
     pub(crate) fn note_saved_runs(&self) {
         self.store.note_saved_runs();
@@ -112,43 +97,19 @@ impl Analysis {
         &self.files[0].loaded
     }
 
-    /// Identifies `command` on these files, in this and every later model revision. A request keeps the key
-    /// under which the folder has its answer.
-    pub(crate) fn request_key(&self, command: &Command) -> String {
-        let words = &command.words;
-        self.saved_key(words)
-            .or_else(|| self.saved_key(&migrate::commands::earlier_spelling(words)?))
-            .unwrap_or_else(|| self.key_of(words, None))
+    /// Describes the study of `command` on these files, under these `policies`.
+    pub(crate) fn manifest(
+        &self,
+        command: Command,
+        policies: &[&str],
+        request: Request,
+    ) -> Manifest {
+        Manifest::new(command, self.files.iter().map(|file| file.name.clone()), policies, request)
     }
 
-    /// Returns the key of the folder's answer to the command `words`, if it has one.
-    pub(crate) fn saved_key(&self, words: &[String]) -> Option<String> {
-        let saved = answers::read(self.storage.folder.as_ref()?);
-        // Another model revision may have given the same logs other call times.
-        let revisions: CompactSet<_> = saved.values().map(|answer| answer.revision).collect();
-        let revisions = [None].into_iter().chain(revisions.into_iter().map(Some));
-        revisions.map(|revision| self.key_of(words, revision)).find(|key| saved.contains_key(key))
-    }
-
-    /// Hashes the `words` of a command, its programs, and the texts and logs of the files. The logs are
-    /// replayed as in the model `revision`, if one is given.
-    fn key_of(&self, words: &[String], revision: Option<u32>) -> String {
-        let files = self
-            .files
-            .iter()
-            .map(|file| (normalised(file.loaded.text()), log_hash(&file.loaded, revision)));
-        let programs = systems::entries().filter_map(|entry| entry.default_policy().program());
-        let programs: Vec<_> = programs.map(|program| &program.fingerprint).collect();
-        let words = migrate::commands::hashed_words(words);
-        hash_of(&[&words, &programs, &files.collect::<Vec<_>>()])
-    }
-}
-
-fn log_hash(loaded: &LoadedScenario, revision: Option<u32>) -> Option<String> {
-    let own_hash = loaded.scenario.log_hash()?;
-    match revision {
-        Some(_) => loaded.as_of(revision).ok()?.scenario.log_hash(),
-        None => Some(own_hash),
+    /// Uses the runs in any folder for the study that `manifest` describes.
+    pub(crate) fn open_folder(&self, manifest: Manifest) -> Result<(), AnalysisError> {
+        self.store.open_folder(&self.storage, manifest, &self.files)
     }
 }
 

@@ -1,7 +1,6 @@
 //! Progress reports, notes and cancellation of an analysis.
 
 use std::any::Any;
-use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::scenario::{self, LoadedScenario, Scenario};
@@ -38,8 +37,6 @@ pub(crate) trait Monitor: Send + Sync {
     fn defer_exit(&self) -> Box<dyn Any> {
         Box::new(())
     }
-
-    fn remove_on_exit(&self, _path: &Path) {}
 
     fn note(&self, text: &str) {
         self.message("note: ", text);

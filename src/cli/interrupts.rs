@@ -7,13 +7,13 @@
 //! and renamed, and the exit waits for steps that must not be split.
 
 use std::io::{self, IsTerminal as _, Write as _};
-use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, Once, PoisonError};
 use std::time::{Duration, Instant};
-use std::{fs, process, thread};
+use std::{process, thread};
 
 use super::exit::Failure;
+use crate::base::user_files::temporary;
 
 /// The time that a command has for winding down, so that Ctrl-C is answered within a second.
 const GRACE_PERIOD: Duration = Duration::from_millis(700);
@@ -21,15 +21,13 @@ const MAX_DEFERRAL: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
-static STATE: Mutex<State> =
-    Mutex::new(State { deferrals: 0, is_finishing: false, temporary_paths: Vec::new() });
+static STATE: Mutex<State> = Mutex::new(State { deferrals: 0, is_finishing: false });
 
 struct State {
     /// The number of [`ExitDeferral`]s that exist.
     deferrals: usize,
     /// Whether the command may take as long as it needs.
     is_finishing: bool,
-    temporary_paths: Vec<PathBuf>,
 }
 
 fn state() -> MutexGuard<'static, State> {
@@ -55,7 +53,7 @@ fn on_interrupt() {
             return;
         }
         if state.deferrals == 0 {
-            state.exit(Failure::interrupted());
+            exit(&state, Failure::interrupted());
         }
         drop(state);
         thread::sleep(POLL_INTERVAL);
@@ -69,25 +67,21 @@ pub(super) fn exit_with(failure: Failure) -> ! {
     loop {
         let state = state();
         if state.deferrals == 0 || Instant::now() >= deadline {
-            state.exit(failure);
+            exit(&state, failure);
         }
         drop(state);
         thread::sleep(POLL_INTERVAL);
     }
 }
 
-impl State {
-    /// The caller holds the lock, so the command can neither write more nor report an error.
-    fn exit(&self, failure: Failure) -> ! {
-        for path in &self.temporary_paths {
-            let _ = fs::remove_dir_all(path).or_else(|_| fs::remove_file(path));
-        }
-        if io::stderr().is_terminal() {
-            // Leave the line of any progress bar.
-            let _ = writeln!(io::stderr());
-        }
-        process::exit(failure.report().code().into());
+/// The caller holds the lock on the state, so the command can neither write more nor report an error.
+fn exit(_state: &State, failure: Failure) -> ! {
+    temporary::remove_own();
+    if io::stderr().is_terminal() {
+        // Leave the line of any progress bar.
+        let _ = writeln!(io::stderr());
     }
+    process::exit(failure.report().code().into());
 }
 
 /// Returns whether the user has pressed Ctrl-C.
@@ -107,11 +101,6 @@ pub(super) fn supervise(command: impl FnOnce() -> Result<(), Failure>) -> Result
 /// processes to end.
 pub(super) fn allow_finishing() {
     state().is_finishing = true;
-}
-
-/// Registers a folder or file to be removed if the process exits without dropping its owner.
-pub(super) fn remove_on_exit(path: &Path) {
-    state().temporary_paths.push(path.to_owned());
 }
 
 /// Keeps Ctrl-C from ending the process for as long as it exists.

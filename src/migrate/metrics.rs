@@ -1,6 +1,7 @@
 //! The names of metrics in stored results.
 
-use super::words::Spelling;
+use super::words::upgrade_metric;
+use crate::record::metrics;
 
 /// Up to this model revision, `late` counted the faxes whose client had no result in time.
 const LAST_REVISION_OF_LATE_RESULTS: u32 = 9;
@@ -15,8 +16,14 @@ pub(crate) fn upgrade_name(name: &str, revision: Option<u32>) -> String {
         format!("{metric}_results{window}")
     } else {
         let (prefix, metric) = metric.split_at(metric.rfind(':').map_or(0, |colon| colon + 1));
-        format!("{prefix}{}{window}", Spelling::Today.metric(metric))
+        format!("{prefix}{}{window}", upgrade_metric(metric))
     }
+}
+
+/// Returns the count that is closest to the weight of `metric`. Runs up to revision 5 have no weights.
+pub(crate) fn substitute_weight(metric: &str) -> Option<String> {
+    let is_hourly = |name: &str| metrics::without_busy_hour(name) != name;
+    metrics::denominator(metric).filter(|count| is_hourly(count) == is_hourly(metric))
 }
 
 #[cfg(test)]

@@ -1,13 +1,9 @@
-//! The manifests `study.json` and `origin.json`.
+//! The words in the `study.json` of releases up to 0.2.
 
 use serde_json::Value as Json;
 
-use super::commands;
 use super::metrics::upgrade_name;
-use super::words::Spelling;
-
-/// The first release wrote `commit`, and model revision 7 wrote `log_hashes`.
-const UNUSED_KEYS: [&str; 2] = ["commit", "log_hashes"];
+use super::words::{upgrade_option, upgrade_policy};
 
 /// The JSON pointer to each list of metrics, and to the name within its entries.
 const METRIC_LISTS: [(&str, &str); 4] = [
@@ -17,12 +13,11 @@ const METRIC_LISTS: [(&str, &str); 4] = [
     ("/focus/limits", "/metric"),
 ];
 
-/// Returns a manifest in today's form.
+/// Returns a manifest in today's words.
 pub(crate) fn upgrade_manifest(mut manifest: Json) -> Json {
     let Some(fields) = manifest.as_object_mut() else { return manifest };
-    fields.retain(|key, _| !UNUSED_KEYS.contains(&key.as_str()));
     if let Some(Json::String(line)) = fields.get_mut("command") {
-        *line = commands::upgrade_line(line);
+        *line = line.replacen(" --rules ", " --policy ", 1);
     }
     // Before revision 3, a journal may not name its columns. They are the metrics of the study's first
     // command, which a later command may replace.
@@ -40,15 +35,6 @@ pub(crate) fn upgrade_manifest(mut manifest: Json) -> Json {
         }
     }
     upgrade_policies(&mut manifest);
-    if let Some(options) = manifest.pointer_mut("/failover/options") {
-        rename_key(options, "rules", "policies");
-    }
-    if let Some(parts) = manifest.pointer_mut("/failover/options/parts") {
-        respell_texts(parts, Spelling::part);
-    }
-    if let Some(set) = manifest.pointer_mut("/failover/options/set") {
-        respell_texts(set, Spelling::option);
-    }
     manifest
 }
 
@@ -56,7 +42,7 @@ fn upgrade_policies(manifest: &mut Json) {
     rename_key(manifest, "rules", "policies");
     for pointer in ["/policies", "/baseline", "/focus/policy"] {
         if let Some(names) = manifest.pointer_mut(pointer) {
-            respell_texts(names, |spelling, name| spelling.policy(name).into_owned());
+            respell_texts(names, |name| upgrade_policy(name).into_owned());
         }
     }
     for variation in manifest["variations"].as_array_mut().into_iter().flatten() {
@@ -67,23 +53,12 @@ fn upgrade_policies(manifest: &mut Json) {
 }
 
 /// faxsim itself adds the policy to a variation, so its name is never the user's text.
-fn respell_generated_option(spelling: Spelling, option: &str) -> String {
-    let option = spelling.option(option);
+fn respell_generated_option(option: &str) -> String {
+    let option = upgrade_option(option);
     match option.strip_prefix("policy=") {
-        Some(name) => format!("policy={}", spelling.policy(name)),
+        Some(name) => format!("policy={}", upgrade_policy(name)),
         None => option,
     }
-}
-
-/// Returns the contents of an `origin.json` in today's form.
-pub(crate) fn upgrade_origin(mut origin: Json) -> Json {
-    if let Some(run) = origin.get_mut("run") {
-        rename_key(run, "rules", "policy");
-    }
-    if let Some(words) = origin.pointer_mut("/command/words") {
-        respell_texts(words, Spelling::option);
-    }
-    origin
 }
 
 fn rename_key(object: &mut Json, older: &str, today: &str) {
@@ -95,9 +70,9 @@ fn rename_key(object: &mut Json, older: &str, today: &str) {
 }
 
 /// Gives today's words to a text, or to each text of a list.
-fn respell_texts(value: &mut Json, respell: fn(Spelling, &str) -> String) {
+fn respell_texts(value: &mut Json, respell: fn(&str) -> String) {
     match value {
-        Json::String(text) => *text = respell(Spelling::Today, text),
+        Json::String(text) => *text = respell(text),
         Json::Array(items) => {
             for item in items {
                 respell_texts(item, respell);

@@ -1,7 +1,6 @@
 //! The words that releases up to 0.1.5 had for keys, parts, metrics and policies.
 //!
-//! Scenarios and options may still have them. The keys of saved answers and the digests of golden records are
-//! hashes of the older words, which is why some of the functions here convert in that direction.
+//! Scenarios and options may still have them.
 
 use std::borrow::Cow;
 
@@ -23,7 +22,7 @@ pub(crate) const KEYS: Words = Words(&[
     (LOG_KEY, "xferfaxlog"),
 ]);
 
-/// Those releases had this key beside its older word, so their hashes have whichever the file had.
+/// Those releases had this key beside its older word.
 pub(crate) const LOG_KEY: &str = "log";
 
 /// The parts of a server, after the dot.
@@ -54,97 +53,76 @@ const VALUES: Words = Words(&[
 ]);
 pub(crate) const VALUE_KEYS: [&str; 4] = ["effect", "mutant", "highest", "lowest"];
 
-/// Which word of a pair is wanted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Spelling {
-    Today,
-    Older,
-}
-
 impl Words {
     /// Returns today's word for `word`, or else `word` itself.
     pub(crate) fn today(self, word: &str) -> &str {
-        self.spell(word, Spelling::Today)
+        self.0.iter().find(|(_, older)| *older == word).map_or(word, |(today, _)| today)
     }
 
-    /// Returns the older word for `word`, or else `word` itself.
+    /// Returns the older word for `word`, or else `word` itself. A user's file may have it.
     pub(crate) fn older(self, word: &str) -> &str {
-        self.spell(word, Spelling::Older)
-    }
-
-    fn spell(self, word: &str, spelling: Spelling) -> &str {
-        for &(today, older) in self.0 {
-            match spelling {
-                Spelling::Today if word == older => return today,
-                Spelling::Older if word == today => return older,
-                _ => {}
-            }
-        }
-        word
+        self.0.iter().find(|(today, _)| *today == word).map_or(word, |(_, older)| older)
     }
 }
 
-impl Spelling {
-    /// Respells a part such as `fax1.disk`.
-    pub(crate) fn part(self, path: &str) -> String {
-        match path.split_once('.') {
-            Some((owner, part)) => format!("{owner}.{}", PARTS.spell(part, self)),
-            None => path.to_owned(),
-        }
+/// Upgrades a part such as `fax1.storage`.
+pub(crate) fn upgrade_part(path: &str) -> String {
+    match path.split_once('.') {
+        Some((owner, part)) => format!("{owner}.{}", PARTS.today(part)),
+        None => path.to_owned(),
     }
+}
 
-    /// Respells the name of a metric. Any other text stays as it is.
-    pub(crate) fn metric(self, name: &str) -> String {
-        let mut words: Vec<_> = name.split('.').collect();
-        // A word before the first dot may be the user's name for a part.
-        for word in words.iter_mut().skip(name.contains('.').into()) {
-            *word = METRIC_WORDS.spell(word, self);
-        }
-        let respelt = WHOLE_METRICS.spell(&words.join("."), self).to_owned();
-        let todays_name = if self == Self::Today { &respelt } else { name };
-        if respelt != name && MetricSpec::find(todays_name).is_some() {
-            respelt
-        } else {
-            name.to_owned()
-        }
+/// Upgrades the name of a metric. Any other text stays as it is.
+pub(crate) fn upgrade_metric(name: &str) -> String {
+    let mut words: Vec<_> = name.split('.').collect();
+    // A word before the first dot may be the user's name for a part.
+    for word in words.iter_mut().skip(name.contains('.').into()) {
+        *word = METRIC_WORDS.today(word);
     }
+    let upgraded = WHOLE_METRICS.today(&words.join(".")).to_owned();
+    if upgraded != name && MetricSpec::find(&upgraded).is_some() {
+        upgraded
+    } else {
+        name.to_owned()
+    }
+}
 
-    /// Respells each metric in a text such as `rejected < 1`.
-    pub(crate) fn claim(self, text: &str) -> String {
-        text.split(' ').map(|word| self.metric(word)).collect::<Vec<_>>().join(" ")
-    }
+/// Upgrades each metric in a text such as `refused < 1`.
+pub(crate) fn upgrade_claim(text: &str) -> String {
+    text.split(' ').map(upgrade_metric).collect::<Vec<_>>().join(" ")
+}
 
-    /// Respells a policy, with or without its selection strategy.
-    pub(crate) fn policy(self, name: &str) -> Cow<'_, str> {
-        let (protocol, strategy) = name.split_at(name.find('/').unwrap_or(name.len()));
-        match POLICIES.spell(protocol, self) {
-            same if same == protocol => name.into(),
-            other => format!("{other}{strategy}").into(),
-        }
+/// Upgrades a policy, with or without its selection strategy.
+pub(crate) fn upgrade_policy(name: &str) -> Cow<'_, str> {
+    let (protocol, strategy) = name.split_at(name.find('/').unwrap_or(name.len()));
+    match POLICIES.today(protocol) {
+        same if same == protocol => name.into(),
+        other => format!("{other}{strategy}").into(),
     }
+}
 
-    /// Respells the key of the override `policy=NAME`, which commands look for. Other paths depend on the
-    /// names of a scenario's parts, and are resolved as it is loaded.
-    pub(crate) fn option(self, option: &str) -> String {
-        match option.split_once('=') {
-            Some((path, value)) if KEYS.today(path.trim()) == "policy" && !value.contains('{') => {
-                format!("{}={value}", KEYS.spell(path.trim(), self))
-            }
-            _ => option.to_owned(),
+/// Upgrades the key of the override `policy=NAME`, which commands look for. Other paths depend on the
+/// names of a scenario's parts, and are resolved as it is loaded.
+pub(crate) fn upgrade_option(option: &str) -> String {
+    match option.split_once('=') {
+        Some((path, value)) if KEYS.today(path.trim()) == "policy" && !value.contains('{') => {
+            format!("policy={value}")
         }
+        _ => option.to_owned(),
     }
+}
 
-    /// Respells the value of one of the [`VALUE_KEYS`].
-    pub(crate) fn value(self, text: &str) -> String {
-        let is_separator = |character: char| !character.is_alphanumeric() && character != '_';
-        let mut respelt = String::new();
-        for piece in text.split_inclusive(is_separator) {
-            let word = piece.trim_end_matches(is_separator);
-            respelt += VALUES.spell(word, self);
-            respelt += &piece[word.len()..];
-        }
-        respelt
+/// Upgrades the value of one of the [`VALUE_KEYS`].
+pub(crate) fn upgrade_value(text: &str) -> String {
+    let is_separator = |character: char| !character.is_alphanumeric() && character != '_';
+    let mut upgraded = String::new();
+    for piece in text.split_inclusive(is_separator) {
+        let word = piece.trim_end_matches(is_separator);
+        upgraded += VALUES.today(word);
+        upgraded += &piece[word.len()..];
     }
+    upgraded
 }
 
 /// Returns whether two paths of `--set` differ only in older words.
@@ -165,32 +143,35 @@ pub(crate) fn upgrade_action(line: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::Spelling::{Older, Today};
+    use super::*;
     use crate::record::metrics;
 
     #[test]
-    fn every_metric_survives_the_older_spelling() {
-        let mut respelt = 0;
+    fn only_older_names_of_metrics_change() {
         for metric in metrics::all() {
-            let older = Older.metric(metric.name);
-            assert_eq!(Today.metric(&older), metric.name);
-            respelt += usize::from(older != metric.name);
+            assert_eq!(upgrade_metric(metric.name), metric.name);
         }
-        assert!(respelt > 0);
-        assert_eq!(Today.metric("jain.line_utilisation"), "load_balance");
+        for (older, today) in [
+            ("jain.line_utilisation", "load_balance"),
+            ("doubled", "duplicates"),
+            ("outgoing.abandoned", "outgoing.failed"),
+            ("fax.storage.mean", "fax.disk.mean"),
+        ] {
+            assert_eq!(upgrade_metric(older), today);
+        }
     }
 
     #[test]
     fn names_of_parts_stay() {
-        assert_eq!(Today.metric("refused.refused"), "refused.rejected");
-        assert_eq!(Today.metric("storage.sent"), "storage.sent");
-        assert_eq!(Today.part("unit.unit"), "unit.modem");
-        assert_eq!(Today.policy("seeds/seed"), "seeds/seed");
-        assert_eq!(Today.policy("seed/seed"), "patent/seed");
+        assert_eq!(upgrade_metric("refused.refused"), "refused.rejected");
+        assert_eq!(upgrade_metric("storage.sent"), "storage.sent");
+        assert_eq!(upgrade_part("unit.unit"), "unit.modem");
+        assert_eq!(upgrade_policy("seeds/seed"), "seeds/seed");
+        assert_eq!(upgrade_policy("seed/seed"), "patent/seed");
     }
 
     #[test]
     fn variables_of_an_expression_are_respelt() {
-        assert_eq!(Today.value("free_storage*2-storage+storage2"), "free_disk*2-disk+storage2");
+        assert_eq!(upgrade_value("free_storage*2-storage+storage2"), "free_disk*2-disk+storage2");
     }
 }

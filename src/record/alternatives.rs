@@ -34,10 +34,6 @@ pub(crate) struct Focus {
 }
 
 impl Focus {
-    pub(crate) fn is_default(&self) -> bool {
-        *self == Self::default()
-    }
-
     fn is_condition(&self, key: &str) -> bool {
         key == LOAD_KEY || self.conditions.iter().any(|condition| condition == key)
     }

@@ -442,7 +442,7 @@ pub(crate) fn undelivered_metric(name: &str) -> String {
     format!("{}undelivered", offered_metric(name).trim_end_matches("offered"))
 }
 
-/// Starts the name of a metric's denominator. Journals and probes have such values, but no table does.
+/// Starts the name of a metric's denominator. Saved runs and probes have such values, but no table does.
 const WEIGHT_PREFIX: &str = "weight:";
 
 /// Returns the name of the denominator of the metric `name`, if it is pooled over runs. All percentiles of a time
@@ -572,7 +572,7 @@ impl Results {
                 _ => Cell::Number(values.get(name).copied().flatten()),
             });
         }
-        cells.into()
+        cells.into_iter().collect()
     }
 }
 

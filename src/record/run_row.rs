@@ -1,6 +1,6 @@
 //! The values that a run gives for a list of metrics.
 
-use std::fmt;
+use std::fmt::{self, Write as _};
 use std::ops::Deref;
 use std::str::FromStr;
 
@@ -8,9 +8,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::statistics::histogram::{Histogram, InvalidHistogram};
 
+/// Follows each cell in the text of a row.
+const CELL_END: char = ',';
+
 /// The content of one column.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(untagged)]
+#[derive(Clone, Debug)]
 pub(crate) enum Cell {
     Number(Option<f64>),
     /// The durations behind a percentile. Their count is its [weight](super::metrics::weight_of).
@@ -44,7 +46,7 @@ impl FromStr for Cell {
 
 /// A number for each column, unless the run has no value for it. The weight of a percentile also has a histogram.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(from = "Vec<Cell>", into = "Vec<Cell>")]
+#[serde(try_from = "String", into = "String")]
 pub(crate) struct RunRow {
     pub(crate) numbers: Vec<Option<f64>>,
     /// Each with its column.
@@ -52,6 +54,17 @@ pub(crate) struct RunRow {
 }
 
 impl RunRow {
+    /// Splits the `text` of a row, as it is stored.
+    pub(crate) fn cell_texts(text: &str) -> impl Iterator<Item = &str> {
+        text.split_terminator(CELL_END)
+    }
+
+    pub(crate) fn from_texts<'t>(
+        cells: impl Iterator<Item = &'t str>,
+    ) -> Result<Self, InvalidHistogram> {
+        cells.map(str::parse::<Cell>).collect()
+    }
+
     pub(crate) fn without_values(columns: usize) -> Self {
         Self { numbers: vec![None; columns], histograms: Vec::new() }
     }
@@ -121,14 +134,40 @@ impl FromIterator<Option<f64>> for RunRow {
     }
 }
 
-impl From<Vec<Cell>> for RunRow {
-    fn from(cells: Vec<Cell>) -> Self {
-        cells.into_iter().collect()
+impl TryFrom<String> for RunRow {
+    type Error = InvalidHistogram;
+
+    fn try_from(text: String) -> Result<Self, InvalidHistogram> {
+        Self::from_texts(Self::cell_texts(&text))
     }
 }
 
-impl From<RunRow> for Vec<Cell> {
+impl From<RunRow> for String {
     fn from(row: RunRow) -> Self {
-        row.cells().collect()
+        let mut text = Self::new();
+        for cell in row.cells() {
+            let _ = write!(text, "{cell}{CELL_END}");
+        }
+        text
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    fn number() -> impl Strategy<Value = f64> {
+        prop::num::f64::ANY.prop_filter("a number", |number| !number.is_nan())
+    }
+
+    proptest! {
+        #[test]
+        fn stored_row_has_the_same_numbers(numbers in prop::collection::vec(prop::option::of(number()), 0..6)) {
+            let row: RunRow = numbers.into_iter().collect();
+            let stored = serde_json::to_string(&row).unwrap();
+            prop_assert_eq!(serde_json::from_str::<RunRow>(&stored).unwrap(), row);
+        }
     }
 }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::metrics::{self, Better};
 
-/// Starts the name of a journal's column for a peak hour, as in `peak2:outgoing.within(10 min)`.
+/// Starts the name of a run's column for a peak hour, as in `peak2:outgoing.within(10 min)`.
 const PEAK_HOUR_PREFIX: &str = "peak";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,7 +36,7 @@ pub(crate) struct StudyTarget {
     pub(crate) metric: String,
     pub(crate) comparison: Bound,
     pub(crate) limit: f64,
-    /// The most peak hours that any alternative has for this metric. Each has its columns in the journal.
+    /// The most peak hours that any alternative has for this metric. Each has its columns in the saved runs.
     pub(crate) peak_hours: usize,
 }
 
@@ -52,7 +52,7 @@ impl StudyTarget {
         matches!(self.comparison, Bound::Below | Bound::Above)
     }
 
-    /// Returns the names of two of a journal's columns for each peak hour: the metric, and its weight if it
+    /// Returns the names of two of a run's columns for each peak hour: the metric, and its weight if it
     /// has one.
     pub(crate) fn peak_columns(&self) -> Vec<Option<String>> {
         let weight = metrics::weight_of(&self.metric);
@@ -66,7 +66,7 @@ impl StudyTarget {
     }
 }
 
-/// A journal's column for one of an alternative's own peak hours.
+/// A run's column for one of an alternative's own peak hours.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PeakColumn<'n> {
     /// The index among the peak hours of the metric.

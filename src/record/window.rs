@@ -41,12 +41,3 @@ pub(crate) struct WindowedMetric {
     pub(crate) metric: String,
     pub(crate) window: Option<Window>,
 }
-
-impl WindowedMetric {
-    /// Returns the name under which a study stores the metric's values, such as
-    /// `calls.busy@900s-4500s`.
-    pub(crate) fn name(&self) -> String {
-        let Some(Window { from, until }) = self.window else { return self.metric.clone() };
-        format!("{}@{}s-{}s", self.metric, from.as_secs_f64(), until.as_secs_f64())
-    }
-}

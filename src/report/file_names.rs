@@ -37,8 +37,14 @@ pub(crate) fn metric_chart(metric: &str) -> &str {
     if metric == LOAD_BALANCE { LOAD_BALANCE_CHART } else { metric }
 }
 
+/// Returns whether `stem` names the file of `chart`, or of one of its further parts.
+pub(crate) fn is_file_of_chart(stem: &str, chart: &str) -> bool {
+    let part = stem.strip_prefix(chart).and_then(|rest| rest.strip_prefix(PART_SUFFIX));
+    stem == chart || part.is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
 /// Returns the names of all charts that a study of `metrics` may have.
-pub(crate) fn study_charts(metrics: &[String]) -> Vec<&str> {
+pub(crate) fn study_charts<'m>(metrics: impl Iterator<Item = &'m str>) -> Vec<&'m str> {
     let mut names = vec![
         RANKING_CHART,
         SERVER_LOAD_CHART,
@@ -47,7 +53,7 @@ pub(crate) fn study_charts(metrics: &[String]) -> Vec<&str> {
         OUTAGE_CHART,
         SITE_CHART,
     ];
-    names.extend(metrics.iter().map(|metric| metric_chart(metric)));
+    names.extend(metrics.map(metric_chart));
     names
 }
 

@@ -1,7 +1,6 @@
-//! Records the provenance of an output folder in its `origin.json`. That file holds the command
-//! that produced the folder and the names of the files written. If the folder holds a single run,
-//! it also identifies that run. The file contains no dates or directory paths, so the same command
-//! produces identical bytes anywhere.
+//! The `origin.json` of an output folder. It has the hashes of the files that faxsim has written there. A folder without
+//! saved runs also names its command here, and identifies any single run. The file contains no dates or directory paths,
+//! so the same command produces identical bytes anywhere.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -9,35 +8,63 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::format::{node_options, program_name, shell_quote};
-use crate::migrate;
 use crate::record::Record;
 use crate::record::revision::REVISION;
 
 /// The name of the provenance file.
 pub(crate) const FILE: &str = ".faxsim/origin.json";
 
-/// The value of [`Origin::program`].
-const PROGRAM: &str = "faxsim";
+/// Marks a JSON file as one of faxsim's.
+pub(crate) const PROGRAM: &str = "faxsim";
 
-/// The provenance of an output folder.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+/// The provenance of an output folder. The default is that of a study, whose manifest names its command.
+#[derive(Clone, Debug, Serialize)]
 pub(crate) struct Origin {
-    /// Always `faxsim`.
-    program: String,
+    program: &'static str,
     /// The command that produced the folder.
-    pub command: Command,
-    /// The revision of the simulation model. `None` in folders written before revisions were
-    /// recorded.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    command: Option<Command>,
+    /// The model revision of that command.
+    #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<u32>,
     /// Identifies the run, if the folder holds a single one.
     #[serde(skip_serializing_if = "Option::is_none")]
     run: Option<RunIdentity>,
-    /// The names of the other files in the folder.
-    pub files: Vec<String>,
-    /// The start of the BLAKE3 hash of each of those files. A stored folder may lack them.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(flatten)]
+    pub(crate) files: FileHashes,
+}
+
+impl Default for Origin {
+    fn default() -> Self {
+        Self {
+            program: PROGRAM,
+            command: None,
+            revision: None,
+            run: None,
+            files: FileHashes::default(),
+        }
+    }
+}
+
+/// The start of the BLAKE3 hash of each file that faxsim has written into a folder, by its name.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct FileHashes {
     pub(crate) hashes: BTreeMap<String, String>,
+    /// While files are being replaced or removed, the hashes that they had before.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) earlier_hashes: BTreeMap<String, String>,
+}
+
+impl FileHashes {
+    /// Reads the contents of an `origin.json`. Returns `None` if they are malformed or not faxsim's.
+    pub(crate) fn from_json(bytes: &[u8]) -> Option<Self> {
+        let document: serde_json::Value = serde_json::from_slice(bytes).ok()?;
+        if document["program"] != PROGRAM {
+            return None;
+        }
+        serde_json::from_value(document).ok()
+    }
 }
 
 /// A command invocation, with everything that determines its output byte for byte.
@@ -65,11 +92,6 @@ impl Command {
         }
     }
 
-    /// Whether this has the arguments and input of `earlier`, in whichever version of the program.
-    pub(crate) fn repeats(&self, earlier: &Self) -> bool {
-        self.words == earlier.words && self.blake3 == earlier.blake3
-    }
-
     /// Returns the command line, quoted for a shell.
     pub fn line(&self) -> String {
         let args = self.words.iter().map(|arg| shell_quote(arg));
@@ -94,7 +116,7 @@ pub(crate) fn option_args(
 
 /// Identifies a run by its scenario title, policy and random seed, and by a digest of what happened
 /// in it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize)]
 struct RunIdentity {
     /// The title of the scenario.
     title: String,
@@ -109,7 +131,7 @@ struct RunIdentity {
 
 /// The four hashes of a run's digest, in hexadecimal: one each for outcomes, messages, timing and
 /// random draws.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize)]
 struct HexDigest {
     outcome: String,
     messages: String,
@@ -118,9 +140,8 @@ struct HexDigest {
 }
 
 impl Origin {
-    /// Creates the provenance of a folder containing `files`. Pass `record` if the folder holds a
-    /// single run.
-    pub(crate) fn new(command: Command, record: Option<&Record>, files: Vec<String>) -> Self {
+    /// Creates the provenance of the output of `command`. Pass `record` if the folder holds a single run.
+    pub(crate) fn new(command: Command, record: Option<&Record>) -> Self {
         let run = record.map(|record| {
             let [outcome, messages, timing, draws] =
                 record.digest.map(|hash| format!("{hash:016x}"));
@@ -132,26 +153,12 @@ impl Origin {
                 digest: HexDigest { outcome, messages, timing, draws },
             }
         });
-        Self {
-            program: PROGRAM.to_owned(),
-            command,
-            revision: Some(REVISION),
-            run,
-            files,
-            hashes: BTreeMap::new(),
-        }
+        Self { command: Some(command), revision: Some(REVISION), run, ..Self::default() }
     }
 
     /// Serialises the contents of `origin.json`.
     pub(crate) fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).expect("an Origin always serialises") + "\n"
-    }
-
-    /// Parses the contents of `origin.json`. Returns `None` if they are malformed or were not
-    /// written by faxsim.
-    pub(crate) fn from_json(text: &str) -> Option<Self> {
-        let document = migrate::study::upgrade_origin(serde_json::from_str(text).ok()?);
-        serde_json::from_value(document).ok().filter(|origin: &Self| origin.program == PROGRAM)
     }
 }
 
@@ -165,10 +172,11 @@ mod tests {
         let args = ["run", "my office.toml", "--set", "server14.lines=6"].map(str::to_owned);
         let command = Command::new(args, Some("ab".to_owned()));
         assert_eq!(command.line(), "faxsim run \"my office.toml\" --set server14.lines=6");
-        let origin = Origin::new(command, Some(&sample_record()), vec!["jobs.csv".to_owned()]);
+        let mut origin = Origin::new(command, Some(&sample_record()));
+        origin.files.hashes.insert("jobs.csv".to_owned(), "cd".to_owned());
         let text = origin.to_json();
-        assert_eq!(Origin::from_json(&text), Some(origin));
-        assert_eq!(Origin::from_json(&text.replace("faxsim", "fax")), None);
-        assert_eq!(Origin::from_json("{}"), None);
+        assert_eq!(FileHashes::from_json(text.as_bytes()), Some(origin.files));
+        assert_eq!(FileHashes::from_json(text.replace("faxsim", "fax").as_bytes()), None);
+        assert_eq!(FileHashes::from_json(b"{}"), None);
     }
 }

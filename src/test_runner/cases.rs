@@ -11,7 +11,7 @@ use super::protocol_cases::ProtocolCase;
 use super::runs::runs_of;
 use super::sampling::{Sampling, accepts_forced_faults, affordable_runs};
 use crate::base::ordering::CompactSet;
-use crate::migrate::words::Spelling;
+use crate::migrate::words::upgrade_claim;
 use crate::record::metrics;
 use crate::record::verdict::{belongs_to_file, full_name};
 use crate::scenario::fault_odds::FORCE_FAULTS;
@@ -370,9 +370,8 @@ pub(crate) fn filter_checks(
         for case in cases {
             let name = full_name(file, &case.name);
             let has_failed = failed.is_none_or(|failed| failed.contains(&name));
-            let mut is_match = filter.is_none_or(|text| {
-                name.contains(text) || name.contains(&Spelling::Today.claim(text))
-            });
+            let mut is_match = filter
+                .is_none_or(|text| name.contains(text) || name.contains(&upgrade_claim(text)));
             match case.kind {
                 // The checks of a file that cannot be loaded are unknown, so `filter` must not
                 // exclude that file.

@@ -6,11 +6,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::{TestError, TestSuite};
-use crate::analysis::study_store::manifest::MANIFEST_FILE;
 use crate::base::ordering::StableSort as _;
 use crate::base::user_files::text::{EncodingProblem, decode_lossy};
-use crate::migrate::folder::{FLAT_ORIGIN, is_own_manifest, state_file};
-use crate::report::origin;
+use crate::migrate::folder::is_output;
 use crate::scenario::ActionLog;
 use crate::scenario::call_logs::Mapping;
 
@@ -131,7 +129,8 @@ fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io
         if entry.file_type()?.is_dir() {
             let first = found.len();
             walk(&path, &display_path, found)?;
-            if is_output_folder(&path) {
+            // Such a folder is not tested, because its scenario is a copy.
+            if is_output(&path) {
                 found[first..].iter_mut().for_each(|file| file.is_output = true);
             }
             continue;
@@ -154,12 +153,6 @@ fn walk(folder: &Path, display_path: &Path, found: &mut Vec<ScenarioFile>) -> io
         is_output: false,
     }));
     Ok(())
-}
-
-/// Returns whether faxsim wrote `folder`. Such a folder is not tested: its scenario is a copy.
-fn is_output_folder(folder: &Path) -> bool {
-    let manifests = [&state_file(folder, MANIFEST_FILE), origin::FILE, FLAT_ORIGIN];
-    manifests.iter().any(|name| is_own_manifest(&folder.join(name)))
 }
 
 /// Returns whether a TOML file appears to define servers or expectations. The file is scanned, not

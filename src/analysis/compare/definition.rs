@@ -131,18 +131,11 @@ impl CompareRequest {
         let build = |metrics: &[&str]| {
             Design::of_files(&sources, to_load.clone(), &policies, baseline_index, metrics)
         };
-        // Runs record the metrics of the site even if others are named, for a later command on their
-        // folder. The study of another model revision has them only if it lists them.
+        // Runs record the metrics of the site even if others are named, for a later command on their folder.
         let mut design = with_further_metrics(&metrics, further, &added, &build)?;
-        if let Some(saved) = analysis.storage.outdated_study() {
-            let listed = saved.metric_names();
-            if !design.plan.metrics.iter().all(|metric| listed.contains(&metric.name)) {
-                design = build(&metrics)?;
-            }
-        }
         if self.names_metrics(&study) {
             design.plan.metrics.truncate(metrics.len());
-            design.requested_count = metrics.len();
+            design.requested.truncate(metrics.len());
         }
         design.plan.variations = variations;
         design.plan.batches = self.batches.or(study.batches).unwrap_or(1);
@@ -158,17 +151,13 @@ impl CompareRequest {
         let mut names = self.listed_metrics(study, &loaded.scenario)?;
         let added = self.added_metrics(&loaded.scenario);
         let mut further = default_metrics::of_site(loaded, &added);
-        if let Some(saved) = analysis.storage.outdated_study() {
-            names = saved.stored_meanings(&names);
-        } else {
-            let files = &analysis.files;
-            if files.iter().any(|file| file.loaded.scenario.has_faults()) {
-                add_new(&mut further, default_metrics::of_failover(&loaded.scenario));
-            }
-            if files.iter().any(|file| file.loaded.scenario.has_permanent_fault()) {
-                add_never_flags(&mut names);
-                add_never_flags(&mut further);
-            }
+        let files = &analysis.files;
+        if files.iter().any(|file| file.loaded.scenario.has_faults()) {
+            add_new(&mut further, default_metrics::of_failover(&loaded.scenario));
+        }
+        if files.iter().any(|file| file.loaded.scenario.has_permanent_fault()) {
+            add_never_flags(&mut names);
+            add_never_flags(&mut further);
         }
         Ok(MetricLists { names, added, further })
     }
@@ -297,15 +286,13 @@ impl CompareRequest {
 
     /// Repeats the `variations` for each of the `files`.
     fn for_each_file(&self, analysis: &Analysis, variations: &[Variation]) -> Vec<Variation> {
-        // The runs of another revision keep the alignment with which they were made.
-        let (files, saved, mut repeated) =
-            (&analysis.files, analysis.storage.outdated_study(), Vec::new());
+        let files = &analysis.files;
+        let mut repeated = Vec::new();
         for ComparedFile { name, loaded, .. } in files {
             let choice = format!("{FILE_PREFIX}{name}");
             let alignment = TrafficAlignment::new(loaded, &files[0].loaded);
             for variation in variations {
                 let mut own = alignment.overrides_after(&variation.set);
-                own.retain(|option| saved.as_ref().is_none_or(|study| study.has_override(option)));
                 own.extend(
                     self.policies.is_empty().then(|| format!("policy={}", loaded.scenario.policy)),
                 );
@@ -367,9 +354,8 @@ impl CompareRequest {
 /// file's own, followed by each `--node`.
 fn default_policies(analysis: &Analysis, study: &Study) -> Vec<&'static str> {
     let mut policies = study.policy.as_deref().unwrap_or(&DEFAULT_POLICIES).to_vec();
-    // Several files each run their own policy, and the folder of another model revision has no further runs.
-    let outdated = analysis.storage.outdated_study().and_then(|saved| saved.plan());
-    if analysis.files.len() > 1 || outdated.is_some_and(|plan| plan.policies == policies) {
+    // Several files each run their own policy.
+    if analysis.files.len() > 1 {
         return policies;
     }
     let own = study.policy.is_none().then_some(analysis.site().scenario.policy);

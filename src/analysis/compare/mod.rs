@@ -23,19 +23,21 @@ use super::busy_signals::BusySignalMetrics;
 use super::error::{AnalysisError, invalid};
 use super::files::ComparedFile;
 use super::policies::queue_warning;
-use super::store::folder::StudyDir;
-use super::store::saved_runs::RunSubject;
-use super::store::study::{Simulator, StudyRuns, check_replications, units_between};
-use crate::analysis::experiment::design::{Design, WorkUnit};
-use crate::analysis::experiment::run_source::ShouldContinue;
+use super::store::RunStore;
+use super::store::study::{check_replications, units_between};
+use crate::analysis::experiment::design::Design;
 use crate::analysis::experiment::stopping::StoppingRule;
+use crate::analysis::study_store::StoreError;
 use crate::analysis::study_store::breakdowns;
-use crate::analysis::study_store::manifest::StudyManifest;
+use crate::analysis::study_store::comparison::SavedComparison;
+use crate::analysis::study_store::manifest::{Manifest, Request};
 use crate::analysis::study_store::pooling::StoredFindings;
+use crate::analysis::study_store::shard::Shard;
+use crate::analysis::study_store::study_runs::StudyRuns;
 use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::base::words::capitalise;
 use crate::record::metrics::is_about_availability;
-use crate::record::study::{Finding, ReplicationValues, StudyPlan};
+use crate::record::study::{Finding, StudyPlan};
 use crate::report::origin::{Command, option_args};
 use crate::report::rare_faults;
 use crate::scenario::canonical_metric_name;
@@ -123,7 +125,7 @@ impl CompareRequest {
             .chain(option_args("--replications", self.replications))
             .chain(option_args("--batches", self.batches))
             .chain(option_args("--precision", &self.precision));
-        Command::new(words, None)
+        Command::new(words, Some(files[0].loaded.input_hash("")))
     }
 }
 
@@ -161,7 +163,7 @@ pub(crate) struct Study {
     pub(crate) stopping: StoppingRule,
     /// Present if the study may get more runs than the stopping rule gives it.
     pub(crate) added_runs: Option<AddedRuns>,
-    pub(crate) manifest: StudyManifest,
+    pub(crate) manifest: Manifest,
     /// Whether a random fault is so rare that only `force-faults` shows what it does.
     pub(crate) needs_forced_faults: bool,
     busy_signals: BusySignalMetrics,
@@ -171,11 +173,11 @@ pub(crate) struct Study {
 impl Analysis {
     /// Runs the policies and variations of `request` with the same traffic, and ranks them.
     pub fn compare(&self, request: &CompareRequest) -> Result<Comparison, AnalysisError> {
-        let study = self.define_study(request)?;
-        let mut runs = self.open_study(&study)?;
-        let results = study.run(&mut runs)?;
-        let json = results.to_json(&results.rank_for_reports(&mut runs.journal, None)?);
-        Ok(Comparison { plan: runs.plan, findings: results.findings, json })
+        let mut study = self.define_study(request)?;
+        let runs = self.open_study(&mut study)?;
+        let results = study.run(&self.store, &runs)?;
+        let json = results.to_json(&results.rank_for_reports(&runs, None)?);
+        Ok(Comparison { plan: study.design.plan.clone(), findings: results.findings, json })
     }
 
     pub(crate) fn define_study(&self, request: &CompareRequest) -> Result<Study, AnalysisError> {
@@ -213,11 +215,8 @@ impl Analysis {
         let queue_warning =
             queue_warning(scenario, design.plan.policies()).map(|warning| warning + ".");
         let mut warnings = self.warn_about(&design, queue_warning.clone());
-        let is_outdated = self.storage.outdated_study().is_some();
         let mut limits = targets::of_site(&first.loaded);
-        if !is_outdated {
-            design.measure_peak_hours(&mut limits);
-        }
+        design.measure_peak_hours(&mut limits);
         limits.retain(|target| focus.targets.contains(&target.metric));
         focus.limits = limits;
         let busy_signals = BusySignalMetrics::new(
@@ -232,9 +231,8 @@ impl Analysis {
         let keeps_its_runs = request.states_runs(&scenario.study)
             || design.plan.batches > 1
             || is_sweep
-            || is_outdated
             || self.storage.shard.is_some();
-        if let Some(mut saved) = saved {
+        if let Some(saved) = saved {
             let versions = saved.versions(&design, &focus.limits)?;
             if !request.is_listing
                 && let Some(warning) = saved.sameness_warning(&design)
@@ -269,22 +267,23 @@ impl Analysis {
             warnings.push(warning);
         }
         let plan = &design.plan;
-        let mut manifest = StudyManifest::new(
-            first.name.as_ref(),
-            &first.loaded,
-            plan,
-            stopping.most,
-            request.precision.clone(),
-            command,
-        );
-        (manifest.warnings, manifest.focus) = (warnings, focus);
-        manifest.request = Some(self.request_key(command));
+        let mut comparison = SavedComparison::new(&scenario.title, plan, stopping.most);
+        comparison.precision.clone_from(&request.precision);
+        comparison.warnings = warnings;
+        comparison.focus = focus;
         let varied = plan.variations[0].varied().skip(1);
         let mut set: Vec<_> = varied.map(|(path, value)| format!("{path}={value}")).collect();
         set.extend((!request.policies.is_empty()).then(|| format!("policy={}", plan.policies[0])));
         for file in &self.files[1..] {
-            manifest.add_file(&file.loaded, file.changes_from(first, &set));
+            let changes = file.changes_from(first, &set);
+            comparison.warnings.extend(changes.traffic_warning());
+            comparison.file_changes.push(changes);
         }
+        let manifest = self.manifest(
+            command.clone(),
+            &plan.policies(),
+            Request::Compare(Box::new(comparison)),
+        );
         Ok(Study {
             design,
             stopping,
@@ -319,29 +318,45 @@ impl Analysis {
         warnings
     }
 
-    /// Reads the runs that `study` has so far.
-    pub(crate) fn open_study(&self, study: &Study) -> Result<StudyRuns<'_>, AnalysisError> {
+    /// Lists the runs of `study` in its manifest, and reads those that any folder has so far.
+    pub(crate) fn open_study(&self, study: &mut Study) -> Result<StudyRuns, AnalysisError> {
         let Study { design, stopping, manifest, .. } = study;
         if stopping.precision.is_none() {
             check_replications(u64::from(stopping.most) * design.plan.variations.len() as u64)?;
         }
-        let scenarios: Vec<_> = self.files.iter().map(|file| &file.loaded).collect();
-        let mut manifest = manifest.clone();
+        manifest.content = design.content_hash();
+        let columns = self.recorded_columns(design, manifest)?;
+        let Request::Compare(comparison) = &mut manifest.request else {
+            unreachable!("this is a comparison")
+        };
+        comparison.cases = design.case_keys(&columns);
+        comparison.columns = columns;
         if self.storage.folder.is_some() {
-            manifest.identify(design.content_hash(), &design.plan.policies());
-            manifest.sites = design.site_hashes();
+            comparison.sites = design.site_hashes();
         }
-        let dir = StudyDir::new(&self.storage, manifest, &scenarios, &self.store)?;
-        let metrics = recorded_metrics(design, &dir);
-        let runs = StudyRuns::open(
-            &self.store,
-            (dir, self.storage.shard),
-            design.plan.clone(),
-            metrics,
-            Some(design),
-        )?;
-        runs.note_revision();
+        let runs = StudyRuns::new(self.store.log.clone(), comparison, &design.plan);
+        self.open_folder(manifest.clone())?;
         Ok(runs)
+    }
+
+    /// A folder records all metrics, because a later command may ask for others. That command keeps its columns, unless
+    /// they lack one.
+    fn recorded_columns(
+        &self,
+        design: &Design,
+        manifest: &Manifest,
+    ) -> Result<Vec<String>, AnalysisError> {
+        if self.storage.folder.is_none() {
+            return Ok(design.requested.clone());
+        }
+        if let Some(saved) = self.storage.saved_manifest()?
+            && saved.content == manifest.content
+            && let Request::Compare(comparison) = saved.request
+            && design.requested.iter().all(|name| comparison.columns.contains(name))
+        {
+            return Ok(comparison.columns);
+        }
+        Ok(design.columns.clone())
     }
 }
 
@@ -356,64 +371,50 @@ fn rare_fault_warning(design: &Design, replications: u32) -> Option<String> {
     })
 }
 
-/// A folder records all metrics, because a later command may ask for others.
-pub(crate) fn recorded_metrics<'d>(design: &'d Design, dir: &StudyDir) -> &'d [String] {
-    if dir.folder().is_some() {
-        &design.metric_names
-    } else {
-        &design.metric_names[..design.requested_count]
-    }
-}
-
-impl Simulator for Design {
-    fn simulate(
-        &self,
-        unit: WorkUnit,
-        metrics: &[String],
-        should_continue: ShouldContinue<'_>,
-    ) -> Result<ReplicationValues, AnalysisError> {
-        Ok(self.run_with_metrics(metrics, unit, should_continue)?)
-    }
-
-    fn subject(&self, unit: WorkUnit) -> RunSubject {
-        RunSubject::of(self.scenarios_of(unit.variation as usize))
-    }
-}
-
 impl Study {
-    /// Makes the replications of one shard, and returns their number.
-    pub(crate) fn run_shard(&self, runs: &mut StudyRuns<'_>) -> Result<usize, AnalysisError> {
+    pub(crate) fn comparison(&self) -> &SavedComparison {
+        self.manifest.comparison().expect("this is a comparison")
+    }
+
+    /// Makes the replications of `shard`, and returns their number.
+    pub(crate) fn run_shard(
+        &self,
+        store: &RunStore,
+        runs: &StudyRuns,
+        shard: Shard,
+    ) -> Result<usize, AnalysisError> {
         let count = self.design.plan.variations.len();
-        let units =
-            runs.own_share(units_between(&vec![0; count], &vec![self.stopping.most; count]));
-        runs.complete(&units, ["replications", ""], &self.design)?;
-        runs.store.note_saved_runs();
+        let all_units = (0..).zip(units_between(&vec![0; count], &vec![self.stopping.most; count]));
+        let units: Vec<_> =
+            all_units.filter_map(|(index, unit)| shard.contains(index).then_some(unit)).collect();
+        store.complete_units(&self.design, runs, &units)?;
+        store.note_saved_runs();
         Ok(units.len())
     }
 
     /// Adds replications until the stopping rule is satisfied, and then while the study is undecided.
-    pub(crate) fn run(&self, runs: &mut StudyRuns<'_>) -> Result<StudyResults<'_>, AnalysisError> {
+    pub(crate) fn run(
+        &self,
+        store: &RunStore,
+        runs: &StudyRuns,
+    ) -> Result<StudyResults<'_>, AnalysisError> {
         let plan = &self.design.plan;
-        let mut stored = StoredFindings::new(plan, &self.manifest.focus.limits, &runs.journal);
+        let mut stored = StoredFindings::new(plan, &self.comparison().focus.limits, runs);
         let mut completed = vec![0; plan.variations.len()];
         let mut stopping = self.stopping.clone();
         let results = loop {
-            self.run_until(&stopping, runs, &mut stored, &mut completed)?;
-            let revision = runs.journal.revision();
-            let results = StudyResults::new(&self.manifest, stored, completed.clone(), revision);
+            self.run_until(&stopping, store, runs, &mut stored, &mut completed)?;
+            let results = StudyResults::new(&self.manifest, stored, completed.clone());
             results.check_has_content()?;
             let Some(added_runs) = self.added_runs else { break results };
-            match added_runs.next_count(&results.rank(&mut runs.journal)?, stopping.most) {
+            match added_runs.next_count(&results.rank(runs)?, stopping.most) {
                 Some(count) => stopping.most = count,
                 None => break results,
             }
             stored = results.stored;
         };
-        runs.dir.write_pending_manifest()?;
-        if stopping.most > self.stopping.most {
-            runs.dir.record_replications(stopping.most)?;
-        }
-        runs.store.note_saved_runs();
+        store.record_replications(stopping.most);
+        store.note_saved_runs();
         Ok(results)
     }
 
@@ -421,7 +422,8 @@ impl Study {
     fn run_until(
         &self,
         stopping: &StoppingRule,
-        runs: &mut StudyRuns<'_>,
+        store: &RunStore,
+        runs: &StudyRuns,
         stored: &mut StoredFindings,
         completed: &mut Vec<u32>,
     ) -> Result<(), AnalysisError> {
@@ -445,17 +447,21 @@ impl Study {
             }
             check_replications(target.iter().copied().map(u64::from).sum())?;
             let units = units_between(completed, &target);
-            runs.complete(&units, ["replications", ""], &self.design)?;
-            stored.add(&mut runs.journal, &units)?;
+            store.complete_units(&self.design, runs, &units)?;
+            stored.add(runs, &units)?;
             *completed = target;
         }
     }
 
     /// Returns the paragraphs that follow the tables. They may be empty.
-    pub(crate) fn remarks(&self, runs: &StudyRuns<'_>) -> [String; 3] {
+    pub(crate) fn remarks(
+        &self,
+        runs: &StudyRuns,
+        replications: &[u32],
+    ) -> Result<[String; 3], StoreError> {
         let ignored_keys = Scenario::ignored_keys_note(&self.design.all_scenarios());
         let [ignored_keys, queues] = [ignored_keys, self.queue_warning.clone()]
             .map(|warning| warning.map_or_default(|text| text + "\n"));
-        [ignored_keys, self.busy_signals.format_notes(runs), queues]
+        Ok([ignored_keys, self.busy_signals.format_notes(runs, replications)?, queues])
     }
 }

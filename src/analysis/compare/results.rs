@@ -4,18 +4,20 @@ use crate::analysis::error::AnalysisError;
 use crate::analysis::experiment::design::Design;
 use crate::analysis::study_store::StoreError;
 use crate::analysis::study_store::breakdowns::BreakdownReader;
-use crate::analysis::study_store::journal::Journal;
-use crate::analysis::study_store::manifest::{self, StudyManifest};
+use crate::analysis::study_store::comparison::SavedComparison;
+use crate::analysis::study_store::manifest::Manifest;
 use crate::analysis::study_store::pooling::StoredFindings;
+use crate::analysis::study_store::study_runs::StudyRuns;
 use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::base::words::{capitalise, format_count};
+use crate::base::words::{by_count, capitalise, format_count};
 use crate::node::systems;
 use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::metrics;
 use crate::record::ranking::RankedStudy;
-use crate::record::revision::REVISION;
 use crate::record::study::{Finding, StudyPlan};
 use crate::record::study_context::StudyContext;
+#[cfg(feature = "cli")]
+use crate::report::page::study::StudyProvenance;
 use crate::report::screen::Summary;
 use crate::report::{comparison, json};
 use crate::scenario::Scenario;
@@ -23,72 +25,70 @@ use crate::scenario::Scenario;
 const EXACT_RESULTS: &str = "Chance plays no part in these runs, so their results are exact, but only for this very traffic.\n";
 
 pub(crate) struct StudyResults<'m> {
-    pub(crate) manifest: &'m StudyManifest,
+    pub(crate) manifest: &'m Manifest,
+    pub(crate) comparison: &'m SavedComparison,
     pub(crate) stored: StoredFindings,
     pub(super) findings: Vec<Finding>,
     partial: Vec<(FindingIndex, f64)>,
     /// The number of runs of each variation.
     pub(crate) replications: Vec<u32>,
     pub(crate) warnings: Vec<String>,
-    /// The model revision of the runs.
-    pub(crate) revision: u32,
 }
 
 impl<'m> StudyResults<'m> {
     pub(crate) fn new(
-        manifest: &'m StudyManifest,
+        manifest: &'m Manifest,
         stored: StoredFindings,
         replications: Vec<u32>,
-        revision: u32,
     ) -> Self {
+        let comparison = manifest.comparison().expect("the manifest is that of a comparison");
         let findings = stored.findings.all(DEFAULT_CONFIDENCE).collect();
-        let warnings = [manifest.warnings.clone(), stored.warnings()].concat();
+        let warnings = [comparison.warnings.clone(), stored.warnings()].concat();
         let partial = stored.partial_findings();
-        Self { manifest, stored, findings, partial, replications, warnings, revision }
+        Self { manifest, comparison, stored, findings, partial, replications, warnings }
     }
 
     /// Fails if the runs have nothing to compare.
     pub(crate) fn check_has_content(&self) -> Result<(), AnalysisError> {
         let mut names = self.stored.findings.plan().metrics.iter().map(|metric| &metric.name);
-        let is_default = !self.manifest.focus.targets.is_empty();
+        let is_default = !self.comparison.focus.targets.is_empty();
         let lacks_faxes = self.stored.mean_offered().into_iter().reduce(f64::max) == Some(0.0);
         if lacks_faxes && (is_default || names.all(|name| metrics::is_about_jobs(name))) {
             return Err(AnalysisError::vacuous(
                 "no run offered a fax, so there is nothing to compare; check the traffic, `length` and `warm-up`",
             ));
         }
-        // An older study does not list the metric that counts its runs without a recovery.
-        if self.findings.iter().all(|finding| finding.mean.is_none()) && self.revision == REVISION {
+        if self.findings.iter().all(|finding| finding.mean.is_none()) {
             return Err(AnalysisError::vacuous("these metrics have no value in any run"));
         }
         Ok(())
     }
 
-    pub(crate) fn rank(&self, journal: &mut Journal) -> Result<RankedStudy<'_>, StoreError> {
+    pub(crate) fn rank(&self, runs: &StudyRuns) -> Result<RankedStudy<'_>, StoreError> {
         let table = FindingsTable {
             plan: self.stored.findings.plan(),
             findings: &self.findings,
-            targets: &self.manifest.focus.targets,
-            limits: &self.manifest.focus.limits,
-            added: &self.manifest.focus.added,
+            targets: &self.comparison.focus.targets,
+            limits: &self.comparison.focus.limits,
+            added: &self.comparison.focus.added,
             partial: &self.partial,
         };
-        self.stored.rank(table, &self.manifest.focus, journal, &self.replications)
+        self.stored.rank(table, &self.comparison.focus, runs, &self.replications)
     }
 
     /// Like [`Self::rank`], with all that text and pages say besides. `design` is `None` if the scenarios cannot
     /// be loaded.
     pub(crate) fn rank_for_reports(
         &self,
-        journal: &mut Journal,
+        runs: &StudyRuns,
         design: Option<&Design>,
     ) -> Result<RankedStudy<'_>, StoreError> {
-        let mut study = self.rank(journal)?;
+        let mut study = self.rank(runs)?;
         let plan = study.table.plan;
         let mut context =
             StudyContext { offered: self.stored.mean_offered(), ..StudyContext::default() };
         context.files =
-            self.manifest.files().map(|(name, _)| (name.to_owned(), name.to_owned())).collect();
+            self.manifest.files.iter().map(|file| (file.name.clone(), file.name.clone())).collect();
         for policy in plan.policies() {
             context
                 .policy_summaries
@@ -106,7 +106,7 @@ impl<'m> StudyResults<'m> {
                 context.sole_outage = outages.remove(0);
             }
         }
-        let mut reader = BreakdownReader { plan, journal, replications: &self.replications };
+        let reader = BreakdownReader { plan, saved: runs, replications: &self.replications };
         reader.read_outages(&mut context)?;
         if study.x_axis.is_none()
             && let Some(ranking) = study.sole_ranking()
@@ -118,7 +118,12 @@ impl<'m> StudyResults<'m> {
     }
 
     pub(crate) fn to_json(&self, ranked: &RankedStudy<'_>) -> String {
-        json::study::render(self.revision, ranked, &self.manifest.file_changes, &self.warnings)
+        json::study::render(
+            self.manifest.revision,
+            ranked,
+            &self.comparison.file_changes,
+            &self.warnings,
+        )
     }
 
     pub(crate) fn to_text(&self, ranked: &RankedStudy<'_>) -> String {
@@ -129,11 +134,11 @@ impl<'m> StudyResults<'m> {
     pub(crate) fn summary(&self, ranked: &RankedStudy<'_>) -> Summary {
         let is_exact = !self.stored.findings.exact_variations.contains(&false);
         let plan = ranked.table.plan;
-        let runs = format!("means of {}", manifest::format_replications(plan, &self.replications));
+        let runs = format!("means of {}", format_replications(plan, &self.replications));
         let mut facts = Vec::from_iter(ranked.describe_run_size());
         facts.extend(plan.warm_up().map(|warm_up| format!("after a warm-up of {warm_up}")));
         facts.extend((!is_exact).then_some(runs));
-        let mut summary = ranked.summary(&self.manifest.file_changes);
+        let mut summary = ranked.summary(&self.comparison.file_changes);
         if let Some(table) = summary.tables.first_mut() {
             table.caption = capitalise(&facts.join(", "));
         }
@@ -141,15 +146,28 @@ impl<'m> StudyResults<'m> {
         summary
     }
 
+    /// Returns the origin of the study, as its page states it.
+    #[cfg(feature = "cli")]
+    pub(crate) fn provenance(&self) -> StudyProvenance {
+        let Manifest { command, files, revision, .. } = self.manifest;
+        StudyProvenance {
+            title: self.comparison.title.clone(),
+            scenario: files[0].name.clone(),
+            version: format!("{}, revision {revision} of the model", command.version),
+            blake3: command.blake3.clone().unwrap_or_default(),
+            made: format_replications(self.stored.findings.plan(), &self.replications),
+        }
+    }
+
     fn opening(&self, ranked: &RankedStudy<'_>) -> String {
         let (note, runs) = if self.stored.findings.exact_variations.contains(&false) {
-            ("", manifest::format_replications(ranked.table.plan, &self.replications))
+            ("", format_replications(ranked.table.plan, &self.replications))
         } else {
             (EXACT_RESULTS, "1 run".to_owned())
         };
-        comparison::headline(ranked, &self.manifest.file_changes)
+        comparison::headline(ranked, &self.comparison.file_changes)
             + note
-            + &describe_study(&self.manifest.title, ranked.table.plan, &runs)
+            + &describe_study(&self.comparison.title, ranked.table.plan, &runs)
     }
 }
 
@@ -168,4 +186,16 @@ fn describe_study(title: &str, plan: &StudyPlan, runs: &str) -> String {
     let warm_up =
         plan.warm_up().map_or_default(|warm_up| format!(", after a warm-up of {warm_up}"));
     format!("{title}{variations}, {policies}, {runs} each{warm_up}\n\n")
+}
+
+/// Formats the number of replications per variation, such as "10 to 22 replications".
+fn format_replications(plan: &StudyPlan, completed: &[u32]) -> String {
+    let min = completed.iter().copied().min().unwrap_or(0);
+    let max = completed.iter().copied().max().unwrap_or(0);
+    let count = if min == max { max.to_string() } else { format!("{min} to {max}") };
+    let noun = by_count(max, "replication", "replications");
+    match plan.batches {
+        1 => format!("{count} {noun}"),
+        batches => format!("{count} {noun} in {batches} batches"),
+    }
 }

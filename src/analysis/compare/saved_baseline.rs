@@ -1,13 +1,17 @@
 //! Reads the baseline of `compare --against` from the folder of another study, without changing that folder.
 
 use std::fmt::Display;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::experiment::design::{Design, WorkUnit};
 use crate::analysis::experiment::saved_version::{POLICY_CHOICE, SavedVersion, simulated_policies};
-use crate::analysis::study_store::journal::{Journal, JournalSource};
-use crate::analysis::study_store::manifest::StudyManifest;
+use crate::analysis::study_store::comparison::SavedComparison;
+use crate::analysis::study_store::log_files;
+use crate::analysis::study_store::manifest::{Manifest, SavedStudy};
+use crate::analysis::study_store::run_log::{RunLog, SharedLog};
+use crate::analysis::study_store::study_runs::StudyRuns;
+use crate::base::user_files::layout::real_path;
 use crate::record::revision::REVISION;
 use crate::record::study::StudyPlan;
 use crate::record::study_targets::StudyTarget;
@@ -16,9 +20,10 @@ const SAVE_AGAIN: &str = "save it again with the same scenario and options";
 
 pub(super) struct SavedBaseline {
     folder: PathBuf,
-    manifest: StudyManifest,
+    manifest: Manifest,
+    comparison: SavedComparison,
     plan: StudyPlan,
-    journal: Journal,
+    runs: StudyRuns,
 }
 
 fn refusal(folder: &Path, reason: impl Display) -> AnalysisError {
@@ -40,27 +45,28 @@ impl SavedBaseline {
                 "no such folder; save a baseline with `faxsim compare FILE --out DIR`",
             ));
         }
-        let manifest = StudyManifest::read(folder)?.ok_or_else(no_study)?;
-        if own_folder.is_some_and(|own| is_within(own, folder)) {
+        let manifest = match SavedStudy::read(folder)? {
+            SavedStudy::Current(manifest) => *manifest,
+            SavedStudy::None => return Err(no_study()),
+            SavedStudy::OtherRevision(_) => {
+                let reason = format_args!(
+                    "another revision of the model made these runs, and could alone cause a difference; save them with \
+                     revision {REVISION}"
+                );
+                return Err(refusal(folder, reason));
+            }
+        };
+        if own_folder.is_some_and(|own| real_path(own).starts_with(real_path(folder))) {
             return Err(refusal(
                 folder,
                 "this folder is only read; give --out or --report another one",
             ));
         }
-        if manifest.revision != Some(REVISION) {
-            let reason = format_args!(
-                "another revision of the model made these runs, and could alone cause a difference; save them with \
-                 revision {REVISION}"
-            );
-            return Err(refusal(folder, reason));
-        }
-        if manifest.sites.is_empty() {
-            return Err(no_study());
-        }
-        let plan = manifest.plan().ok_or_else(no_study)?;
-        let source = JournalSource { folder, default_metrics: &[], ignored: &[] };
-        let journal = Journal::read(source, &plan)?;
-        Ok(Self { folder: folder.to_owned(), manifest, plan, journal })
+        let comparison = manifest.comparison().ok_or_else(no_study)?.clone();
+        let plan = comparison.plan().ok_or_else(no_study)?;
+        let log = RunLog::read(REVISION, &log_files::list(folder)?)?;
+        let runs = StudyRuns::new(SharedLog::new(log), &comparison, &plan);
+        Ok(Self { folder: folder.to_owned(), manifest, comparison, plan, runs })
     }
 
     pub(super) fn policies(&self) -> Vec<String> {
@@ -69,12 +75,12 @@ impl SavedBaseline {
 
     /// Returns a warning if the code of the policies of `design` is the code that was saved.
     pub(super) fn sameness_warning(&self, design: &Design) -> Option<String> {
-        let is_same = self.journal.builds().iter().all(|build| build.is_current())
+        let is_same = self.runs.log.lock().builds().iter().all(|build| build.is_current())
             && self.manifest.has_current_nodes(&design.plan.policies());
-        let consequence = if self.manifest.differs_from(design) {
-            "so only a change of settings can make a difference"
-        } else {
+        let consequence = if self.manifest.content == design.content_hash() {
             "and from the same settings, so no difference is to be expected"
+        } else {
+            "so only a change of settings can make a difference"
         };
         is_same.then(|| {
             format!(
@@ -86,7 +92,7 @@ impl SavedBaseline {
 
     /// Returns the saved runs for each scenario of `design`, which has these `targets`.
     pub(super) fn versions(
-        &mut self,
+        &self,
         design: &Design,
         targets: &[StudyTarget],
     ) -> Result<Vec<SavedVersion>, AnalysisError> {
@@ -117,21 +123,19 @@ impl SavedBaseline {
 
     /// Returns the number of replications before the first that any variation lacks.
     fn complete_replications(&self) -> u32 {
+        // Exact runs stand for any number.
+        let most = self.comparison.replications.max(self.runs.log.lock().count() as u32);
         let variations = 0..self.plan.variations.len() as u32;
-        let mut count = 0;
-        while variations
-            .clone()
-            .all(|variation| self.journal.contains(WorkUnit { variation, replication: count + 1 }))
-        {
-            count += 1;
-        }
-        count
+        variations
+            .map(|variation| self.runs.finished_replications(variation, most))
+            .min()
+            .unwrap_or(0)
     }
 
     /// Returns the index of the saved site with this `hash`. Variations of a setting share their hash, so the `name`
     /// of the variation chooses among them.
     fn find_site(&self, hash: &str, name: &str) -> Option<usize> {
-        let sites = &self.manifest.sites;
+        let sites = &self.comparison.sites;
         let mut matches: Vec<_> = (0..sites.len()).filter(|&index| sites[index] == hash).collect();
         if matches.len() > 1 {
             let policy_suffix = format!(", {POLICY_CHOICE}");
@@ -160,31 +164,16 @@ impl SavedBaseline {
     }
 
     /// Reads the first `count` replications of the saved site at `index`.
-    fn read_version(&mut self, index: usize, count: u32) -> Result<SavedVersion, AnalysisError> {
+    fn read_version(&self, index: usize, count: u32) -> Result<SavedVersion, AnalysisError> {
         let policy_count = self.plan.policies.len();
         let first = WorkUnit { variation: (index / policy_count) as u32, replication: 1 };
-        let (metrics, _) = self.journal.full_outcome(first)?;
+        let metrics = self.runs.columns().to_vec();
         let names: Vec<_> = metrics.iter().cloned().map(Some).collect();
         let mut runs = Vec::new();
         for replication in 1..=count {
-            let rows = self.journal.named_values(WorkUnit { replication, ..first }, &names)?;
+            let rows = self.runs.named_values(WorkUnit { replication, ..first }, &names)?;
             runs.push(rows.into_iter().skip(index % policy_count).step_by(policy_count).collect());
         }
-        Ok(SavedVersion { metrics, runs, is_exact: self.journal.is_exact(first)? })
+        Ok(SavedVersion { metrics, runs, is_exact: self.runs.is_exact(first) })
     }
-}
-
-/// Returns whether `path`, which need not exist, is `folder` or lies in it.
-fn is_within(path: &Path, folder: &Path) -> bool {
-    // Folders that do not exist yet are created on the way, so a later `..` leads back out of them.
-    let mut resolved = std::env::current_dir().unwrap_or_default();
-    for component in path.components() {
-        if component == Component::ParentDir {
-            resolved.pop();
-        } else {
-            resolved.push(component);
-        }
-        resolved = resolved.canonicalize().unwrap_or(resolved);
-    }
-    folder.canonicalize().is_ok_and(|folder| resolved.starts_with(folder))
 }

@@ -73,7 +73,7 @@ impl BacklogSeries {
         std::mem::take(&mut self.peak)
     }
 
-    /// Returns the means, rounded to keep the journal short.
+    /// Returns the means, rounded to keep the saved runs short.
     pub(crate) fn finish(mut self) -> Vec<f64> {
         self.set(self.window.until, 0);
         self.means.iter().map(|mean| (mean * 100.0).round() / 100.0).collect()

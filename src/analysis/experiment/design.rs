@@ -10,15 +10,16 @@ use super::saved_version::{SavedVersion, pair_with_saved};
 use super::source::Source;
 use super::theory;
 use super::warm_up::{WarmUp, warm_up};
-use crate::base::ordering::CompactSet;
+use crate::base::ordering::{CompactSet, StableSort as _};
 use crate::migrate::words;
 use crate::record::Results;
 use crate::record::alternatives::Alternative;
 use crate::record::metrics::{MetricValue, better, percentile_level, weight_of};
 use crate::record::run_details::FirstRun;
 use crate::record::run_row::RunRow;
-use crate::record::study::{ExactValues, ReplicationValues, StudyMetric, StudyPlan, Variation};
+use crate::record::study::{ExactValues, StudyMetric, StudyPlan, Variation};
 use crate::record::study_targets::StudyTarget;
+use crate::record::window::WindowedMetric;
 use crate::scenario::canonical_metric_name;
 use crate::scenario::content_hash::{SimulatedSite, SiteWithoutProtocol, hash_of};
 use crate::scenario::fault_odds::FaultOdds;
@@ -30,11 +31,10 @@ use crate::simulation::{self, RunStopped};
 pub struct Design {
     /// The variations, policies and metrics to compare.
     pub(crate) plan: StudyPlan,
-    /// The names of all metrics that the runs produce, starting with those of the plan.
-    pub(crate) metric_names: Vec<String>,
-    /// How many entries at the start of `metric_names` were requested. These are the plan's
-    /// metrics, followed by any extra ones to report.
-    pub(crate) requested_count: usize,
+    /// The names of all values that the runs produce. Their order does not depend on the request.
+    pub(crate) columns: Vec<String>,
+    /// Those of the `columns` that the study reads. These are the plan's metrics, followed by any extra ones.
+    pub(crate) requested: Vec<String>,
     /// Indexed by variation, then by policy.
     scenarios: Vec<Vec<Scenario>>,
     /// After [`Self::measure_peak_hours`], those of each variation.
@@ -116,24 +116,17 @@ impl Design {
                 files.iter().map(|(name, file)| (*name, file.with_min_length(longest))).collect();
             return Self::of_files(&files, plan.variations, policies, baseline, metric_names);
         }
-        let (mut metrics, metric_names) = if scenarios.is_empty() {
+        let (mut metrics, columns) = if scenarios.is_empty() {
             Default::default()
         } else {
-            resolve_metrics(metrics, &samples)?
+            resolve_metrics(&metrics, &samples)?
         };
         for metric in &mut metrics {
             metric.exact = analytic_values(&metric.name, &scenarios);
         }
-        let requested_count = metrics.len();
+        let requested = metrics.iter().map(|metric| metric.name.clone()).collect();
         plan.metrics = metrics;
-        Ok(Self {
-            plan,
-            metric_names,
-            requested_count,
-            scenarios,
-            peak_hours: Vec::new(),
-            saved: Vec::new(),
-        })
+        Ok(Self { plan, columns, requested, scenarios, peak_hours: Vec::new(), saved: Vec::new() })
     }
 
     /// Requests `metrics` in addition to those of the plan. They are measured but not compared.
@@ -143,11 +136,8 @@ impl Design {
         metrics: impl IntoIterator<Item = &'m String>,
     ) {
         for metric in metrics {
-            let unrequested = &self.metric_names[self.requested_count..];
-            if let Some(index) = unrequested.iter().position(|name| name == metric) {
-                self.metric_names[self.requested_count..=self.requested_count + index]
-                    .rotate_right(1);
-                self.requested_count += 1;
+            if self.columns.contains(metric) && !self.requested.contains(metric) {
+                self.requested.push(metric.clone());
             }
         }
     }
@@ -159,7 +149,7 @@ impl Design {
             return;
         }
         let mut metrics: Vec<_> = targets.iter().map(|target| target.metric.as_str()).collect();
-        metrics.retain(|&metric| self.metric_names.iter().any(|name| name == metric));
+        metrics.retain(|&metric| self.columns.iter().any(|name| name == metric));
         self.peak_hours = vec![PeakHours::default(); self.scenarios.len()];
         for (hours, by_policy) in self.peak_hours.iter_mut().zip(&self.scenarios) {
             hours.add(&by_policy[0], &metrics);
@@ -168,8 +158,8 @@ impl Design {
             let counts = self.peak_hours.iter().map(|hours| hours.count(&target.metric));
             target.peak_hours = counts.max().unwrap_or(0);
             for column in target.peak_columns().into_iter().flatten() {
-                if !self.metric_names.contains(&column) {
-                    self.metric_names.push(column);
+                if !self.columns.contains(&column) {
+                    self.columns.push(column);
                 }
             }
         }
@@ -245,16 +235,56 @@ impl Design {
         self.scenarios.iter().flatten().collect()
     }
 
-    /// Returns a hash of all that the runs depend on, apart from their seeds.
+    /// Returns the runs that take the place of `alternative`, if it is a saved version.
+    fn saved_version(&self, alternative: Alternative) -> Option<&SavedVersion> {
+        if alternative.policy == 0 { self.saved.get(alternative.variation) } else { None }
+    }
+
+    fn alternatives(&self) -> impl Iterator<Item = Alternative> {
+        let policies = 0..self.plan.policies.len();
+        (0..self.scenarios.len()).flat_map(move |variation| {
+            policies.clone().map(move |policy| Alternative { variation, policy })
+        })
+    }
+
+    /// Returns a hash of all that the study simulates.
     pub(crate) fn content_hash(&self) -> String {
-        let mut site_hashes = Vec::new();
-        for variation in 0..self.plan.variations.len() {
-            for scenario in self.scenarios_of(variation) {
-                site_hashes.push(hash_of(&[&SimulatedSite(scenario)]));
-            }
+        hash_of(&[&self.content_hashes()])
+    }
+
+    /// Returns a hash of what is simulated for each of [`Self::all_scenarios`].
+    fn content_hashes(&self) -> Vec<String> {
+        let mut hashes = Vec::new();
+        for alternative in self.alternatives() {
+            let site = SimulatedSite(self.scenario(alternative.variation, alternative.policy));
+            hashes.push(hash_of(&[&site, &self.saved_version(alternative), &self.plan.batches]));
         }
-        site_hashes.extend(self.saved.iter().map(|version| hash_of(&[version])));
-        hash_of(&[&site_hashes, &self.plan.policies.len(), &self.plan.batches])
+        hashes
+    }
+
+    /// Returns the key of the runs of each of [`Self::all_scenarios`] that measure `columns`.
+    pub(crate) fn case_keys(&self, columns: &[String]) -> Vec<String> {
+        let columns_hash = hash_of(&[&columns]);
+        let mut keys = Vec::new();
+        for (variation, by_policy) in
+            self.content_hashes().chunks(self.plan.policies.len()).enumerate()
+        {
+            let (_, probes) = self.peak_probes(variation, columns);
+            keys.extend(
+                by_policy.iter().map(|content| hash_of(&[content, &columns_hash, &probes])),
+            );
+        }
+        keys
+    }
+
+    /// Returns the indices of those of `columns` that are peak hours of `variation`, and their probes.
+    fn peak_probes(
+        &self,
+        variation: usize,
+        columns: &[String],
+    ) -> (Vec<usize>, Vec<WindowedMetric>) {
+        let peak_hours = self.peak_hours.get(variation).cloned().unwrap_or_default();
+        peak_hours.into_probes(self.scenario(variation, 0), columns)
     }
 
     /// Returns a hash for each of [`Self::all_scenarios`], which every version of its protocol shares.
@@ -278,48 +308,50 @@ impl Design {
         unit: WorkUnit,
         should_continue: &mut dyn FnMut() -> bool,
     ) -> Result<Vec<Vec<Option<f64>>>, RunStopped> {
-        let metrics: Vec<_> = self.plan.metrics.iter().map(|metric| metric.name.clone()).collect();
-        let rows = self.run_with_metrics(&metrics, unit, should_continue)?;
-        Ok(rows.into_iter().map(|row| row.numbers).collect())
-    }
-
-    /// Like [`Self::run`], but returns the values of `metrics`.
-    pub(crate) fn run_with_metrics(
-        &self,
-        metrics: &[String],
-        unit: WorkUnit,
-        should_continue: &mut dyn FnMut() -> bool,
-    ) -> Result<ReplicationValues, RunStopped> {
-        let variation = unit.variation as usize;
-        let peak_hours = self.peak_hours.get(variation).cloned().unwrap_or_default();
-        let (peak_columns, probes) = peak_hours.into_probes(self.scenario(variation, 0), metrics);
-        let mut by_policy = Vec::from_iter(
-            self.saved.get(variation).map(|saved| saved.rows(unit.replication, metrics)),
-        );
-        for scenario in &self.scenarios_of(variation)[by_policy.len()..] {
-            let mut scenario = scenario.clone();
-            scenario.seed = unit.replication.into();
-            scenario.measure_also(metrics);
-            let mut rows = Vec::new();
-            if probes.is_empty() {
-                for results in self.run_batches(&scenario, should_continue)? {
-                    rows.push(metric_values(&results, metrics));
-                }
-            } else {
-                let (results, peak_values) =
-                    simulation::run_with_probes(&scenario, &probes, &mut |_| should_continue())?;
-                let row = rows.push_mut(metric_values(&results, metrics));
-                for (&column, value) in peak_columns.iter().zip(peak_values.cells()) {
-                    row.fill(column, value);
-                }
-            }
-            by_policy.push(rows);
+        let metrics = &self.requested[..self.plan.metrics.len()];
+        let mut by_policy = Vec::new();
+        for policy in 0..self.plan.policies.len() {
+            let alternative = Alternative { variation: unit.variation as usize, policy };
+            by_policy.push(self.run_alternative(
+                alternative,
+                unit.replication,
+                metrics,
+                should_continue,
+            )?);
         }
         let mut values = Vec::new();
         for batch in 0..self.plan.batches as usize {
-            values.extend(by_policy.iter_mut().map(|rows| mem::take(&mut rows[batch])));
+            values.extend(by_policy.iter_mut().map(|rows| mem::take(&mut rows[batch].numbers)));
         }
         Ok(values)
+    }
+
+    /// Makes one `replication` of `alternative`, and returns the values of `columns` in each batch.
+    pub(crate) fn run_alternative(
+        &self,
+        alternative: Alternative,
+        replication: u32,
+        columns: &[String],
+        should_continue: &mut dyn FnMut() -> bool,
+    ) -> Result<Vec<RunRow>, RunStopped> {
+        if let Some(saved) = self.saved_version(alternative) {
+            return Ok(saved.rows(replication, columns));
+        }
+        let mut scenario = self.scenario(alternative.variation, alternative.policy).clone();
+        scenario.seed = replication.into();
+        scenario.measure_also(columns);
+        let (peak_columns, probes) = self.peak_probes(alternative.variation, columns);
+        if probes.is_empty() {
+            let batches = self.run_batches(&scenario, should_continue)?;
+            return Ok(batches.iter().map(|results| metric_values(results, columns)).collect());
+        }
+        let (results, peak_values) =
+            simulation::run_with_probes(&scenario, &probes, &mut |_| should_continue())?;
+        let mut row = metric_values(&results, columns);
+        for (&column, value) in peak_columns.iter().zip(peak_values.cells()) {
+            row.fill(column, value);
+        }
+        Ok(vec![row])
     }
 
     /// Makes the first run of `alternative`. Returns its course, and the values of the plan's metrics.
@@ -344,7 +376,7 @@ impl Design {
                 .map(|(results, series)| (results, series, None))
         };
         let (results, series, history) = run?;
-        let values = metric_values(&results, &self.metric_names[..self.plan.metrics.len()]);
+        let values = metric_values(&results, &self.requested[..self.plan.metrics.len()]);
         let start = scenario.start.since_monday();
         let (backlog, fine_backlog) = backlogs;
         let backlog = backlog.finish();
@@ -373,7 +405,7 @@ impl Design {
 }
 
 impl Scenario {
-    /// Lets a run produce those of `metrics` that have a parameter, such as `within(10 min)`. A journal
+    /// Lets a run produce those of `metrics` that have a parameter, such as `within(10 min)`. A folder
     /// keeps the columns of the command that started it.
     pub(crate) fn measure_also(&mut self, metrics: &[String]) {
         let with_parameter = metrics.iter().filter(|name| name.ends_with(')'));
@@ -394,10 +426,10 @@ pub(super) fn run_scenario(
     Ok(simulation::try_run(scenario, &mut (), &mut |_| should_continue())?.results(scenario))
 }
 
-/// Looks up the metrics called `names`. Also returns the names of all available metrics, with
-/// `names` first. `scenarios` has one for each policy.
+/// Looks up the metrics called `names`. Also returns the names of all available metrics. `scenarios` has one for
+/// each policy.
 fn resolve_metrics(
-    names: Vec<String>,
+    names: &[String],
     scenarios: &[Scenario],
 ) -> Result<(Vec<StudyMetric>, Vec<String>), StudyError> {
     let mut values = Vec::new();
@@ -414,10 +446,11 @@ fn resolve_metrics(
         Ok(StudyMetric { name: name.clone(), unit, better: better(name), exact: None })
     };
     let study_metrics = names.iter().map(metric).collect::<Result<_, StudyError>>()?;
-    let mut all_names = names;
-    let mut listed: CompactSet<String> = all_names.iter().cloned().collect();
-    let available = values.into_iter().map(|value| value.name).chain(weights);
-    all_names.extend(available.filter(|name| listed.insert(name.clone())));
+    let mut listed = CompactSet::new();
+    let mut all_names: Vec<_> = values.into_iter().map(|value| value.name).chain(weights).collect();
+    all_names.retain(|name| listed.insert(name.clone()));
+    // The request decides the order of the metrics that have a parameter.
+    all_names.stable_sort_by_key(|name| name.ends_with(')').then(|| name.clone()));
     Ok((study_metrics, all_names))
 }
 

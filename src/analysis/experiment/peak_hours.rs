@@ -1,5 +1,5 @@
 //! The peak hours in which a study measures its targets. They are those of `plan`, and each variation has its
-//! own, so a journal's columns number them.
+//! own, so the columns of its runs number them.
 
 use super::target_windows::TargetWindows;
 use crate::base::ordering::CompactMap;
@@ -29,8 +29,8 @@ impl PeakHours {
         self.0.get(metric).map_or(0, Vec::len)
     }
 
-    /// Returns a probe for each of a journal's `columns` that is a peak hour of `scenario`, with the index of
-    /// that column. The journal may be that of an earlier command, with other targets.
+    /// Returns a probe for each of `columns` that is a peak hour of `scenario`, with the index of
+    /// that column. The columns may be those of an earlier command, with other targets.
     pub(super) fn into_probes(
         mut self,
         scenario: &Scenario,

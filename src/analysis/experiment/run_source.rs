@@ -1,6 +1,8 @@
 //! The interface through which an analysis gets its runs. Threads, files and progress bars are the
 //! caller's concern.
 
+use std::borrow::Cow;
+
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -40,7 +42,7 @@ pub(crate) trait KeyedRun: Sync {
     fn seed(&self) -> u64;
 
     /// Returns the site that is simulated, which tells whose code the output depends on.
-    fn scenario(&self) -> &Scenario;
+    fn scenario(&self) -> Cow<'_, Scenario>;
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped>;
 

@@ -1,24 +1,25 @@
-//! Opens the folder in which an analysis saves its runs, without harm to a user's files.
+//! The folder in which an analysis saves its runs. Opening it only reads and checks. Nothing changes until the first run
+//! is saved or the results are written, so a command that is refused leaves the folder as it was.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
-use tempfile::TempDir;
-
-use super::study::merge_hint;
-use super::{RunStore, lock};
 use crate::analysis::error::{AnalysisError, invalid};
+use crate::analysis::files::ComparedFile;
 use crate::analysis::study_store::StoreError;
-use crate::analysis::study_store::journal::{JournalSource, read_headers};
-use crate::analysis::study_store::manifest::{MANIFEST_FILE, StudyManifest};
-use crate::analysis::study_store::ownership::{self, Outputs};
-use crate::analysis::study_store::result_files::remove_if_present;
+use crate::analysis::study_store::log_files;
+use crate::analysis::study_store::manifest::{MANIFEST_FILE, Manifest, SavedStudy};
+use crate::analysis::study_store::originals::{Original, copy_text};
+use crate::analysis::study_store::output_folder::{EditedPage, OutputFolder, remove_if_present};
+use crate::analysis::study_store::outputs::Outputs;
 use crate::analysis::study_store::run_log::{self, RunLog};
 use crate::analysis::study_store::shard::Shard;
+use crate::analysis::study_store::staged_files::{EarlierFiles, StagedFiles};
+use crate::base::user_files::hashes;
 use crate::base::user_files::staging::is_read_only;
-use crate::migrate::folder::{is_flat, state_folder};
+use crate::migrate;
 use crate::record::revision::REVISION;
-use crate::scenario::LoadedScenario;
+use crate::report::format;
+use crate::report::origin::Origin;
 
 /// Where and how runs are saved. By default, they are not.
 #[derive(Clone, Default)]
@@ -31,238 +32,168 @@ pub(crate) struct Storage {
 }
 
 impl Storage {
-    /// Returns the folder, unless its runs are to be replaced.
-    fn reused_folder(&self) -> Option<&Path> {
-        if self.force { None } else { self.folder.as_deref() }
-    }
-
-    /// Returns whether the folder's copy of a single scenario has the standard name. An earlier release kept
-    /// the name of the original.
-    pub(crate) fn has_standard_copy(&self) -> bool {
-        self.folder.is_some() && !self.reused_folder().is_some_and(is_flat)
-    }
-
-    /// Returns the study whose runs would be used, if another model revision started it. [`StudyDir::new`]
-    /// reports a folder that cannot be read.
-    pub(crate) fn outdated_study(&self) -> Option<StudyManifest> {
-        let folder = self.reused_folder()?;
-        let has_runs = !read_headers(folder, &[]).ok()?.is_empty();
-        let manifest = StudyManifest::read(folder).ok()??;
-        (has_runs && manifest.revision != Some(REVISION)).then_some(manifest)
-    }
-
-    /// Returns the model revision of the study that would be used, with its folder, unless that revision is
-    /// the current one.
-    pub(crate) fn other_revision(&self) -> Option<(u32, &Path)> {
-        let folder = self.reused_folder()?;
-        let manifest = StudyManifest::read(folder).ok()??;
-        Some((manifest.other_revision(folder)?, folder))
-    }
-
-    /// Opens the log of runs in the folder, if there is one.
-    pub(crate) fn open_run_log(&self, store: &RunStore) -> Result<Option<RunLog>, AnalysisError> {
+    /// Returns the manifest of the study in the folder, if it is of the current model revision. Without `force`, fails
+    /// for a study of another one.
+    pub(crate) fn saved_manifest(&self) -> Result<Option<Manifest>, AnalysisError> {
         let Some(folder) = &self.folder else { return Ok(None) };
-        let _deferral = store.monitor.defer_exit();
-        fs::create_dir_all(folder).map_err(|error| StoreError::writing(folder, error))?;
-        if let Some(study) = StudyManifest::read(folder)? {
-            if !self.force {
-                return Err(holds_different_study(folder));
-            }
-            ownership::check_journals(folder)?;
-            ownership::check_manifest(folder, &study)?;
-            ownership::remove_study(folder, &study)?;
-            remove_if_present(&state_folder(folder).join(MANIFEST_FILE))?;
-            lock(&store.saved_runs).has_discarded = true;
+        match SavedStudy::read(folder)? {
+            SavedStudy::Current(manifest) => Ok(Some(*manifest)),
+            SavedStudy::OtherRevision(revision) if !self.force => Err(invalid(format_args!(
+                "{} has runs of model revision {revision}, and this faxsim has revision {REVISION}, which may give \
+                 other results; `{} {}` shows all that it holds, and --force starts again",
+                folder.display(),
+                format::command("merge"),
+                format::path_argument(folder),
+            ))),
+            SavedStudy::OtherRevision(_) | SavedStudy::None => Ok(None),
         }
-        ownership::check_run_log(folder)?;
-        if self.force
-            && (ownership::remove_flat_search(folder)?
-                || ownership::discard_unverified_runs(folder, None)?)
-        {
-            lock(&store.saved_runs).has_discarded = true;
-        }
-        let state = state_folder(folder);
-        fs::create_dir_all(&state).map_err(|error| StoreError::writing(&state, error))?;
-        Ok(Some(RunLog::read(&state.join(run_log::FILE))?))
     }
 }
 
-/// The directory that stores a study's runs.
-pub(crate) struct StudyDir {
+/// How a command's study relates to the one in its folder.
+enum Relation {
+    /// The folder has no study, or one whose runs are of no use.
+    New,
+    /// The saved study simulates the same, and has this manifest.
+    Resumes(Box<Manifest>),
+}
+
+pub(super) struct RunFolder {
     path: PathBuf,
-    /// Removes the directory, unless the user has named it.
-    temporary: Option<TempDir>,
-    /// The metric names to assume for journals that do not list their own.
-    default_metrics: Vec<String>,
-    /// The journals that a forced shard leaves to their own shards.
-    ignored_journals: Vec<PathBuf>,
-    pending_manifest: Option<Box<PendingManifest>>,
+    storage: Storage,
+    pub(super) manifest: Manifest,
+    /// The name and the text of each copy of a scenario that the command does not read itself.
+    copies: Vec<(String, String)>,
+    /// The files of runs that `--force` has left out, and that have not been removed yet.
+    discarded: Vec<PathBuf>,
+    /// Whether `--force` has left out any runs.
+    pub(super) has_discarded: bool,
 }
 
-/// The updated manifest of a study that has runs. Their check may still reject the command, and the old
-/// manifest must then stay in place. Writing the new one is therefore deferred.
-struct PendingManifest {
-    manifest: StudyManifest,
-    texts: Vec<String>,
-}
-
-impl StudyDir {
-    /// Returns the `folder` of the study that `manifest` describes, without changing it.
-    pub(crate) fn of_study(folder: &Path, manifest: &StudyManifest) -> Self {
-        Self {
-            path: folder.to_owned(),
-            temporary: None,
-            default_metrics: manifest.default_journal_metrics(),
-            ignored_journals: Vec::new(),
-            pending_manifest: None,
+impl RunFolder {
+    /// Checks the folder of `storage` for the study of `files` that `manifest` describes, and reads its runs. Returns
+    /// `None` without a folder.
+    pub(super) fn open(
+        storage: &Storage,
+        mut manifest: Manifest,
+        files: &[ComparedFile],
+    ) -> Result<Option<(Self, RunLog)>, AnalysisError> {
+        let Some(path) = storage.folder.clone() else { return Ok(None) };
+        let mut copies = Vec::new();
+        for (copy, file) in manifest.files.iter_mut().zip(files) {
+            let copy_path = path.join(&copy.name);
+            copy.original = Original::of(&file.loaded, &copy_path);
+            copies
+                .extend(copy_text(&file.loaded, &copy_path).map(|text| (copy.name.clone(), text)));
         }
+        let storage = storage.clone();
+        let mut folder =
+            Self { path, storage, manifest, copies, discarded: Vec::new(), has_discarded: false };
+        let output = OutputFolder::open(&folder.path)?;
+        let relation = folder.check(&output)?;
+        let mut used = Vec::new();
+        for file in log_files::list(&folder.path)? {
+            let is_resumed = matches!(relation, Relation::Resumes(_));
+            if !folder.storage.force || is_resumed && run_log::is_certain(&file)? {
+                used.push(file);
+            } else {
+                folder.discarded.push(file);
+            }
+        }
+        folder.has_discarded = !folder.discarded.is_empty()
+            || !migrate::folder::files_of_runs(&folder.path).is_empty();
+        let log = RunLog::read(REVISION, &used)?;
+        Ok(Some((folder, log)))
     }
 
-    pub(crate) fn path(&self) -> &Path {
+    pub(super) fn path(&self) -> &Path {
         &self.path
     }
 
-    /// Returns the folder, unless it is temporary.
-    pub(crate) fn folder(&self) -> Option<&Path> {
-        self.temporary.is_none().then(|| self.path())
+    /// Returns the file to which this process appends.
+    pub(super) fn own_file(&self) -> PathBuf {
+        log_files::path_of(&self.path, self.storage.shard.unwrap_or(Shard::ALL))
     }
 
-    pub(crate) fn journals(&self) -> JournalSource<'_> {
-        JournalSource {
-            folder: &self.path,
-            default_metrics: &self.default_metrics,
-            ignored: &self.ignored_journals,
-        }
-    }
-
-    /// Writes the pending manifest, if any. Call this once the command can no longer be rejected.
-    pub(crate) fn write_pending_manifest(&mut self) -> Result<(), AnalysisError> {
-        if let Some(pending) = self.pending_manifest.take() {
-            pending.manifest.write(&self.path, &pending.texts)?;
-        }
-        Ok(())
-    }
-
-    /// Records that the study has got more replications than it began with, so that `merge` uses them too.
-    pub(crate) fn record_replications(&self, replications: u32) -> Result<(), AnalysisError> {
-        let Some(folder) = self.folder().filter(|folder| !is_read_only(folder)) else {
-            return Ok(());
-        };
-        if let Some(mut manifest) = StudyManifest::read(folder)? {
-            manifest.replications = replications;
-            manifest.write(folder, &[])?;
-        }
-        Ok(())
-    }
-
-    /// Discards the runs for which faxsim cannot vouch, and returns whether there were any. A `shard` discards
-    /// only its own, because the others may be running.
-    fn discard_unverified(
-        &mut self,
-        manifest: &StudyManifest,
-        shard: Option<Shard>,
-    ) -> Result<bool, StoreError> {
-        let Some(shard) = shard else {
-            return ownership::discard_unverified_runs(&self.path, Some(manifest));
-        };
-        self.ignored_journals = ownership::unverified_journals(&self.path, manifest)?;
-        ownership::discard_own_journal(&self.path, shard, &mut self.ignored_journals)
-    }
-
-    /// Opens the folder, or else a temporary directory. The same study in the folder is resumed. With
-    /// `force`, it loses the runs of other builds and of nodes, and a study that is different or has
-    /// runs from another model revision is replaced.
-    pub(crate) fn new(
-        storage: &Storage,
-        mut manifest: StudyManifest,
-        scenarios: &[&LoadedScenario],
-        store: &RunStore,
-    ) -> Result<Self, AnalysisError> {
-        let Storage { outputs, force, .. } = *storage;
-        let Some(folder) = &storage.folder else {
-            let temporary = TempDir::with_prefix("faxsim-")
-                .map_err(|error| StoreError::writing(&std::env::temp_dir(), error))?;
-            store.monitor.remove_on_exit(temporary.path());
-            let state = state_folder(temporary.path());
-            fs::create_dir(&state).map_err(|error| StoreError::writing(&state, error))?;
-            let dir = Self::of_study(temporary.path(), &manifest);
-            return Ok(Self { temporary: Some(temporary), ..dir });
-        };
-        let _deferral = store.monitor.defer_exit();
-        fs::create_dir_all(folder).map_err(|error| StoreError::writing(folder, error))?;
-        manifest.place_in(folder, scenarios);
-        let existing = read_study(folder)?;
-        let (mut may_be_rejected, mut is_replaced) = (false, false);
-        if existing.is_none() && ownership::has_search(folder) {
-            if !force {
-                return Err(holds_different_study(folder));
+    /// Fails unless the command may write all its files.
+    fn check(&self, output: &OutputFolder) -> Result<Relation, AnalysisError> {
+        let saved = self.storage.saved_manifest()?;
+        // A finished study can be shown even from a read-only folder.
+        if saved.is_none() || !is_read_only(&self.path) {
+            self.storage.outputs.check(output, &self.path, &self.manifest)?;
+            for (name, text) in self.definition_files() {
+                output.check_text(&name, &text)?;
             }
-            is_replaced = true;
         }
-        if let Some(existing) = &existing {
-            ownership::check_journals(folder)?;
-            let headers = read_headers(folder, &existing.default_journal_metrics())?;
-            let has_other_revision = headers.iter().any(|header| header.revision != REVISION);
-            // `Ok` holds the merged manifest, and `Err` the difference that makes the studies
-            // incompatible.
-            match manifest.clone().resume_from(existing, folder, scenarios)? {
-                Ok(_) if force && has_other_revision => is_replaced = true,
-                Ok(merged) => (manifest, may_be_rejected) = (merged, !force && !headers.is_empty()),
-                Err(_) if force => is_replaced = true,
-                Err(difference) => {
-                    let hint = if has_other_revision { merge_hint(folder) } else { String::new() };
-                    let message = format_args!(
-                        "{} holds a study with {difference}; choose another folder, or replace it with --force{hint}",
-                        folder.display()
-                    );
-                    return Err(invalid(message));
+        let Some(saved) = saved else { return Ok(Relation::New) };
+        match self.manifest.difference_from(&saved) {
+            None => {
+                if let Some(shard) = self.storage.shard {
+                    log_files::check_shard_count(&self.path, shard)?;
                 }
+                Ok(Relation::Resumes(Box::new(saved)))
             }
+            Some(_) if self.storage.force => Ok(Relation::New),
+            Some(difference) => Err(invalid(format_args!(
+                "{} holds a study with {difference}; choose another folder, or replace it with --force",
+                self.path.display()
+            ))),
         }
-        // A finished study can be displayed even from a read-only folder.
-        let is_read_only_study = existing.is_some() && is_read_only(folder);
-        let mut dir = Self::of_study(folder, &manifest);
-        let texts = manifest.copies(scenarios);
-        let writes_manifest =
-            (is_replaced || existing.as_ref() != Some(&manifest)) && !is_read_only_study;
-        ownership::check_results(folder, &manifest, outputs)?;
-        if writes_manifest {
-            existing.iter().try_for_each(|existing| ownership::check_manifest(folder, existing))?;
-            ownership::check_scenario_copies(folder, existing.as_ref(), &manifest, &texts)?;
-        }
-        let mut has_discarded = is_replaced;
-        if is_replaced {
-            ownership::remove_study(folder, existing.as_ref().unwrap_or(&manifest))?;
-        } else if let Some(existing) = existing.as_ref().filter(|_| force) {
-            has_discarded = dir.discard_unverified(existing, storage.shard)?;
-        }
-        lock(&store.saved_runs).has_discarded |= has_discarded;
-        if writes_manifest {
-            if may_be_rejected {
-                dir.pending_manifest = Some(Box::new(PendingManifest { manifest, texts }));
-            } else {
-                manifest.write(folder, &texts)?;
+    }
+
+    /// Returns the names and the texts of the manifest and of the copies of the scenarios.
+    fn definition_files(&self) -> Vec<(String, String)> {
+        let manifest = (MANIFEST_FILE.to_owned(), self.manifest.to_json());
+        [&self.copies[..], &[manifest]].concat()
+    }
+
+    /// Makes the folder that of this study. It loses the runs that were left out, and the results of any other request.
+    pub(super) fn claim(&mut self) -> Result<Option<EditedPage>, AnalysisError> {
+        let output = OutputFolder::create_shared(&self.path)?;
+        // Another shard may have claimed the folder since it was opened.
+        let is_same_request = match self.check(&output)? {
+            Relation::New => {
+                if self.storage.force {
+                    self.discarded = log_files::list(&self.path)?;
+                }
+                false
             }
-        } else if !is_read_only_study {
-            manifest.restore_copies(folder, &texts)?;
+            Relation::Resumes(saved) => {
+                // The other shards may be running, so each removes only its own file.
+                let own_file = self.own_file();
+                self.discarded.retain(|file| self.storage.shard.is_none() || *file == own_file);
+                *saved == self.manifest && self.discarded.is_empty()
+            }
+        };
+        for file in self.discarded.drain(..) {
+            remove_if_present(&file)?;
         }
-        Ok(dir)
+        let earlier_runs = migrate::folder::files_of_runs(&self.path);
+        let edited_page = self.write_definition(&output, is_same_request)?;
+        for file in earlier_runs {
+            remove_if_present(&file)?;
+        }
+        Ok(edited_page)
     }
-}
 
-/// Reads the manifest in `folder`. Without one, fails if there are journals, which would be taken for runs.
-fn read_study(folder: &Path) -> Result<Option<StudyManifest>, StoreError> {
-    // A shard writes the manifest before its journal, so the journals must be listed first.
-    let journal = ownership::first_journal(folder)?;
-    match (StudyManifest::read(folder)?, journal) {
-        (None, Some(path)) => Err(StoreError::in_the_way(&path)),
-        (manifest, _) => Ok(manifest),
+    fn write_definition(
+        &self,
+        output: &OutputFolder,
+        is_same_request: bool,
+    ) -> Result<Option<EditedPage>, StoreError> {
+        let files = self.definition_files();
+        let earlier_files = if !is_same_request {
+            EarlierFiles::RemoveExcept(self.manifest.file_names())
+        } else if files.iter().all(|(name, text)| output.has_contents(name, &hashes::of_text(text)))
+        {
+            return Ok(None);
+        } else {
+            EarlierFiles::Keep
+        };
+        let mut staged = StagedFiles::new(&self.path, earlier_files)?;
+        for (name, text) in &files {
+            staged.write_bytes(name, text.as_bytes())?;
+        }
+        output.publish(&staged, Origin::default())
     }
-}
-
-fn holds_different_study(folder: &Path) -> AnalysisError {
-    invalid(format_args!(
-        "{} holds a different study; choose another folder, or replace it with --force",
-        folder.display()
-    ))
 }

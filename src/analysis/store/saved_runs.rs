@@ -15,38 +15,27 @@ use crate::node::systems;
 use crate::scenario::Scenario;
 
 /// The code that a run exercises. A sample has some runs of every subject.
-#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct RunSubject {
-    policies: Vec<&'static str>,
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct RunSubject {
+    policy: &'static str,
     /// The kinds of parts that fail.
     failures: BTreeSet<&'static str>,
-    /// The first of the policies that a node implements.
+    /// The policy, if a node implements it.
     node: Option<&'static str>,
-    /// The first of the policies that a user has compiled in.
+    /// The policy, if a user has compiled it in.
     custom_protocol: Option<&'static str>,
 }
 
 impl RunSubject {
-    /// Returns the subject of a run of each of `scenarios`.
-    pub(crate) fn of(scenarios: &[Scenario]) -> Self {
-        let mut subject = Self::default();
-        for scenario in scenarios {
-            let policy = scenario.configured_policy();
-            subject.policies.push(scenario.policy);
-            subject.failures.extend(scenario.active_faults().map(|fault| fault.part.noun()));
-            if policy.program().is_some() {
-                subject.node.get_or_insert(policy.name());
-            }
-            if systems::added().iter().any(|entry| entry.name() == policy.name()) {
-                subject.custom_protocol.get_or_insert(policy.name());
-            }
+    pub(super) fn of(scenario: &Scenario) -> Self {
+        let policy = scenario.configured_policy();
+        let is_custom = systems::added().iter().any(|entry| entry.name() == policy.name());
+        Self {
+            policy: scenario.policy,
+            failures: scenario.active_faults().map(|fault| fault.part.noun()).collect(),
+            node: policy.program().map(|_| policy.name()),
+            custom_protocol: is_custom.then(|| policy.name()),
         }
-        subject
-    }
-
-    /// Returns the number of runs, which is one for each policy.
-    pub(super) const fn run_count(&self) -> usize {
-        self.policies.len()
     }
 }
 

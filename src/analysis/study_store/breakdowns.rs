@@ -1,8 +1,8 @@
-//! Reads from a study's journal why faxes were undelivered, where their time went, what the outages did, and
+//! Reads from a study's saved runs why faxes were undelivered, where their time went, what the outages did, and
 //! whether a run collapsed.
 
 use super::StoreError;
-use super::journal::Journal;
+use super::study_runs::StudyRuns;
 use crate::analysis::experiment::design::WorkUnit;
 use crate::base::ordering::StableSort as _;
 use crate::record::alternatives::Alternative;
@@ -33,7 +33,7 @@ fn timed_faxes(direction: Direction) -> Option<String> {
     metrics::weight_of(&spent_metric(direction, Cause::Call))
 }
 
-/// Returns the values that a journal needs for [`BreakdownReader`].
+/// Returns the values that the runs need for [`BreakdownReader`].
 pub(crate) fn metric_names() -> Vec<String> {
     let losses = LOSS_SEGMENTS.iter().flat_map(|segment| segment.parts);
     let mut names: Vec<_> = losses.map(|&name| name.to_owned()).collect();
@@ -58,7 +58,7 @@ impl Runs {
         self.rows.iter().map(move |row| row[index?])
     }
 
-    /// Returns `None` if the journal lacks a count.
+    /// Returns `None` if the runs lack a count.
     fn losses(&self) -> Option<Vec<f64>> {
         let mut means = Vec::new();
         for segment in &LOSS_SEGMENTS {
@@ -106,7 +106,7 @@ impl Runs {
 
 pub(crate) struct BreakdownReader<'a> {
     pub(crate) plan: &'a StudyPlan,
-    pub(crate) journal: &'a mut Journal,
+    pub(crate) saved: &'a StudyRuns,
     /// By variation.
     pub(crate) replications: &'a [u32],
 }
@@ -114,7 +114,7 @@ pub(crate) struct BreakdownReader<'a> {
 impl BreakdownReader<'_> {
     /// Adds the breakdowns of `members` to `context`, and the worst collapse of any.
     pub(crate) fn read(
-        &mut self,
+        &self,
         members: &[Alternative],
         context: &mut StudyContext,
     ) -> Result<(), StoreError> {
@@ -139,14 +139,14 @@ impl BreakdownReader<'_> {
     }
 
     /// Adds to `context` the outages of all alternatives that have any.
-    pub(crate) fn read_outages(&mut self, context: &mut StudyContext) -> Result<(), StoreError> {
+    pub(crate) fn read_outages(&self, context: &mut StudyContext) -> Result<(), StoreError> {
         let names = OutageFigure::ALL.map(|figure| Some(figure.metric().to_owned()));
         let policy_count = self.plan.policies.len();
         for (variation, &count) in self.replications.iter().enumerate() {
             let mut by_policy: Vec<Vec<OutageValues>> = vec![Vec::new(); policy_count];
             for replication in 1..=count {
                 let unit = WorkUnit { variation: variation as u32, replication };
-                for (row, values) in self.journal.named_values(unit, &names)?.iter().enumerate() {
+                for (row, values) in self.saved.named_values(unit, &names)?.iter().enumerate() {
                     by_policy[row % policy_count].push(std::array::from_fn(|index| values[index]));
                 }
             }
@@ -158,13 +158,13 @@ impl BreakdownReader<'_> {
         Ok(())
     }
 
-    fn runs_of(&mut self, member: Alternative) -> Result<Runs, StoreError> {
+    fn runs_of(&self, member: Alternative) -> Result<Runs, StoreError> {
         let mut names: Vec<_> = metric_names().into_iter().map(Some).collect();
         names.extend([Some("delivered".to_owned()), metrics::weight_of(DELIVERED_SHARE)]);
         let mut rows = Vec::new();
         for replication in 1..=self.replications[member.variation] {
             let unit = WorkUnit { variation: member.variation as u32, replication };
-            let of_all_policies = self.journal.named_values(unit, &names)?;
+            let of_all_policies = self.saved.named_values(unit, &names)?;
             rows.extend(
                 of_all_policies.into_iter().skip(member.policy).step_by(self.plan.policies.len()),
             );

@@ -26,7 +26,7 @@ impl Build {
     }
 
     /// Reads what [`fmt::Display`] has written. Any other text gives an unknown build.
-    pub(super) fn parse(text: &str) -> Self {
+    pub(crate) fn parse(text: &str) -> Self {
         u64::from_str_radix(text, 16).map_or(Self::UNKNOWN, Self)
     }
 }

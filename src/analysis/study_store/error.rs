@@ -20,7 +20,7 @@ pub(crate) enum StoreError {
 }
 
 impl StoreError {
-    pub(super) fn reading(path: &Path, error: io::Error) -> Self {
+    pub(crate) fn reading(path: &Path, error: io::Error) -> Self {
         Self::Read { path: path.to_owned(), error }
     }
 
@@ -41,7 +41,7 @@ impl StoreError {
         ))
     }
 
-    pub(super) fn unusable(message: impl Display) -> Self {
+    pub(crate) fn unusable(message: impl Display) -> Self {
         Self::Unusable(message.to_string())
     }
 }

@@ -1,6 +1,6 @@
-//! Reads the load of each server from a study's journal, which holds every metric of every run.
+//! Reads the load of each server from a study's saved runs.
 
-use super::journal::Journal;
+use super::study_runs::StudyRuns;
 use crate::analysis::experiment::design::WorkUnit;
 use crate::record::alternatives::Alternative;
 use crate::record::load_balance::{AlternativeLoad, ServerLoad};
@@ -10,31 +10,35 @@ const CARRIED_SHARE: &str = ".carried_share";
 const SERVER_METRICS: [&str; 5] =
     [".lines_busy.share", ".sent", ".received", ".sent_for_peers", CARRIED_SHARE];
 
-/// Returns the names of the servers whose metrics `journal` has.
-pub(super) fn server_names(journal: &Journal) -> Vec<String> {
-    let recorded = journal.files().first().map_or(&[][..], |(_, header)| &header.metrics);
-    recorded.iter().filter_map(|name| name.strip_suffix(CARRIED_SHARE)).map(str::to_owned).collect()
+/// Returns the names of the servers whose metrics the `saved` runs have.
+pub(super) fn server_names(saved: &StudyRuns) -> Vec<String> {
+    saved
+        .columns()
+        .iter()
+        .filter_map(|name| name.strip_suffix(CARRIED_SHARE))
+        .map(str::to_owned)
+        .collect()
 }
 
-/// Returns the means in `variations`, or else in the first one, which is all that a stored journal may have.
-/// Returns `None` for a single server, and for a journal without their metrics.
+/// Returns the means in `variations`, or else in the first one, which is all that older runs may have.
+/// Returns `None` for a single server, and for runs without their metrics.
 pub(super) fn read(
     plan: &StudyPlan,
-    journal: &mut Journal,
+    saved: &StudyRuns,
     replications: &[u32],
     variations: &[usize],
 ) -> Option<Vec<AlternativeLoad>> {
-    let names = server_names(journal);
-    let mut means =
-        |variation: usize| mean_loads(journal, plan, &names, variation, replications[variation]);
-    let loads: Vec<_> = variations.iter().copied().filter_map(&mut means).flatten().collect();
+    let names = server_names(saved);
+    let means =
+        |variation: usize| mean_loads(saved, plan, &names, variation, replications[variation]);
+    let loads: Vec<_> = variations.iter().copied().filter_map(means).flatten().collect();
     let loads = if loads.is_empty() { means(0)? } else { loads };
     loads.iter().any(|load| load.servers.len() > 1).then_some(loads)
 }
 
 /// Returns `None` if the variation has servers besides `names`.
 fn mean_loads(
-    journal: &mut Journal,
+    saved: &StudyRuns,
     plan: &StudyPlan,
     names: &[String],
     variation: usize,
@@ -48,7 +52,7 @@ fn mean_loads(
     let runs = f64::from(replications) * f64::from(plan.batches);
     for replication in 1..=replications {
         let unit = WorkUnit { variation: variation as u32, replication };
-        let rows = journal.named_values(unit, &columns).ok()?;
+        let rows = saved.named_values(unit, &columns).ok()?;
         for (policy, row) in (0..plan.policies.len()).cycle().zip(rows) {
             let shares = by_server(&row).iter().filter_map(|[.., share]| *share);
             if shares.reduce(|sum, share| sum + share).is_some_and(|sum| sum < 1.0 - 1e-6) {

@@ -1,7 +1,7 @@
-//! Reads the percentiles of a study's delivery time from its journal.
+//! Reads the percentiles of a study's delivery time from its saved runs.
 
 use super::StoreError;
-use super::journal::Journal;
+use super::study_runs::StudyRuns;
 use crate::analysis::experiment::design::WorkUnit;
 use crate::base::statistics::interval::{DEFAULT_CONFIDENCE, mean_from_moments};
 use crate::base::statistics::moments::Moments;
@@ -14,10 +14,10 @@ use crate::record::run_details::{PERCENTILES, TimePercentiles};
 const MAX_WITH_PERCENTILES: usize = 3;
 
 /// Reads the other percentiles of the study's delivery time. Returns `None` unless the study has a few
-/// alternatives under one condition, and its journal has their values.
+/// alternatives under one condition, and its runs have their values.
 pub(super) fn read_percentiles(
     study: &RankedStudy<'_>,
-    journal: &mut Journal,
+    saved: &StudyRuns,
     replications: &[u32],
 ) -> Result<Option<TimePercentiles>, StoreError> {
     let plan = study.table.plan;
@@ -35,7 +35,7 @@ pub(super) fn read_percentiles(
         let mut runs = Vec::new();
         for replication in 1..=replications[member.variation] {
             let unit = WorkUnit { variation: member.variation as u32, replication };
-            let rows = journal.named_values(unit, &names)?;
+            let rows = saved.named_values(unit, &names)?;
             runs.extend(rows.into_iter().skip(member.policy).step_by(plan.policies.len()));
         }
         let mut estimates = Vec::new();
@@ -45,7 +45,7 @@ pub(super) fn read_percentiles(
             let estimate = if let Some(pooled) = pooled {
                 Some(pooled.at_confidence(DEFAULT_CONFIDENCE))
             } else {
-                // An older journal has no histograms.
+                // Older runs have no histograms.
                 let moments: Moments = runs.iter().filter_map(|run| run[column]).collect();
                 mean_from_moments(&moments, DEFAULT_CONFIDENCE)
             };

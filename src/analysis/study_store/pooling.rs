@@ -1,8 +1,8 @@
-//! Estimates the metrics of a study from its journal.
+//! Estimates the metrics of a study from its saved runs.
 
 use super::StoreError;
-use super::journal::Journal;
 use super::run_values::{RunColumns, RunValues};
+use super::study_runs::StudyRuns;
 use crate::analysis::experiment::design::WorkUnit;
 use crate::analysis::experiment::findings::Findings;
 use crate::base::ordering::CompactMap;
@@ -26,15 +26,15 @@ pub(crate) struct StoredFindings {
     coverage: CompactMap<FindingIndex, PooledSample>,
     runs: usize,
     runs_without_fault: usize,
-    /// The faxes of each run under the first policy, by variation. Older journals may lack them.
+    /// The faxes of each run under the first policy, by variation. Older runs may lack them.
     offered: Vec<Moments>,
 }
 
 impl StoredFindings {
-    pub(crate) fn new(plan: &StudyPlan, targets: &[StudyTarget], journal: &Journal) -> Self {
+    pub(crate) fn new(plan: &StudyPlan, targets: &[StudyTarget], saved: &StudyRuns) -> Self {
         Self {
             findings: Findings::new(plan.clone()),
-            columns: RunColumns::new(plan, targets, journal),
+            columns: RunColumns::new(plan, targets, saved),
             coverage: CompactMap::new(),
             runs: 0,
             runs_without_fault: 0,
@@ -42,20 +42,16 @@ impl StoredFindings {
         }
     }
 
-    /// Returns the values that a journal needs besides the metrics of `plan`.
+    /// Returns the values that the runs need besides the metrics of `plan`.
     pub(crate) fn further_metrics(plan: &StudyPlan, targets: &[StudyTarget]) -> Vec<String> {
         RunColumns::further_metrics(plan, targets)
     }
 
     /// Adds the next replications of some variations, in order.
-    pub(crate) fn add(
-        &mut self,
-        journal: &mut Journal,
-        units: &[WorkUnit],
-    ) -> Result<(), StoreError> {
+    pub(crate) fn add(&mut self, saved: &StudyRuns, units: &[WorkUnit]) -> Result<(), StoreError> {
         let mut replications = CompactMap::new();
         for &unit in units {
-            self.add_unit(journal, unit)?;
+            self.add_unit(saved, unit)?;
             replications.insert(unit.variation as usize, unit.replication);
         }
         let percentiles = self.columns.percentiles();
@@ -64,7 +60,7 @@ impl StoredFindings {
         }
         // A percentile needs all its runs at once, so only one variation is held in memory.
         for (variation, count) in replications {
-            let runs = self.read_variation(journal, variation, count)?;
+            let runs = self.read_variation(saved, variation, count)?;
             for &(metric, level) in &percentiles {
                 let mut by_policy = Vec::new();
                 for own in &runs {
@@ -80,7 +76,7 @@ impl StoredFindings {
     /// Returns the runs or batches of each policy in the first `replications` of `variation`.
     fn read_variation(
         &self,
-        journal: &mut Journal,
+        saved: &StudyRuns,
         variation: usize,
         replications: u32,
     ) -> Result<Vec<Vec<RunValues>>, StoreError> {
@@ -88,7 +84,7 @@ impl StoredFindings {
             self.findings.plan().policies.iter().map(|_| Vec::new()).collect();
         for replication in 1..=replications {
             let unit = WorkUnit { variation: variation as u32, replication };
-            let runs = self.columns.read(journal, unit)?;
+            let runs = self.columns.read(saved, unit)?;
             for (policy, run) in (0..by_policy.len()).cycle().zip(runs) {
                 by_policy[policy].push(run);
             }
@@ -96,10 +92,10 @@ impl StoredFindings {
         Ok(by_policy)
     }
 
-    fn add_unit(&mut self, journal: &mut Journal, unit: WorkUnit) -> Result<(), StoreError> {
+    fn add_unit(&mut self, saved: &StudyRuns, unit: WorkUnit) -> Result<(), StoreError> {
         let plan = self.findings.plan();
         let variation = unit.variation as usize;
-        let runs = self.columns.read(journal, unit)?;
+        let runs = self.columns.read(saved, unit)?;
         // Only the last batch of each policy has seen the whole run.
         for run in runs.iter().rev().take(plan.policies.len()) {
             self.runs += 1;
@@ -121,7 +117,7 @@ impl StoredFindings {
                 }
             }
         }
-        self.findings.exact_variations[variation] = plan.batches == 1 && runs[0].is_exact;
+        self.findings.exact_variations[variation] = plan.batches == 1 && saved.is_exact(unit);
         self.findings.add_weighted(variation, &values, &weights);
         Ok(())
     }
@@ -152,22 +148,20 @@ impl StoredFindings {
         &self,
         table: FindingsTable<'a>,
         focus: &Focus,
-        journal: &mut Journal,
+        saved: &StudyRuns,
         replications: &[u32],
     ) -> Result<RankedStudy<'a>, StoreError> {
         let mut failure = None;
         let study = RankedStudy::new(table, focus, &mut |members| {
-            self.read_runs(journal, members, replications)
-                .map_err(|error| failure = Some(error))
-                .ok()
+            self.read_runs(saved, members, replications).map_err(|error| failure = Some(error)).ok()
         });
         failure.map_or(Ok(study), Err)
     }
 
-    /// Returns the runs of each of `members`, and reads each line of the journal at most once for them.
+    /// Returns the runs of each of `members`, and reads each saved run at most once for them.
     fn read_runs(
         &self,
-        journal: &mut Journal,
+        saved: &StudyRuns,
         members: &[Alternative],
         replications: &[u32],
     ) -> Result<Vec<AlternativeRuns>, StoreError> {
@@ -175,7 +169,7 @@ impl StoredFindings {
         for neighbours in members.chunk_by(|first, second| first.variation == second.variation) {
             let variation = neighbours[0].variation;
             let is_exact = self.findings.exact_variations[variation];
-            let runs = self.read_variation(journal, variation, replications[variation])?;
+            let runs = self.read_variation(saved, variation, replications[variation])?;
             for member in neighbours {
                 all_series.push(AlternativeRuns {
                     is_exact,

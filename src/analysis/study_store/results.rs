@@ -4,8 +4,8 @@
 use std::io;
 
 use super::StoreError;
-use super::journal::Journal;
-use super::result_files::ResultFiles;
+use super::staged_files::StagedFiles;
+use super::study_runs::StudyRuns;
 use super::{load_balance, percentiles};
 use crate::analysis::experiment::design::{Design, WorkUnit};
 use crate::base::user_files::layout::chart_file;
@@ -25,37 +25,37 @@ use crate::report::page::{FILE, study as page};
 use crate::report::shown::shown_members;
 use crate::report::study_csv::{self, RunTable};
 
-/// Stages the result tables and the `summary` in JSON. `journal` holds the values of the finished runs, and
+/// Stages the result tables and the `summary` in JSON. `saved` has the finished runs, and
 /// `replications` the number of replications of each variation.
 pub(crate) fn stage_tables(
-    files: &mut ResultFiles<'_>,
+    files: &mut StagedFiles,
     study: &RankedStudy<'_>,
-    journal: &mut Journal,
+    saved: &StudyRuns,
     replications: &[u32],
     summary: &str,
 ) -> Result<(), StoreError> {
     let plan = study.table.plan;
-    let servers = load_balance::server_names(journal);
-    files.stage(RUNS_FILE, &mut |out| {
-        write_runs(RunTable::of_metrics(plan, out)?, journal, replications)
+    let servers = load_balance::server_names(saved);
+    files.write(RUNS_FILE, &mut |out| {
+        write_runs(RunTable::of_metrics(plan, out)?, saved, replications)
     })?;
-    files.stage(SERVERS_FILE, &mut |out| {
-        write_runs(RunTable::of_servers(plan, &servers, out)?, journal, replications)
+    files.write(SERVERS_FILE, &mut |out| {
+        write_runs(RunTable::of_servers(plan, &servers, out)?, saved, replications)
     })?;
-    files.stage(SUMMARY_FILE, &mut |out| study_csv::summary(study, out))?;
-    files.stage_bytes(SUMMARY_JSON_FILE, summary.as_bytes())
+    files.write(SUMMARY_FILE, &mut |out| study_csv::summary(study, out))?;
+    files.write_bytes(SUMMARY_JSON_FILE, summary.as_bytes())
 }
 
 fn write_runs(
     mut table: RunTable<'_, impl io::Write>,
-    journal: &mut Journal,
+    saved: &StudyRuns,
     replications: &[u32],
 ) -> csv::Result<()> {
     let metrics: Vec<_> = table.metrics().into_iter().map(Some).collect();
     for (variation, &count) in replications.iter().enumerate() {
         for replication in 1..=count {
             let unit = WorkUnit { variation: variation as u32, replication };
-            let values = journal.named_values(unit, &metrics);
+            let values = saved.named_values(unit, &metrics);
             let values = values.map_err(io::Error::other)?;
             table.write(variation, replication, &values)?;
         }
@@ -96,7 +96,7 @@ fn shown_variations(study: &RankedStudy<'_>) -> Vec<usize> {
 /// Reads the data for the charts that need more than the study's findings.
 fn read_details(
     study: &RankedStudy<'_>,
-    journal: &mut Journal,
+    saved: &StudyRuns,
     replications: &[u32],
 ) -> Result<RunDetails, StoreError> {
     let plan = study.table.plan;
@@ -105,8 +105,10 @@ fn read_details(
     for &member in &members {
         let mut runs = Vec::new();
         for replication in 1..=replications[member.variation].min(MAX_RUNS_SHOWN) {
-            let rows =
-                journal.outcome(WorkUnit { variation: member.variation as u32, replication })?;
+            let rows = saved.metric_values(
+                WorkUnit { variation: member.variation as u32, replication },
+                plan,
+            )?;
             let own = rows.into_iter().skip(member.policy).step_by(plan.policies.len());
             runs.extend(own.map(|row| row.numbers));
         }
@@ -117,9 +119,8 @@ fn read_details(
     } else {
         shown_variations(study)
     };
-    details.loads =
-        load_balance::read(plan, journal, replications, &variations).unwrap_or_default();
-    details.percentiles = percentiles::read_percentiles(study, journal, replications)?;
+    details.loads = load_balance::read(plan, saved, replications, &variations).unwrap_or_default();
+    details.percentiles = percentiles::read_percentiles(study, saved, replications)?;
     // The chart would only show noise for less than a fax in twenty runs.
     details.has_losses = study.context.losses.values().flatten().any(|&faxes| faxes >= 0.05);
     details.has_times = study.context.times.is_some();
@@ -129,20 +130,20 @@ fn read_details(
 /// Stages the HTML report and its charts.
 /// `stage_conversion` is called with the name, without an extension, and the SVG text of each chart.
 pub(crate) fn stage_report<E: From<StoreError>>(
-    files: &mut ResultFiles<'_>,
+    files: &mut StagedFiles,
     study: &RankedStudy<'_>,
-    (journal, replications): (&mut Journal, &[u32]),
+    (saved, replications): (&StudyRuns, &[u32]),
     context: &ReportContext<'_>,
     size: Size,
-    stage_conversion: impl Fn(&mut ResultFiles<'_>, &str, &str) -> Result<(), E>,
+    stage_conversion: impl Fn(&mut StagedFiles, &str, &str) -> Result<(), E>,
 ) -> Result<(), E> {
-    let mut details = read_details(study, journal, replications)?;
+    let mut details = read_details(study, saved, replications)?;
     details.first_runs.clone_from(&context.first_runs);
     if !details.first_runs.is_empty() {
         let plan = study.table.plan;
         files
-            .stage(TIMELINE_FILE, &mut |out| study_csv::timeline(plan, &details.first_runs, out))?;
-        files.stage(OUTAGES_FILE, &mut |out| study_csv::outages(plan, &details.first_runs, out))?;
+            .write(TIMELINE_FILE, &mut |out| study_csv::timeline(plan, &details.first_runs, out))?;
+        files.write(OUTAGES_FILE, &mut |out| study_csv::outages(plan, &details.first_runs, out))?;
     }
     let mut sites = Vec::new();
     if let Some(design) = context.design {
@@ -158,7 +159,7 @@ pub(crate) fn stage_report<E: From<StoreError>>(
     if let Some(picture) = charts.outage_picture() {
         let svg = picture.draw(None).to_svg();
         stage_conversion(files, OUTAGE_CHART, &palette::with_light_colours(&svg))?;
-        files.stage_bytes(&chart_file(OUTAGE_CHART), svg.as_bytes())?;
+        files.write_bytes(&chart_file(OUTAGE_CHART), svg.as_bytes())?;
     }
     let page = page::StudyPage {
         study,
@@ -171,10 +172,10 @@ pub(crate) fn stage_report<E: From<StoreError>>(
     };
     for figure in &figures {
         stage_conversion(files, &figure.name, &figure.svg)?;
-        files.stage_bytes(&chart_file(&figure.name), figure.svg.as_bytes())?;
+        files.write_bytes(&chart_file(&figure.name), figure.svg.as_bytes())?;
     }
     if let Some((name, svg)) = sites.last().map(|(_, diagram)| diagram.file()) {
-        files.stage_bytes(&name, svg.as_bytes())?;
+        files.write_bytes(&name, svg.as_bytes())?;
     }
-    Ok(files.stage_bytes(FILE, page.render().as_bytes())?)
+    Ok(files.write_bytes(FILE, page.render().as_bytes())?)
 }

@@ -1,13 +1,14 @@
-//! The finished runs of a search that chooses them as it goes. Each line of the file has one run,
-//! under a hash of all that its result depends on, so searches can share a folder. After a space, that
-//! key names the build that made the run, and then says if a node took part. Only an index stays in memory.
+//! The one cache of runs. A run is found by the model revision, the key of its case and its seed. The key of a case is a
+//! hash of the scenario's content and of all that is measured.
+//!
+//! Each run is a line `["REVISION-CASE-SEED BUILD", VALUES]` in one of the folder's [files](super::log_files). A run that
+//! no seed changes has `exact` as its seed, and `node` follows the build if a node took part. Only an index stays in memory.
 
 use std::collections::BTreeMap;
-use std::fs::{File, OpenOptions};
-use std::io::{
-    self, BufRead as _, BufReader, BufWriter, ErrorKind, Read as _, Seek as _, SeekFrom, Write as _,
-};
+use std::fs::File;
+use std::io::{self, BufRead as _, BufReader, Read, Seek, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use serde::Serialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
@@ -15,29 +16,25 @@ use tempfile::SpooledTempFile;
 
 use super::StoreError;
 use super::builds::Build;
-use crate::base::user_files::{Signature, staging};
-use crate::migrate;
-use crate::record::revision::REVISION;
+use super::log_files::LogWriter;
+use crate::analysis::experiment::run_source::Measured;
+use crate::base::ordering::CompactSet;
 
-pub(crate) const FILE: &str = "plan-runs.jsonl";
-/// The runs behind the proposal and the year of a failure analysis.
-pub(crate) const DESIGN_FILE: &str = "design-runs.jsonl";
-/// The start of the line that precedes the runs of each model revision.
-const HEADER: &str = r#"{"program":"faxsim","format":"plan runs 1""#;
-/// Follows the build of a run in which a node took part.
 const NODE_MARK: &str = "node";
 /// Beyond this many bytes, unsaved runs move from memory to a temporary file.
-const MAX_MEMORY: usize = 1 << 16;
+const MAX_MEMORY: usize = 1 << 20;
 
-pub(super) const SIGNATURE: Signature = Signature::Log(|line| line.starts_with(HEADER));
-
+/// The place of a run.
 #[derive(Clone, Copy)]
-struct LinePosition {
+struct Line {
+    /// The index of its file, or `None` if it is not saved.
+    file: Option<u32>,
+    number: u32,
     offset: u64,
     length: u32,
-    is_saved: bool,
-    /// The build of a run that was read from the file, until [`RunLog::first_use`] has returned it.
-    unused: Option<Build>,
+    build: Build,
+    /// Whether an earlier command has saved it, and [`RunLog::first_use`] has not yet returned it.
+    is_unused: bool,
 }
 
 /// The text before the values of a run.
@@ -48,46 +45,42 @@ struct Label<'l> {
 }
 
 impl<'l> Label<'l> {
-    fn of_line(line: &'l str) -> Option<Self> {
-        let mut words = line.split('"').nth(1)?.split(' ');
-        Some(Self {
+    /// Returns the label of `line`, and the text after it.
+    fn split(line: &'l str) -> Option<(Self, &'l str)> {
+        let (label, values) = line.strip_prefix("[\"")?.split_once("\",")?;
+        let mut words = label.split(' ');
+        let label = Self {
             key: words.next()?,
-            build: words.next().map_or(Build::UNKNOWN, Build::parse),
+            build: Build::parse(words.next()?),
             has_node: words.next() == Some(NODE_MARK),
-        })
+        };
+        Some((label, values.trim_end().strip_suffix(']')?))
+    }
+}
+
+/// A log that the threads of an analysis and the readers of its results share.
+#[derive(Clone)]
+pub(crate) struct SharedLog(Arc<Mutex<RunLog>>);
+
+impl SharedLog {
+    pub(crate) fn new(log: RunLog) -> Self {
+        Self(Arc::new(Mutex::new(log)))
+    }
+
+    pub(crate) fn lock(&self) -> MutexGuard<'_, RunLog> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 pub(crate) struct RunLog {
-    pub(crate) path: Option<PathBuf>,
-    /// If this is set, or without a path, new runs last only as long as the log.
-    pub(crate) is_read_only: bool,
-    /// The model revision of the file's last runs.
-    pub(crate) revision: Option<u32>,
-    lines: BTreeMap<[u8; 16], LinePosition>,
-    saved: Option<File>,
-    /// The text that must precede the first new run: the end of an incomplete line, and the header.
-    /// Until that run, the file is only read.
-    prefix: Option<String>,
+    revision: u32,
+    paths: Vec<PathBuf>,
+    lines: BTreeMap<[u8; 16], Line>,
+    /// The file that was read last, with its index. A study may have more shards than a process may have open files.
+    reader: Option<(u32, File)>,
+    /// The file that gets new runs, with its index. Without one, they last only as long as the log.
+    writer: Option<(u32, LogWriter)>,
     unsaved: SpooledTempFile,
-}
-
-impl Default for RunLog {
-    fn default() -> Self {
-        Self {
-            path: None,
-            is_read_only: false,
-            revision: None,
-            lines: BTreeMap::new(),
-            saved: None,
-            prefix: None,
-            unsaved: SpooledTempFile::new(MAX_MEMORY),
-        }
-    }
-}
-
-fn header_line() -> String {
-    format!("{HEADER},\"revision\":{REVISION}}}\n")
 }
 
 fn index_key(key: &str) -> [u8; 16] {
@@ -95,145 +88,233 @@ fn index_key(key: &str) -> [u8; 16] {
 }
 
 impl RunLog {
-    /// Reads the runs at `path`. A line that was cut short is skipped, and its run repeated.
-    pub(crate) fn read(path: &Path) -> Result<Self, StoreError> {
-        let mut log = Self { path: Some(path.to_owned()), ..Self::default() };
-        match File::open(path) {
-            Ok(file) => log.index(file, path)?,
-            Err(error) if error.kind() == ErrorKind::NotFound => {}
-            Err(error) => return Err(StoreError::reading(path, error)),
+    /// Returns an empty log for the runs of a model `revision`.
+    pub(crate) fn new(revision: u32) -> Self {
+        Self {
+            revision,
+            paths: Vec::new(),
+            lines: BTreeMap::new(),
+            reader: None,
+            writer: None,
+            unsaved: SpooledTempFile::new(MAX_MEMORY),
         }
-        let prefix = log.prefix.get_or_insert_default();
-        if log.revision != Some(REVISION) {
-            prefix.push_str(&header_line());
+    }
+
+    /// Reads the files at `paths`. An incomplete last line is skipped, so its run is repeated. Fails if a run appears
+    /// twice with different results.
+    pub(crate) fn read(revision: u32, paths: &[PathBuf]) -> Result<Self, StoreError> {
+        let mut log = Self { paths: paths.to_vec(), ..Self::new(revision) };
+        for (file, path) in (0..).zip(paths) {
+            for_each_line(path, &mut |text, line| {
+                log.index(text, Line { file: Some(file), ..line })
+            })?;
         }
         Ok(log)
     }
 
-    fn index(&mut self, file: File, path: &Path) -> Result<(), StoreError> {
-        let (mut reader, mut bytes, mut offset) = (BufReader::new(file), Vec::new(), 0);
-        while reader
-            .read_until(b'\n', &mut bytes)
-            .map_err(|error| StoreError::reading(path, error))?
-            > 0
-        {
-            let line = String::from_utf8_lossy(&bytes);
-            if let Some(rest) = line.strip_prefix(HEADER) {
-                let stated = rest.trim_matches(|ch: char| !ch.is_ascii_digit()).parse().ok();
-                self.revision = Some(migrate::journal::run_log_revision(stated));
-            } else if offset == 0 {
-                return Err(StoreError::unusable(format_args!(
-                    "{} was not written by this faxsim; choose another folder",
-                    path.display()
-                )));
-            } else if let Some(Label { key, build, .. }) = Label::of_line(&line) {
-                let length = bytes.len() as u32;
-                self.lines.insert(
-                    index_key(key),
-                    LinePosition { offset, length, is_saved: true, unused: Some(build) },
-                );
-            }
-            self.prefix = (!line.ends_with('\n')).then(|| "\n".to_owned());
-            offset += bytes.len() as u64;
-            bytes.clear();
+    fn index(&mut self, text: &str, line: Line) -> Result<(), StoreError> {
+        let (label, values) = Label::split(text).ok_or_else(|| self.invalid_line_error(line))?;
+        let key = index_key(label.key);
+        let Some(&earlier) = self.lines.get(&key) else {
+            self.lines.insert(key, Line { build: label.build, ..line });
+            return Ok(());
+        };
+        if Label::split(&self.text_of(earlier)?).is_some_and(|(_, earlier)| earlier == values) {
+            return Ok(());
         }
-        self.saved = Some(reader.into_inner());
+        Err(StoreError::unusable(format_args!(
+            "{} and {} have different results for the same run; delete the one that is wrong",
+            self.place_of(line),
+            self.place_of(earlier),
+        )))
+    }
+
+    /// Saves all further runs in the file at `path`.
+    pub(crate) fn append_to(&mut self, path: &Path) -> Result<(), StoreError> {
+        let writer = LogWriter::open(path)?;
+        self.writer = Some((self.paths.len() as u32, writer));
+        self.paths.push(path.to_owned());
         Ok(())
+    }
+
+    pub(crate) const fn is_appending(&self) -> bool {
+        self.writer.is_some()
     }
 
     pub(crate) fn count(&self) -> usize {
         self.lines.len()
     }
 
-    pub(crate) fn contains(&self, key: &str) -> bool {
-        self.lines.contains_key(&index_key(key))
+    /// Returns the builds that have made the runs.
+    pub(crate) fn builds(&self) -> CompactSet<Build> {
+        self.lines.values().map(|line| line.build).collect()
     }
 
-    pub(crate) fn get<T: DeserializeOwned>(&mut self, key: &str) -> Option<T> {
-        let LinePosition { offset, length, is_saved, .. } = *self.lines.get(&index_key(key))?;
-        let (mut line, start) = (vec![0; length as usize], SeekFrom::Start(offset));
-        match self.saved.as_mut().filter(|_| is_saved) {
-            Some(file) => file.seek(start).and_then(|_| file.read_exact(&mut line)).ok()?,
-            None => {
-                self.unsaved.seek(start).and_then(|_| self.unsaved.read_exact(&mut line)).ok()?;
-            }
+    /// A run without a `seed` is exact.
+    fn key(&self, case: &str, seed: Option<u64>) -> String {
+        match seed {
+            Some(seed) => format!("{}-{case}-{seed}", self.revision),
+            None => format!("{}-{case}-exact", self.revision),
         }
-        serde_json::from_slice::<(IgnoredAny, T)>(&line).ok().map(|(_, run)| run)
     }
 
-    /// Returns the build of a run that an earlier command has saved, but only once.
-    pub(crate) fn first_use(&mut self, key: &str) -> Option<Build> {
-        self.lines.get_mut(&index_key(key))?.unused.take()
+    /// Returns the index key of a run that the log has.
+    fn locate(&self, case: &str, seed: u64) -> Option<Measured<[u8; 16]>> {
+        [Some(seed), None].into_iter().find_map(|seed| {
+            let key = index_key(&self.key(case, seed));
+            self.lines
+                .contains_key(&key)
+                .then_some(Measured { value: key, is_exact: seed.is_none() })
+        })
     }
 
-    /// Returns the file to which new runs are appended.
-    pub(crate) fn writable_path(&self) -> Option<&Path> {
-        if self.is_read_only { None } else { self.path.as_deref() }
+    pub(crate) fn contains(&self, case: &str, seed: u64) -> bool {
+        self.locate(case, seed).is_some()
+    }
+
+    pub(crate) fn is_exact(&self, case: &str, seed: u64) -> bool {
+        self.locate(case, seed).is_some_and(|run| run.is_exact)
+    }
+
+    /// Returns a run that the log [contains](Self::contains).
+    pub(crate) fn get<T: DeserializeOwned>(
+        &mut self,
+        case: &str,
+        seed: u64,
+    ) -> Result<Measured<T>, StoreError> {
+        self.convert(case, seed, Some)
+    }
+
+    /// Like [`Self::get`], but passes the values through `convert`, which returns `None` for invalid ones.
+    pub(crate) fn convert<T: DeserializeOwned, U>(
+        &mut self,
+        case: &str,
+        seed: u64,
+        convert: impl FnOnce(T) -> Option<U>,
+    ) -> Result<Measured<U>, StoreError> {
+        let key = self.locate(case, seed).expect("the log contains the run");
+        let line = self.lines[&key.value];
+        let parsed = serde_json::from_str::<(IgnoredAny, T)>(&self.text_of(line)?);
+        let value = parsed.ok().and_then(|(_, values)| convert(values));
+        Ok(Measured {
+            value: value.ok_or_else(|| self.invalid_line_error(line))?,
+            is_exact: key.is_exact,
+        })
+    }
+
+    /// Returns the build and the file of a run that an earlier command has saved, but only once.
+    pub(crate) fn first_use(&mut self, case: &str, seed: u64) -> Option<(Build, &Path)> {
+        let key = self.locate(case, seed)?.value;
+        let line = self.lines.get_mut(&key).filter(|line| line.is_unused)?;
+        line.is_unused = false;
+        Some((line.build, &self.paths[line.file? as usize]))
     }
 
     /// Adds a `run` that this process has made. `has_node` says whether a node took part in it.
     pub(crate) fn append(
         &mut self,
-        key: &str,
-        run: &impl Serialize,
+        case: &str,
+        seed: u64,
+        run: &Measured<impl Serialize>,
         has_node: bool,
     ) -> Result<(), StoreError> {
-        let is_saved = self.writable_path().is_some();
-        let label = match (is_saved, has_node) {
-            (false, _) => key.to_owned(),
-            (true, false) => format!("{key} {}", Build::current()),
-            (true, true) => format!("{key} {} {NODE_MARK}", Build::current()),
-        };
-        let line = serde_json::to_string(&(label, run)).expect("a run is serializable") + "\n";
-        let end = self.write(&line).map_err(|error| {
-            let path = self.writable_path().map_or_else(std::env::temp_dir, Path::to_owned);
-            StoreError::writing(&path, error)
-        })?;
-        let length = line.len() as u32;
-        self.lines.insert(
-            index_key(key),
-            LinePosition { offset: end - u64::from(length), length, is_saved, unused: None },
-        );
+        let key = self.key(case, (!run.is_exact).then_some(seed));
+        // Identifying the build means reading the whole program.
+        let build = if self.is_appending() { Build::current() } else { Build::UNKNOWN };
+        let label =
+            if has_node { format!("{key} {build} {NODE_MARK}") } else { format!("{key} {build}") };
+        let text =
+            serde_json::to_string(&(label, &run.value)).expect("a run is serializable") + "\n";
+        let file = self.writer.as_ref().map(|(file, _)| *file);
+        let (offset, number) =
+            self.write(&text).map_err(|error| StoreError::writing(&self.path_of(file), error))?;
+        let length = text.len() as u32;
+        let line = Line { file, number: number as u32, offset, length, build, is_unused: false };
+        self.lines.insert(index_key(&key), line);
         Ok(())
     }
 
-    /// Returns the offset after `line`. Other processes may append to the file too.
-    fn write(&mut self, line: &str) -> io::Result<u64> {
-        let Some(path) = self.writable_path() else {
-            self.unsaved.seek(SeekFrom::End(0))?;
-            self.unsaved.write_all(line.as_bytes())?;
-            return self.unsaved.stream_position();
-        };
-        if self.prefix.is_some() {
-            self.saved = Some(OpenOptions::new().create(true).read(true).append(true).open(path)?);
+    /// Returns the offset and the number of the new line.
+    fn write(&mut self, text: &str) -> io::Result<(u64, u64)> {
+        if let Some((_, writer)) = &mut self.writer {
+            return writer.append(text);
         }
-        let file = self.saved.as_mut().expect("the first run has opened the file");
-        file.write_all((self.prefix.take().unwrap_or_default() + line).as_bytes())?;
-        file.stream_position()
+        let offset = self.unsaved.seek(SeekFrom::End(0))?;
+        self.unsaved.write_all(text.as_bytes())?;
+        Ok((offset, 0))
+    }
+
+    fn text_of(&mut self, line: Line) -> Result<String, StoreError> {
+        self.read_line(line).map_err(|error| StoreError::reading(&self.path_of(line.file), error))
+    }
+
+    fn read_line(&mut self, line: Line) -> io::Result<String> {
+        let Some(index) = line.file else { return read_at(&mut self.unsaved, line) };
+        let file = match self.reader.take() {
+            Some((open, file)) if open == index => file,
+            _ => File::open(&self.paths[index as usize])?,
+        };
+        read_at(&mut self.reader.insert((index, file)).1, line)
+    }
+
+    fn path_of(&self, file: Option<u32>) -> PathBuf {
+        file.map_or_else(std::env::temp_dir, |index| self.paths[index as usize].clone())
+    }
+
+    fn place_of(&self, line: Line) -> String {
+        format!("{}:{}", self.path_of(line.file).display(), line.number)
+    }
+
+    fn invalid_line_error(&self, line: Line) -> StoreError {
+        let place = self.place_of(line);
+        StoreError::unusable(format_args!(
+            "{place} is not a valid run; delete that line to repeat it"
+        ))
     }
 }
 
-/// Removes the runs of other builds and of nodes from the log at `path`. Returns whether it had any.
-pub(super) fn discard_unverified(path: &Path) -> io::Result<bool> {
-    let mut kept = staging::file_for(path)?;
-    let mut writer = BufWriter::new(kept.as_file_mut());
-    writer.write_all(header_line().as_bytes())?;
-    let mut has_discarded = false;
-    for line in BufReader::new(File::open(path)?).split(b'\n') {
-        let line = String::from_utf8_lossy(&line?).into_owned();
-        if line.starts_with(HEADER) {
-            continue;
+fn read_at(source: &mut (impl Read + Seek), line: Line) -> io::Result<String> {
+    let mut bytes = vec![0; line.length as usize];
+    source.seek(SeekFrom::Start(line.offset))?;
+    source.read_exact(&mut bytes)?;
+    Ok(String::from_utf8_lossy_owned(bytes))
+}
+
+/// Calls `visit` with each complete line of a run in the file at `path`.
+fn for_each_line(
+    path: &Path,
+    visit: &mut dyn FnMut(&str, Line) -> Result<(), StoreError>,
+) -> Result<(), StoreError> {
+    let read_error = |error| StoreError::reading(path, error);
+    let mut reader = BufReader::new(File::open(path).map_err(read_error)?);
+    let mut line = Line {
+        file: None,
+        number: 0,
+        offset: 0,
+        length: 0,
+        build: Build::UNKNOWN,
+        is_unused: true,
+    };
+    let mut bytes = Vec::new();
+    while reader.read_until(b'\n', &mut bytes).map_err(read_error)? > 0 && bytes.ends_with(b"\n") {
+        line.number += 1;
+        line.offset += u64::from(line.length);
+        line.length = bytes.len() as u32;
+        if line.number > 1 {
+            visit(&String::from_utf8_lossy(&bytes), line)?;
         }
-        if Label::of_line(&line).is_some_and(|label| label.build.is_current() && !label.has_node) {
-            writeln!(writer, "{line}")?;
-        } else {
-            has_discarded = true;
-        }
+        bytes.clear();
     }
-    writer.flush()?;
-    drop(writer);
-    if has_discarded {
-        staging::publish(kept.path(), path)?;
-    }
-    Ok(has_discarded)
+    Ok(())
+}
+
+/// Returns whether the running program has made all runs in the file at `path`, without a node.
+pub(crate) fn is_certain(path: &Path) -> Result<bool, StoreError> {
+    let mut is_certain = true;
+    for_each_line(path, &mut |text, _| {
+        is_certain &= Label::split(text)
+            .is_some_and(|(label, _)| label.build.is_current() && !label.has_node);
+        Ok(())
+    })?;
+    Ok(is_certain)
 }

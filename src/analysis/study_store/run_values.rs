@@ -1,12 +1,12 @@
 //! The values that a study reads of each run: its metrics, and what it takes to pool and rank them.
 
 use super::StoreError;
-use super::journal::{EXACT_COLUMN, Journal};
+use super::study_runs::StudyRuns;
 use crate::analysis::experiment::design::WorkUnit;
 use crate::base::statistics::estimate::Observation;
 use crate::base::statistics::histogram::Histogram;
 use crate::base::statistics::percentile::PooledPercentile;
-use crate::migrate::journal::substitute_weight;
+use crate::migrate::metrics::substitute_weight;
 use crate::record::metrics::{self, DELIVERED_SHARE, UNTRIGGERED_FAULTS};
 use crate::record::ranking::series::{AlternativeRuns, Series};
 use crate::record::run_row::RunRow;
@@ -14,20 +14,13 @@ use crate::record::study::StudyPlan;
 use crate::record::study_targets::StudyTarget;
 
 /// The values that every study reads, whatever its metrics. The second is the denominator of the first.
-const STANDARD_COLUMNS: [&str; 7] = [
-    "delivered",
-    "offered",
-    "offered",
-    "undelivered",
-    "jain.pages",
-    EXACT_COLUMN,
-    UNTRIGGERED_FAULTS,
-];
+const STANDARD_COLUMNS: [&str; 6] =
+    ["delivered", "offered", "offered", "undelivered", "jain.pages", UNTRIGGERED_FAULTS];
 
 /// A metric's value, its weight, and its two [coverage counts](metrics::coverage_counts).
 const COLUMNS_PER_METRIC: usize = 4;
 
-/// The journal's names for the values that a study reads.
+/// The names of the values that a study reads.
 pub(super) struct RunColumns {
     /// Those of each metric, the value and the weight of each peak hour, and the [`STANDARD_COLUMNS`].
     names: Vec<Option<String>>,
@@ -38,10 +31,8 @@ pub(super) struct RunColumns {
 }
 
 impl RunColumns {
-    pub(super) fn new(plan: &StudyPlan, targets: &[StudyTarget], journal: &Journal) -> Self {
-        let files = journal.files();
-        let is_stored =
-            |name: &String| files.iter().all(|(_, header)| header.metrics.contains(name));
+    pub(super) fn new(plan: &StudyPlan, targets: &[StudyTarget], saved: &StudyRuns) -> Self {
+        let is_stored = |name: &String| saved.has_column(name);
         let mut columns = Vec::new();
         for metric in &plan.metrics {
             let weights = [metrics::weight_of(&metric.name), substitute_weight(&metric.name)];
@@ -54,7 +45,7 @@ impl RunColumns {
         }
         columns.extend(targets.iter().flat_map(StudyTarget::peak_columns));
         let mut standard = STANDARD_COLUMNS.map(|name| Some(name.to_owned()));
-        // The share that a study ranks by has its own denominator, which older journals lack.
+        // The share that a study ranks by has its own denominator, which older runs lack.
         if let Some(expected) = metrics::weight_of(DELIVERED_SHARE).filter(is_stored) {
             let [_, denominator, ..] = &mut standard;
             *denominator = Some(expected);
@@ -68,7 +59,7 @@ impl RunColumns {
         Self { names: columns, levels: levels.collect(), peak_hours }
     }
 
-    /// Returns the values that a journal needs besides the metrics of `plan`.
+    /// Returns the values that the runs need besides the metrics of `plan`.
     pub(super) fn further_metrics(plan: &StudyPlan, targets: &[StudyTarget]) -> Vec<String> {
         let mut names: Vec<_> =
             targets.iter().flat_map(StudyTarget::peak_columns).flatten().collect();
@@ -94,14 +85,13 @@ impl RunColumns {
     /// Returns the values of each batch and policy of `unit`, with the policy varying fastest.
     pub(super) fn read(
         &self,
-        journal: &mut Journal,
+        saved: &StudyRuns,
         unit: WorkUnit,
     ) -> Result<Vec<RunValues>, StoreError> {
         let mut runs = Vec::new();
-        for row in journal.named_values(unit, &self.names)? {
+        for row in saved.named_values(unit, &self.names)? {
             let (others, standard) = row.split_last_chunk().expect("each name has a value");
-            let [delivered, expected, offered, undelivered, page_balance, exact, untriggered] =
-                *standard;
+            let [delivered, expected, offered, undelivered, page_balance, untriggered] = *standard;
             let first_peak_column = self.levels.len() * COLUMNS_PER_METRIC;
             let mut metrics = Vec::new();
             for column in (0..first_peak_column).step_by(COLUMNS_PER_METRIC) {
@@ -119,7 +109,6 @@ impl RunColumns {
                 offered,
                 undelivered,
                 page_balance,
-                is_exact: exact == Some(1.0),
                 lacks_fault: untriggered > Some(0.0),
             });
         }
@@ -201,11 +190,10 @@ pub(super) struct RunValues {
     /// By target, and then by hour.
     peak_hours: Vec<MetricValues>,
     delivered_share: Option<Observation>,
-    /// `None` if an older journal lacks it.
+    /// `None` if older runs lack it.
     pub(super) offered: Option<f64>,
     undelivered: Option<f64>,
     page_balance: Option<f64>,
-    pub(super) is_exact: bool,
     /// Whether the trigger of a fault was never reached.
     pub(super) lacks_fault: bool,
 }

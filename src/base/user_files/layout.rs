@@ -3,10 +3,10 @@
 
 use std::fs;
 use std::io;
-use std::path::Path;
+use std::path::{Component, Path, PathBuf};
 
 pub(crate) const SCENARIO_FILE: &str = "scenario.toml";
-/// The folder of manifests, journals, hashes and saved answers.
+/// The folder of manifests, hashes and saved runs.
 pub(crate) const STATE_FOLDER: &str = ".faxsim";
 const SUBFOLDERS: [&str; 3] = ["data", "charts", STATE_FOLDER];
 
@@ -32,6 +32,24 @@ pub(crate) fn is_within(folder: &Path, name: &str) -> bool {
         }
     };
     Path::new(file_name).file_name() == Some(file_name.as_ref())
+}
+
+/// Returns the absolute form of `path` without symbolic links. It need not exist.
+pub(crate) fn real_path(path: &Path) -> PathBuf {
+    if let Ok(real) = path.canonicalize() {
+        return real;
+    }
+    // Folders that do not exist yet are created on the way, so a later `..` leads back out of them.
+    let mut real = Path::new(".").canonicalize().unwrap_or_default();
+    for component in path.components() {
+        if component == Component::ParentDir {
+            real.pop();
+        } else {
+            real.push(component);
+        }
+        real = real.canonicalize().unwrap_or(real);
+    }
+    real
 }
 
 /// Creates the folder that is to hold the file at `path`.

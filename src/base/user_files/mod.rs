@@ -4,7 +4,7 @@
 //! - `inputs` lists the files that the command has read, which always stay.
 //! - `layout` names the places in an output folder.
 //! - `signature` recognises the files that have neither.
-//! - `staging` replaces a file in one step.
+//! - `staging` replaces a file in one step, by way of a `temporary` one.
 //! - `text` decodes the files that users supply.
 
 pub(crate) mod hashes;
@@ -12,6 +12,7 @@ pub(crate) mod inputs;
 pub(crate) mod layout;
 mod signature;
 pub(crate) mod staging;
+pub(crate) mod temporary;
 pub(crate) mod text;
 
 use std::path::Path;
@@ -19,6 +20,15 @@ use std::path::Path;
 #[cfg(feature = "pictures")]
 pub(crate) use signature::{PNG_DPI, SVG_UNITS_PER_INCH};
 pub(crate) use signature::{SVG_START, Signature};
+
+/// What shows that a file is as faxsim wrote it.
+#[derive(Default)]
+pub(crate) struct OwnFile {
+    /// The hashes that it may have.
+    pub(crate) hashes: Vec<String>,
+    /// Applies if no hash was recorded.
+    pub(crate) signature: Signature,
+}
 
 /// Returns whether the user loses nothing if `path` is replaced or removed. A file with contents must
 /// have one of the hashes that a manifest has `recorded` for it, or else, if there are none, the

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::io::{self, BufRead as _, BufReader, Read as _};
+use std::io::{self, Read as _};
 use std::path::Path;
 
 use serde::de::IgnoredAny;
@@ -17,7 +17,7 @@ const MILLIMETRES_PER_INCH: f32 = 25.4;
 pub(crate) const SVG_START: &str = r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox=""#;
 
 /// What the contents of a kind of file must look like. Lists of names are separated by commas.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(crate) enum Signature {
     /// CSV with the columns of `header`, then with all or none of those that a later release has
     /// `added`, then with one for each varied key, and perhaps with the `last` one.
@@ -39,11 +39,10 @@ pub(crate) enum Signature {
         end: &'static str,
     },
     /// Text that ends with its checksum.
+    #[default]
     Checksum,
     /// Any contents whose hash is in a [hidden file](hashes::path_beside) beside them.
     HashBeside,
-    /// A log that grows as runs finish. The function judges its first line, which may be cut short.
-    Log(fn(&str) -> bool),
     Pdf,
     Png,
     /// Any contents, for a file that only its name in a manifest identifies.
@@ -80,11 +79,6 @@ impl Signature {
             Self::Checksum => has_valid_checksum(&fs::read_to_string(path)?),
             Self::HashBeside => {
                 fs::read_to_string(hashes::path_beside(path))?.trim() == hashes::of_file(path)?
-            }
-            Self::Log(is_first_line) => {
-                let mut line = String::new();
-                BufReader::new(File::open(path)?).read_line(&mut line)?;
-                is_first_line(&line)
             }
             Self::Pdf => String::from_utf8_lossy(&fs::read(path)?).contains("(svg2pdf)"),
             Self::Png => is_converted_figure(path)?,

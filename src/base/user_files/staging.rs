@@ -1,14 +1,13 @@
 //! Writes a file under a temporary name and then renames it, so that it is never half-written. It
 //! gets the permissions that the umask allows, but none that the file it replaces lacks.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, ErrorKind, Write as _};
 use std::path::Path;
 
 use tempfile::NamedTempFile;
 
-/// The name prefix of temporary files and folders.
-pub(crate) const TEMP_PREFIX: &str = ".faxsim-";
+use super::temporary::file_in;
 
 /// Creates the temporary file that is to become `path`.
 pub(crate) fn file_for(path: &Path) -> io::Result<NamedTempFile> {
@@ -33,11 +32,6 @@ pub(crate) fn write(path: &Path, text: &str) -> io::Result<()> {
         Ok(old) if old.permissions().readonly() => Err(ErrorKind::PermissionDenied.into()),
         _ => publish(file_with(&target, text.as_bytes())?.path(), &target),
     }
-}
-
-fn file_in(folder: &Path) -> io::Result<NamedTempFile> {
-    // `tempfile_in` would make the file private, whatever the umask.
-    tempfile::Builder::new().prefix(TEMP_PREFIX).make_in(folder, |path| File::create_new(path))
 }
 
 /// Moves the complete file `staged` to `path`.

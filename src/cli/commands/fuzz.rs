@@ -10,7 +10,6 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, value_parser};
 use indicatif::{HumanDuration, ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use crate::analysis::study_store::fingerprint::fingerprint;
 use crate::base::units::Span;
 use crate::base::words::pluralise;
 use crate::cli::exit::{Exit, Failure};
@@ -244,7 +243,7 @@ impl Fuzz {
             .chain(option_args("--without", self.omitted_kinds()))
             .chain(option_args("--mutant", self.mutant.map(Mutant::name)))
             .chain(option_args("--set", &self.set));
-        Command::new(words, Some(fingerprint(loaded, "")))
+        Command::new(words, Some(loaded.input_hash("")))
     }
 
     /// Returns the scenario overrides: those that the mutant (an injected bug) needs, followed by

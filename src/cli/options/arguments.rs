@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use crate::analysis::study_store::fingerprint::fingerprint;
 use crate::analysis::study_store::originals;
 use crate::cli::output::scenario_notes;
 use crate::report::origin::{self, file_name, option_args};
@@ -41,7 +40,7 @@ impl ScenarioArguments {
         let words = [subcommand.to_owned(), file_name(&self.file)].into_iter();
         let words =
             words.chain(option_args("--seed", self.seed)).chain(option_args("--set", &self.set));
-        origin::Command::new(words, Some(fingerprint(loaded, "")))
+        origin::Command::new(words, Some(loaded.input_hash("")))
     }
 }
 

@@ -6,7 +6,7 @@ use std::fs::File;
 use std::io::{BufWriter, Result, Write};
 use std::path::PathBuf;
 
-use super::folder::StagedFolder;
+use crate::analysis::study_store::staged_files::StagedFiles;
 use crate::base::ids::ServerId;
 use crate::base::ordering::CompactMap;
 use crate::base::units::{Span, Time};
@@ -46,7 +46,7 @@ pub(in crate::cli) struct CallLogWriter<'r, W: Write> {
 impl<'r> CallLogWriter<'r, BufWriter<File>> {
     /// Creates an empty log in `folder`.
     pub(in crate::cli) fn new(
-        folder: &StagedFolder,
+        folder: &mut StagedFiles,
         scenario: &'r Scenario,
         error_slot: &'r ErrorSlot,
     ) -> std::result::Result<Self, Failure> {

@@ -1,15 +1,16 @@
 //! A single output file that the user names. It appears only when it is complete, and replaces only
 //! an unedited file of the same kind.
 
+use std::env;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Seek as _, Write as _};
 use std::path::{Path, PathBuf};
 
 use tempfile::NamedTempFile;
 
-use crate::base::user_files::{self, Signature, hashes, inputs, staging};
+use crate::base::user_files::layout::real_path;
+use crate::base::user_files::{self, Signature, hashes, inputs, staging, temporary};
 use crate::cli::exit::{Failure, usage};
-use crate::cli::interrupts;
 use crate::scenario::is_device;
 
 /// The longest chain of symbolic links that is followed, as on Linux.
@@ -50,6 +51,20 @@ impl OutputFile {
         )))
     }
 
+    /// Fails if [`Self::create`] would, so that no runs are wasted. The command is yet to create its `output_folder`.
+    pub(in crate::cli) fn check_writable(
+        path: &Path,
+        kind: &'static str,
+        signature: Signature,
+        output_folder: Option<&Path>,
+    ) -> Result<(), Failure> {
+        let missing_folder = output_folder.filter(|folder| !folder.exists()).map(real_path);
+        if missing_folder.is_some_and(|folder| real_path(path).parent() == Some(&folder)) {
+            return Ok(());
+        }
+        Self::create(path, kind, signature).map(drop)
+    }
+
     /// Starts the file, unless [`Self::check`] fails.
     pub(in crate::cli) fn create(
         path: &Path,
@@ -69,9 +84,10 @@ impl OutputFile {
         // A file may be writable although its folder is not.
         let target = follow_links(path)
             .filter(|file| !(file.exists() && file.parent().is_some_and(staging::is_read_only)));
-        let staged = target.as_deref().map_or_else(NamedTempFile::new, staging::file_for);
+        let staged = target
+            .as_deref()
+            .map_or_else(|| temporary::file_in(&env::temp_dir()), staging::file_for);
         let staged = staged.map_err(|error| Failure::writing(path, error))?;
-        interrupts::remove_on_exit(staged.path());
         Ok(Self { path: path.to_owned(), kind, signature, staged, target })
     }
 
@@ -85,18 +101,15 @@ impl OutputFile {
         if follow_links(&self.path).is_some() {
             Self::check(&self.path, self.kind, self.signature)?;
         }
-        self.deliver()
-            .and_then(|()| self.record_hash())
-            .map_err(|error| Failure::writing(&self.path, error))
-    }
-
-    fn record_hash(&self) -> io::Result<()> {
-        match (&self.target, self.signature) {
-            (Some(file), Signature::HashBeside) => {
-                staging::write(&hashes::path_beside(file), &(hashes::of_file(file)? + "\n"))
-            }
-            _ => Ok(()),
+        self.deliver().map_err(|error| Failure::writing(&self.path, error))?;
+        // On Windows, its lock would keep the file from being read.
+        drop(self.staged);
+        let Some(file) = &self.target else { return Ok(()) };
+        temporary::remove_abandoned(file.parent().unwrap_or(file));
+        if let Signature::HashBeside = self.signature {
+            record_hash(file).map_err(|error| Failure::writing(&self.path, error))?;
         }
+        Ok(())
     }
 
     fn deliver(&mut self) -> io::Result<()> {
@@ -110,6 +123,10 @@ impl OutputFile {
         self.staged.rewind()?;
         io::copy(&mut self.staged, &mut File::create(&self.path)?).map(drop)
     }
+}
+
+fn record_hash(file: &Path) -> io::Result<()> {
+    staging::write(&hashes::path_beside(file), &(hashes::of_file(file)? + "\n"))
 }
 
 fn is_stream(path: &Path) -> bool {

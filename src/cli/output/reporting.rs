@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use super::folder::StagedFolder;
-use super::screen;
+use super::{folder, screen};
+use crate::analysis::study_store::staged_files::StagedFiles;
 use crate::base::user_files::layout::{SCENARIO_FILE, chart_file};
 use crate::cli::exit::Failure;
 use crate::cli::study::output::report_location;
@@ -60,7 +60,7 @@ impl ReportArguments {
 /// Collects the files of a report in a staging folder, so that they appear at their final path
 /// together.
 pub(in crate::cli) struct ReportWriter<'c> {
-    folder: StagedFolder,
+    folder: StagedFiles,
     command: &'c Command,
     files: Vec<String>,
 }
@@ -69,8 +69,11 @@ impl<'c> ReportWriter<'c> {
     /// Starts the report of `command` in the folder `path`. Fails if the folder may not be
     /// overwritten.
     pub(in crate::cli) fn start(path: &Path, command: &'c Command) -> Result<Self, Failure> {
-        let folder = StagedFolder::new(path, &[page::FILE])?;
-        Ok(Self { folder, command, files: Vec::new() })
+        Ok(Self::new(folder::start(path, &[page::FILE])?, command))
+    }
+
+    pub(in crate::cli) const fn new(folder: StagedFiles, command: &'c Command) -> Self {
+        Self { folder, command, files: Vec::new() }
     }
 }
 
@@ -81,7 +84,7 @@ impl ReportWriter<'_> {
         name: &str,
         write_contents: &dyn Fn(&mut dyn Write) -> csv::Result<()>,
     ) -> Result<(), Failure> {
-        self.folder.write(name, &|mut out| write_contents(&mut out))?;
+        self.folder.write(name, &mut |out| write_contents(out))?;
         self.files.push(name.to_owned());
         Ok(())
     }
@@ -93,7 +96,7 @@ impl ReportWriter<'_> {
 
     /// Adds a copy of the scenario.
     pub(in crate::cli) fn add_scenario(&mut self, loaded: &LoadedScenario) -> Result<(), Failure> {
-        if self.folder.copy_scenario(loaded)? {
+        if folder::copy_scenario(&mut self.folder, loaded)? {
             self.files.push(SCENARIO_FILE.to_owned());
         }
         Ok(())
@@ -125,7 +128,11 @@ impl ReportWriter<'_> {
         let file_names: Vec<_> = self.files.iter().map(String::as_str).collect();
         let html = render_html((self.command, &file_names));
         self.add_text(page::FILE, &html)?;
-        let Self { folder, command, files } = self;
-        folder.publish(Origin::new(command.clone(), None, files))
+        self.publish()
+    }
+
+    /// Publishes the files so far, without a page.
+    pub(in crate::cli) fn publish(self) -> Result<(), Failure> {
+        folder::publish(self.folder, Origin::new(self.command.clone(), None))
     }
 }

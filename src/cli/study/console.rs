@@ -2,7 +2,6 @@
 
 use std::any::Any;
 use std::io::{self, IsTerminal as _};
-use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use crate::analysis::monitor::Monitor;
@@ -106,9 +105,5 @@ impl Monitor for Console {
 
     fn defer_exit(&self) -> Box<dyn Any> {
         Box::new(interrupts::defer_exit())
-    }
-
-    fn remove_on_exit(&self, path: &Path) {
-        interrupts::remove_on_exit(path);
     }
 }

@@ -1,4 +1,4 @@
-//! `faxsim compare --fax-records`: one CSV file with a row for each fax of each run. A journal holds
+//! `faxsim compare --fax-records`: one CSV file with a row for each fax of each run. A saved run holds
 //! only metrics, so the runs are simulated again.
 
 use std::num::NonZeroUsize;
@@ -18,18 +18,21 @@ use crate::simulation::{self};
 /// The rows of this many runs for each thread are kept in memory.
 const RUNS_PER_THREAD: usize = 8;
 
-/// Prepares to write the records to `path`.
-pub(in crate::cli) fn create(path: &Path) -> Result<OutputFile, Failure> {
-    OutputFile::create(path, "table of fax records", Signature::HashBeside)
+const KIND: &str = "table of fax records";
+
+/// Fails if the records cannot be written to `path`, which may be in the study's `folder`.
+pub(in crate::cli) fn check(path: &Path, folder: Option<&Path>) -> Result<(), Failure> {
+    OutputFile::check_writable(path, KIND, Signature::HashBeside, folder)
 }
 
 /// Writes the faxes of all `replications` of each variation.
 pub(in crate::cli) fn write(
-    mut file: OutputFile,
+    path: &Path,
     design: &Design,
     replications: &[u32],
     jobs: Option<NonZeroUsize>,
 ) -> Result<(), Failure> {
+    let mut file = OutputFile::after_check(path, KIND, Signature::HashBeside)?;
     let plan = &design.plan;
     let keys = KeyColumns::of(plan);
     let mut header = csv::Writer::from_writer(Vec::new());

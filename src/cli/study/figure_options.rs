@@ -3,7 +3,7 @@
 use clap::Args;
 
 use super::figure_format::FigureFormat;
-use crate::analysis::study_store::result_files::ResultFiles;
+use crate::analysis::study_store::staged_files::StagedFiles;
 use crate::base::user_files::layout::converted_chart_file;
 use crate::cli::exit::{Exit, Failure};
 use crate::report::figure::Size;
@@ -37,13 +37,13 @@ impl FigureOptions {
     /// Stages the figure `name` in the format of `--figure-format`, if any.
     pub(in crate::cli) fn stage_conversion(
         self,
-        files: &mut ResultFiles<'_>,
+        files: &mut StagedFiles,
         name: &str,
         svg: &str,
     ) -> Result<(), Failure> {
         let Some(format) = self.format else { return Ok(()) };
         Ok(files
-            .stage_bytes(&converted_chart_file(name, format.extension()), &format.convert(svg)?)?)
+            .write_bytes(&converted_chart_file(name, format.extension()), &format.convert(svg)?)?)
     }
 }
 

@@ -1,13 +1,11 @@
 //! The options and the output that `compare`, `plan` and `failover` share.
 
-pub(super) mod answers;
 pub(super) mod console;
 pub(super) mod fax_records;
 mod figure_format;
 pub(super) mod figure_options;
 pub(super) mod output;
 pub(super) mod shard;
-pub(super) mod stored_runs;
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
@@ -22,7 +20,7 @@ use crate::analysis::Analysis;
 use crate::analysis::files::ComparedFile;
 use crate::analysis::store::RunStore;
 use crate::analysis::store::folder::Storage;
-use crate::analysis::study_store::ownership::Outputs;
+use crate::analysis::study_store::outputs::Outputs;
 use crate::analysis::study_store::shard::Shard;
 use crate::base::user_files::layout::SCENARIO_FILE;
 use crate::cli::options::arguments::load_for_study;
@@ -37,7 +35,7 @@ pub(super) struct StudyArguments {
     /// Save every finished run in this folder; the same command resumes from there
     #[arg(long, value_name = "DIR", group = "folder")]
     pub(super) out: Option<PathBuf>,
-    /// Discard the folder's runs of a different study, another build or a node; files that faxsim did not write are kept
+    /// Discard the folder's runs of a different study, another model revision or build, or a node; files that faxsim did not write are kept
     #[arg(long, requires = "folder")]
     pub(super) force: bool,
 }
@@ -77,7 +75,7 @@ impl StudyArguments {
             loaded
         })?;
         if let [file] = &mut files[..]
-            && storage.has_standard_copy()
+            && storage.folder.is_some()
         {
             SCENARIO_FILE.clone_into(&mut file.name);
         }

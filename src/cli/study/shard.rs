@@ -2,19 +2,20 @@
 //! are given directly or come from a cluster's environment variables.
 
 use std::env;
-use std::path::Path;
 
+use crate::analysis::store::RunStore;
 use crate::analysis::study_store::shard::Shard;
 use crate::cli::exit::Failure;
 use crate::cli::output::screen;
 use crate::report::format;
 
-/// Says that `shard` has saved its `runs` in `folder`.
-pub(in crate::cli) fn print_done(
+/// Says that `shard` has saved its `runs` in the folder of `store`.
+pub(in crate::cli) fn finish(
+    store: &RunStore,
     Shard { number, count }: Shard,
     runs: &str,
-    folder: &Path,
 ) -> Result<(), Failure> {
+    let (folder, _) = store.finish_folder()?.expect("--shard needs a folder");
     let folder = format::path_argument(folder);
     screen::print(&format!(
         "shard {number} of {count} is done ({runs}); combine the shards with `faxsim merge {folder}`\n"

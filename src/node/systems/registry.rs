@@ -11,7 +11,7 @@ use super::node::DynNode;
 use super::registered::RegisteredProtocol;
 use super::{BUILT_IN_POLICIES, Policy, PolicyInfo, SharedQueueSettings};
 use crate::base::ordering::CompactSet;
-use crate::migrate::words::Spelling;
+use crate::migrate::words::upgrade_policy;
 use crate::protocol::{
     ClusterLayout, HardenedSettings, PatentSettings, Policy as ServerPolicy, Protocol,
     RankedSettings, SelectionStrategy, hardened, ideal_pool, intern, patent, shared_queue,
@@ -168,7 +168,7 @@ pub(crate) fn added() -> &'static [Entry] {
 /// Panics if the registry has already been used, or if two protocols have the same name.
 pub fn register(entries: &[Entry]) {
     // Scenarios may still name a built-in policy by its older word.
-    let names = || BUILT_IN.iter().chain(entries).map(|entry| Spelling::Today.policy(entry.name()));
+    let names = || BUILT_IN.iter().chain(entries).map(|entry| upgrade_policy(entry.name()));
     for (index, name) in names().enumerate() {
         assert!(
             !names().take(index).any(|other| other == name),

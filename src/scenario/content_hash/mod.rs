@@ -2,7 +2,7 @@
 //! note, path or layout. Fields are listed exhaustively, so a new one does not compile until it is
 //! hashed or left out on purpose.
 //!
-//! Saved runs and answers are found by these hashes. They depend on the order of fields and on the
+//! Saved runs are found by these hashes. They depend on the order of fields and on the
 //! literal tags of variants, but on no Rust name.
 
 mod site;
@@ -14,8 +14,8 @@ pub(crate) use self::site::{SimulatedSite, SiteWithoutProtocol};
 use super::calendar::{Clock, Moment};
 use super::{
     Arrivals, ClientSpec, Direction, DocumentSpec, Endpoint, FailedCall, Fault, FaultSchedule,
-    LogRow, LoggedCalls, MessageFault, Named, PhoneNumber, RateStage, RepairTime, Replay,
-    RetryIntervals, Route, Scenario, Service, Traffic, TrafficMix, WhenFull,
+    LoadedScenario, LogRow, LoggedCalls, MessageFault, Named, PhoneNumber, RateStage, RepairTime,
+    Replay, RetryIntervals, Route, Scenario, Service, Traffic, TrafficMix, WhenFull,
 };
 use crate::base::engine::Distribution;
 use crate::base::ordering::CompactMap;
@@ -96,6 +96,19 @@ impl Scenario {
         let logs: Vec<_> =
             logs.map(|traffic| (&traffic.arrivals, traffic.logged_calls())).collect();
         (!logs.is_empty()).then(|| hash_of(&[&logs]))
+    }
+}
+
+impl LoadedScenario {
+    /// Returns the BLAKE3 hash of the file, of a `further_input` such as a log of actions, and of the calls that the
+    /// scenario replays. A page names its input by it.
+    pub(crate) fn input_hash(&self, further_input: &str) -> String {
+        let log_hash = self.scenario.log_hash().unwrap_or_default();
+        let mut hasher = blake3::Hasher::new();
+        for text in [self.text(), further_input, &log_hash] {
+            hasher.update(text.as_bytes());
+        }
+        hasher.finalize().to_hex().to_string()
     }
 }
 

@@ -11,7 +11,7 @@ use super::protocol_checks::ProtocolChecks;
 use super::sequence::MessageParser;
 use crate::base::units::text::{Quantity, QuantityError};
 use crate::base::units::{Bytes, Span};
-use crate::migrate::words::Spelling;
+use crate::migrate::words::upgrade_metric;
 use crate::record::metrics;
 use crate::scenario::syntax::error::{ScenarioError, SourceLocation};
 use crate::scenario::syntax::hints::{hint, quoted_list};
@@ -519,7 +519,7 @@ fn parse_decimal(text: &str) -> Option<f64> {
 pub(crate) fn canonical_metric_name(name: &str) -> String {
     match (metrics::split_argument(name), metrics::span(name)) {
         (Some((prefix, _)), Some(span)) => format!("{prefix}({span})"),
-        _ => Spelling::Today.metric(name),
+        _ => upgrade_metric(name),
     }
 }
 

@@ -11,7 +11,7 @@ use super::root::Scenario;
 use super::strategy_names::STRATEGIES;
 use crate::base::ordering::CompactSet;
 use crate::base::units::Span;
-use crate::migrate::words::Spelling;
+use crate::migrate::words::upgrade_policy;
 use crate::node::systems::{self, Entry};
 use crate::protocol::{self, SelectionStrategy};
 use crate::scenario::syntax::error::ScenarioError;
@@ -48,7 +48,7 @@ pub fn policy_names() -> Vec<&'static str> {
 
 /// Returns the name of the policy that a user calls `name`.
 pub(crate) fn canonical_policy_name(name: &str) -> Cow<'_, str> {
-    Spelling::Today.policy(name)
+    upgrade_policy(name)
 }
 
 /// Returns whether a protocol can have this name.

@@ -5,7 +5,7 @@ use std::io::{self, ErrorKind, Read};
 use std::path::{self, Path};
 
 use super::error::ScenarioError;
-use crate::base::user_files::inputs::{self, InputKind};
+use crate::base::user_files::inputs;
 use crate::base::user_files::text::{self, EncodingError};
 use crate::models::image;
 
@@ -26,7 +26,7 @@ pub(in crate::scenario) fn read_text(
 ) -> Result<(String, String), ScenarioError> {
     let name = path.display().to_string();
     // The first record of a file decides its kind.
-    inputs::record(path, InputKind::Scenario);
+    inputs::record(path);
     let bytes = read_bytes(path, file_kind, missing_hint, max_mb)
         .map_err(|message| ScenarioError::new(&name, message))?;
     if let Some(format) = image::detect_format(&bytes).filter(|_| str::from_utf8(&bytes).is_err()) {
@@ -56,7 +56,7 @@ pub(in crate::scenario) fn read_bytes(
     if is_device(path) {
         return Err("Windows reserves this name for a device; use another file name".to_owned());
     }
-    inputs::record(path, InputKind::Data);
+    inputs::record(path);
     read_limited(path, max_mb.saturating_mul(1_000_000)).map_err(|error| match error.kind() {
         // Windows reports a directory as "access denied" or "not found", so test the path itself.
         _ if path.is_dir() => format!("this is a directory; expected {file_kind} file"),

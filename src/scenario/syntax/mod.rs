@@ -7,11 +7,9 @@
 //!   and `names`. `error`, `hints` and `shorten` describe mistakes, and `mistakes` finds all of a file.
 //! - `writer` writes a commented file, and `source_edits` changes values in an existing one, and `relocation` its paths.
 //!   `explain` prints a scenario with every key, and `keys` lists all valid keys.
-//! - `equivalence` decides whether two files differ only in wording and layout, and `entity_tables`
-//!   looks up how a part is declared.
+//! - `entity_tables` looks up how a part is declared.
 
 pub(super) mod entity_tables;
-pub(crate) mod equivalence;
 pub(crate) mod error;
 pub(super) mod explain;
 pub(super) mod file;

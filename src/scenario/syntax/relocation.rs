@@ -8,6 +8,7 @@ use toml_edit::{DocumentMut, Item, KeyMut, TableLike, Value};
 use super::kind::EntityKind;
 use super::section::{FileUse, KeyContent, SectionDescription};
 use super::source_edits::with_line_endings_of;
+use crate::base::user_files::layout::real_path;
 use crate::scenario::{Axis, DESCRIPTION};
 
 /// Two folders, without symbolic links.
@@ -61,8 +62,7 @@ impl Relocation {
 
 /// If the folder is missing, writing into it will report that.
 fn real_folder(file: &Path) -> PathBuf {
-    let folder = Path::new(".").join(file.parent().unwrap_or(file));
-    folder.canonicalize().unwrap_or(folder)
+    real_path(&Path::new(".").join(file.parent().unwrap_or(file)))
 }
 
 /// Looks up the dotted path `keys` in a file or an override. Only the latter names the tables of an array.

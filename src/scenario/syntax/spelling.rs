@@ -1,11 +1,11 @@
-//! Converts a tree between today's words and the [older ones](crate::migrate::words). The names of parts are
+//! Gives today's words to a tree that has [older ones](crate::migrate::words). The names of parts are
 //! never converted, because a section's description tells them from keys.
 
 use super::error::{ScenarioError, ScenarioSource, SourceLocation};
 use super::section::{KeyContent, SectionDescription};
 use super::tree::{Entry, Node, Table, Value};
 use crate::base::ordering::StableSort as _;
-use crate::migrate::words::{self, Spelling};
+use crate::migrate::words;
 
 /// The keys whose values name parts of servers.
 const PART_KEYS: [&str; 3] = ["part", "parts", "assume-redundant"];
@@ -30,7 +30,7 @@ pub(in crate::scenario) fn upgrade_keys(
         for (inner, description) in nested_sections(&mut entry.node, &key.content) {
             upgrade_keys(inner, description, source)?;
         }
-        respell_value(&mut entry, Spelling::Today);
+        upgrade_value(&mut entry);
         match table.entries.iter_mut().find(|earlier| earlier.key == entry.key) {
             Some(earlier) => merge(earlier, entry, &key.content, source)?,
             None => table.entries.push(entry),
@@ -39,29 +39,19 @@ pub(in crate::scenario) fn upgrade_keys(
     Ok(())
 }
 
-/// Gives the older words to the keys and values of the [upgraded](upgrade_keys) tree of `text`.
-pub(super) fn use_older_words(root: &mut Table, description: &SectionDescription, text: &str) {
-    for_each_key(root, description, &mut |entry| {
-        respell_value(entry, Spelling::Older);
-        if entry.key != words::LOG_KEY || has_older_word(entry, text) {
-            entry.key = words::KEYS.older(&entry.key).to_owned();
-        }
-    });
-}
-
 /// Returns whether the file `text` has the older word for the key of `entry`.
 pub(in crate::scenario) fn has_older_word(entry: &Entry, text: &str) -> bool {
     let SourceLocation::File(span) = &entry.location else { return false };
     text.get(span.clone()).is_some_and(|written| written.contains(words::KEYS.older(&entry.key)))
 }
 
-fn respell_value(entry: &mut Entry, spelling: Spelling) {
-    let respell: fn(Spelling, &str) -> String = match entry.key.as_str() {
-        "set" => Spelling::option,
-        key if PART_KEYS.contains(&key) => Spelling::part,
-        key if METRIC_KEYS.contains(&key) => Spelling::claim,
-        key if POLICY_KEYS.contains(&key) => |spelling, name| spelling.policy(name).into_owned(),
-        key if words::VALUE_KEYS.contains(&key) => Spelling::value,
+fn upgrade_value(entry: &mut Entry) {
+    let upgrade: fn(&str) -> String = match entry.key.as_str() {
+        "set" => words::upgrade_option,
+        key if PART_KEYS.contains(&key) => words::upgrade_part,
+        key if METRIC_KEYS.contains(&key) => words::upgrade_claim,
+        key if POLICY_KEYS.contains(&key) => |name| words::upgrade_policy(name).into_owned(),
+        key if words::VALUE_KEYS.contains(&key) => words::upgrade_value,
         _ => return,
     };
     let nodes = match &mut entry.node.value {
@@ -70,7 +60,7 @@ fn respell_value(entry: &mut Entry, spelling: Spelling) {
     };
     for node in nodes {
         if let Value::Text(text) = &mut node.value {
-            *text = respell(spelling, text);
+            *text = upgrade(text);
         }
     }
 }

@@ -2,6 +2,8 @@
 //! (an operating condition, such as an outage). It is assessed against the situation's service
 //! targets.
 
+use std::borrow::Cow;
+
 use super::blind_spots::BlindSpotProbes;
 use super::candidates::Evaluation;
 use super::effort;
@@ -39,7 +41,7 @@ const MIN_WAIT_FRACTION: f64 = 0.005;
 /// The delivery deadline to assume if no target has one.
 const DEFAULT_DEADLINE: Span = Span::from_secs(600);
 
-/// The runs of a plan, from threads, a journal, or one at a time in the browser.
+/// The runs of a plan, from threads, a folder, or one at a time in the browser.
 pub(crate) type PlanRuns<'r, E> = &'r mut dyn for<'s> RunSource<RunSpec<'s>, RunObservation, E>;
 
 /// A run to execute.
@@ -88,8 +90,8 @@ impl KeyedRun for RunSpec<'_> {
         self.scenario.seed
     }
 
-    fn scenario(&self) -> &Scenario {
-        &self.scenario
+    fn scenario(&self) -> Cow<'_, Scenario> {
+        Cow::Borrowed(&self.scenario)
     }
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<RunObservation, RunStopped> {

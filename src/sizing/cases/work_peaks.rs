@@ -2,6 +2,7 @@
 //! those at which [backlogs](super::backlogs) go out. They can lie well after a peak of traffic, such as at
 //! the end of an overload or of a slow upload.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -12,6 +13,7 @@ use crate::base::ids::JobId;
 use crate::base::ordering::StableSort as _;
 use crate::base::units::{Span, Time};
 use crate::record::causes::LatencyBreakdown;
+use crate::record::run_row::RunRow;
 use crate::record::window::Window;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
 use crate::scenario::traffic_load::peaks::Peaks;
@@ -115,7 +117,7 @@ impl WorkPeaks {
 }
 
 impl KeyedRun for WorkPeaks {
-    type Output = Vec<Option<f64>>;
+    type Output = RunRow;
 
     fn case_key(&self) -> String {
         hash_of(&[&"work peaks", &SimulatedSite(&self.0)])
@@ -125,8 +127,8 @@ impl KeyedRun for WorkPeaks {
         SEEDS[0]
     }
 
-    fn scenario(&self) -> &Scenario {
-        &self.0
+    fn scenario(&self) -> Cow<'_, Scenario> {
+        Cow::Borrowed(&self.0)
     }
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {

@@ -81,12 +81,10 @@ impl<'a> Confirmer<'a> {
         if let Some(peaks) = WorkPeaks::of(&loaded.scenario).filter(|_| request.at.is_none()) {
             let case = CaseRuns {
                 key: peaks.case_key(),
-                scenario: peaks.scenario().clone(),
+                scenario: peaks.scenario().into_owned(),
                 #[cfg(test)]
                 outline: super::tests::RunOutline::default(),
-                simulate: Box::new(|_, _, should_continue| {
-                    Ok(peaks.simulate(should_continue)?.into_iter().collect())
-                }),
+                simulate: Box::new(|_, _, should_continue| peaks.simulate(should_continue)),
             };
             request.work_peaks = WorkPeaks::times(&runs.fetch(&case.list(1..2))?[0].value);
         }
@@ -109,7 +107,7 @@ fn case_runs<'d>(
     number: usize,
     complete_runs: u32,
 ) -> CaseRuns<'d> {
-    let KeyedCase { key, scenario, .. } = KeyedCase::new(design, number);
+    let KeyedCase { key, scenario } = KeyedCase::new(design, number);
     let (case, _) = design.case_of(number);
     let target_columns = design.columns(case).start + design.criteria(case).probes.len();
     CaseRuns {

@@ -1,5 +1,7 @@
 //! The runs of a search, in the form in which a store makes and keeps them.
 
+use std::borrow::Cow;
+
 use super::SearchError;
 use crate::analysis::experiment::run_source::{KeyedRun, Measured, RunSource, ShouldContinue};
 use crate::scenario::Scenario;
@@ -50,8 +52,8 @@ impl KeyedRun for SearchRun<'_> {
         self.replication.into()
     }
 
-    fn scenario(&self) -> &Scenario {
-        &self.case.scenario
+    fn scenario(&self) -> Cow<'_, Scenario> {
+        Cow::Borrowed(&self.case.scenario)
     }
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<RunValues, RunStopped> {

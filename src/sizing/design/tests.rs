@@ -23,7 +23,7 @@ impl RunSource<SearchRun<'_>, RunValues, SearchError> for &ErlangRuns {
         let mut results = Vec::new();
         for run in runs {
             let RunOutline { columns, first_seed } = run.outline();
-            results.push(self.measure(run.scenario(), first_seed + run.seed(), columns));
+            results.push(self.measure(&run.scenario(), first_seed + run.seed(), columns));
         }
         Ok(results)
     }

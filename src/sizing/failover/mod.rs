@@ -1,7 +1,6 @@
 //! Fails each part in turn, ranks the failures, and proposes changes.
 
 mod decision;
-pub(crate) mod migrate;
 mod request;
 mod study;
 #[cfg(test)]
@@ -12,8 +11,6 @@ pub use self::request::FailoverRequest;
 pub(crate) use self::study::FailureStudy;
 use crate::analysis::Analysis;
 use crate::analysis::error::AnalysisError;
-use crate::analysis::store::with_resume_hint;
-use crate::analysis::study_store::run_log;
 use crate::record::file_changes::FileChanges;
 use crate::record::sizing::TargetVerdict;
 use crate::scenario::Scenario;
@@ -91,7 +88,7 @@ impl Analysis {
     pub fn failover(&self, request: &FailoverRequest) -> Result<Failover, AnalysisError> {
         let mut request = request.clone();
         request.options.set = self.site().overrides().to_vec();
-        let result = self.judge_failures(&request, self.failure_studies(&request)?)?;
+        let result = self.judge_failures(&request, &self.failure_studies(&request)?)?;
         self.check_finished(&result).map(|()| result)
     }
 
@@ -102,28 +99,18 @@ impl Analysis {
         if is_confirmed && self.store.monitor.should_continue() {
             return Ok(());
         }
-        Err(with_resume_hint(
-            RunStopped::Cancelled.into(),
-            "",
-            "the runs",
-            self.storage.folder.as_deref(),
-        ))
+        Err(self.store.with_resume_hint(RunStopped::Cancelled.into(), "", "the runs"))
     }
 
     pub(crate) fn judge_failures(
         &self,
         request: &FailoverRequest,
-        mut studies: Vec<FailureStudy<'_>>,
+        studies: &[FailureStudy<'_>],
     ) -> Result<Failover, AnalysisError> {
-        if let [study] = &studies[..] {
-            study.runs.attach_log(run_log::DESIGN_FILE)?;
-        }
-        let mut by_file = studies
-            .iter_mut()
-            .map(|study| study.findings(request))
-            .collect::<Result<Vec<_>, _>>()?;
+        let mut by_file =
+            studies.iter().map(|study| study.findings(request)).collect::<Result<Vec<_>, _>>()?;
         let (last, mut decision) = (studies.len() - 1, None);
-        if let ([study], [findings]) = (&studies[..], &mut by_file[..]) {
+        if let ([study], [findings]) = (studies, &mut by_file[..]) {
             let scenario =
                 Scenario { policy: findings.main().policy, ..self.site().scenario.clone() };
             findings.year = year::analyse(&scenario, &mut &self.store)?;
@@ -138,7 +125,6 @@ impl Analysis {
                 decision = Some(result?);
             }
         }
-        studies[last].runs.dir.write_pending_manifest()?;
         self.store.note_saved_runs();
         let set = Vec::from_iter(
             request.options.policies.first().map(|policy| format!("policy={policy}")),

@@ -1,13 +1,10 @@
 //! The options of a failure analysis.
 
-use serde::{Deserialize, Serialize};
-
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
 use crate::analysis::policies::{expand_all, resolve};
-use crate::analysis::study_store::fingerprint::fingerprint;
 use crate::base::units::Span;
-use crate::migrate::words::Spelling;
+use crate::migrate::words::upgrade_part;
 use crate::record::conclusion::IDEAL_POLICY;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{LoadedScenario, ScenarioFile};
@@ -28,8 +25,8 @@ pub struct FailoverRequest {
     pub(crate) skips_remedies: bool,
 }
 
-/// The options that determine the results of single runs. A study's folder stores them.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+/// The options that determine the results of single runs.
+#[derive(Clone, Debug, Default)]
 pub(crate) struct CaseOptions {
     pub(crate) at: Option<String>,
     pub(crate) duration: Option<String>,
@@ -52,7 +49,7 @@ impl FailoverRequest {
     /// Adds a part to fail, named as in `[[faults]]`. Without any, all are tried.
     #[must_use]
     pub fn part(mut self, name: &str) -> Self {
-        self.options.parts.push(Spelling::Today.part(name));
+        self.options.parts.push(upgrade_part(name));
         self
     }
 
@@ -96,7 +93,7 @@ impl FailoverRequest {
             .chain(files.iter().map(|file| file.name.clone()));
         Command::new(
             words.chain(self.option_words(&self.options)),
-            files.last().map(|file| fingerprint(&file.loaded, "")),
+            files.last().map(|file| file.loaded.input_hash("")),
         )
     }
 

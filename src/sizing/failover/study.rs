@@ -1,44 +1,35 @@
-//! The cases of a failure analysis as the variations of a study. With several files, each has a study
-//! of its own. That of the last is in the output folder, and the others are in folders within it.
-//! The runs of remedies are in the store's log, so that the study does not depend on prices or sizes.
-
-use std::path::Path;
-use std::slice;
+//! The cases of a failure analysis, and their runs. With several files, each has a study of its own.
 
 use super::request::{CaseOptions, FailoverRequest};
 use crate::analysis::error::{AnalysisError, invalid};
-use crate::analysis::experiment::design::WorkUnit;
-use crate::analysis::experiment::run_source::{Measured, RunSource, ShouldContinue};
+use crate::analysis::experiment::run_source::{Measured, RunSource};
 use crate::analysis::files::ComparedFile;
-use crate::analysis::store::folder::StudyDir;
-use crate::analysis::store::saved_runs::RunSubject;
-use crate::analysis::store::study::{Simulator, StudyRuns, check_replications};
-use crate::analysis::study_store::manifest::{FailoverEntry, StudyManifest};
-use crate::analysis::study_store::ownership::Outputs;
+use crate::analysis::store::RunStore;
+use crate::analysis::store::study::check_replications;
+use crate::analysis::study_store::manifest::Request;
 use crate::analysis::study_store::shard::Shard;
 use crate::analysis::{Analysis, check_least_replications};
 use crate::base::ordering::{CompactMap, CompactSet, StableSort as _};
-use crate::base::user_files::layout::STATE_FOLDER;
-use crate::record::study::ReplicationValues;
 use crate::scenario::alignment::TrafficAlignment;
+use crate::scenario::content_hash::hash_of;
 use crate::sizing::failures::{
-    FailoverDesign, FailureQuery, KeyedCase, RunValues, analyse, failure_classes, failure_runs,
-    pilot_runs, settle_classes,
+    FailoverDesign, FailureQuery, KeyedCase, KeyedCaseRun, RunValues, analyse, failure_classes,
+    failure_runs, pilot_runs, settle_classes,
 };
 use crate::sizing::results::failover::FailoverFindings;
 
 /// More runs than this for pairs of failures get a warning.
 const MANY_RUNS: u64 = 50_000;
 
-/// The cases of one file, and their runs so far.
+/// The cases of one file.
 pub(crate) struct FailureStudy<'a> {
     pub(super) query: FailureQuery<'a>,
     pub(super) design: FailoverDesign<'a>,
-    pub(crate) runs: StudyRuns<'a>,
+    store: &'a RunStore,
 }
 
 impl Analysis {
-    /// Returns the study of each file.
+    /// Returns the study of each file, and reads the runs that any folder has so far.
     pub(crate) fn failure_studies(
         &self,
         request: &FailoverRequest,
@@ -46,64 +37,24 @@ impl Analysis {
         check_least_replications(request.replications)?;
         let policies: Vec<_> =
             request.options.policies.iter().map(|name| vec![format!("policy={name}")]).collect();
-        let mut subfolders: Vec<_> =
-            (1..self.files.len()).map(|number| format!("{STATE_FOLDER}/file-{number}")).collect();
-        let mut planned = Vec::new();
-        for (index, file) in self.files.iter().enumerate() {
+        let mut studies = Vec::new();
+        let mut content_hashes = Vec::new();
+        let mut policy_names = CompactSet::new();
+        for file in &self.files {
             self.store.monitor.notes_for_choices(&file.loaded, &policies);
-            let mut storage = self.storage.clone();
-            if let (Some(folder), Some(name)) = (&mut storage.folder, subfolders.get(index)) {
-                folder.push(name);
-                storage.outputs = Outputs::Runs;
-            }
-            planned.push((file, self.list_cases(request, file)?, storage));
+            let (query, design) = self.list_cases(request, file)?;
+            check_replications(
+                u64::from(request.first_replications()) * design.case_count() as u64,
+            )?;
+            content_hashes.push(design.content_hash());
+            policy_names.extend(design.policy_names());
+            studies.push(FailureStudy { query, design, store: &self.store });
         }
-        let (command, count, mut studies) =
-            (request.command_line(&self.files), request.first_replications(), Vec::new());
-        // The output folder comes first, while it is still empty.
-        for (file, (query, design), storage) in planned.into_iter().rev() {
-            let plan = design.study_plan();
-            check_replications(u64::from(count) * design.case_count() as u64)?;
-            let mut manifest =
-                StudyManifest::new(file.name.as_ref(), &file.loaded, &plan, count, None, &command);
-            manifest.identify(design.content_hash(), &design.policy_names());
-            manifest.request = Some(self.request_key(&command));
-            manifest.failover = Some(FailoverEntry {
-                options: serde_json::to_value(&request.options)
-                    .expect("the options are serializable"),
-                replications: request.replications,
-                earlier_files: std::mem::take(&mut subfolders),
-            });
-            let metrics = manifest.metric_names();
-            let dir = StudyDir::new(&storage, manifest, &[&file.loaded], &self.store)?;
-            let runs =
-                StudyRuns::open(&self.store, (dir, storage.shard), plan, &metrics, Some(&design))?;
-            studies.insert(0, FailureStudy { query, design, runs });
-        }
+        let command = request.command_line(&self.files);
+        let mut manifest = self.manifest(command, &Vec::from_iter(policy_names), Request::Failover);
+        manifest.content = hash_of(&[&content_hashes]);
+        self.open_folder(manifest)?;
         Ok(studies)
-    }
-
-    /// Returns whether `request` on these files made the `study` in `folder`. This recognises a study that
-    /// has no key of its request.
-    pub(crate) fn repeats_failover(
-        &self,
-        request: &FailoverRequest,
-        study: &StudyManifest,
-        folder: &Path,
-    ) -> bool {
-        let Some(entry) = &study.failover else { return false };
-        let has_same_options = entry.replications == request.replications
-            && serde_json::to_value(&request.options).is_ok_and(|options| options == entry.options);
-        let mut folders: Vec<_> =
-            entry.earlier_files.iter().map(|name| folder.join(name)).collect();
-        folders.push(folder.to_owned());
-        if !has_same_options || folders.len() != self.files.len() {
-            return false;
-        }
-        folders.iter().zip(&self.files).all(|(folder, file)| {
-            let Ok(Some(study)) = StudyManifest::read(folder) else { return false };
-            study.has_same_nodes() && study.has_scenarios(folder, &[&file.loaded])
-        })
     }
 
     /// With pairs, which may take hours, also says how many runs they need.
@@ -180,7 +131,7 @@ impl FailureStudy<'_> {
     /// Settles the classes of failures that belong to `shard`, under all policies and in all `studies`.
     /// Returns the number of their runs.
     pub(crate) fn run_shard(
-        studies: &mut [Self],
+        studies: &[Self],
         shard: Shard,
         request: &FailoverRequest,
     ) -> Result<usize, AnalysisError> {
@@ -195,18 +146,22 @@ impl FailureStudy<'_> {
         drop(known);
         let owned: Vec<_> = owned.iter().map(Vec::as_slice).collect();
         let mut count = 0;
-        for Self { design, runs, .. } in studies {
-            let mut source = CaseRuns { design, runs };
-            count += settle_classes(design, &owned, request.replications, &mut source)?;
+        for study in studies {
+            count +=
+                settle_classes(&study.design, &owned, request.replications, &mut study.runs())?;
         }
         Ok(count)
     }
 
+    const fn runs(&self) -> CaseRuns<'_> {
+        CaseRuns { design: &self.design, store: self.store, keys: CompactMap::new() }
+    }
+
     pub(super) fn findings(
-        &mut self,
+        &self,
         request: &FailoverRequest,
     ) -> Result<FailoverFindings, AnalysisError> {
-        let mut source = CaseRuns { design: &self.design, runs: &mut self.runs };
+        let mut source = self.runs();
         if request.is_merge {
             source.check_complete(&pilot_runs(&self.design))?;
             let runs = failure_runs(&self.design, request.replications, &mut source)?;
@@ -216,40 +171,32 @@ impl FailureStudy<'_> {
     }
 }
 
-impl Simulator for FailoverDesign<'_> {
-    fn simulate(
-        &self,
-        unit: WorkUnit,
-        _: &[String],
-        should_continue: ShouldContinue<'_>,
-    ) -> Result<ReplicationValues, AnalysisError> {
-        let run = (self.number_of(unit.variation as usize), unit.replication);
-        Ok(vec![self.run(run, should_continue)?])
-    }
-
-    fn subject(&self, unit: WorkUnit) -> RunSubject {
-        RunSubject::of(slice::from_ref(&self.scenario_of_variation(unit.variation as usize)))
-    }
+/// Gets each run, by the number of its case and its replication, from the store.
+struct CaseRuns<'r> {
+    design: &'r FailoverDesign<'r>,
+    store: &'r RunStore,
+    /// By the number of the case. A key needs its scenario to be parsed.
+    keys: CompactMap<usize, String>,
 }
 
-struct CaseRuns<'r, 'a> {
-    design: &'r FailoverDesign<'a>,
-    runs: &'r mut StudyRuns<'a>,
-}
-
-impl CaseRuns<'_, '_> {
-    /// Returns the unit of the study that has `run`, or `None` for a remedy.
-    fn unit_of(&self, &(number, replication): &(usize, u32)) -> Option<WorkUnit> {
-        let variation = self.design.variation_of(number)? as u32;
-        Some(WorkUnit { variation, replication })
+impl CaseRuns<'_> {
+    fn with_keys(&mut self, runs: &[(usize, u32)]) -> Vec<KeyedCaseRun<'_>> {
+        let design = self.design;
+        for &(number, _) in runs {
+            self.keys.entry(number).or_insert_with(|| KeyedCase::new(design, number).key);
+        }
+        let mut keyed_runs = Vec::new();
+        for &(number, replication) in runs {
+            keyed_runs.push(KeyedCaseRun { design, number, key: &self.keys[&number], replication });
+        }
+        keyed_runs
     }
 
-    fn units_of(&self, runs: &[(usize, u32)]) -> Vec<WorkUnit> {
-        runs.iter().filter_map(|run| self.unit_of(run)).collect()
-    }
-
-    fn check_complete(&self, runs: &[(usize, u32)]) -> Result<(), AnalysisError> {
-        match self.runs.missing(&self.units_of(runs)).len() {
+    fn check_complete(&mut self, runs: &[(usize, u32)]) -> Result<(), AnalysisError> {
+        let log = self.store.log.lock();
+        let keyed_runs = self.with_keys(runs);
+        match keyed_runs.iter().filter(|run| !log.contains(run.key, run.replication.into())).count()
+        {
             0 => Ok(()),
             missing => Err(AnalysisError::incomplete(format_args!(
                 "{missing} of {} runs are missing; rerun the shards",
@@ -257,29 +204,13 @@ impl CaseRuns<'_, '_> {
             ))),
         }
     }
-
-    /// Returns the results of those of `runs` that try remedies, in order.
-    fn remedy_results(
-        &self,
-        purpose: &str,
-        runs: &[(usize, u32)],
-    ) -> Result<Vec<Measured<RunValues>>, AnalysisError> {
-        let remedy_runs = runs.iter().filter(|run| self.unit_of(run).is_none());
-        let mut cases = CompactMap::new();
-        for &(number, _) in remedy_runs.clone() {
-            cases.entry(number).or_insert_with(|| KeyedCase::new(self.design, number));
-        }
-        let keyed_runs = remedy_runs.map(|(number, replication)| cases[number].run(*replication));
-        self.runs.store.results(purpose, &keyed_runs.collect::<Vec<_>>())
-    }
 }
 
-impl RunSource<(usize, u32), RunValues, AnalysisError> for CaseRuns<'_, '_> {
+impl RunSource<(usize, u32), RunValues, AnalysisError> for CaseRuns<'_> {
     fn prepare(&mut self, purpose: &str, runs: &[(usize, u32)]) -> Result<(), AnalysisError> {
         let mut runs = runs.to_vec();
         runs.stable_sort_by_key(|&run| self.design.execution_rank(run));
-        self.runs.complete(&self.units_of(&runs), ["runs", purpose], self.design)?;
-        self.remedy_results(purpose, &runs).map(drop)
+        self.store.complete(purpose, &self.with_keys(&runs))
     }
 
     fn fetch(
@@ -287,15 +218,6 @@ impl RunSource<(usize, u32), RunValues, AnalysisError> for CaseRuns<'_, '_> {
         purpose: &str,
         runs: &[(usize, u32)],
     ) -> Result<Vec<Measured<RunValues>>, AnalysisError> {
-        self.runs.complete(&self.units_of(runs), ["runs", purpose], self.design)?;
-        let mut remedy_results = self.remedy_results(purpose, runs)?.into_iter();
-        let mut results = Vec::new();
-        for run in runs {
-            results.push(match self.unit_of(run) {
-                Some(unit) => self.runs.row(unit)?,
-                None => remedy_results.next().expect("each run of a remedy has a result"),
-            });
-        }
-        Ok(results)
+        self.store.results(purpose, &self.with_keys(runs))
     }
 }

@@ -18,7 +18,6 @@ use crate::base::engine::chance;
 use crate::base::ordering::CompactMap;
 use crate::base::units::{Span, Time};
 use crate::record::metrics::MetricSpec;
-use crate::record::study::{StudyMetric, StudyPlan, Variation};
 use crate::record::window::Window;
 use crate::scenario::calendar::Moment;
 use crate::scenario::content_hash::{SimulatedSite, hash_of};
@@ -388,7 +387,7 @@ impl<'a> FailoverDesign<'a> {
         (replication / 32, self.cases[case].baseline != case)
     }
 
-    /// Runs one replication of `case`, and returns a value for each metric of [`Self::study_plan`].
+    /// Runs one replication of `case`, and returns its values in its [columns](Self::columns).
     pub(crate) fn run(
         &self,
         (number, replication): (usize, u32),
@@ -489,31 +488,11 @@ impl<'a> FailoverDesign<'a> {
         self.cases.len()
     }
 
-    /// Returns the variation of [`Self::study_plan`] that has the runs with this `number`, if any has.
-    pub(crate) fn variation_of(&self, number: usize) -> Option<usize> {
-        let (case, is_auxiliary) = self.case_of(number);
-        let count = self.failure_case_count;
-        (case < count).then_some(if is_auxiliary { case + count } else { case })
-    }
-
-    /// The inverse of [`Self::variation_of`].
-    pub(crate) const fn number_of(&self, variation: usize) -> usize {
-        match variation.checked_sub(self.failure_case_count) {
-            Some(case) => self.auxiliary_of(case),
-            None => variation,
-        }
-    }
-
-    /// Returns the scenario of a variation of [`Self::study_plan`].
-    pub(crate) fn scenario_of_variation(&self, variation: usize) -> Cow<'_, Scenario> {
-        self.scenario(variation % self.failure_case_count).expect("only valid cases are run")
-    }
-
     pub(crate) fn policy_names(&self) -> Vec<&'static str> {
         self.policies.iter().map(|cases| cases.policy).collect()
     }
 
-    /// Returns a hash of all that the runs of [`Self::study_plan`] depend on.
+    /// Returns a hash of all that the runs of the failures depend on.
     pub(crate) fn content_hash(&self) -> String {
         let mut policy_hashes = Vec::new();
         for PolicyCases { baseline, failures, lookalikes, .. } in &self.policies {
@@ -526,32 +505,6 @@ impl<'a> FailoverDesign<'a> {
             policy_hashes.push(hash_of(&[&SimulatedSite(&site), baseline, &failed, lookalikes]));
         }
         hash_of(&[&policy_hashes, &self.measurements])
-    }
-
-    /// Describes the cases as the variations of a study, so that a journal can store their runs.
-    pub(crate) fn study_plan(&self) -> StudyPlan {
-        let variation = |(number, case): (u32, &Case)| Variation {
-            name: format!("case {number}"),
-            set: case.set.clone(),
-        };
-        let metric = |name| StudyMetric { name, unit: "1", better: None, exact: None };
-        let names = self.measurements.iter().enumerate().flat_map(|(time, measurement)| {
-            let prefix = if time == 0 { String::new() } else { format!("outage{}:", time + 1) };
-            measurement.names().into_iter().map(move |name| format!("{prefix}{name}"))
-        });
-        let cases = &self.cases[..self.failure_case_count];
-        let mut variations: Vec<_> = (1..).zip(cases).map(variation).collect();
-        for index in 0..cases.len() {
-            let Variation { name, set } = variations[index].clone();
-            variations.push(Variation { name: format!("auxiliary runs of {name}"), set });
-        }
-        StudyPlan {
-            variations,
-            policies: vec![self.policies[0].policy.to_owned()],
-            baseline: 0,
-            metrics: names.map(metric).collect(),
-            batches: 1,
-        }
     }
 }
 

@@ -1,4 +1,4 @@
-//! Defines the result of one run as a row of numbers, which a study's journal can store, and summarises the rows
+//! Defines the result of one run as a row of numbers, which a folder can store, and summarises the rows
 //! of many runs.
 
 use super::harm::{FURTHER_COUNTS, HarmTally};
@@ -117,7 +117,7 @@ impl Measurement {
         &self.normal_criteria().probes
     }
 
-    fn count_names() -> impl Iterator<Item = &'static str> {
+    pub(super) fn count_names() -> impl Iterator<Item = &'static str> {
         HarmEstimates::NAMES.into_iter().chain(FURTHER_COUNTS)
     }
 
@@ -170,14 +170,6 @@ impl Measurement {
                 impact.service_stop = 0.0;
             }
         }
-    }
-
-    /// Returns the name of each value.
-    pub(super) fn names(&self) -> Vec<String> {
-        let probes = self.probes().iter().map(WindowedMetric::name);
-        let counts = Self::count_names().map(|name| format!("faxes:{name}"));
-        let backlog = (1..=BACKLOG_INTERVALS).map(|number| format!("backlog:{number}"));
-        probes.chain(counts).chain(backlog).collect()
     }
 
     /// Summarises `runs`. If `baseline` is given, counts are the differences from its runs, which

@@ -23,7 +23,7 @@ use std::ops::Range;
 
 use self::design::{Cases, PolicyCases, RemedyCases};
 pub(crate) use self::design::{FailoverDesign, FailureQuery};
-pub(crate) use self::keyed_case::KeyedCase;
+pub(crate) use self::keyed_case::{KeyedCase, KeyedCaseRun};
 pub(crate) use self::measurement::RunValues;
 use crate::analysis::experiment::run_source::{CaseRun, Measured, RunSource};
 use crate::base::ids::Part;

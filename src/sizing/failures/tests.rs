@@ -3,8 +3,20 @@
 use std::borrow::Cow;
 
 use super::FailoverDesign;
+use super::measurement::Measurement;
+use crate::analysis::experiment::backlog::BACKLOG_INTERVALS;
 use crate::record::window::WindowedMetric;
 use crate::scenario::Scenario;
+
+impl Measurement {
+    /// Returns the name of each value.
+    pub(super) fn names(&self) -> Vec<String> {
+        let probes = self.probes().iter().map(|probe| format!("{probe:?}"));
+        let counts = Self::count_names().map(|name| format!("faxes:{name}"));
+        let backlog = (1..=BACKLOG_INTERVALS).map(|number| format!("backlog:{number}"));
+        probes.chain(counts).chain(backlog).collect()
+    }
+}
 
 impl FailoverDesign<'_> {
     /// Returns what each value of a run measures.

@@ -30,21 +30,13 @@ pub struct Plan {
     pub(crate) advice: PlanAdvice,
     /// Set if the analysis was cancelled when only further advice was left. The text says how far it got.
     pub(crate) cancellation: Option<String>,
-    /// Whether the folder is from another revision, and so takes no further files.
-    pub(crate) has_outdated_folder: bool,
     /// Says how `faxsim test` can guard the answer.
     pub(super) guard: String,
 }
 
 impl Plan {
     pub(super) const fn new(answer: Answer, advice: PlanAdvice) -> Self {
-        Self {
-            answer,
-            advice,
-            cancellation: None,
-            has_outdated_folder: false,
-            guard: String::new(),
-        }
+        Self { answer, advice, cancellation: None, guard: String::new() }
     }
 
     /// Returns the smallest or cheapest design that is known to meet the targets in all requested

@@ -35,11 +35,11 @@ use self::judge::Goal;
 use self::source::PlanSource;
 use crate::analysis::error::{AnalysisError, invalid};
 use crate::analysis::files::ComparedFile;
-use crate::analysis::store::study::{check_replications, restart_note};
+use crate::analysis::store::study::check_replications;
+use crate::analysis::study_store::manifest::Request;
 use crate::analysis::{Analysis, check_least_replications};
 use crate::base::units::Time;
 use crate::base::words::join_with_and;
-use crate::record::revision::REVISION;
 use crate::record::sizing::TargetVerdict;
 use crate::report::origin::{Command, option_args};
 use crate::scenario::{Axis, LoadedScenario, unquote};
@@ -125,7 +125,7 @@ impl PlanRequest {
             .chain(option_args("--set", file.loaded.overrides()))
             .chain(option_args("--vary", &self.sliders))
             .chain(option_args("--replications", self.replications));
-        Command::new(words, None)
+        Command::new(words, Some(file.loaded.input_hash("")))
     }
 }
 
@@ -155,9 +155,12 @@ impl Analysis {
         check_least_replications(request.replications)?;
         check_replications(request.replications.unwrap_or(0).into())?;
         let loaded = self.site();
-        if let Some(program) = loaded.scenario.configured_policy().program() {
-            program.mark_as_used();
-        }
+        let policy = loaded.scenario.configured_policy().name();
+        self.open_folder(self.manifest(
+            request.command_line(&self.files[0]),
+            &[policy],
+            Request::Plan,
+        ))?;
         let targets = request.requirements(&[]).targets(loaded)?.claims;
         let mut axes = Vec::new();
         for text in &request.choose {
@@ -197,36 +200,14 @@ impl Analysis {
             requirements,
             limit,
         };
-        let has_outdated_folder = !self.open_run_log()?;
         let result = search.plan();
         self.store.monitor.end_budget();
         let guard = guard::describe(request, &loaded.scenario, &targets);
-        let mut plan = Plan { has_outdated_folder, guard, ..result? };
+        let mut plan = Plan { guard, ..result? };
         plan.answer.warnings_mut().extend(guard::fault_warning(&loaded.scenario, &targets, limit));
         plan.answer.add_changes(loaded);
         self.store.note_saved_runs();
         Ok(plan)
-    }
-
-    /// Lets the store keep its runs in any folder. Returns `false` if that has runs of another model revision,
-    /// and so must stay as it is.
-    fn open_run_log(&self) -> Result<bool, AnalysisError> {
-        let Self { storage, store, .. } = self;
-        let Some(folder) = &storage.folder else { return Ok(true) };
-        let mut other_revision = storage.other_revision().map(|(revision, _)| revision);
-        if other_revision.is_none()
-            && let Some(log) = storage.open_run_log(store)?
-        {
-            other_revision =
-                log.revision.filter(|&revision| revision != REVISION && !storage.force);
-            if other_revision.is_none() {
-                store.use_log(log);
-            }
-        }
-        if let Some(revision) = other_revision {
-            store.monitor.note(&restart_note(revision, folder));
-        }
-        Ok(other_revision.is_none())
     }
 
     /// Drops the numbers of lines or channels that are fewer than the file reserves, unless that leaves none.

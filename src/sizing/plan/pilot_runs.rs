@@ -1,5 +1,7 @@
 //! Lets a store keep the pilot runs that measure the offered load.
 
+use std::borrow::Cow;
+
 use crate::analysis::experiment::offered::{OfferedLoad, offered};
 use crate::analysis::experiment::run_source::{KeyedRun, ShouldContinue};
 use crate::scenario::Scenario;
@@ -27,8 +29,8 @@ impl KeyedRun for PilotRuns<'_> {
         0
     }
 
-    fn scenario(&self) -> &Scenario {
-        self.0
+    fn scenario(&self) -> Cow<'_, Scenario> {
+        Cow::Borrowed(self.0)
     }
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {

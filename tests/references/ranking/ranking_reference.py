@@ -8,7 +8,6 @@ answered becomes 0.01. docs/studies.md and the module comments
 in src/record/ranking describe the rule.
 """
 
-import csv
 import json
 import math
 import re
@@ -366,24 +365,29 @@ def read_sample(row: dict[str, str], column: str) -> Sample | None:
 
 
 def read_runs(folder: Path, study: dict[str, Any], metrics: set[str], first_run: int) -> dict[str, Runs]:
-    """Reads the journal, because runs.csv has neither the weights nor the peak hours."""
-    header, *lines = csv.reader((folder / ".faxsim" / "journal-0-of-1.csv").read_text().splitlines())
-    names = header[header.index("metrics") + 1 :]
+    """Reads the saved runs, because runs.csv has neither the weights nor the peak hours."""
+    names = study["columns"]
+    by_case: dict[str, dict[int, str]] = {}
+    for line in (folder / ".faxsim" / "runs-0-of-1.jsonl").read_text().splitlines()[1:]:
+        label, [row] = json.loads(line)
+        _, case, seed = label.split()[0].split("-")
+        by_case.setdefault(case, {})[int(seed)] = row
     columns = [name for name in names if re.sub(r"^peak\d+:", "", name) in metrics]
     policies = study["policies"]
     rows: dict[str, list[dict[str, str]]] = {}
-    lines = [line for line in lines if line[0] != "build" and int(line[1]) >= first_run]
-    for variation, _, *cells in sorted(lines, key=lambda line: int(line[1])):
-        for index, policy in enumerate(policies):
-            if policy == "ideal-pool" and len(policies) > 2:
-                continue
-            name = policy if len(policies) > 1 else study["variations"][int(variation) - 1]["name"]
-            rows.setdefault(name, []).append(dict(zip(names, cells[index * len(names) :], strict=False)))
+    for index, case in enumerate(study["cases"]):
+        variation, position = divmod(index, len(policies))
+        if policies[position] == "ideal-pool" and len(policies) > 2:
+            continue
+        name = policies[position] if len(policies) > 1 else study["variations"][variation]["name"]
+        runs = [row for seed, row in sorted(by_case[case].items()) if seed >= first_run]
+        rows[name] = [dict(zip(names, row.split(","), strict=False)) for row in runs]
     return {name: {column: read_series(rows[name], column) for column in columns} for name in rows}
 
 
 def main(folder: Path, first_run: int) -> None:
-    study = json.loads((folder / ".faxsim" / "study.json").read_text())
+    manifest = json.loads((folder / ".faxsim" / "study.json").read_text())
+    study = manifest["request"]["compare"] | {"scenario": manifest["files"][0]["name"]}
     criteria = read_criteria(folder, study)
     failover = read_failover_criteria(study)
     metrics = {PAGE_BALANCE} | {criterion.metric for criterion in criteria + failover}

@@ -1,4 +1,4 @@
-//! The library answers as the commands do, makes no run twice, and saves its answers.
+//! The library answers as the commands do, and makes no run twice.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -12,9 +12,7 @@ use faxsim::analysis::{Analysis, AnalysisError, CompareRequest, FailoverRequest,
 use faxsim::internals::statistics::erlang;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
-use serde_json::{Value as Json, json};
 
-use super::studies::assert_mentions;
 use crate::cli::TestDir;
 use crate::support::folders::file_names;
 use crate::support::size::{first_if_quick, quick_or_full};
@@ -121,10 +119,7 @@ fn contents(dir: &TestDir, folder: &str) -> BTreeMap<String, String> {
 
 fn saved_runs(dir: &TestDir, folder: &str) -> String {
     let files = contents(dir, folder).into_iter();
-    files
-        .filter(|(name, _)| name.starts_with(".faxsim/journal-") || name.contains("-runs."))
-        .map(|(_, text)| text)
-        .collect()
+    files.filter(|(name, _)| name.starts_with(".faxsim/runs-")).map(|(_, text)| text).collect()
 }
 
 #[test]
@@ -187,42 +182,6 @@ fn report_of_a_search_adds_to_its_runs_and_then_needs_none() {
     assert_eq!((saved_runs(&dir, "out"), contents(&dir, "page")), before);
     assert_eq!(dir.faxsim(&format!("{plan} --report ./out")).json(), report);
     assert_eq!(saved_runs(&dir, "out"), before.0);
-}
-
-#[test]
-fn another_model_revision_prints_the_saved_answer() {
-    const OTHER_REVISION: u32 = 9_999;
-    let revision = OTHER_REVISION.to_string();
-    for (command, options) in first_if_quick(3, COMMANDS) {
-        let (dir, line) = (
-            TestDir::new(SITE).with_details(),
-            format!("{command} office.toml {options} --out out"),
-        );
-        let lines = [line.clone(), format!("{line} --json")];
-        let originals = lines.each_ref().map(|line| dir.faxsim(line));
-        let mut answers: BTreeMap<String, Json> =
-            serde_json::from_str(&contents(&dir, "out")[".faxsim/answers.json"]).unwrap();
-        for answer in answers.values_mut() {
-            answer["revision"] = json!(OTHER_REVISION);
-        }
-        fs::write(dir.path("out/.faxsim/answers.json"), json!(answers).to_string()).unwrap();
-        // The answer needs none of the runs.
-        for name in [".faxsim/journal-0-of-1.csv", ".faxsim/plan-runs.jsonl"] {
-            let _ = fs::remove_file(dir.path("out").join(name));
-        }
-        let before = contents(&dir, "out");
-        for (line, original) in lines.iter().zip(originals) {
-            let again = dir.faxsim(line);
-            // A saved answer names the folder's copy of the scenario.
-            let expected = original.stdout.replace("run office.toml", "run scenario.toml");
-            assert_eq!((again.code, again.stdout), (original.code, expected), "{line}");
-            assert_mentions(&again.stderr, &[&revision, "--force"]);
-        }
-        assert_eq!(contents(&dir, "out"), before);
-        for other in ["--set load=2", "--force"] {
-            assert!(!dir.faxsim(&format!("{line} {other}")).stderr.contains(&revision));
-        }
-    }
 }
 
 /// Returns a site that replays incoming calls, and the most of them that overlap.
@@ -301,16 +260,6 @@ fn only_a_run_that_no_seed_changes_is_exact() {
         let mut rows = table.lines().skip(1).map(|row| row.split(',').collect::<Vec<_>>());
         assert_eq!(rows.all(|row| row[6] == row[7]), is_exact, "{table}");
     }
-}
-
-/// Later revisions must compute the same key, or they cannot find the answers in users' folders.
-#[test]
-fn key_of_a_request_never_changes() {
-    let (dir, _) = replayed_site(&mut ChaCha8Rng::seed_from_u64(4));
-    dir.faxsim("plan office.toml --choose fax.lines=9 --out out");
-    let answers: BTreeMap<String, Json> =
-        serde_json::from_str(&contents(&dir, "out")[".faxsim/answers.json"]).unwrap();
-    assert_eq!(answers.keys().collect::<Vec<_>>(), ["f8c7f7927b857c8bc0a046613a9cf2f5"]);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Tests that the files of earlier releases still open.
 
+mod other_revisions;
 mod release_0_2;
 mod releases;
 mod revisions;

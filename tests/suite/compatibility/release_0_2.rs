@@ -5,20 +5,10 @@ use std::fs;
 
 use serde_json::Value as Json;
 
-use super::releases::{
-    REPLAY_COMMAND, ReleaseFiles, commands_with_saved_answers, contents_of, passed_checks,
-    saved_answer,
-};
+use super::releases::{ReleaseFiles, contents_of, passed_checks};
 use crate::support::folders::read_table;
 
 const RELEASE: &str = "da12d7c2";
-
-/// The commands for the site with a fault. Each ends with its folder.
-const OUTAGE_COMMANDS: [&str; 3] = [
-    "compare outage.toml --policy conventional,hardened --replications 3 --out outage-study",
-    "plan outage.toml --replications 10 --target outgoing.delivery_time.mean\u{a0}<=\u{a0}5\u{a0}min --out outage-plan",
-    "failover outage.toml --for 1\u{a0}h --replications 2 --out outage-failover",
-];
 
 #[test]
 fn scenarios_run_and_match_their_golden_files() {
@@ -41,34 +31,35 @@ fn folders_of_runs_are_replaced() {
 }
 
 #[test]
-fn folders_give_their_saved_answers_without_further_runs() {
+fn comparisons_give_the_values_of_their_saved_answers() {
     let files = ReleaseFiles::new(RELEASE);
-    let mut commands = Vec::from(commands_with_saved_answers());
-    commands.extend(OUTAGE_COMMANDS.into_iter().chain([REPLAY_COMMAND]).map(str::to_owned));
-    for command in commands {
-        let folder = command.rsplit(' ').next().unwrap();
-        let bookkeeping = format!("{folder}/.faxsim");
-        let read_runs = || {
-            let mut contents = contents_of(&files.path(&bookkeeping));
-            contents.retain(|path, _| {
-                path.extension().is_some_and(|kind| kind == "csv" || kind == "jsonl")
-            });
-            contents
-        };
-        let original_runs = read_runs();
-        assert!(!original_runs.is_empty(), "{bookkeeping} has no runs");
-        let answer = saved_answer(&files, &bookkeeping);
-        let exit_code = answer["exit_code"].as_i64().unwrap() as i32;
-        let printed = files.faxsim(&format!("{command} --json"), exit_code);
-        // A saved answer names its files as they are seen from its folder.
-        let printed = printed.replace("\\\\", "/").replace(&format!("\"{folder}/"), "\"");
+    for folder in ["study", "two-files", "outage-study", "replay"] {
+        let answers = files.json(&format!("{folder}/.faxsim/answers.json"));
+        let answer = answers.as_object().unwrap().values().next().expect(folder);
+        let printed = files.faxsim(&format!("merge {folder} --format json"), 0);
         assert_same_data(
             &leading_json(answer["json"].as_str().unwrap()),
             &leading_json(&printed),
-            &command,
+            folder,
         );
-        assert!(read_runs() == original_runs, "the runs in {bookkeeping} have changed");
     }
+}
+
+#[test]
+fn unchanged_copy_of_a_scenario_becomes_that_of_the_new_study() {
+    let files = ReleaseFiles::new(RELEASE);
+    let command = "compare site.toml --policy hardened --replications 2 --out study --force";
+    let site = files.read("site.toml");
+    let with_site = |text: &str, exit_code: i32| {
+        fs::write(files.path("site.toml"), text).unwrap();
+        files.faxsim(command, exit_code);
+        files.read("study/scenario.toml")
+    };
+    let busier = format!("load = 2\n{site}");
+    // That release has not recorded whether it wrote the copy, which may be the user's only one.
+    assert_eq!(with_site(&busier, 2), site);
+    assert_eq!(with_site(&site, 0), site);
+    assert_eq!(with_site(&busier, 0), busier);
 }
 
 #[test]

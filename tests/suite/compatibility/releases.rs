@@ -11,7 +11,6 @@ use tempfile::TempDir;
 use super::names_revision;
 use super::tables::{DIFFERENCES, FAXES, MEANS, RUNS, assert_same_values, cells};
 use crate::support::folders::entry_names;
-use crate::support::size::quick_or_full;
 use crate::support::{programs, repository, tools};
 
 /// The commit hash of each release before 0.2, which also names its folder under `tests/stored`. Later folders
@@ -191,33 +190,6 @@ fn studies_are_merged_to_the_same_results() {
     }
 }
 
-#[test]
-fn study_gives_the_default_metrics_from_its_saved_runs() {
-    let files = ReleaseFiles::new("852759ee");
-    let journal = files.read("study/journal-0-of-1.csv");
-    files
-        .faxsim("compare site.toml --policy conventional,hardened --replications 2 --out study", 0);
-    assert!(files.read("study/data/runs.csv").contains(",undelivered,0"));
-    assert_eq!(files.read("study/journal-0-of-1.csv"), journal);
-}
-
-/// A study's revision is the version number of the simulator's behaviour when its runs were made.
-/// `compare` refuses to extend a study that records an older revision, or none.
-#[test]
-fn studies_are_extended_unless_their_revision_differs() {
-    let extend_command = "compare site.toml --policy conventional,hardened --metric delivered --replications 3 --out study";
-    for files in releases() {
-        let revision = files.json("study/study.json")["revision"].as_u64();
-        let has_old_revision = revision < Some(REVISION.into());
-        files.faxsim(extend_command, if has_old_revision { 2 } else { 0 });
-        files.faxsim("merge study", 0);
-        // There are two policies, with two stored replications each, or three if the study was
-        // extended.
-        let runs = files.read("study/data/runs.csv").lines().skip(1).count();
-        assert_eq!(runs, if has_old_revision { 4 } else { 6 }, "{}", files.release);
-    }
-}
-
 /// The folders of `failover` that have results, but no saved answer.
 const FAILOVER_FOLDERS: [(&str, &str); 7] = [
     ("69334d15", "failover"),
@@ -251,31 +223,6 @@ fn failover_folder_shows_its_saved_results() {
                 assert!(printed.contains(remedy["remedy"].as_str().unwrap()), "{printed}");
             }
         }
-        assert!(contents_of(&files.path(folder)) == before, "{release}/{folder} has changed");
-    }
-}
-
-#[test]
-fn failover_answers_only_its_own_request_from_saved_results() {
-    let options = "--for 1\u{a0}h --replications 2";
-    let one_file = format!("failover busy.toml {options}");
-    let two_files = format!("failover busy.toml larger.toml {options} --part fax1,sip");
-    for (release, command, folder) in [
-        ("69334d15", format!("{one_file} --out"), "failover"),
-        ("980094f6", format!("{one_file} --report"), "decision"),
-        ("852759ee", format!("{one_file} --report"), "decision"),
-        ("852759ee", format!("{two_files} --out"), "two-designs"),
-    ] {
-        let files = ReleaseFiles::new(release);
-        let before = contents_of(&files.path(folder));
-        let command = format!("{command} {folder} --json");
-        let printed = files.faxsim(&command, 1);
-        assert!(printed.starts_with(&files.read(&format!("{folder}/failover.json"))), "{printed}");
-        assert_eq!(printed.matches("runs of model revision").count(), 1, "{printed}");
-        assert!(files.faxsim(&format!("{command} --set load=0.9"), 1).contains("starts again"));
-        fs::write(files.path("busy.toml"), files.read("busy.toml").replace("40 /h", "41 /h"))
-            .unwrap();
-        assert!(files.faxsim(&command, 1).contains("starts again"));
         assert!(contents_of(&files.path(folder)) == before, "{release}/{folder} has changed");
     }
 }
@@ -342,131 +289,6 @@ fn search_along_one_key_shows_its_journal() {
     }
 }
 
-#[test]
-fn searches_without_saved_answers_start_again_and_leave_their_folders() {
-    let plan = "--replications 10 --target outgoing.delivery_time.mean<=2min --json";
-    let growth = "--also 20\u{a0}%\u{a0}more";
-    let searches = [
-        ("busy.toml --choose fax.lines=1..3".to_owned(), "plan"),
-        (format!("busy.toml {growth}"), "capacity"),
-        (format!("no-policy.toml {growth}"), "no-policy"),
-        ("busy.toml --choose fax.lines=1..3 --choose sip.channels=1..4".to_owned(), "designs"),
-    ];
-    for (release, revision, count) in [("69334d15", 4, 1), ("980094f6", 5, 4), ("852759ee", 6, 4)] {
-        let files = ReleaseFiles::new(release);
-        for (options, folder) in &searches[..count] {
-            let before = contents_of(&files.path(folder));
-            let printed = files.faxsim(&format!("plan {options} {plan} --out {folder}"), 0);
-            for expected in [
-                format!("the runs of model revision {revision} in {folder} do not answer"),
-                format!("\"revision\": {REVISION}"),
-            ] {
-                assert!(printed.contains(&expected), "{printed}");
-            }
-            assert_eq!(printed.contains("merge plan` shows"), *folder == "plan", "{printed}");
-            assert!(contents_of(&files.path(folder)) == before, "{release}/{folder} has changed");
-        }
-    }
-}
-
-/// Returns the commands with which `tests/stored/record` saves an answer. Each ends with its folder.
-pub(super) fn commands_with_saved_answers() -> [String; 9] {
-    let plan = "--replications 10 --target outgoing.delivery_time.mean\u{a0}<=\u{a0}2\u{a0}min";
-    let growth = "--also 20\u{a0}%\u{a0}more";
-    let compare = "--replications 2 --metric delivered";
-    let failover = "--for 1\u{a0}h --replications 2";
-    [
-        format!("compare site.toml --policy conventional,hardened {compare} --out study"),
-        format!("compare busy.toml larger.toml {compare} --out two-files"),
-        format!("plan busy.toml --choose fax.lines=1..3 {plan} --out plan"),
-        format!("plan busy.toml {plan} {growth} --out capacity"),
-        format!("plan no-policy.toml {plan} {growth} --out no-policy"),
-        format!(
-            "plan busy.toml {plan} --choose fax.lines=1..3 --choose sip.channels=1..4 --out designs"
-        ),
-        format!("failover busy.toml {failover} --out failover"),
-        format!("failover busy.toml {failover} --report decision"),
-        format!("failover busy.toml larger.toml {failover} --part fax1,sip --out two-designs"),
-    ]
-}
-
-const RELEASES_WITH_SAVED_ANSWERS: [&str; 3] = ["478abab4", "e5eba6e1", "e2e835d8"];
-
-/// Returns the releases with saved answers. One of the current revision is relabelled, to stand for itself
-/// as a later revision finds it.
-fn releases_of_other_revisions() -> [ReleaseFiles; 3] {
-    RELEASES_WITH_SAVED_ANSWERS.map(|release| {
-        let files = ReleaseFiles::new(release);
-        for (path, bytes) in contents_of(files.folder.path()) {
-            let name = path.file_name().unwrap().to_string_lossy();
-            if !["answers.json", "study.json", "journal-", "-runs.jsonl"]
-                .iter()
-                .any(|part| name.contains(part))
-            {
-                continue;
-            }
-            let mut text = String::from_utf8(bytes).unwrap();
-            for label in ["\"revision\": ", "\"revision\":", "revision,"] {
-                for end in [',', '}'] {
-                    text = text
-                        .replace(&format!("{label}{REVISION}{end}"), &format!("{label}9999{end}"));
-                }
-            }
-            fs::write(path, text).unwrap();
-        }
-        files
-    })
-}
-
-#[test]
-fn saved_answers_are_printed_by_other_revisions() {
-    for files in releases_of_other_revisions() {
-        for command in commands_with_saved_answers() {
-            let name = format!("{}/answers.json", command.rsplit(' ').next().unwrap());
-            let answers = files.json(&name);
-            let answer = answers.as_object().unwrap().values().next().expect(&name);
-            let exit_code = answer["exit_code"].as_i64().unwrap() as i32;
-            for (option, field) in [("", "text"), (" --json", "json")] {
-                let printed = files.faxsim(&format!("{command}{option}"), exit_code);
-                let notes = printed.strip_prefix(answer[field].as_str().unwrap());
-                assert!(
-                    notes.is_some_and(|notes| notes.contains("note: ")),
-                    "{command}: {printed}"
-                );
-            }
-        }
-    }
-}
-
-#[test]
-fn released_folders_give_their_verdicts_without_further_runs() {
-    for files in RELEASES_WITH_SAVED_ANSWERS.map(ReleaseFiles::new) {
-        for command in commands_with_saved_answers() {
-            let folder = command.rsplit(' ').next().unwrap();
-            let answers = files.json(&format!("{folder}/answers.json"));
-            let answer = answers.as_object().unwrap().values().next().expect(folder);
-            let journals = ["journal-0-of-1.csv", "plan-runs.jsonl", "design-runs.jsonl"];
-            let read_runs = || journals.map(|name| fs::read(files.path(folder).join(name)).ok());
-            let originals = read_runs();
-            assert!(originals.iter().any(Option::is_some), "{folder} has no runs");
-            files.faxsim(&command, answer["exit_code"].as_i64().unwrap() as i32);
-            assert!(read_runs() == originals, "the runs in {folder} have changed");
-        }
-    }
-}
-
-#[test]
-fn failover_folders_are_merged_to_their_saved_answers() {
-    for files in releases_of_other_revisions() {
-        for folder in ["failover", "decision", "two-designs"] {
-            let answers = files.json(&format!("{folder}/answers.json"));
-            let answer = answers.as_object().unwrap().values().next().expect(folder);
-            let printed = files.faxsim(&format!("merge {folder}"), 1);
-            assert!(printed.starts_with(answer["text"].as_str().unwrap()), "{printed}");
-        }
-    }
-}
-
 /// Returns the contents of all files in `folder` and its subfolders, by their paths.
 pub(super) fn contents_of(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     let mut contents = BTreeMap::new();
@@ -482,65 +304,6 @@ pub(super) fn contents_of(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 }
 
 #[test]
-fn released_searches_start_again_for_another_request_or_if_unfinished() {
-    for files in releases_of_other_revisions() {
-        let searches = commands_with_saved_answers().into_iter();
-        let searches = searches.filter(|command| !command.starts_with("compare"));
-        // The quick size has one command of each kind.
-        for command in searches.step_by(quick_or_full(4, 1)) {
-            let folder = files.path(command.rsplit(' ').next().unwrap());
-            let starts_again = |command: &str| {
-                let before = contents_of(&folder);
-                let printed = files
-                    .faxsim(&format!("{command} --json"), command.starts_with("failover").into());
-                assert!(printed.contains("starts again"), "{command}: {printed}");
-                assert!(
-                    printed.contains(&format!("\"revision\": {REVISION}")),
-                    "{command}: {printed}"
-                );
-                assert!(contents_of(&folder) == before, "{command} has changed its folder");
-            };
-            starts_again(&format!("{command} --set load=0.9"));
-            fs::remove_file(folder.join("answers.json")).unwrap();
-            starts_again(&command);
-        }
-        let printed = files.faxsim("merge failover --format json", 1);
-        assert!(printed.starts_with(&files.read("failover/failover.json")), "{printed}");
-    }
-}
-
-/// Returns the only answer in `folder`.
-pub(super) fn saved_answer(files: &ReleaseFiles, folder: &str) -> serde_json::Value {
-    let answers = files.json(&format!("{folder}/answers.json"));
-    answers.as_object().unwrap().values().next().expect(folder).clone()
-}
-
-pub(super) const REPLAY_COMMAND: &str = "compare replay.toml --policy conventional,hardened --replications 2 \
-                              --metric delivered,outgoing.delivery_time.mean --out replay";
-
-#[test]
-fn folders_of_e2e835d8_give_their_answers_and_keep_their_keys() {
-    let files = ReleaseFiles::new("e2e835d8");
-    for command in commands_with_saved_answers().into_iter().chain([REPLAY_COMMAND.to_owned()]) {
-        let folder = command.rsplit(' ').next().unwrap();
-        let name = format!("{folder}/answers.json");
-        let original = files.json(&name);
-        let exit_code = saved_answer(&files, folder)["exit_code"].as_i64().unwrap() as i32;
-        let printed = files.faxsim(&command, exit_code);
-        assert!(
-            printed.starts_with(saved_answer(&files, folder)["text"].as_str().unwrap()),
-            "{printed}"
-        );
-        // The current revision saves its answer again.
-        let answers = files.json(&name);
-        assert_eq!(answers.as_object().unwrap().len(), 1, "{command}");
-        for (key, answer) in original.as_object().unwrap() {
-            assert_eq!(answers[key]["json"], answer["json"], "{command}");
-        }
-    }
-}
-
-#[test]
 fn study_of_another_revision_is_no_baseline() {
     let files = ReleaseFiles::new("e2e835d8");
     let command = "compare site.toml --policy hardened --metric delivered --against study";
@@ -549,50 +312,40 @@ fn study_of_another_revision_is_no_baseline() {
 }
 
 #[test]
-fn study_that_replays_a_log_is_recognised_by_its_rows() {
-    let [.., files] = releases_of_other_revisions();
-    let answer = saved_answer(&files, "replay");
-    assert!(files.faxsim(REPLAY_COMMAND, 0).starts_with(answer["text"].as_str().unwrap()));
-    // Without the answer, the fingerprint must match.
-    fs::remove_file(files.path("replay/answers.json")).unwrap();
-    let command = format!("{REPLAY_COMMAND} --format csv");
+fn study_that_replays_a_log_opens_without_it() {
+    let files = ReleaseFiles::new("e2e835d8");
     let summary = files.read("replay/summary.csv");
-    let printed = files.faxsim(&command, 0);
+    fs::remove_file(files.path("run/xferfaxlog")).unwrap();
+    let printed = files.faxsim("merge replay --format csv", 0);
     assert_same_values(&summary, &printed, MEANS);
     assert_same_values(&summary, &printed, DIFFERENCES);
-    remove_last_line(&files, "run/xferfaxlog");
-    assert!(files.faxsim(&command, 2).contains("`faxsim merge replay`"));
 }
 
 #[test]
-fn searches_made_with_survive_server_show_their_answers() {
+fn unfinished_comparison_lists_its_runs() {
     let files = ReleaseFiles::new("e2e835d8");
-    let plan = "plan busy.toml --replications 10 \
-                --target outgoing.delivery_time.mean\u{a0}<=\u{a0}2\u{a0}min --also server\u{a0}down";
-    for (timing, folder) in
-        [("", "survive-server"), ("\u{a0}for\u{a0}1\u{a0}h", "survive-server-timed")]
+    let whole = files.read("two-files/runs.csv");
+    remove_last_line(&files, "two-files/journal-0-of-1.csv");
+    let printed = files.faxsim("merge two-files --format csv", 5);
+    let listed: Vec<_> = printed.lines().filter(|line| line.contains(",delivered,")).collect();
+    let values = cells(&whole, &["value"]).concat();
+    assert_eq!(listed.len(), values.len() - 1);
+    assert!(
+        listed.iter().all(|row| values.iter().any(|value| row.ends_with(&format!(",{value}")))),
+        "{listed:?}"
+    );
+}
+
+#[test]
+fn failover_folder_without_its_printed_answer_shows_its_results() {
+    for (release, state, results) in
+        [("e2e835d8", "", "failover.json"), ("da12d7c2", ".faxsim/", "summary.json")]
     {
-        let before = contents_of(&files.path(folder));
-        let answer = saved_answer(&files, folder);
-        let exit_code = answer["exit_code"].as_i64().unwrap() as i32;
-        for (option, field) in [("", "text"), (" --json", "json")] {
-            let printed =
-                files.faxsim(&format!("{plan}{timing} --out {folder}{option}"), exit_code);
-            let notes = printed.strip_prefix(answer[field].as_str().unwrap()).expect(&printed);
-            assert!(notes.contains("model revision 9 to --survive-server"), "{notes}");
-        }
-        assert!(contents_of(&files.path(folder)) == before, "{folder} has changed");
+        let files = ReleaseFiles::new(release);
+        fs::remove_file(files.path(&format!("failover/{state}answers.json"))).unwrap();
+        let printed = files.faxsim("merge failover --format json", 1);
+        assert!(printed.starts_with(&files.read(&format!("failover/{results}"))), "{printed}");
     }
-}
-
-#[test]
-fn search_that_cannot_be_repeated_lists_its_runs() {
-    let files = ReleaseFiles::new("e2e835d8");
-    remove_last_line(&files, "plan/journal-0-of-1.csv");
-    let manifest = files.read("plan/study.json");
-    let with_option = manifest.replace(" --replications", " --survive-server --replications");
-    fs::write(files.path("plan/study.json"), with_option).unwrap();
-    assert_journal_is_listed(&files, "plan", 0);
 }
 
 #[test]
@@ -600,21 +353,9 @@ fn command_stored_with_rules_is_shown_with_policy() {
     let files = ReleaseFiles::new("e2e835d8");
     let manifest = files.read("study/study.json");
     assert!(manifest.contains("--rules conventional,hardened"));
-    let command =
-        "compare site.toml --policy conventional,hardened --metric delivered --replications 2";
-    files.faxsim(&format!("{command} --report study"), 0);
-    assert!(!files.read("study/index.html").contains("--rules"));
-    files.faxsim(&format!("{command} --out new"), 0);
-    assert!(files.read("new/.faxsim/study.json").contains("--policy conventional,hardened"));
-}
-
-#[test]
-fn study_of_478abab4_opens_with_the_default_metrics_of_its_time() {
-    let files = ReleaseFiles::new("478abab4");
-    let command = "compare site.toml --policy conventional,hardened --replications 2 --out study";
-    let printed = files.faxsim(&format!("{command} --format csv"), 0);
-    let last_row = printed.lines().rfind(|line| line.starts_with("hardened,")).unwrap();
-    assert!(last_row.contains(",undelivered,"), "{printed}");
+    files.faxsim("merge study", 0);
+    let command = files.json("study/summary.json")["command"].take();
+    assert!(command.as_str().unwrap().contains("--policy conventional,hardened"), "{command}");
 }
 
 #[test]
@@ -624,14 +365,12 @@ fn saved_proposal_and_its_page_stay() {
         (files.read("decision/index.html"), files.json("decision/failover.json")["proposal"].take())
     };
     let before = saved();
-    let printed = files.faxsim(
-        "failover busy.toml --for 1\u{a0}h --replications 2 --report decision --propose copy.toml",
-        1,
-    );
-    assert!(printed.contains(before.1["changes"][0]["description"].as_str().unwrap()), "{printed}");
-    assert_eq!(files.read("copy.toml"), files.read("decision/proposed.toml"));
     for command in ["merge decision", "merge decision --report"] {
-        files.faxsim(command, 1);
+        let printed = files.faxsim(command, 1);
+        assert!(
+            printed.contains(before.1["changes"][0]["description"].as_str().unwrap()),
+            "{printed}"
+        );
     }
     assert_eq!(saved(), before);
     files.faxsim("run decision/proposed.toml", 0);
@@ -698,27 +437,6 @@ fn log_that_is_written_from_an_earlier_one_keeps_its_defaults() {
         let story = |name| files.faxsim(&format!("replay {name} --format story"), 1);
         assert_eq!(story("again.log"), story("fuzz.log"));
     }
-}
-
-/// No release has stored such a study, so this one is relabelled.
-#[test]
-fn earlier_comparison_of_files_keeps_its_default_policy_and_metrics() {
-    let files = ReleaseFiles::new("e2e835d8");
-    fs::copy(files.path("no-policy.toml"), files.path("other.toml")).unwrap();
-    let command = "compare no-policy.toml other.toml --replications 2 --out both --format csv";
-    files.faxsim(command, 0);
-    let summary = files.read("both/data/summary.csv").replace("conventional", "patent");
-    let summary = summary.replace(",late,", ",late_results,");
-    for name in ["both/.faxsim/study.json", "both/.faxsim/journal-0-of-1.csv"] {
-        let mut text = files.read(name).replace("conventional", "seed");
-        for label in ["\"revision\": ", "revision,"] {
-            text = text.replace(&format!("{label}{REVISION},"), &format!("{label}9,"));
-        }
-        fs::write(files.path(name), text).unwrap();
-    }
-    let printed = files.faxsim(command, 0);
-    let columns = ["file", "policy", "metric", "mean"];
-    assert_eq!(cells(&printed, &columns), cells(&summary, &columns));
 }
 
 /// A journal is the log of steps that a server writes under `faxsim live`.
@@ -875,13 +593,10 @@ fn assert_python_node_matches_its_files(release: &'static str, checks: usize) {
     assert!(replayed.contains("none skipped"), "{replayed}");
 }
 
-/// Model revision 6 gave the calls of these logs to other clients, so today's commands define other studies.
+/// Model revision 6 gave the calls of these logs to other clients, so today's model would give other runs.
 #[test]
 fn folders_of_servers_that_share_a_number_open_with_their_own_runs() {
     let files = ReleaseFiles::new("852759ee/shared-number");
-    let compare = "compare site.toml --policy conventional,patent --metric north.lines_busy.mean";
-    let refusal = files.faxsim(&format!("{compare} --replications 2 --out study"), 2);
-    assert!(refusal.contains("`faxsim merge study`"), "{refusal}");
     let original = files.read("study/runs.csv");
     fs::remove_file(files.path("study/runs.csv")).unwrap();
     assert!(notes_name_revision(&files.faxsim("merge study", 0), &files.json("study/study.json")));

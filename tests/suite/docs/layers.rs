@@ -11,7 +11,7 @@ use regex_lite::Regex;
 use crate::support::repository;
 
 /// The layers in which some folders are layers of their own.
-const DIVIDED: [&str; 2] = ["analysis", "sizing"];
+const DIVIDED: [&str; 3] = ["migrate", "analysis", "sizing"];
 
 /// The features that stand on top of the core.
 const FEATURES: [&str; 2] = ["sizing", "fitting"];
@@ -34,50 +34,30 @@ const WITHOUT_IO: [&str; 7] = [
 ];
 
 /// Each part of `migrate` with the files that may call it, which are the readers of its data.
-const MIGRATE_CALLERS: [(&str, &[&str]); 9] = [
-    ("commands", &["analysis/mod.rs", "cli/study/answers.rs", "analysis/study_store/manifest.rs"]),
+const MIGRATE_CALLERS: [(&str, &[&str]); 7] = [
     (
         "folder",
         &[
             "analysis/store/folder.rs",
-            "analysis/store/study.rs",
-            "cli/commands/failover/saved.rs",
-            "cli/commands/merge.rs",
-            "cli/output/folder.rs",
-            "analysis/study_store/answers.rs",
-            "analysis/study_store/journal.rs",
             "analysis/study_store/manifest.rs",
-            "analysis/study_store/origin_file.rs",
-            "analysis/study_store/ownership.rs",
-            "analysis/study_store/result_files.rs",
-            "sizing/failover/migrate.rs",
+            "analysis/study_store/output_folder.rs",
             "test_runner/find.rs",
         ],
     ),
     ("golden", &["verify/golden/file.rs", "verify/golden/transcript.rs"]),
-    (
-        "journal",
-        &[
-            "analysis/study_store/journal.rs",
-            "analysis/study_store/run_log.rs",
-            "analysis/study_store/run_values.rs",
-        ],
-    ),
     ("live", &["cli/commands/replay/journals.rs"]),
-    ("metrics", &["analysis/study_store/manifest.rs"]),
+    ("metrics", &["analysis/study_store/run_values.rs"]),
+    ("saved_folder", &["cli/commands/merge.rs"]),
     // The unit tests of `report` check the earlier wording of each sentence.
     ("story", &["test_runner/golden.rs", "report/story/message.rs", "report/story/news/tests.rs"]),
-    ("study", &["report/origin.rs", "analysis/study_store/manifest.rs"]),
     (
         "words",
         &[
             "analysis/mod.rs",
             "cli/options/older_words.rs",
             "analysis/experiment/design.rs",
-            "analysis/study_store/manifest.rs",
             "scenario/migrate.rs",
             "scenario/sections/expect.rs",
-            "sizing/failover/migrate.rs",
             "scenario/action_log.rs",
             "scenario/sections/design.rs",
             "scenario/sections/faults.rs",
@@ -245,8 +225,20 @@ const LAYERS: &[(&str, &[&str])] = &[
     ),
     ("fitting", &["protocol", "record", "scenario", "simulation"]),
     (
+        "migrate::saved_folder",
+        &[
+            "record",
+            "scenario",
+            "report",
+            "analysis::experiment",
+            "analysis::study_store",
+            "analysis",
+        ],
+    ),
+    (
         "cli",
         &[
+            "migrate::saved_folder",
             "protocol",
             "models",
             "node",
@@ -432,7 +424,8 @@ fn position_of(layer: &str) -> Option<usize> {
 
 /// Returns whether `source` is part of `migrate`, or a migration within a higher layer.
 fn is_migration(source: &SourceFile) -> bool {
-    source.module == "migrate" || Path::new(&source.path).ends_with("migrate.rs")
+    leading_identifier(&source.module) == "migrate"
+        || Path::new(&source.path).ends_with("migrate.rs")
 }
 
 /// Returns the paths that start with an imported `migrate`.
@@ -488,6 +481,8 @@ fn crate_root_lists_the_layers_in_order() {
     let mut expected: Vec<_> = LAYERS.iter().map(|(layer, _)| leading_identifier(layer)).collect();
     expected.dedup();
     expected.retain(|layer| *layer != "main");
+    // `migrate` has a second layer, further up.
+    expected.remove(expected.iter().rposition(|layer| *layer == "migrate").unwrap());
     expected.extend(["internals", "tests"]);
     assert_eq!(declared, expected);
 }
@@ -553,7 +548,9 @@ fn only_the_command_line_uses_the_features() {
 #[test]
 fn only_the_readers_of_stored_data_call_migrate() {
     let mut callers = BTreeSet::new();
-    for source in read_sources().iter().filter(|source| source.module != "migrate") {
+    for source in
+        read_sources().iter().filter(|source| leading_identifier(&source.module) != "migrate")
+    {
         let path = source.path.replace('\\', "/");
         for (_, part) in find_paths(&source.text, "crate::migrate::")
             .into_iter()
@@ -602,6 +599,23 @@ fn only_migrate_knows_older_formats() {
         }
     }
     assert!(violations.is_empty(), "move these to `migrate`:\n{}", violations.join("\n"));
+}
+
+#[test]
+fn one_place_tests_the_revision_of_a_folder() {
+    let comparison =
+        Regex::new(r"[=!]= *(Some\()?REVISION\b|\bREVISION\)? *(=>|[=!]=|\}\) =>)").unwrap();
+    let mut places = Vec::new();
+    for source in read_sources().iter().filter(|source| !is_migration(source)) {
+        // Logs of actions, golden records and live journals have revisions of their own.
+        let has_other_files =
+            ["replay", "test_runner", "verify"].iter().any(|name| source.path.contains(name));
+        if !has_other_files {
+            places
+                .extend(comparison.find_iter(&source.text).map(|_| source.path.replace('\\', "/")));
+        }
+    }
+    assert_eq!(places, ["src/analysis/study_store/manifest.rs"]);
 }
 
 #[test]

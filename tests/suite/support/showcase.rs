@@ -35,9 +35,7 @@ pub(crate) fn publish(generated: &Path, committed: &str) {
 fn published_files(folder: &Path) -> Files {
     let mut files = Files::new();
     for name in file_names(folder) {
-        if !name.starts_with(".faxsim/journal-")
-            && ![".faxsim/design-runs.jsonl", ".faxsim/answers.json"].contains(&&*name)
-        {
+        if !name.starts_with(".faxsim/runs-") && name != ".faxsim/lock" {
             let contents = fs::read(folder.join(&name)).expect("the file is readable");
             files.insert(name, contents);
         }
@@ -62,8 +60,8 @@ fn changed_missing_and_extra_files_make_a_report_stale() {
         folder
     };
     let generated =
-        folder_with([("same", "1"), ("changed", "1"), ("new", ""), (".faxsim/journal-0", "1")]);
+        folder_with([("same", "1"), ("changed", "1"), ("new", ""), (".faxsim/runs-0", "1")]);
     let committed =
-        folder_with([("same", "1"), ("changed", "2"), ("old", ""), (".faxsim/journal-0", "2")]);
+        folder_with([("same", "1"), ("changed", "2"), ("old", ""), (".faxsim/runs-0", "2")]);
     assert_eq!(differing_files(generated.path(), committed.path()), ["changed", "new", "old"]);
 }

@@ -2,13 +2,13 @@
 
 use crate::analysis::compare::added_runs::Question;
 use crate::analysis::compare::results::StudyResults;
-use crate::analysis::experiment::design::WorkUnit;
+use crate::analysis::experiment::run_source::Measured;
 use crate::analysis::files::ComparedFile;
-use crate::analysis::study_store::builds::Build;
-use crate::analysis::study_store::journal::Journal;
+use crate::analysis::study_store::study_runs::StudyRuns;
 use crate::analysis::{Analysis, CompareRequest};
 use crate::record::metrics::without_weight;
 use crate::record::ranking::RankedStudy;
+use crate::record::run_row::RunRow;
 use crate::scenario::{Overrides, parse};
 
 /// Its default target is 95 % of the faxes within 10 minutes.
@@ -54,7 +54,7 @@ pub(super) const HEALTHY: Means = Means {
 };
 
 impl Means {
-    /// Returns the value of a journal's `column` in the `run`, which counts from 0.
+    /// Returns the value of `column` in the `run`, which counts from 0.
     fn value(self, column: &str, run: usize) -> Option<f64> {
         let factor = 1.0 + self.spread * ERRORS[(run + self.phase) % ERRORS.len()];
         let count = |mean: f64| (mean * factor).round();
@@ -102,7 +102,7 @@ impl Means {
 pub(super) struct MadeUpResults<'a> {
     pub(super) results: &'a StudyResults<'a>,
     pub(super) ranked: &'a RankedStudy<'a>,
-    pub(super) journal: &'a mut Journal,
+    pub(super) runs: &'a StudyRuns,
 }
 
 pub(super) struct MadeUpStudy {
@@ -156,32 +156,32 @@ impl MadeUpStudy {
 
     /// Pools and ranks the runs as `faxsim compare` does, and passes the results to `render`.
     pub(super) fn render(&self, render: fn(&mut MadeUpResults<'_>) -> String) -> String {
-        let study = self.analysis.define_study(&self.request).unwrap();
-        let plan = &study.design.plan;
-        assert_eq!(self.means.len(), plan.variations.len() * plan.policies.len());
-        let columns = &study.design.metric_names[..study.design.requested_count];
-        let mut runs = self.analysis.open_study(&study).unwrap();
-        runs.journal =
-            Journal::open(runs.dir.journals(), plan, columns, None, Build::UNKNOWN).unwrap();
-        for (variation, by_policy) in (0..).zip(self.means.chunks(plan.policies.len())) {
+        let mut study = self.analysis.define_study(&self.request).unwrap();
+        self.analysis.open_study(&mut study).unwrap();
+        // Alternatives that simulate the same would share their runs.
+        let mut comparison = study.comparison().clone();
+        assert_eq!(self.means.len(), comparison.cases.len());
+        comparison.cases = (0..self.means.len()).map(|case| case.to_string()).collect();
+        let runs = StudyRuns::new(self.analysis.store.log.clone(), &comparison, &study.design.plan);
+        let cases = &comparison.cases;
+        let batches = study.design.plan.batches;
+        for (case, means) in cases.iter().zip(&self.means) {
             for replication in 1..=study.stopping.most {
-                let mut rows = Vec::new();
-                for run in (replication - 1) * plan.batches..replication * plan.batches {
-                    for means in by_policy {
-                        rows.push(
-                            columns.iter().map(|name| means.value(name, run as usize)).collect(),
-                        );
-                    }
+                let mut rows = Vec::<RunRow>::new();
+                for run in (replication - 1) * batches..replication * batches {
+                    rows.push(
+                        runs.columns().iter().map(|name| means.value(name, run as usize)).collect(),
+                    );
                 }
-                runs.journal.append(WorkUnit { variation, replication }, &rows).unwrap();
+                let run = Measured { value: rows, is_exact: false };
+                runs.log.lock().append(case, replication.into(), &run, false).unwrap();
             }
         }
-        // The journal has every run, so none is made.
-        let results = study.run(&mut runs).unwrap();
-        let mut ranked = results.rank_for_reports(&mut runs.journal, Some(&study.design)).unwrap();
+        // The log has every run, so none is made.
+        let results = study.run(&self.analysis.store, &runs).unwrap();
+        let mut ranked = results.rank_for_reports(&runs, Some(&study.design)).unwrap();
         ranked.context.is_gate = self.request.question == Question::Gate;
-        let journal = &mut runs.journal;
-        render(&mut MadeUpResults { results: &results, ranked: &ranked, journal })
+        render(&mut MadeUpResults { results: &results, ranked: &ranked, runs: &runs })
     }
 }
 

@@ -148,7 +148,9 @@ fn refusal(site: &str, request: &CompareRequest, folder: &Path) -> Option<String
     let mut analysis = Analysis::parse("office.toml", site, &[]).unwrap();
     analysis.storage.folder = Some(folder.to_owned());
     let error = match analysis.define_study(request) {
-        Ok(study) => analysis.open_study(&study).err()?,
+        Ok(mut study) => {
+            analysis.open_study(&mut study).and_then(|_| analysis.store.finish_folder()).err()?
+        }
         Err(error) => error,
     };
     Some(error.to_string().replace(folder.to_str().unwrap(), "DIR"))

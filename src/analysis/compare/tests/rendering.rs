@@ -7,10 +7,11 @@ use tempfile::TempDir;
 
 use super::made_up::MadeUpResults;
 use crate::analysis::study_store::StoreError;
-use crate::analysis::study_store::result_files::ResultFiles;
 use crate::analysis::study_store::results::{ReportContext, stage_report};
+use crate::analysis::study_store::staged_files::{EarlierFiles, StagedFiles};
 use crate::record::ranking::Standing;
 use crate::report::figure::Size;
+use crate::report::origin::Origin;
 use crate::report::page::FILE;
 use crate::report::regressions;
 
@@ -46,24 +47,22 @@ pub(super) fn gate_message(made_up: &mut MadeUpResults<'_>) -> String {
 
 fn page(made_up: &mut MadeUpResults<'_>) -> String {
     let MadeUpResults { results, ranked, .. } = *made_up;
-    let manifest = results.manifest;
-    let mut provenance =
-        manifest.provenance(ranked.table.plan, &results.replications, results.revision);
+    let mut provenance = results.provenance();
     provenance.version = "VERSION".to_owned();
     provenance.blake3 = "0".repeat(64);
     let context = ReportContext {
         provenance,
         warnings: &results.warnings,
-        changes: &manifest.file_changes,
+        changes: &results.comparison.file_changes,
         design: None,
         first_runs: Vec::new(),
     };
     let folder = TempDir::new().unwrap();
-    let mut files = ResultFiles::open(folder.path()).unwrap();
-    let runs = (&mut *made_up.journal, &results.replications[..]);
+    let mut files = StagedFiles::new(folder.path(), EarlierFiles::Keep).unwrap();
+    let runs = (made_up.runs, &results.replications[..]);
     stage_report::<StoreError>(&mut files, ranked, runs, &context, Size::SCREEN, |_, _, _| Ok(()))
         .unwrap();
-    files.publish().unwrap();
+    files.publish(Origin::default()).unwrap();
     fs::read_to_string(folder.path().join(FILE)).unwrap()
 }
 

@@ -1,5 +1,7 @@
 //! Makes reruns for as long as a budget lasts. It counts events, so it is the same on every machine.
 
+use std::borrow::Cow;
+
 use serde::{Deserialize, Serialize};
 
 use crate::analysis::experiment::run_source::{KeyedRun, Measured, RunSource, ShouldContinue};
@@ -73,8 +75,8 @@ impl KeyedRun for CauseRun {
         self.0.seed
     }
 
-    fn scenario(&self) -> &Scenario {
-        &self.0
+    fn scenario(&self) -> Cow<'_, Scenario> {
+        Cow::Borrowed(&self.0)
     }
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {

@@ -5,7 +5,8 @@ use std::path::Path;
 
 use super::Compare;
 use crate::analysis::compare::Study;
-use crate::analysis::study_store::ownership::Outputs;
+use crate::analysis::study_store::output_folder::OutputFolder;
+use crate::analysis::study_store::outputs::Outputs;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::scenario_notes;
 use crate::cli::study::output;
@@ -83,12 +84,26 @@ impl Compare {
         Ok(own)
     }
 
-    /// Saves the runs with forced faults too, if `study` can only be meant as a baseline for `--against`.
-    pub(super) fn complete_baseline(&self, study: &Study) -> Result<(), Failure> {
+    /// Returns whether `study` can only be meant as a baseline for `--against`, and needs runs with forced faults.
+    fn is_incomplete_baseline(&self, study: &Study) -> bool {
         let plan = &study.design.plan;
         let is_alone = plan.variations.len() * plan.policies.len() == 1;
-        if study.needs_forced_faults && is_alone && self.study.out.is_some() {
+        study.needs_forced_faults && is_alone && self.study.out.is_some()
+    }
+
+    /// Saves the runs with forced faults too, if `study` needs them as a baseline.
+    pub(super) fn complete_baseline(&self, study: &Study) -> Result<(), Failure> {
+        if self.is_incomplete_baseline(study) {
             self.run_with_forced_faults()?;
+        }
+        Ok(())
+    }
+
+    /// Fails if a user's file is in the way of the tables with forced faults that may follow `study` in its `folder`.
+    pub(super) fn check_forced_folder(&self, study: &Study, folder: &Path) -> Result<(), Failure> {
+        if study.needs_forced_faults && self.fail_if_worse || self.is_incomplete_baseline(study) {
+            let path = folder.join(FORCED_FOLDER);
+            Outputs::Tables.check(&OutputFolder::open(&path)?, &path, &study.manifest)?;
         }
         Ok(())
     }
@@ -101,11 +116,13 @@ impl Compare {
         let set = [&self.set[..], &[FORCE_FAULTS.to_owned()]].concat();
         let analysis =
             self.study.analysis(&self.files, &request.overrides_with_warm_up(&set), storage)?;
-        let study = analysis.define_study(&request)?;
-        let mut runs = analysis.open_study(&study)?;
-        let results = study.run(&mut runs)?;
-        let mut ranked = results.rank_for_reports(&mut runs.journal, Some(&study.design))?;
-        output::write_results(&mut runs, &results, &ranked, None, &Ok(()))?;
+        let mut study = analysis.define_study(&request)?;
+        let runs = analysis.open_study(&mut study)?;
+        let results = study.run(&analysis.store, &runs)?;
+        let mut ranked = results.rank_for_reports(&runs, Some(&study.design))?;
+        if let Some((folder, _)) = analysis.store.finish_folder()? {
+            output::write_results(&folder, &runs, &results, &ranked, None)?;
+        }
         ranked.context.is_gate = true;
         let GateVerdict { standing, text, .. } = GateVerdict::of(&ranked);
         let mut screen = results.summary(&ranked);

@@ -5,7 +5,7 @@ mod gate;
 
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum, value_parser};
 
@@ -17,17 +17,13 @@ use crate::analysis::study_store::shard::Shard;
 use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::help_footer;
-use crate::cli::output::output_file::OutputFile;
 use crate::cli::output::{github, scenario_notes, screen};
-use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::study::output::ReportRequest;
 use crate::cli::study::{StudyArguments, fax_records, output, shard};
 use crate::node::systems;
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::RankedStudy;
-use crate::record::revision::REVISION;
-use crate::record::study::StudyPlan;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::page::FILE;
 use crate::report::{self, comparison};
@@ -186,48 +182,43 @@ impl Compare {
         let (figures, request) = (self.figures.resolve()?, self.request());
         let storage =
             self.study.storage(self.report.as_ref(), output::report_outputs(figures), self.shard);
-        let mut analysis = self.study.analysis(
+        let analysis = self.study.analysis(
             &self.files,
             &request.overrides_with_warm_up(&self.set),
             storage,
         )?;
-        if !self.list
-            && !self.fail_if_worse
-            && self.format == OutputFormat::Table
-            && self.fax_records.is_none()
-            && let Some(answer) = AnswerFile::of(&analysis, &request.command_line(&analysis.files))
-                .final_answer(self.report.as_deref())
-        {
-            return answers::print(answer, self.json);
-        }
-        analysis.adopt_defaults_of_folder()?;
-        let study = analysis.define_study(&request)?;
+        let mut study = analysis.define_study(&request)?;
         if self.list {
             return screen::print(&self.format_plan(&study));
         }
         if self.format == OutputFormat::Csv {
             let warnings =
-                study.manifest.file_changes.iter().filter_map(FileChanges::traffic_warning);
+                study.comparison().file_changes.iter().filter_map(FileChanges::traffic_warning);
             scenario_notes::print_new(&warnings.collect::<Vec<_>>());
         }
-        let mut runs = analysis.open_study(&study)?;
-        let fax_file = self.create_fax_file(&runs.plan, runs.journal.revision())?;
+        let store = &analysis.store;
+        let runs = analysis.open_study(&mut study)?;
+        self.check_other_outputs(&study, analysis.storage.folder.as_deref())?;
         if let Some(shard) = self.shard {
-            return shard::print_done(
-                shard,
-                &format!("{} replications", study.run_shard(&mut runs)?),
-                runs.dir.path(),
-            );
+            let count = study.run_shard(store, &runs, shard)?;
+            return shard::finish(store, shard, &format!("{count} replications"));
         }
-        let results = study.run(&mut runs)?;
+        let results = study.run(store, &runs)?;
         scenario_notes::print_new(&results.stored.warnings());
-        let mut ranked = results.rank_for_reports(&mut runs.journal, Some(&study.design))?;
+        let mut ranked = results.rank_for_reports(&runs, Some(&study.design))?;
         let is_precise = study.stopping.is_met(&results.stored.findings, DEFAULT_CONFIDENCE);
         let status =
             if is_precise { Ok(()) } else { Err(imprecision_failure(study.stopping.most)) };
-        let report =
-            self.report.is_some().then_some(ReportRequest { design: Some(&study.design), figures });
-        output::write_results(&mut runs, &results, &ranked, report, &status)?;
+        if let Some((folder, _)) = store.finish_folder()? {
+            let report = ReportRequest { design: Some(&study.design), store: Some(store), figures };
+            output::write_results(
+                &folder,
+                &runs,
+                &results,
+                &ranked,
+                self.report.is_some().then_some(report),
+            )?;
+        }
         // A folder has copies of the files, but a command on the screen needs their paths.
         for ((_, path), given) in ranked.context.files.iter_mut().zip(&self.files) {
             *path = given.to_string_lossy().into_owned();
@@ -250,7 +241,7 @@ impl Compare {
             OutputFormat::Table if !self.all => {
                 let of_forced_faults = verdict.as_mut().and_then(|verdict| verdict.screen.take());
                 let mut summary = of_forced_faults.unwrap_or_else(|| results.summary(&ranked));
-                summary.findings.extend(study.remarks(&runs));
+                summary.findings.extend(study.remarks(&runs, &results.replications)?);
                 if self.report.is_none() {
                     summary.next_steps.push("`--report DIR` draws the charts.".to_owned());
                 }
@@ -260,7 +251,7 @@ impl Compare {
                 let location = self.report.as_deref().map(output::report_location);
                 let mut text = results.to_text(&ranked);
                 for paragraph in study
-                    .remarks(&runs)
+                    .remarks(&runs, &results.replications)?
                     .iter()
                     .chain(&location)
                     .filter(|paragraph| !paragraph.is_empty())
@@ -271,8 +262,8 @@ impl Compare {
             }
             format => format.render(&results, &ranked)?,
         })?;
-        if let Some(file) = fax_file {
-            fax_records::write(file, &study.design, &results.replications, self.study.jobs)?;
+        if let Some(path) = &self.fax_records {
+            fax_records::write(path, &study.design, &results.replications, self.study.jobs)?;
         }
         let status = match verdict {
             Some(verdict) => verdict.into_result(status),
@@ -343,21 +334,20 @@ impl Compare {
         }
     }
 
-    /// Prepares the file of `--fax-records`, for a study whose runs are from this model `revision`.
-    fn create_fax_file(
-        &self,
-        plan: &StudyPlan,
-        revision: u32,
-    ) -> Result<Option<OutputFile>, Failure> {
-        let Some(path) = &self.fax_records else { return Ok(None) };
-        let refusal = if plan.batches > 1 {
-            "--fax-records cannot assign faxes to batches; use --replications instead"
-        } else if revision != REVISION {
-            "--fax-records would not match the stored runs of another model revision; add --force"
-        } else {
-            return fax_records::create(path).map(Some);
-        };
-        Err(Failure::new(Exit::Usage, refusal))
+    /// Fails if `study` cannot write what it writes besides the results in its `folder`.
+    fn check_other_outputs(&self, study: &Study, folder: Option<&Path>) -> Result<(), Failure> {
+        if let Some(folder) = folder
+            && self.shard.is_none()
+        {
+            self.check_forced_folder(study, folder)?;
+        }
+        let Some(path) = &self.fax_records else { return Ok(()) };
+        if study.design.plan.batches > 1 {
+            let refusal =
+                "--fax-records cannot assign faxes to batches; use --replications instead";
+            return Err(Failure::new(Exit::Usage, refusal));
+        }
+        fax_records::check(path, folder)
     }
 
     fn format_plan(&self, study: &Study) -> String {

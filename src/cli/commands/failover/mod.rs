@@ -2,37 +2,27 @@
 
 mod output;
 mod proposed_files;
-pub(super) mod saved;
 
-use std::num::NonZeroUsize;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::{Args, value_parser};
-use serde::Deserialize;
 
-use self::proposed_files::ProposedFile;
 use super::compare::OutputFormat;
+use super::merge::Merge;
 use crate::analysis::experiment::design::path_of;
-use crate::analysis::store::study::restart_note;
-use crate::analysis::study_store::manifest::{FailoverEntry, StudyManifest};
-use crate::analysis::study_store::ownership::Outputs;
 use crate::analysis::study_store::proposed_file::name_in_report;
-use crate::analysis::study_store::result_files::ResultFiles;
 use crate::analysis::study_store::shard::Shard;
 use crate::analysis::{self, Analysis, FailoverRequest};
 use crate::base::user_files::staging::is_read_only;
 use crate::cli::exit::{Exit, Failure, usage};
-use crate::cli::options::arguments::load_for_study;
-use crate::cli::output::{scenario_notes, screen};
-use crate::cli::study::answers::{self, AnswerFile};
+use crate::cli::output::{folder, scenario_notes, screen};
 use crate::cli::study::figure_options::FigureArguments;
-use crate::cli::study::output::publish;
+use crate::cli::study::output::report_outputs;
 use crate::cli::study::{StudyArguments, shard};
 use crate::cli::{help_footer, interrupts};
 use crate::record::sizing::TargetVerdict;
-use crate::report::origin::Command;
+use crate::report::origin::{Command, Origin};
 use crate::report::page;
-use crate::sizing::failover::migrate::FailoverResults;
 use crate::sizing::failover::{CaseOptions, FailureStudy};
 
 const EXAMPLES: &str = "  faxsim failover office.toml --report failures --open
@@ -86,8 +76,8 @@ pub(in crate::cli) struct Failover {
     all: bool,
 }
 
-/// The options that determine the results of single runs. A study's folder stores them.
-#[derive(Clone, Debug, Args, Deserialize)]
+/// The options that determine the results of single runs.
+#[derive(Clone, Debug, Args)]
 struct AnalysisOptions {
     /// When the outage starts, such as 14:00, "Tue 09:30" or "90 min". Default: the worst time for each part
     #[arg(long, value_name = "TIME")]
@@ -128,55 +118,23 @@ impl Failover {
                 "--figure-size and --figure-format are for the charts of a comparison; name several policies or files",
             ));
         }
-        self.figures.resolve()?;
         self.execute(if self.json { OutputFormat::Json } else { OutputFormat::Table }, false)
     }
 
-    /// Finishes the analysis whose shards are in `folder`. `entry` is its definition, and `file`
-    /// the folder's copy of the scenario.
-    pub(in crate::cli) fn merge(
-        (folder, file): (&Path, PathBuf),
-        entry: &FailoverEntry,
-        has_report: bool,
-        figures: &FigureArguments,
-        format: OutputFormat,
-        all: bool,
-        jobs: Option<NonZeroUsize>,
-    ) -> Result<(), Failure> {
-        let options = AnalysisOptions::deserialize(&entry.options).map_err(|_| {
-            usage(format_args!("{} holds a study of another version of faxsim", folder.display()))
-        })?;
-        if let Err(error) = load_for_study(&file, &options.set) {
-            return Err(usage(format_args!(
-                "{error}\nthe folder's copy of the scenario cannot be loaded, for example because \
-                 the folder was moved without its logs; to combine the shards, repeat `faxsim failover` without --shard"
-            )));
-        }
-        let mut files = Vec::new();
-        for earlier in entry.earlier_files.iter().map(|name| folder.join(name)) {
-            let manifest = StudyManifest::read(&earlier)?.ok_or_else(|| {
-                Failure::new(
-                    Exit::Undecided,
-                    format_args!("{} has no runs; rerun the shards", earlier.display()),
-                )
-            })?;
-            files.push(manifest.scenario_path(&earlier));
-        }
-        files.push(file);
+    /// Finishes this analysis, which `merge` has found in its folder.
+    pub(super) fn merge(self, merge: &Merge) -> Result<(), Failure> {
         let command = Self {
-            files,
-            options,
-            replications: entry.replications,
-            study: StudyArguments { jobs, out: Some(folder.to_owned()), force: false },
-            report: has_report.then(|| folder.to_owned()),
+            files: merge.check_copies(&self.files, &self.options.set)?,
+            study: merge.study_arguments(),
+            report: merge.report_folder(),
+            figures: merge.figures.clone(),
+            all: merge.all,
             propose: None,
-            figures: figures.clone(),
             open: false,
             shard: None,
-            json: false,
-            all,
+            ..self
         };
-        command.execute(format, true)
+        command.execute(merge.format, true)
     }
 
     /// If `is_merge` is set, the runs that shards make must exist already.
@@ -184,7 +142,8 @@ impl Failover {
         if self.propose.is_some() && self.files.len() > 1 {
             return Err(usage("--propose changes one scenario; name only that file"));
         }
-        let storage = self.study.storage(self.report.as_ref(), Outputs::Report(None), self.shard);
+        let outputs = report_outputs(self.figures.resolve()?);
+        let storage = self.study.storage(self.report.as_ref(), outputs, self.shard);
         let analysis = self.study.analysis(&self.files, &self.options.set, storage)?;
         if self.options.set.iter().any(|option| path_of(option).trim() == "seed") {
             let note = "--set seed has no effect, since each run has its number as its seed; for further runs, raise --replications";
@@ -192,92 +151,19 @@ impl Failover {
         }
         let mut request = self.request(is_merge);
         let command = request.command_line(&analysis.files);
-        let folder = analysis.storage.folder.as_deref();
-        if !is_merge && let Some(status) = self.show_saved(&analysis, &request, &command) {
-            return status;
-        }
-        if let Some((revision, folder)) = analysis.storage.other_revision() {
-            return self.start_again(revision, folder, format);
-        }
-        let mut studies = analysis.failure_studies(&request)?;
-        if let (Some(shard), Some(folder)) = (self.shard, folder) {
-            let count = FailureStudy::run_shard(&mut studies, shard, &request)?;
+        let studies = analysis.failure_studies(&request)?;
+        if let Some(shard) = self.shard {
+            let count = FailureStudy::run_shard(&studies, shard, &request)?;
             analysis.note_saved_runs();
-            return shard::print_done(shard, &format!("{count} runs"), folder);
+            return shard::finish(&analysis.store, shard, &format!("{count} runs"));
         }
-        let files = self.proposed_files(&analysis.files[0].name)?;
-        request.proposed_file = files.first().map(|file| file.path.display().to_string());
-        let result = analysis.judge_failures(&request, studies)?;
-        if let Some(proposal) = result.decision.as_ref().map(|decision| &decision.proposal) {
-            for file in &files {
-                file.write(analysis.site(), &proposal.set, proposal.outcome.is_some())?;
-            }
+        if let Some(path) = &self.propose {
+            proposed_files::check(path, analysis.storage.folder.as_deref())?;
         }
-        self.present(&analysis, &command, result, &files, format)
-    }
-
-    /// Shows the answer that another model revision has saved for this request, and returns its status.
-    /// Returns `None` if there is none, or if it lacks a requested page or proposal.
-    fn show_saved(
-        &self,
-        analysis: &Analysis,
-        request: &FailoverRequest,
-        command: &Command,
-    ) -> Option<Result<(), Failure>> {
-        let folder = analysis.storage.folder.as_deref()?;
-        let results = FailoverResults::read(folder);
-        let proposal = results.as_ref().and_then(FailoverResults::proposal);
-        if self.propose.is_some() && proposal.is_none() {
-            return None;
-        }
-        let restore_proposal =
-            || match (&self.propose, &proposal) {
-                (Some(path), Some(saved)) if !path.exists() => ProposedFile::new(path.clone())?
-                    .write(analysis.site(), &saved.set, saved.is_confirmed),
-                _ => Ok(()),
-            };
-        if let Some(answer) = AnswerFile::of(analysis, command).final_answer(self.report.as_deref())
-        {
-            return Some(restore_proposal().and_then(|()| answers::print(answer, self.json)));
-        }
-        let study = analysis.storage.outdated_study()?;
-        let lacks_page = self.report.is_some() && !folder.join(page::FILE).exists();
-        if study.request.is_some()
-            || lacks_page
-            || self.shard.is_some()
-            || !analysis.repeats_failover(request, &study, folder)
-        {
-            return None;
-        }
-        let results = results.as_ref()?;
-        let format = if self.json { OutputFormat::Json } else { OutputFormat::Table };
-        Some(restore_proposal().and_then(|()| saved::print(results, folder, format)))
-    }
-
-    /// Answers from new runs, and leaves the `folder` of another model `revision` as it is.
-    fn start_again(
-        &self,
-        revision: u32,
-        folder: &Path,
-        format: OutputFormat,
-    ) -> Result<(), Failure> {
-        if self.shard.is_some() {
-            return Err(usage(
-                "the folder has runs of another model revision; choose another folder, or start over with --force",
-            ));
-        }
-        scenario_notes::print_new(&[restart_note(revision, folder)]);
-        let without_folder = Self {
-            files: self.files.clone(),
-            options: self.options.clone(),
-            study: StudyArguments { jobs: self.study.jobs, out: None, force: false },
-            report: None,
-            propose: self.propose.clone(),
-            figures: self.figures.clone(),
-            open: false,
-            ..*self
-        };
-        without_folder.execute(format, false)
+        let proposed_file = self.propose.clone().or_else(|| self.proposal_in_report(&analysis));
+        request.proposed_file = proposed_file.map(|path| path.display().to_string());
+        let result = analysis.judge_failures(&request, &studies)?;
+        self.present(&analysis, &command, result, format)
     }
 
     fn request(&self, is_merge: bool) -> FailoverRequest {
@@ -293,25 +179,42 @@ impl Failover {
         }
     }
 
-    /// Returns the files that get the proposal. `name` is that of the scenario.
-    fn proposed_files(&self, name: &str) -> Result<Vec<ProposedFile>, Failure> {
-        let report =
-            self.report.iter().filter(|folder| self.files.len() == 1 && !is_read_only(folder));
-        let paths = self
-            .propose
-            .iter()
-            .cloned()
-            .chain(report.map(|folder| folder.join(name_in_report(name))));
-        paths.map(ProposedFile::new).collect()
+    /// Returns the path of the report's copy of the proposal, if it gets one.
+    fn proposal_in_report(&self, analysis: &Analysis) -> Option<PathBuf> {
+        let ([file], Some(folder)) = (&analysis.files[..], &self.report) else { return None };
+        (!is_read_only(folder)).then(|| folder.join(name_in_report(&file.name)))
     }
 
-    /// Prints `result`, and writes it to the folder. The `proposals` have been written.
+    fn write_folder(
+        &self,
+        analysis: &Analysis,
+        command: &Command,
+        result: &analysis::Failover,
+    ) -> Result<(), Failure> {
+        let Some((path, manifest)) = analysis.store.finish_folder()? else { return Ok(()) };
+        let Some(mut files) = folder::start_results(&path, &manifest, self.report.is_some())?
+        else {
+            return Ok(());
+        };
+        output::stage_data(&mut files, result, command)?;
+        if self.report.is_some() {
+            output::stage_page(&mut files, analysis, result, command, self.figures.resolve()?)?;
+            if let Some(decision) = &result.decision {
+                let name = name_in_report(&result.file);
+                let text =
+                    proposed_files::text(analysis.site(), &decision.proposal, &path.join(name))?;
+                files.write_bytes(name, text.as_bytes())?;
+            }
+        }
+        folder::publish(files, Origin::default())
+    }
+
+    /// Prints `result`, and writes its files.
     fn present(
         &self,
         analysis: &Analysis,
         command: &Command,
         mut result: analysis::Failover,
-        proposals: &[ProposedFile],
         format: OutputFormat,
     ) -> Result<(), Failure> {
         let text = output::render(&result, format, self.all, self.report.as_deref());
@@ -322,33 +225,14 @@ impl Failover {
         if let Some(decision) = result.decision.as_mut().filter(|_| self.report.is_some()) {
             name_in_report(&result.file).clone_into(&mut decision.file);
         }
-        let mut folder = analysis.storage.folder.as_deref();
-        if let Some(folder) = folder.take_if(|folder| is_read_only(folder)) {
-            scenario_notes::print_new(&[format!(
-                "{} is read-only; its files are unchanged",
-                folder.display()
-            )]);
+        let deferral = interrupts::defer_exit();
+        self.write_folder(analysis, command, &result)?;
+        if let (Some(path), Some(decision)) = (&self.propose, &result.decision) {
+            proposed_files::write(analysis.site(), &decision.proposal, path)?;
         }
-        if let Some(folder) = folder {
-            let _deferral = interrupts::defer_exit();
-            let mut files = ResultFiles::open(folder)?;
-            output::stage_data(&mut files, &result, command)?;
-            if self.report.is_some() {
-                output::stage_page(
-                    &mut files,
-                    analysis,
-                    &result,
-                    command,
-                    self.figures.resolve()?,
-                )?;
-            }
-            let proposals: Vec<_> = proposals.iter().map(|file| file.path.as_path()).collect();
-            publish(folder, files, &proposals)?;
-        }
+        drop(deferral);
         screen::print(&text)?;
         finished?;
-        let render = || [output::text(&result, result.findings()), result.render_json()];
-        AnswerFile::of(analysis, command).save(&render, &status)?;
         if let Some(folder) = self.report.as_ref().filter(|_| self.open) {
             screen::open(&folder.join(page::FILE))?;
         }
@@ -360,15 +244,21 @@ impl Failover {
 fn check_targets(result: &analysis::Failover) -> Result<(), Failure> {
     let findings = result.findings();
     let has_changes = result.decision.iter().any(|decision| !decision.proposal.changes.is_empty());
-    let (exit, message) = match findings.verdict() {
+    let on_miss = if findings.policies.len() > 1 {
+        "a target is missed under at least one of the policies"
+    } else if has_changes {
+        "a target is missed without the changes"
+    } else {
+        "a target is missed"
+    };
+    status_of(findings.verdict(), on_miss)
+}
+
+/// Returns the status for the `verdict` of an analysis. `on_miss` is the message for a missed target.
+pub(super) fn status_of(verdict: Option<TargetVerdict>, on_miss: &str) -> Result<(), Failure> {
+    let (exit, message) = match verdict {
         Some(TargetVerdict::Yes) => return Ok(()),
-        Some(TargetVerdict::No) if findings.policies.len() > 1 => {
-            (Exit::CheckFailed, "a target is missed under at least one of the policies")
-        }
-        Some(TargetVerdict::No) if has_changes => {
-            (Exit::CheckFailed, "a target is missed without the changes")
-        }
-        Some(TargetVerdict::No) => (Exit::CheckFailed, "a target is missed"),
+        Some(TargetVerdict::No) => (Exit::CheckFailed, on_miss),
         Some(TargetVerdict::Undecided) => (
             Exit::Undecided,
             "a target is inconclusive; add capacity, or increase --replications or --for",

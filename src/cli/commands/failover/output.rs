@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::slice;
 
-use crate::analysis::study_store::result_files::ResultFiles;
+use crate::analysis::study_store::staged_files::StagedFiles;
 use crate::analysis::{Analysis, Failover};
 use crate::base::user_files::layout::chart_file;
 use crate::cli::commands::compare::OutputFormat;
@@ -65,7 +65,7 @@ pub(super) fn render(
 }
 
 /// `findings` are those of `result`, with the warnings to show.
-pub(super) fn text(result: &Failover, findings: &FailoverFindings) -> String {
+fn text(result: &Failover, findings: &FailoverFindings) -> String {
     match result.comparison().filter(|_| result.by_file.len() > 1) {
         Some(comparison) => comparison.to_text() + &render_warnings(&findings.caveats),
         None => render_text(findings, result.decision.as_ref(), &result.file),
@@ -73,20 +73,20 @@ pub(super) fn text(result: &Failover, findings: &FailoverFindings) -> String {
 }
 
 pub(super) fn stage_data(
-    files: &mut ResultFiles<'_>,
+    files: &mut StagedFiles,
     result: &Failover,
     command: &Command,
 ) -> Result<(), Failure> {
-    files.stage(FAILURES_FILE, &mut |out| csv::failures(result.findings(), out))?;
-    files.stage(TIMELINE_FILE, &mut |out| csv::timeline(result.findings(), out))?;
+    files.write(FAILURES_FILE, &mut |out| csv::failures(result.findings(), out))?;
+    files.write(TIMELINE_FILE, &mut |out| csv::timeline(result.findings(), out))?;
     let summary = json::with_command(&result.render_json(), &command.line());
-    files.stage_bytes(SUMMARY_JSON_FILE, summary.as_bytes())?;
+    files.write_bytes(SUMMARY_JSON_FILE, summary.as_bytes())?;
     Ok(())
 }
 
 /// Stages the page, its charts, and the data of any comparison.
 pub(super) fn stage_page(
-    results: &mut ResultFiles<'_>,
+    results: &mut StagedFiles,
     analysis: &Analysis,
     result: &Failover,
     command: &Command,
@@ -106,16 +106,16 @@ pub(super) fn stage_page(
         failover::files(result.findings(), decision, view.as_ref(), sites, &result.file, command)
     };
     if let Some(ComparisonView { comparison, figures }) = &view {
-        results.stage(COMPARISON_FILE, &mut |out| csv::comparison(comparison, out))?;
+        results.write(COMPARISON_FILE, &mut |out| csv::comparison(comparison, out))?;
         results
-            .stage(COMPARED_TIMELINE_FILE, &mut |out| csv::compared_timeline(comparison, out))?;
+            .write(COMPARED_TIMELINE_FILE, &mut |out| csv::compared_timeline(comparison, out))?;
         for figure in figures {
             options.stage_conversion(results, &figure.name, &figure.svg)?;
-            results.stage_bytes(&chart_file(&figure.name), figure.svg.as_bytes())?;
+            results.write_bytes(&chart_file(&figure.name), figure.svg.as_bytes())?;
         }
     }
     for (name, text) in files {
-        results.stage_bytes(&name, text.as_bytes())?;
+        results.write_bytes(&name, text.as_bytes())?;
     }
     Ok(())
 }

@@ -1,38 +1,36 @@
 //! The copies of the user's scenario that get the proposed changes.
 
-use std::path::PathBuf;
+use std::path::Path;
 
 use crate::analysis::study_store::proposed_file;
 use crate::base::user_files::Signature;
 use crate::cli::exit::Failure;
 use crate::cli::output::output_file::OutputFile;
 use crate::scenario::LoadedScenario;
+use crate::sizing::results::proposal::Proposal;
 
-pub(super) struct ProposedFile {
-    pub(super) path: PathBuf,
+const KIND: &str = "proposal";
+
+/// Fails if `path` cannot be written, so that no search is wasted. It may be in the study's `folder`.
+pub(super) fn check(path: &Path, folder: Option<&Path>) -> Result<(), Failure> {
+    OutputFile::check_writable(path, KIND, Signature::Checksum, folder)
 }
 
-impl ProposedFile {
-    /// Fails if `path` cannot be written, so that no search is wasted.
-    pub(super) fn new(path: PathBuf) -> Result<Self, Failure> {
-        let file = Self { path };
-        file.stage()?;
-        Ok(file)
-    }
+/// Returns the text of `site` with the `proposal`, for a file at `path`.
+pub(super) fn text(
+    site: &LoadedScenario,
+    proposal: &Proposal,
+    path: &Path,
+) -> Result<String, Failure> {
+    Ok(proposed_file::marked(&site.changed_file(&proposal.set, path)?, proposal.outcome.is_some()))
+}
 
-    pub(super) fn write(
-        &self,
-        site: &LoadedScenario,
-        set: &[String],
-        is_confirmed: bool,
-    ) -> Result<(), Failure> {
-        let text = site.changed_file(set, &self.path)?;
-        let mut file = self.stage()?;
-        file.append(proposed_file::marked(&text, is_confirmed).as_bytes())?;
-        file.publish()
-    }
-
-    fn stage(&self) -> Result<OutputFile, Failure> {
-        OutputFile::create(&self.path, "proposal", Signature::Checksum)
-    }
+pub(super) fn write(
+    site: &LoadedScenario,
+    proposal: &Proposal,
+    path: &Path,
+) -> Result<(), Failure> {
+    let mut file = OutputFile::create(path, KIND, Signature::Checksum)?;
+    file.append(text(site, proposal, path)?.as_bytes())?;
+    file.publish()
 }

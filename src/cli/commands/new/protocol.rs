@@ -1,14 +1,14 @@
 //! `faxsim new --protocol`: creates a starter project for a custom protocol.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::io;
+use std::path::{self, Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 
 use crate::base::user_files::staging;
 use crate::cli::exit::{Failure, usage};
 use crate::cli::options::policy_names::check_new_name;
-use crate::cli::output::folder::absolute_path;
 use crate::report::format;
 
 /// The example programs that a new project starts from.
@@ -246,4 +246,11 @@ fn main_source(name: &str) -> String {
         (&format!("settings.{EXAMPLE_POLICY}"), &format!("settings.{name}")),
     ];
     replace_all(RUST_EXAMPLE, &replacements)
+}
+
+/// Returns the absolute form of `path`, canonicalized where possible. On Windows it is never
+/// canonicalized, because canonical paths there start with `\\?\`, which is unsuitable for display.
+fn absolute_path(path: &Path) -> io::Result<PathBuf> {
+    let canonical = if cfg!(windows) { path::absolute(path) } else { fs::canonicalize(path) };
+    canonical.or_else(|_| path::absolute(path))
 }

@@ -9,19 +9,23 @@ use std::path::{Path, PathBuf};
 use clap::{ArgGroup, Args, value_parser};
 
 use self::prices::PriceOptions;
+use super::compare::OutputFormat;
+use super::merge::Merge;
 use crate::analysis::store::folder::Storage;
-use crate::analysis::study_store::fingerprint::fingerprint;
+use crate::analysis::study_store::manifest::SavedStudy;
+use crate::analysis::study_store::outputs::Outputs;
 use crate::analysis::{self, AnalysisError, PlanRequest};
+use crate::base::user_files::layout::{chart_file, real_path};
 use crate::cli::exit::Failure;
 use crate::cli::help_footer;
 use crate::cli::output::reporting::ReportWriter;
 use crate::cli::output::what_if::{self, SliderArguments};
 use crate::cli::output::{folder, scenario_notes, screen};
 use crate::cli::study::StudyArguments;
-use crate::cli::study::answers::{self, AnswerFile};
 use crate::cli::study::output::report_location;
-use crate::report::file_names::{SUMMARY_JSON_FILE, TARGETS_FILE};
+use crate::report::file_names::{SITE_CHART, SUMMARY_JSON_FILE, TARGETS_FILE};
 use crate::report::json;
+use crate::report::origin::Command;
 use crate::report::page;
 use crate::scenario::LoadedScenario;
 use crate::sizing::plan::Answer;
@@ -96,55 +100,91 @@ pub(in crate::cli) struct Plan {
 
 impl Plan {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
-        let storage = Storage {
-            folder: self.study.out.clone(),
-            force: self.study.force,
-            ..Storage::default()
+        self.execute(if self.json { OutputFormat::Json } else { OutputFormat::Table })
+    }
+
+    /// Repeats this search, which `merge` has found in its folder.
+    pub(super) fn merge(self, merge: &Merge) -> Result<(), Failure> {
+        let command = Self {
+            file: merge.check_copies(std::slice::from_ref(&self.file), &self.set)?.remove(0),
+            study: merge.study_arguments(),
+            report: merge.report_folder(),
+            all: merge.all,
+            open: false,
+            ..self
         };
-        let analysis = self.study.analysis(std::slice::from_ref(&self.file), &self.set, storage)?;
-        let request = self.request()?;
-        let mut command = request.command_line(&analysis.files[0]);
-        let saved = AnswerFile::of(&analysis, &command);
-        command.blake3 = self.report.as_ref().map(|_| fingerprint(analysis.site(), ""));
-        let report =
-            self.report.as_ref().map(|path| ReportWriter::start(path, &command)).transpose()?;
-        let needs_new_page =
-            self.report.as_ref().is_some_and(|path| !folder::is_output_of(path, &command));
-        if !needs_new_page && let Some(answer) = saved.final_answer(self.report.as_deref()) {
-            return answers::print(answer, self.json);
+        command.execute(merge.format)
+    }
+
+    /// Runs are saved in the folder of `--out`, or else in that of `--report` if it already has some.
+    fn storage(&self) -> Result<Storage, Failure> {
+        let mut folder = self.study.out.clone();
+        if let (None, Some(report)) = (&folder, &self.report)
+            && !matches!(SavedStudy::read(report)?, SavedStudy::None)
+        {
+            folder = Some(report.clone());
         }
+        let has_page = folder.as_deref().map(real_path) == self.report.as_deref().map(real_path);
+        let outputs = if has_page { Outputs::Report(None) } else { Outputs::Tables };
+        Ok(Storage { folder, force: self.study.force, outputs, shard: None })
+    }
+
+    fn execute(&self, format: OutputFormat) -> Result<(), Failure> {
+        let analysis =
+            self.study.analysis(std::slice::from_ref(&self.file), &self.set, self.storage()?)?;
+        let site = analysis.site();
+        let request = self.request()?;
+        let command = request.command_line(&analysis.files[0]);
+        let has_page_beside_runs = analysis.storage.outputs != Outputs::Tables;
+        let separate_report = match &self.report {
+            Some(path) if !has_page_beside_runs => Some(start_report(path, &command, site)?),
+            _ => None,
+        };
         let mut plan = analysis.plan_until_cancelled(&request)?;
         if let Some(progress) = &plan.cancellation {
-            screen::print(&self.render(&plan, None))?;
+            screen::print(&self.render(&plan, format, None))?;
             return Err(AnalysisError::Cancelled(progress.clone()).into());
         }
-        let status = status::of(&plan, &self.choose);
-        if !plan.has_outdated_folder {
-            saved.save(&|| [plan.to_text(), plan.render_json()], &status)?;
+        if let Some((path, manifest)) = analysis.store.finish_folder()?
+            && let Some(files) = folder::start_results(&path, &manifest, has_page_beside_runs)?
+        {
+            let mut writer = ReportWriter::new(files, &command);
+            add_data(&mut writer, site, &plan)?;
+            if has_page_beside_runs {
+                self.write_page(writer, site, &plan)
+            } else {
+                writer.publish()
+            }?;
         }
-        if let Some(report) = report {
-            self.write_report(report, analysis.site(), &plan)?;
+        if let Some(mut writer) = separate_report {
+            add_data(&mut writer, site, &plan)?;
+            self.write_page(writer, site, &plan)?;
         }
-        if !self.json {
+        if format != OutputFormat::Json {
             scenario_notes::remove_printed(plan.answer.warnings_mut());
         }
-        screen::print(&self.render(&plan, self.report.as_deref()))?;
+        screen::print(&self.render(&plan, format, self.report.as_deref()))?;
         if let Some(folder) = self.report.as_ref().filter(|_| self.open) {
             screen::open(&folder.join(page::FILE))?;
         }
-        status
+        status::of(&plan, &self.choose)
     }
 
     /// Formats `plan` for standard output. `report` is the folder of a page that has been written.
-    fn render(&self, plan: &analysis::Plan, report: Option<&Path>) -> String {
-        if self.json {
-            return plan.render_json();
+    fn render(&self, plan: &analysis::Plan, format: OutputFormat, report: Option<&Path>) -> String {
+        match format {
+            OutputFormat::Json => plan.render_json(),
+            OutputFormat::Csv => {
+                let mut bytes = Vec::new();
+                plan.write_targets(&mut bytes).expect("writing to memory succeeds");
+                String::from_utf8_lossy_owned(bytes)
+            }
+            OutputFormat::Table if !self.all => screen::render_summary(plan.summary(), report),
+            OutputFormat::Table => {
+                let location = report.map(|folder| format!("\n{}", report_location(folder)));
+                plan.to_text() + &location.unwrap_or_default()
+            }
         }
-        if !self.all {
-            return screen::render_summary(plan.summary(), report);
-        }
-        let location = report.map(|folder| format!("\n{}", report_location(folder)));
-        plan.to_text() + &location.unwrap_or_default()
     }
 
     fn request(&self) -> Result<PlanRequest, Failure> {
@@ -162,7 +202,7 @@ impl Plan {
         })
     }
 
-    fn write_report(
+    fn write_page(
         &self,
         mut report: ReportWriter<'_>,
         loaded: &LoadedScenario,
@@ -174,10 +214,6 @@ impl Plan {
             answer => Some(answer),
         };
         let name = self.file.file_name().unwrap_or(self.file.as_os_str()).to_string_lossy();
-        report.add_scenario(loaded)?;
-        let summary = json::with_command(&plan.render_json(), &report.command().line());
-        report.add_text(SUMMARY_JSON_FILE, &summary)?;
-        report.add(TARGETS_FILE, &|out| plan.write_targets(out))?;
         let diagram = report.add_diagram(&loaded.scenario)?;
         let source = ScenarioSource {
             title: &loaded.scenario.title,
@@ -204,4 +240,28 @@ impl Plan {
             _ => unreachable!("the request asks for a page"),
         })
     }
+}
+
+/// Starts a report in a folder without runs. All its files are checked now, because the folder of the runs changes first.
+fn start_report<'c>(
+    path: &Path,
+    command: &'c Command,
+    site: &LoadedScenario,
+) -> Result<ReportWriter<'c>, Failure> {
+    let names = [page::FILE, SUMMARY_JSON_FILE, TARGETS_FILE, &chart_file(SITE_CHART)];
+    let files = folder::start(path, &names)?;
+    folder::check_scenario_copy(path, site)?;
+    Ok(ReportWriter::new(files, command))
+}
+
+/// Adds the files that the folder of a plan has with or without a page.
+fn add_data(
+    writer: &mut ReportWriter<'_>,
+    site: &LoadedScenario,
+    plan: &analysis::Plan,
+) -> Result<(), Failure> {
+    writer.add_scenario(site)?;
+    let summary = json::with_command(&plan.render_json(), &writer.command().line());
+    writer.add_text(SUMMARY_JSON_FILE, &summary)?;
+    writer.add(TARGETS_FILE, &|out| plan.write_targets(out))
 }

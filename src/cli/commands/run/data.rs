@@ -2,10 +2,11 @@
 
 use std::io::Write as _;
 
+use crate::analysis::study_store::staged_files::StagedFiles;
 use crate::base::user_files::layout::SCENARIO_FILE;
 use crate::cli::exit::Failure;
 use crate::cli::output::fax_table::{self, FaxTable};
-use crate::cli::output::folder::StagedFolder;
+use crate::cli::output::folder::copy_scenario;
 use crate::cli::output::takeover_table::TakeoverTable;
 use crate::record::Results;
 use crate::record::time_series::TimeSeries;
@@ -41,7 +42,7 @@ impl RunTables<'_> {
     /// Returns the names of the files, including the call log, which was written during the run.
     pub(super) fn write(
         self,
-        folder: &StagedFolder,
+        folder: &mut StagedFiles,
         loaded: &LoadedScenario,
         results: &Results,
         command: &Command,
@@ -50,13 +51,14 @@ impl RunTables<'_> {
         let scenario = &loaded.scenario;
         let values = results.values();
         let summary = json::with_command(&json::run::render(results), &command.line());
-        folder.write_text(SUMMARY_JSON_FILE, &summary)?;
-        folder.write(METRICS_FILE, &|out| csv::metrics(&values, out))?;
-        folder.write(SERVERS_FILE, &|out| csv::servers(&results.record, &values, out))?;
-        folder.write(OUTAGES_FILE, &|out| csv::outages(&results.record.outage_accounts, out))?;
-        folder.write(TAKEOVERS_FILE, &|out| takeovers.write(scenario, out))?;
+        folder.write_bytes(SUMMARY_JSON_FILE, summary.as_bytes())?;
+        folder.write(METRICS_FILE, &mut |out| csv::metrics(&values, out))?;
+        folder.write(SERVERS_FILE, &mut |out| csv::servers(&results.record, &values, out))?;
+        folder
+            .write(OUTAGES_FILE, &mut |out| csv::outages(&results.record.outage_accounts, out))?;
+        folder.write(TAKEOVERS_FILE, &mut |out| takeovers.write(scenario, out))?;
         let measured = scenario.measured_window();
-        folder.write(TIMELINE_FILE, &|out| csv::timeline(series, &backlog, measured, out))?;
+        folder.write(TIMELINE_FILE, &mut |out| csv::timeline(series, &backlog, measured, out))?;
 
         let mut file = folder.create(FAXES_FILE)?;
         let header = writeln!(file, "{}", fax_table::COLUMNS.join(",")).map_err(Into::into);
@@ -67,10 +69,10 @@ impl RunTables<'_> {
         let mut files = Vec::from(RESULT_FILES.map(str::to_owned));
         let findings = &results.record.findings;
         if !findings.causes.reruns.is_empty() {
-            folder.write(RERUNS_FILE, &|out| page::causes::write_csv(findings, out))?;
+            folder.write(RERUNS_FILE, &mut |out| page::causes::write_csv(findings, out))?;
             files.push(RERUNS_FILE.to_owned());
         }
-        if folder.copy_scenario(loaded)? {
+        if copy_scenario(folder, loaded)? {
             files.push(SCENARIO_FILE.to_owned());
         }
         Ok(files)

@@ -20,7 +20,7 @@ use crate::base::units::Span;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::call_file::CallLogWriter;
 use crate::cli::output::fax_table::FaxTable;
-use crate::cli::output::folder::StagedFolder;
+use crate::cli::output::folder;
 use crate::cli::output::takeover_table::TakeoverTable;
 use crate::cli::output::what_if::SliderArguments;
 use crate::cli::output::{screen, what_if};
@@ -164,7 +164,8 @@ impl Run {
         command.words.extend(option_args("--vary", &self.sliders.vary));
         let page_file = self.report.as_ref().map(|_| page::FILE);
         let certain_files: Vec<_> = RESULT_FILES.into_iter().chain(page_file).collect();
-        let folder = StagedFolder::new(path, &certain_files)?;
+        let mut staged = folder::start(path, &certain_files)?;
+        folder::check_scenario_copy(path, loaded)?;
         let error_slot = ErrorSlot::default();
         let tables = (FaxTable::new(scenario), TakeoverTable::default());
         let measured = scenario.measured_window();
@@ -174,7 +175,7 @@ impl Run {
             .map(|_| (TimelineRecorder::new(scenario), BacklogSeries::fine(measured)));
         let recorders = (BacklogSeries::new(measured), page_recorders);
         let mut observers =
-            (CallLogWriter::new(&folder, scenario, &error_slot)?, (tables, recorders));
+            (CallLogWriter::new(&mut staged, scenario, &error_slot)?, (tables, recorders));
         let (results, series, history) = runner::run_writing(scenario, &error_slot, |progress| {
             if self.report.is_some() {
                 return simulation::results_with_state_history(scenario, &mut observers, progress);
@@ -191,7 +192,7 @@ impl Run {
         let mut with_warnings = results.clone();
         with_warnings.record.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
         let tables = RunTables { faxes, takeovers, backlog: backlog.finish(), series: &series };
-        let mut files = tables.write(&folder, loaded, &with_warnings, &command)?;
+        let mut files = tables.write(&mut staged, loaded, &with_warnings, &command)?;
         if let Some((timeline_recorder, fine_backlog)) = page_recorders {
             let course = RunCourse {
                 series,
@@ -202,12 +203,12 @@ impl Run {
             let page_options =
                 PageInput { vary: self.sliders.vary.clone(), ..PageInput::default() };
             if let Some(html) = what_if::page(&self.scenario.file, loaded, page_options) {
-                folder.write_text(page::WHAT_IF_FILE, &html)?;
+                staged.write_bytes(page::WHAT_IF_FILE, html.as_bytes())?;
                 files.push(page::WHAT_IF_FILE.to_owned());
             }
-            report::write(&folder, scenario, &with_warnings, course, &command, &mut files)?;
+            report::write(&mut staged, scenario, &with_warnings, course, &command, files)?;
         }
-        folder.publish(Origin::new(command, Some(&results.record), files))?;
+        folder::publish(staged, Origin::new(command, Some(&results.record)))?;
         Ok(results)
     }
 }

@@ -2,9 +2,9 @@
 //! files.
 
 use super::stories;
+use crate::analysis::study_store::staged_files::StagedFiles;
 use crate::base::user_files::layout::chart_file;
 use crate::cli::exit::Failure;
-use crate::cli::output::folder::StagedFolder;
 use crate::cli::runner::ConsoleDriver;
 use crate::record::Results;
 use crate::record::outage_account::OutageCourse;
@@ -31,14 +31,14 @@ pub(super) struct RunCourse {
     pub(super) history: Option<StateHistory>,
 }
 
-/// Writes the page, the animation and the charts, and adds their names to the other `files`.
+/// Writes the page, the animation and the charts. The page also lists the other `files`.
 pub(super) fn write(
-    folder: &StagedFolder,
+    folder: &mut StagedFiles,
     scenario: &Scenario,
     results: &Results,
     course: RunCourse,
     command: &Command,
-    files: &mut Vec<String>,
+    mut files: Vec<String>,
 ) -> Result<(), Failure> {
     let RunCourse { mut series, timeline, outages, history } = course;
     let record = &results.record;
@@ -69,13 +69,11 @@ pub(super) fn write(
         texts.push((page::animation::FILE.to_owned(), film));
     }
     for (name, text) in texts {
-        folder.write_text(&name, &text)?;
+        folder.write_bytes(&name, text.as_bytes())?;
         files.push(name);
     }
     let file_names: Vec<_> = files.iter().map(String::as_str).collect();
-    folder.write_text(FILE, &report.html(&charts, command, &file_names))?;
-    files.push(FILE.to_owned());
-    Ok(())
+    Ok(folder.write_bytes(FILE, report.html(&charts, command, &file_names).as_bytes())?)
 }
 
 /// Evaluates the scenario's expectations that apply to this single run. It skips those that need

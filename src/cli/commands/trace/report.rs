@@ -7,7 +7,6 @@ use std::fs;
 use std::io::ErrorKind;
 
 use super::{Trace, warn_if_truncated};
-use crate::analysis::study_store::fingerprint::fingerprint;
 use crate::base::ids::JobId;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::runner::ConsoleDriver;
@@ -41,7 +40,7 @@ impl Trace {
         let mut command = self.scenario.command_line("trace", loaded);
         command.words.extend(option_args("--job", self.job));
         if let Some(LettersFile { text, .. }) = &expected {
-            command.blake3 = Some(fingerprint(loaded, text));
+            command.blake3 = Some(loaded.input_hash(text));
         }
         let Some(mut report) = self.report.start(&command)? else { return Ok(0) };
         let (run, job) = (ScenarioRun::new(scenario, &ConsoleDriver), self.job.map(JobId));

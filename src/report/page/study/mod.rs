@@ -307,7 +307,7 @@ impl StudyPage<'_> {
                 "faxsim " (provenance.version) ", " (provenance.scenario) " (BLAKE3 " (provenance.blake3.get(..16).unwrap_or_default()) "…). "
                 @if self.study.table.has_sampling_error() {
                     "Differences have a joint confidence level of " (DEFAULT_CONFIDENCE * 100.0) " %. In each replication, all alternatives get the same random numbers, "
-                    "so a difference can be significant although the intervals of two means overlap. A percentile is the mean of the percentiles of the runs."
+                    "so a difference can be significant although the intervals of two means overlap."
                 }
             }
             p { "Files: " a href=(SUMMARY_FILE) { (SUMMARY_FILE) } @for file in files { ", " a href=(file) { (file) } } }

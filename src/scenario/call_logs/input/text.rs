@@ -8,7 +8,7 @@ use flate2::read::MultiGzDecoder;
 
 use super::json;
 use super::words::{shorten, trim_padding};
-use crate::base::user_files::inputs::{self, InputKind};
+use crate::base::user_files::inputs;
 use crate::base::user_files::text::{EncodingError, EncodingProblem, decode_lossy};
 
 /// The maximum size of a log after decompression.
@@ -56,7 +56,7 @@ impl LogText {
     /// Reads the file at `path`, which gives one text, or one for each sheet of calls.
     /// The error is a message for the user.
     pub(crate) fn open(path: &Path) -> Result<Vec<Self>, String> {
-        inputs::record(path, InputKind::Data);
+        inputs::record(path);
         let read = || {
             let mut content = Vec::new();
             File::open(path)?.take(MAX_BYTES + 1).read_to_end(&mut content)?;

@@ -13,7 +13,7 @@ use super::pattern::{Comparison, Patterns};
 use super::rule::{Condition, Meaning, Origin, Rule, Rules, Subject};
 use super::systems::FORMATS;
 use super::{LegRule, Mapping, OmittedFailures, TableMapping, by_name, list_names};
-use crate::base::user_files::inputs::{self, InputKind};
+use crate::base::user_files::inputs;
 use crate::base::user_files::text::{self, EncodingError};
 use crate::scenario::call_logs::CallLogError;
 use crate::scenario::call_logs::input::date_order::DateOrder;
@@ -28,7 +28,7 @@ type Node<'t> = Spanned<DeValue<'t>>;
 
 impl Mapping {
     pub(crate) fn open(path: &Path) -> Result<Self, CallLogError> {
-        inputs::record(path, InputKind::Data);
+        inputs::record(path);
         let mut content = Vec::new();
         File::open(path)
             .and_then(|file| file.take(MAX_BYTES + 1).read_to_end(&mut content))

@@ -2,7 +2,7 @@
 //!
 //! | Layer | Answers |
 //! |---|---|
-//! | [`crate::analysis::experiment::run_source::RunSource`] | The results of a run: computed, spliced, or read from a journal |
+//! | [`crate::analysis::experiment::run_source::RunSource`] | The results of a run: computed, spliced, or read from a folder |
 //! | [`crate::base::statistics::estimate`] | A metric's value and interval, or a paired difference |
 //! | [`Judge`] | Met, missed, or how many runs it needs within a [`RunLimit`] |
 //! | [`Evaluator`] | Whether one design meets all targets in all cases, and which case limits it |

@@ -1,6 +1,8 @@
 //! Estimates the faxes that failures cost in a year. Each sampled outage is simulated at its time of
 //! the week, and compared with the same traffic without it.
 
+use std::borrow::Cow;
+
 use super::chain::FaultChain;
 use super::outages::{Outage, OutageSampler};
 use crate::analysis::experiment::run_source::{KeyedRun, Measured, ShouldContinue};
@@ -176,8 +178,8 @@ impl KeyedRun for YearRun<'_> {
         self.0.seed
     }
 
-    fn scenario(&self) -> &Scenario {
-        self.0
+    fn scenario(&self) -> Cow<'_, Scenario> {
+        Cow::Borrowed(self.0)
     }
 
     fn simulate(&self, should_continue: ShouldContinue<'_>) -> Result<Self::Output, RunStopped> {

@@ -530,7 +530,7 @@ fn stored_runs_are_used_only_with_the_same_node() {
     let failover = "failover office.toml --part server14 --at 0s --for 5min --replications 2 --shard 0/1 --out failures";
     let plan = "plan office.toml --target lost<1 --choose server14.lines=1..2 --choose server15.lines=1..2 --out plan";
     let stored_runs =
-        || fs::read_to_string(dir.path("plan/.faxsim/plan-runs.jsonl")).unwrap().lines().count();
+        || fs::read_to_string(dir.path("plan/.faxsim/runs-0-of-1.jsonl")).unwrap().lines().count();
     for command in [compare, failover, compare, failover] {
         assert_eq!(dir.run_node(command).code, 0, "{command}");
     }

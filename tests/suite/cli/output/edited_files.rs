@@ -83,8 +83,8 @@ fn edited_result_stops_a_study_before_its_runs() {
         let command = format!("{study} --report study --replications");
         finish(&dir, &format!("{command} 2"));
         let before = contents(&dir.path("study"));
-        let hashes: Json = serde_json::from_slice(&before[".faxsim/result-hashes.json"]).unwrap();
-        let names: Vec<_> = hashes.as_object().unwrap().keys().collect();
+        let mut names: Vec<_> = before.keys().collect();
+        names.retain(|name| !name.starts_with(".faxsim/") && *name != "scenario.toml");
         assert!(names.len() >= 5, "{names:?}");
         for name in first_if_quick(2, names) {
             let path = format!("study/{name}");
@@ -124,7 +124,7 @@ fn results_of_earlier_releases_need_their_exact_form() {
     let run = "run office.toml --out old";
     let failover = format!("{FAILOVER} --replications 2 --report old --force");
     for (source, command, names) in [
-        ("bd33768/study", "merge old", ["runs.csv", "summary.csv", "summary.json"]),
+        ("bd33768/study", "merge old --report", ["runs.csv", "summary.csv", "summary.json"]),
         ("980094f6/decision", &failover, ["failures.csv", "01-backlog.svg", "index.html"]),
         ("bd33768/run", run, ["jobs.csv", "servers.csv", "metrics.csv"]),
         ("69334d15/run", run, ["jobs.csv", "servers.csv", "takeovers.csv"]),
@@ -156,19 +156,14 @@ fn study_recovers_from_a_crash_among_its_results() {
     let dir = TestDir::new(SITE);
     finish(&dir, &format!("{COMPARE} --replications 2 --out crashed"));
     finish(&dir, &format!("{COMPARE} --replications 3 --out whole"));
-    // The record has both hashes of each result, and only the first has been replaced.
-    let mut hashes: Json = read(&dir, "crashed/.faxsim/result-hashes.json").parse().unwrap();
-    let new: Json = read(&dir, "whole/.faxsim/result-hashes.json").parse().unwrap();
-    for (name, accepted) in hashes.as_object_mut().unwrap() {
-        accepted.as_array_mut().unwrap().push(new[name][0].clone());
-    }
-    fs::write(dir.path("crashed/.faxsim/result-hashes.json"), hashes.to_string()).unwrap();
+    // The record has both hashes of each file, and only the first table has been replaced.
+    let earlier: Json = read(&dir, "crashed/.faxsim/origin.json").parse().unwrap();
+    let mut record: Json = read(&dir, "whole/.faxsim/origin.json").parse().unwrap();
+    record["earlier_hashes"] = earlier["hashes"].clone();
+    fs::write(dir.path("crashed/.faxsim/origin.json"), record.to_string()).unwrap();
     fs::copy(dir.path("whole/data/runs.csv"), dir.path("crashed/data/runs.csv")).unwrap();
     finish(&dir, &format!("{COMPARE} --replications 3 --out crashed"));
-    assert_eq!(
-        read(&dir, "crashed/.faxsim/result-hashes.json"),
-        read(&dir, "whole/.faxsim/result-hashes.json")
-    );
+    assert_eq!(read(&dir, "crashed/.faxsim/origin.json"), read(&dir, "whole/.faxsim/origin.json"));
 }
 
 #[test]
@@ -189,10 +184,7 @@ fn concurrent_shards_and_merges_record_the_same_hashes() {
             assert!(child.wait().unwrap().success());
         }
     }
-    assert_eq!(
-        read(&dir, "parts/.faxsim/result-hashes.json"),
-        read(&dir, "whole/.faxsim/result-hashes.json")
-    );
+    assert_eq!(read(&dir, "parts/.faxsim/origin.json"), read(&dir, "whole/.faxsim/origin.json"));
 }
 
 #[test]
@@ -216,4 +208,47 @@ fn edited_copy_of_a_scenario_that_replays_a_log_is_kept() {
     fs::write(dir.path("office.toml"), office.replace("20 min", "25 min")).unwrap();
     assert_protected(&dir, &command, "study/scenario.toml", &format!("# note\n{office}"));
     finish(&dir, &command);
+}
+
+#[test]
+fn scenario_that_a_study_has_only_read_is_never_replaced() {
+    for command in [COMPARE, FAILOVER, "plan office.toml"] {
+        let dir = TestDir::new(SITE);
+        let study = |file: &str, options: &str| {
+            format!("{} --replications 2 {options}", command.replace("office.toml", file))
+        };
+        finish(&dir, &study("office.toml", "--out study"));
+        let edited = read(&dir, "study/scenario.toml") + "# my notes\n";
+        fs::write(dir.path("study/scenario.toml"), &edited).unwrap();
+        finish(&dir, &study("study/scenario.toml", "--out study"));
+        assert_protected(
+            &dir,
+            &study("office.toml", "--out study"),
+            "study/scenario.toml",
+            &edited,
+        );
+
+        fs::write(dir.path("scenario.toml"), &edited).unwrap();
+        finish(&dir, &study("scenario.toml", "--out ."));
+        assert_protected(&dir, &study("office.toml", "--out . --force"), "scenario.toml", &edited);
+    }
+}
+
+#[test]
+fn force_removes_nothing_if_the_command_is_refused() {
+    let dir = TestDir::new(SITE);
+    finish(&dir, &format!("{FAILOVER} --replications 2 --report design"));
+    fs::write(dir.path("mine.csv"), "mine").unwrap();
+    let before = contents(&dir.path("design"));
+    for (command, name) in [
+        (FAILOVER.replace("office.toml", "design/proposed.toml"), "proposed.toml"),
+        (format!("{FAILOVER} --set load=2 --propose mine.csv"), "mine.csv"),
+        (format!("{COMPARE} --fax-records mine.csv"), "mine.csv"),
+    ] {
+        let error = dir
+            .faxsim(&format!("{command} --replications 2 --report design --force"))
+            .expect_error(2);
+        assert!(error.contains(name), "{error}");
+        assert!(contents(&dir.path("design")) == before, "{command}");
+    }
 }

@@ -12,6 +12,7 @@ mod outage_accounts;
 mod output_folders;
 mod planted_causes;
 mod presentation;
+mod random_edits;
 mod recount;
 mod report_outlines;
 mod run;

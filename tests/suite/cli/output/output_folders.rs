@@ -84,6 +84,32 @@ fn a_killed_run_cleans_up() {
 }
 
 #[test]
+#[cfg(unix)]
+fn later_command_removes_the_files_of_one_that_could_not_clean_up() {
+    let dir = TestDir::new(&endless_office());
+    fs::write(dir.path("short.toml"), OFFICE).unwrap();
+    let is_temporary = |name: &String| name.contains(".faxsim-");
+    for later in ["run short.toml", "compare short.toml --policy patent --replications 2"] {
+        // The folder does not exist the first time.
+        let mut child = dir.command(["run", "office.toml", "--out", "out"]).spawn().unwrap();
+        while !file_names(&dir.path(""))
+            .iter()
+            .any(|name| is_temporary(name) && name.ends_with("xferfaxlog"))
+        {
+            std::thread::yield_now();
+        }
+        dir.faxsim("run short.toml --out other").expect_success();
+        let in_use = file_names(&dir.path(""));
+        child.kill().unwrap();
+        child.wait().unwrap();
+        assert!(in_use.iter().any(is_temporary), "the files of a running command stay");
+        dir.faxsim(&format!("{later} --out out")).expect_success();
+        let names = file_names(&dir.path(""));
+        assert!(!names.iter().any(is_temporary), "{names:?}");
+    }
+}
+
+#[test]
 fn other_files_in_a_report_folder_are_kept() {
     let dir = TestDir::new(&format!("{OFFICE}\n[[expect]]\nthat = \"lost == 0\"\n"));
     fs::create_dir_all(dir.path("artifacts/notes")).unwrap();
@@ -189,8 +215,9 @@ fn finished_study_is_shown_from_a_read_only_folder() {
     assert_eq!((merged.code, merged.stdout.trim_end()), (0, tables));
     let other_metric = run(&format!("{study} --metric offered"));
     assert!(other_metric.code == 0 && other_metric.stdout.contains("offered"), "{other_metric:?}");
-    let stderr = run(&study.replace("replications 2", "replications 3")).expect_error(6);
-    assert!(stderr.contains("study/.faxsim/journal-0-of-1.csv"), "{stderr}");
+    // The saved runs lack this metric.
+    let stderr = run(&format!("{study} --metric within(7min)")).expect_error(6);
+    assert!(stderr.contains("study"), "{stderr}");
     chmod(dir.path("study"), 0o755);
 }
 

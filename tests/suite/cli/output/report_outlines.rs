@@ -42,9 +42,9 @@ fn compare_report() {
         "compare office.toml --policy conventional,hardened --replications 2 --metric late";
     let (_, files) = report(command, 0);
     let expected = [
-        ".faxsim/answers.json",
-        ".faxsim/journal-0-of-1.csv",
-        ".faxsim/result-hashes.json",
+        ".faxsim/lock",
+        ".faxsim/origin.json",
+        ".faxsim/runs-0-of-1.jsonl",
         ".faxsim/study.json",
         "charts/late.svg",
         "charts/server-load.svg",

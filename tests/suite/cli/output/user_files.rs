@@ -29,9 +29,9 @@ const TEMPTING_NAMES: [&str; 12] = [
     "charts/notes.svg",
     "data/notes.csv",
     "99-backlog.svg",
-    ".faxsim/journal-notes.csv",
+    ".faxsim/runs-notes.jsonl",
     "journal-0-of-1-old.csv",
-    "journal-00-of-01.csv",
+    ".faxsim/runs-00-of-01.jsonl",
     "origin.json",
 ];
 
@@ -64,10 +64,6 @@ fn force_replaces_the_study_and_nothing_else() {
         let folder = format!("study{old}{new}");
         finish(&dir, &format!("{} {folder}", commands[old]));
         let mut expected = contents(&dir.path(&format!("fresh{new}")));
-        // A plan has no copy of the scenario, and so replaces none.
-        if let Ok(copy) = fs::read(dir.path(&folder).join("scenario.toml")) {
-            expected.entry("scenario.toml".to_owned()).or_insert(copy);
-        }
         for name in TEMPTING_NAMES {
             write_file(&dir.path(&folder).join(name), &chart);
             expected.insert(name.to_owned(), chart.clone());
@@ -91,11 +87,15 @@ fn a_users_file_with_the_name_of_a_result_is_kept() {
         finish(&dir, &command);
         for (name, original) in contents(&dir.path(folder)).into_iter().step_by(quick_or_full(4, 1))
         {
+            // Its contents do not matter, and it is never replaced.
+            if name == ".faxsim/lock" {
+                continue;
+            }
             let path = dir.path(folder).join(&name);
             fs::write(&path, "mine").unwrap();
             let mut attempts = vec![format!("{command} --set load=2 --force")];
-            // Only a different study rewrites the scenario, and `merge` only reads the journals.
-            if !has_extension(&name, "toml") && !name.contains("journal") {
+            // `merge` only reads the scenario.
+            if name != "scenario.toml" {
                 attempts.splice(..0, [command.clone(), format!("merge {folder} --report")]);
             }
             for attempt in attempts {
@@ -106,9 +106,7 @@ fn a_users_file_with_the_name_of_a_result_is_kept() {
                 assert_eq!(fs::read(&path).unwrap(), b"mine", "{attempt}: {name}");
             }
             fs::remove_file(&path).unwrap();
-            if [".faxsim/study.json", ".faxsim/result-hashes.json", "scenario.toml"]
-                .contains(&&*name)
-            {
+            if [".faxsim/study.json", ".faxsim/origin.json", "scenario.toml"].contains(&&*name) {
                 fs::write(&path, original).unwrap();
             }
             finish(&dir, &format!("{command} --force"));
@@ -141,6 +139,8 @@ fn scenarios_in_a_study_folder_are_kept() {
     // A scenario that is run from the folder outlasts its study.
     compare("study/scenario.toml").expect_success();
     fs::write(dir.path("study/other.toml"), SITE).unwrap();
+    assert_refused(compare("study/other.toml"), "error: ", &["scenario.toml"]);
+    fs::rename(dir.path("study/scenario.toml"), dir.path("mine.toml")).unwrap();
     compare("study/other.toml").expect_success();
     compare("office.toml").expect_success();
     assert_eq!(fs::read_to_string(dir.path("study/other.toml")).unwrap(), SITE);
@@ -194,7 +194,10 @@ fn studies_of_earlier_releases_are_replaced() {
         let dir = TestDir::new(SITE);
         fs::create_dir(dir.path("study")).unwrap();
         let mut expected = Vec::from(TEMPTING_NAMES.map(str::to_owned));
-        for (name, bytes) in contents(&repository().join(&source)) {
+        let mut stored = contents(&repository().join(&source));
+        // Nothing shows that faxsim wrote this file, so it would be in the way.
+        stored.remove("scenario.toml");
+        for (name, bytes) in stored {
             write_file(&dir.path("study").join(&name), bytes);
             expected.extend(has_extension(&name, "toml").then_some(name));
         }
@@ -203,8 +206,16 @@ fn studies_of_earlier_releases_are_replaced() {
         }
         finish(&dir, &format!("{PLAN} --out study --force"));
         expected.extend(
-            [".faxsim/answers.json", ".faxsim/plan-runs.jsonl", ".faxsim/result-hashes.json"]
-                .map(str::to_owned),
+            [
+                ".faxsim/lock",
+                ".faxsim/origin.json",
+                ".faxsim/runs-0-of-1.jsonl",
+                ".faxsim/study.json",
+                "data/targets.csv",
+                "scenario.toml",
+                "summary.json",
+            ]
+            .map(str::to_owned),
         );
         expected.sort();
         expected.dedup();
@@ -213,13 +224,12 @@ fn studies_of_earlier_releases_are_replaced() {
 }
 
 #[test]
-fn every_command_refuses_to_replace_or_remove_an_edited_file() {
+fn every_command_refuses_to_replace_an_edited_file() {
     let dir = TestDir::new(&format!("{SITE}[[expect]]\nthat = \"lost == 0\"\n"));
     dir.faxsim("run office.toml --report out").expect_success();
     fs::write(dir.path("out/index.html"), "mine").unwrap();
     let before = contents(&dir.path("out"));
     for command in [
-        "run office.toml --out",
         "run office.toml --report",
         "trace office.toml --report",
         "test office.toml --report",
@@ -236,6 +246,10 @@ fn every_command_refuses_to_replace_or_remove_an_edited_file() {
         assert!(stderr.split([' ', '/', '\\']).any(|word| word == "out"), "{command}: {stderr}");
         assert!(contents(&dir.path("out")) == before, "{command}");
     }
+    // This command writes no page, so the edited one is not in its way.
+    let output = dir.faxsim("run office.toml --out out");
+    assert!(output.code == 0 && output.stderr.contains("index.html"), "{output:?}");
+    assert_eq!(fs::read_to_string(dir.path("out/index.html")).unwrap(), "mine");
 }
 
 #[test]

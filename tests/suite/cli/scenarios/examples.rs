@@ -116,15 +116,15 @@ fn study_resumes_after_cosmetic_edits_but_not_real_changes() {
     };
     let dir = TestDir::new(&scenario_with("seed"));
     dir.faxsim(&compare_command(2, "resumed")).expect_success();
-    // The journal is the file in which a study saves each finished replication.
-    let journal = || fs::read_to_string(dir.path("resumed/.faxsim/journal-0-of-1.csv")).unwrap();
-    let first_journal = journal();
+    let saved_runs = || fs::read_to_string(dir.path("resumed/.faxsim/runs-0-of-1.jsonl")).unwrap();
+    let first_runs = saved_runs();
 
     // Add a comment, and call the policy by its name of today.
     fs::write(dir.path("office.toml"), format!("# Reworded.\n{}", scenario_with("patent")))
         .unwrap();
     dir.faxsim(&compare_command(4, "resumed")).expect_success();
-    assert!(journal().starts_with(&first_journal) && journal().len() > first_journal.len());
+    // Chance plays no part in this office, so its first runs stand for all four.
+    assert_eq!(saved_runs(), first_runs);
     dir.faxsim(&compare_command(4, "fresh")).expect_success();
     for file in ["data/runs.csv", ".faxsim/study.json", "scenario.toml"] {
         let [resumed, fresh] = ["resumed", "fresh"]

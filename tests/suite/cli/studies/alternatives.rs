@@ -322,7 +322,9 @@ fn study_of_files_can_be_resumed_and_sharded() {
     }
     let merged = dir.faxsim("merge shards --report").expect_success();
     assert!(text.starts_with(merged.trim_end()), "{text}\n{merged}");
-    for name in file_names(&dir.path("whole")).iter().filter(|name| !name.contains("journal")) {
+    for name in
+        file_names(&dir.path("whole")).iter().filter(|name| !name.starts_with(".faxsim/runs-"))
+    {
         let [whole, resumed, shards] = ["whole", "resumed", "shards"]
             .map(|folder| fs::read(dir.path(&format!("{folder}/{name}"))).unwrap());
         assert!(whole == resumed && whole == shards, "{name}");

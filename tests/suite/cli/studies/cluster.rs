@@ -137,10 +137,6 @@ fn node_failure_does_not_change_a_failure_analysis() {
         return;
     };
     let merged = cluster.run(programs::faxsim_path(), &["merge", "study"]);
-    assert!(
-        !cluster.path("study/.faxsim/journal-0-of-1.csv").exists(),
-        "the shards settle all verdicts"
-    );
     let mut local_args = vec!["failover", "office.toml", "--all", "--out", "alone"];
     local_args.extend(FAILOVER_ARGS);
     let local = cluster.run(programs::faxsim_path(), &local_args);
@@ -174,8 +170,7 @@ fn run_despite_node_failure(port: &str, command: &str, options: &[&str]) -> Opti
     sbatch_args.extend(options);
     let slurm_job_id = cluster.run_ok("sbatch", &sbatch_args).trim().to_owned();
 
-    // Wait until the task on the second node has written to its journal, the file in which it
-    // records each finished run.
+    // Wait until the task on the second node has written a run to its log.
     let task_on_second_node = || {
         let tasks = cluster.run_ok("squeue", &["--noheader", "--array", "--format=%K %N"]);
         let index = tasks.lines().find_map(|line| line.trim().strip_suffix(" n2"));
@@ -184,8 +179,9 @@ fn run_despite_node_failure(port: &str, command: &str, options: &[&str]) -> Opti
     let mut task_index = String::new();
     wait_until("the first task", || {
         task_index = task_on_second_node().unwrap_or_default();
-        let journal = cluster.path(&format!("study/.faxsim/journal-{task_index}-of-4.csv"));
-        !task_index.is_empty() && fs::read_to_string(journal).is_ok_and(|text| text.contains('\n'))
+        let journal = cluster.path(&format!("study/.faxsim/runs-{task_index}-of-4.jsonl"));
+        !task_index.is_empty()
+            && fs::read_to_string(journal).is_ok_and(|text| text.lines().count() > 1)
     });
     cluster.kill_node("n2");
     // Exit code 5 means that the study is incomplete.

@@ -1,7 +1,7 @@
 //! End-to-end tests of `faxsim compare` and `faxsim merge`.
 //!
-//! A study is the set of runs of one `compare` command. It saves each finished replication as a
-//! line of a journal file, so that it can resume. A variation is one combination of the `--vary`
+//! A study is the set of runs of one `compare` command. It saves each finished run as a
+//! line of a log, so that it can resume. A variation is one combination of the `--vary`
 //! values.
 //!
 //! Exit code 2 means invalid input, 4 that there was nothing to evaluate, and 5 an inconclusive or
@@ -120,7 +120,7 @@ fn results_do_not_depend_on_threads_or_interruptions() {
     assert_eq!(dir.faxsim(&format!("{study} --jobs 5 --out five")).expect_success(), text);
     assert_eq!(read_study(&dir, "five"), read_study(&dir, "one"));
     // Truncate the journal as a killed process would: complete lines, then a partial one.
-    let journal = dir.path("five/.faxsim/journal-0-of-1.csv");
+    let journal = dir.path("five/.faxsim/runs-0-of-1.jsonl");
     let full_journal = fs::read_to_string(&journal).unwrap();
     for length in first_if_quick(1, [full_journal.len() / 2, full_journal.len() / 3, 0]) {
         fs::write(&journal, &full_journal[..length]).unwrap();
@@ -133,9 +133,8 @@ fn results_do_not_depend_on_threads_or_interruptions() {
     dir.faxsim(&format!("{larger_study} --out five")).expect_success();
     let lines = |text: String| text.lines().map(str::to_owned).collect::<Vec<_>>();
     let [old, new] = [full_journal, fs::read_to_string(&journal).unwrap()].map(lines);
-    // The first line names the metrics. Then there is one line per replication for each of the
-    // three loads.
-    assert_eq!((old.len(), new.len()), (1 + 9, 1 + 12));
+    // After the header, there is a line for each replication of two policies at three loads.
+    assert_eq!((old.len(), new.len()), (1 + 3 * 2 * 3, 1 + 4 * 2 * 3));
     assert!(old.iter().all(|line| new.contains(line)));
     dir.faxsim(&format!("{study} --out five")).expect_success();
     assert_eq!(read_study(&dir, "five"), read_study(&dir, "one"));
@@ -161,7 +160,7 @@ fn interrupt_study(length: &str, replications: &str) {
     let mut command =
         dir.command(study.into_iter().chain(["--replications", replications, "--out", "out"]));
     let child = command.stderr(Stdio::piped()).spawn().unwrap();
-    let journal = dir.path("out/.faxsim/journal-0-of-1.csv");
+    let journal = dir.path("out/.faxsim/runs-0-of-1.jsonl");
     while fs::read_to_string(&journal).map_or(true, |text| text.lines().count() < 2) {
         std::thread::sleep(std::time::Duration::from_millis(20));
     }
@@ -191,10 +190,16 @@ fn rerunning_one_slurm_task_explains_the_shard_mismatch() {
     assert_mentions(&single_task, &["parts", "--shard K/3", "--array=0-2"]);
     assert_eq!(
         file_names(&dir.path("parts")),
-        [".faxsim/journal-0-of-3.csv", ".faxsim/study.json", "scenario.toml"]
+        [
+            ".faxsim/lock",
+            ".faxsim/origin.json",
+            ".faxsim/runs-0-of-3.jsonl",
+            ".faxsim/study.json",
+            "scenario.toml"
+        ]
     );
     slurm([(min_variable, "0"), (max_variable, "2"), (count_variable, "3")]).expect_success();
-    assert!(dir.path("parts/.faxsim/journal-2-of-3.csv").exists());
+    assert!(dir.path("parts/.faxsim/runs-2-of-3.jsonl").exists());
     // An unsharded run completes the remaining replications.
     dir.faxsim(study.trim_end_matches(" --shard")).expect_success();
     dir.faxsim("merge parts").expect_success();
@@ -205,9 +210,6 @@ fn merged_shards_match_an_unsharded_run() {
     let dir = TestDir::new(&busy_office()).with_details();
     let study = "compare office.toml --policy conventional,patent --vary load=1,2 --replications 5";
     let text = dir.faxsim(&format!("{study} --out one")).expect_success();
-    // A temporary file left by a killed process is ignored.
-    fs::create_dir(dir.path("parts")).unwrap();
-    fs::write(dir.path("parts/.faxsim-1"), "{").unwrap();
     let shards = [2, 0].map(|number| {
         let shard = format!("{study} --out parts --shard {number}/3");
         let child = dir.command(shard.split_whitespace()).stdout(Stdio::piped()).spawn();
@@ -225,16 +227,17 @@ fn merged_shards_match_an_unsharded_run() {
     assert_eq!(merged, text);
     assert_eq!(read_study(&dir, "parts"), read_study(&dir, "one"));
     // Conflicting results are rejected.
-    let journal = fs::read_to_string(dir.path("parts/.faxsim/journal-2-of-3.csv")).unwrap();
+    let journal = fs::read_to_string(dir.path("parts/.faxsim/runs-2-of-3.jsonl")).unwrap();
     let (header, lines) = journal.split_once('\n').unwrap();
     let conflicting = lines.lines().next().unwrap().replace(",0", ",7");
-    fs::write(dir.path("parts/.faxsim/journal-9-of-10.csv"), format!("{header}\n{conflicting}\n"))
+    fs::write(dir.path("parts/.faxsim/runs-9-of-10.jsonl"), format!("{header}\n{conflicting}\n"))
         .unwrap();
     let message = dir.faxsim("merge parts").expect_error(2);
-    let place = |name: &str| native(&format!("parts/.faxsim/journal-{name}"));
-    assert_mentions(&message, &[&place("9-of-10.csv:2"), &place("2-of-3.csv:2")]);
-    fs::write(dir.path("parts/.faxsim/journal-9-of-10.csv"), "1,2,three\n").unwrap();
-    assert_mentions(&dir.faxsim("merge parts").expect_error(2), &[&place("9-of-10.csv:1")]);
+    let place = |name: &str| native(&format!("parts/.faxsim/runs-{name}"));
+    assert_mentions(&message, &[&place("9-of-10.jsonl:2"), &place("2-of-3.jsonl:2")]);
+    fs::write(dir.path("parts/.faxsim/runs-9-of-10.jsonl"), format!("{header}\n1,2,three\n"))
+        .unwrap();
+    assert_mentions(&dir.faxsim("merge parts").expect_error(2), &[&place("9-of-10.jsonl:2")]);
 }
 
 #[test]
@@ -266,16 +269,16 @@ fn finished_runs_are_reused_for_other_metrics_and_baselines() {
                  --replications 2 --out study";
     dir.faxsim(&format!("{study} --metric late")).expect_success();
     let read = |name: &str| fs::read_to_string(dir.path(&format!("study/{name}"))).unwrap();
-    let journal = read(".faxsim/journal-0-of-1.csv");
+    let journal = read(".faxsim/runs-0-of-1.jsonl");
     dir.faxsim(&format!("{study} --metric server14.sent,offered --baseline patent"))
         .expect_success();
-    assert_eq!(read(".faxsim/journal-0-of-1.csv"), journal, "no replication should be rerun");
+    assert_eq!(read(".faxsim/runs-0-of-1.jsonl"), journal, "no replication should be rerun");
     let summary = read("data/summary.csv");
     assert!(summary.starts_with("load,server14.lines,policy,metric,"), "{summary}");
     assert!(summary.contains("\n2,1,conventional,server14.sent,"), "{summary}");
     // The folder contains everything needed to reproduce the study.
-    let manifest: serde_json::Value = serde_json::from_str(&read(".faxsim/study.json")).unwrap();
-    let command = manifest["command"].as_str().unwrap();
+    let answer: serde_json::Value = serde_json::from_str(&read("summary.json")).unwrap();
+    let command = answer["command"].as_str().unwrap();
     assert!(
         command.starts_with("faxsim compare scenario.toml --policy conventional,patent "),
         "{command}"
@@ -386,7 +389,7 @@ fn pilot_runs_determine_the_warm_up_period() {
         serde_json::from_str(&read_study(&dir, "out")[1]).expect("study.json is JSON");
     // The last `--set` override of each variation is the warm-up that the pilot runs chose. Index 1
     // is the high load.
-    let warm_ups: Vec<_> = manifest["variations"]
+    let warm_ups: Vec<_> = manifest["request"]["compare"]["variations"]
         .as_array()
         .unwrap()
         .iter()
@@ -423,7 +426,7 @@ fn study_report_is_identical_with_and_without_shards() {
     dir.faxsim("merge parts --report").expect_success();
     let files = |folder: &str| {
         let mut names = file_names(&dir.path(folder));
-        names.retain(|name| !name.starts_with(".faxsim/journal-"));
+        names.retain(|name| !name.starts_with(".faxsim/runs-"));
         names
             .into_iter()
             .map(|name| (fs::read(dir.path(&format!("{folder}/{name}"))).unwrap(), name))

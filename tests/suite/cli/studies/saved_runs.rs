@@ -7,7 +7,6 @@ use std::fs::{self, OpenOptions};
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use faxsim::internals::record::revision::REVISION;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use regex_lite::Regex;
@@ -25,7 +24,7 @@ const SITE: &str = "policy = 'patent'\nlength = '40 min'\nservers.fax = { count 
     clients.desk.server = 'fax1'\ntraffic = [{ name = 'sent', from = 'desk', rate = '50 /h' }]\n\
     targets = ['outgoing.delivery_time.mean <= 10 min']\n";
 
-/// A command of each kind that saves runs. The first two have journals, and the others a log.
+/// A command of each kind that saves runs.
 const COMMANDS: [&str; 4] = [
     "compare office.toml --replications 2 --metric outgoing.delivery_time.mean,offered",
     "failover office.toml --replications 2 --at 5min --for 20min --part fax1.modem",
@@ -44,7 +43,7 @@ fn read(dir: &TestDir, name: &str) -> String {
 }
 
 fn has_runs(name: &str) -> bool {
-    name.starts_with(".faxsim/journal-") || name.ends_with("-runs.jsonl")
+    name.starts_with(".faxsim/runs-")
 }
 
 /// Returns the contents of those files in `folder` whose names are `selected`.
@@ -56,11 +55,9 @@ fn files_in(dir: &TestDir, folder: &str, selected: fn(&str) -> bool) -> BTreeMap
     files
 }
 
-/// The runs depend on the build, and searches collect the answers to all their requests.
+/// The runs depend on the build.
 fn results_in(dir: &TestDir, folder: &str) -> BTreeMap<String, String> {
-    files_in(dir, folder, |name| {
-        !has_runs(name) && ![".faxsim/answers.json", ".faxsim/result-hashes.json"].contains(&name)
-    })
+    files_in(dir, folder, |name| !has_runs(name))
 }
 
 /// Returns a copy of `program` that behaves alike, but is another file.
@@ -282,8 +279,8 @@ fn check_edit(input: Input, command: &str, seed: u64) {
         for (name, text) in before.iter().filter(|(name, _)| has_runs(name)) {
             // Other prices or sizes may lead to other remedies and designs, and `plan` also
             // simulates the size that can be bought.
-            let may_grow = name == ".faxsim/design-runs.jsonl"
-                || (name == ".faxsim/plan-runs.jsonl" && input == Input::Sizes);
+            let may_grow = command.starts_with("failover")
+                || command.starts_with("plan") && input == Input::Sizes;
             let added = runs[name].strip_prefix(text.as_str());
             let added = added.unwrap_or_else(|| panic!("{context}: {name} lost a run"));
             assert!(may_grow || added.is_empty(), "{context}: {name} has grown");
@@ -317,8 +314,8 @@ fn second_command_answers_as_in_an_empty_folder_or_refuses() {
     }
 }
 
-/// Returns the [`COMMANDS`], or at the quick size one with a journal and one with a log.
-fn commands_of_each_store() -> Vec<&'static str> {
+/// Returns the [`COMMANDS`], or at the quick size a comparison and a search.
+fn commands_of_each_kind() -> Vec<&'static str> {
     quick_or_full(vec![COMMANDS[0], COMMANDS[2]], COMMANDS.to_vec())
 }
 
@@ -339,7 +336,7 @@ fn falsify_runs(dir: &TestDir, folder: &str) {
 
 #[test]
 fn same_build_repeats_no_saved_run_even_with_force() {
-    for command in commands_of_each_store() {
+    for command in commands_of_each_kind() {
         let dir = TestDir::new(SITE);
         let first = run(&dir, &format!("{command} --json --out saved"));
         assert_eq!(first.saved_runs, None);
@@ -386,7 +383,7 @@ fn note_counts_the_saved_runs_that_were_used() {
 fn another_build_uses_the_runs_that_it_reproduces() {
     let dir = TestDir::new(SITE);
     let other = other_build(&dir, programs::faxsim_path().as_ref());
-    for (index, command) in commands_of_each_store().into_iter().enumerate() {
+    for (index, command) in commands_of_each_kind().into_iter().enumerate() {
         let folder = format!("saved{index}");
         let line = format!("{command} --json --out {folder}");
         let first = run(&dir, &line);
@@ -414,22 +411,33 @@ fn sample_covers_each_policy_and_each_kind_of_failure() {
     let line = "failover office.toml --policy conventional,patent --replications 2 --at 5min \
                 --for 20min --out saved";
     run(&dir, line);
-    let journal = read(&dir, "saved/.faxsim/journal-0-of-1.csv");
-    let manifest: serde_json::Value = read(&dir, "saved/.faxsim/study.json").parse().unwrap();
-    for (policy, part) in [("patent", ".modem'"), ("conventional", ".disk'"), ("patent", "fax2'")] {
+    let log = read(&dir, "saved/.faxsim/runs-0-of-1.jsonl");
+    for (policy, part) in
+        [("patent", "fax1.modem"), ("conventional", "fax1.disk"), ("patent", "fax2")]
+    {
+        let keys = keys_of_failure(&dir, line, policy, part);
         let mut changed = String::new();
-        for row in journal.lines() {
-            let variation = row.split(',').next().unwrap().parse().unwrap_or(usize::MAX);
-            let options = manifest["variations"][variation - 1]["set"].to_string();
-            let is_affected =
-                options.contains(&format!("policy={policy}")) && options.contains(part);
+        for row in log.lines() {
+            let is_affected = keys.iter().any(|key| row.starts_with(key));
             let row = if is_affected { row.replace(",0,0,", ",0,1,") } else { row.to_owned() };
             writeln!(changed, "{row}").unwrap();
         }
-        assert_ne!(changed, journal, "{policy}, {part}");
-        write(&dir, "saved/.faxsim/journal-0-of-1.csv", changed);
-        assert_mentions(&run_with(&dir, &other, line).expect_error(2), &["journal-0-of-1.csv"]);
+        assert_ne!(changed, log, "{policy}, {part}");
+        write(&dir, "saved/.faxsim/runs-0-of-1.jsonl", changed);
+        assert_mentions(&run_with(&dir, &other, line).expect_error(2), &["runs-0-of-1.jsonl"]);
     }
+}
+
+/// Returns the start of each saved run that the analysis `line` has only for the failure of `part` under `policy`.
+fn keys_of_failure(dir: &TestDir, line: &str, policy: &str, part: &str) -> Vec<String> {
+    let keys_with = |part: &str| -> Vec<String> {
+        let line = line.replace("conventional,patent", policy).replace("saved", "one --force");
+        run(dir, &format!("{line} --part {part}"));
+        let log = read(dir, "one/.faxsim/runs-0-of-1.jsonl");
+        log.lines().filter_map(|row| Some(row.split_once(' ')?.0.to_owned())).collect()
+    };
+    let of_other_part = keys_with("lan");
+    keys_with(part).into_iter().filter(|key| !of_other_part.contains(key)).collect()
 }
 
 #[test]
@@ -452,7 +460,7 @@ fn compiled_protocol_is_reused_only_by_its_build() {
     let dir = TestDir::new(&SITE.replace("patent", "ring"));
     let program = programs::example("own-protocol");
     let other = other_build(&dir, &program);
-    for (index, command) in commands_of_each_store().into_iter().enumerate() {
+    for (index, command) in commands_of_each_kind().into_iter().enumerate() {
         let line =
             format!("{command} --json --out saved{index}").replace("conventional,patent", "ring");
         let first = run_with(&dir, &program, &line);
@@ -484,12 +492,12 @@ fn merge_accepts_shards_of_different_builds_whose_samples_agree() {
         assert_eq!(results_in(&dir, &parts), results_in(&dir, &whole));
         falsify_runs(&dir, &parts);
         let refusal = run(&dir, &format!("merge {parts}")).expect_error(2);
-        assert_mentions(&refusal, &["journal-1-of-2.csv"]);
+        assert_mentions(&refusal, &["runs-1-of-2.jsonl"]);
     }
 }
 
 #[test]
-fn forced_shard_discards_only_its_own_journal() {
+fn forced_shard_discards_only_its_own_runs() {
     let Some(dir) = site_with_node() else { return };
     let compare = "compare office.toml --policy ring --metric takeovers --replications 2";
     let shard = |options: &str| run_node(&dir, &format!("{compare} --out parts --shard {options}"));
@@ -497,34 +505,58 @@ fn forced_shard_discards_only_its_own_journal() {
     shard("1/2").expect_success();
     set_node_limit(&dir, -1);
     assert_mentions(&shard("0/2").expect_error(2), &["`ring`"]);
-    let second_journal = read(&dir, "parts/.faxsim/journal-1-of-2.csv");
+    let second_runs = read(&dir, "parts/.faxsim/runs-1-of-2.jsonl");
     shard("0/2 --force").expect_success();
-    assert_eq!(read(&dir, "parts/.faxsim/journal-1-of-2.csv"), second_journal);
-    assert!(run_node(&dir, "merge parts").expect_error(2).contains(".faxsim/journal-1-of-2.csv"));
+    assert_eq!(read(&dir, "parts/.faxsim/runs-1-of-2.jsonl"), second_runs);
+    assert!(run_node(&dir, "merge parts").expect_error(2).contains(".faxsim/runs-1-of-2.jsonl"));
 
-    let first_journal = read(&dir, "parts/.faxsim/journal-0-of-2.csv");
+    let first_runs = read(&dir, "parts/.faxsim/runs-0-of-2.jsonl");
     shard("1/2 --force").expect_success();
-    assert_eq!(read(&dir, "parts/.faxsim/journal-0-of-2.csv"), first_journal);
+    assert_eq!(read(&dir, "parts/.faxsim/runs-0-of-2.jsonl"), first_runs);
     run_node(&dir, "merge parts").expect_success();
     run_node(&dir, &format!("{compare} --out whole")).expect_success();
     assert_eq!(results_in(&dir, "parts"), results_in(&dir, "whole"));
 }
 
 #[test]
-fn changed_log_gets_no_merge_and_no_answer_of_another_revision() {
+fn changed_log_gets_no_answer_and_no_merge() {
     let dir = TestDir::new("");
     let options = Input::LogInOption.write_project(&dir, COMMANDS[0], 1, false);
     let line = format!("{} {options} --out saved", COMMANDS[0]);
-    run(&dir, &line);
-
-    let answers = read(&dir, "saved/.faxsim/answers.json");
-    let of_other_revision = answers.replace(&format!(": {REVISION},\n"), ": 9999,\n");
-    write(&dir, "saved/.faxsim/answers.json", of_other_revision);
-    assert_mentions(&run(&dir, &line).stderr, &["9999", "saved"]);
+    assert_eq!(run(&dir, &line).code, 0);
     Input::LogInOption.write_project(&dir, COMMANDS[0], 1, true);
-    assert_mentions(&run(&dir, &line).expect_error(2), &["saved", "--force"]);
-    write(&dir, "saved/.faxsim/answers.json", answers);
-    assert_mentions(&run(&dir, "merge saved").expect_error(2), &["saved", "--force"]);
+    for command in [&line, "merge saved"] {
+        assert_mentions(&run(&dir, command).expect_error(2), &["saved", "--force"]);
+    }
+}
+
+#[test]
+fn merge_repeats_the_answer_of_a_plan_from_its_saved_runs() {
+    for command in first_if_quick(1, &COMMANDS[2..]) {
+        let dir = TestDir::new(SITE);
+        let first = run(&dir, &format!("{command} --json --out saved"));
+        let before = files_in(&dir, "saved", |_| true);
+        for name in ["scenario.toml", "summary.json", "data/targets.csv"] {
+            assert!(before.contains_key(name), "{command}: {name}");
+        }
+        fs::remove_file(dir.path("office.toml")).unwrap();
+        let merged = run(&dir, "merge saved --format json");
+        assert_eq!((merged.code, merged.stdout), (first.code, first.stdout));
+        assert!(files_in(&dir, "saved", |_| true) == before, "{command}");
+    }
+}
+
+#[test]
+fn metric_that_the_saved_runs_lack_gets_new_runs() {
+    let dir = TestDir::new(SITE);
+    let compare = "compare office.toml --policy patent --replications 2 --json --metric";
+    run(&dir, &format!("{compare} offered --out saved")).expect_success();
+    let expected = run(&dir, &format!("{compare} within(7min)")).expect_success();
+    assert_eq!(
+        run(&dir, &format!("{compare} within(7min) --out saved")).expect_success(),
+        expected
+    );
+    assert_eq!(run(&dir, &format!("{compare} offered --out saved")).saved_runs, Some(2));
 }
 
 #[test]

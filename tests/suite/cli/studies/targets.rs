@@ -5,7 +5,7 @@ use std::fs;
 use serde::Deserialize;
 
 use super::alternatives::two_files;
-use super::{assert_mentions, best, json_of};
+use super::{best, json_of};
 use crate::cli::TestDir;
 
 /// Returns a server that receives all day, and sends a mailing at 10:00.
@@ -93,13 +93,16 @@ fn target_that_both_policies_meet_decides_nothing() {
 }
 
 #[test]
-fn folder_that_lacks_the_peak_hours_of_a_new_target_is_refused() {
+fn folder_that_lacks_the_peak_hours_of_a_new_target_gets_new_runs() {
     let dir = TestDir::new(&mailing_site(0));
     let command = "compare office.toml --policy conventional --replications 2 --out study";
     dir.faxsim(command).expect_success();
     fs::write(dir.path("office.toml"), mailing_site(0) + "targets = ['wait.mean < 1 min']\n")
         .unwrap();
-    assert_mentions(&dir.faxsim(command).expect_error(2), &["--force"]);
+    assert_eq!(
+        json_of(&dir, command),
+        json_of(&dir, &command.replace("--out study", "--out empty"))
+    );
 }
 
 #[test]

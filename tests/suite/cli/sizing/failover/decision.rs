@@ -211,16 +211,6 @@ fn headline_agrees_with_the_verdict_without_a_failure() {
 }
 
 #[test]
-fn merge_refers_a_search_to_plan() {
-    let dir = TestDir::new(&site(2, 3, ""));
-    dir.faxsim("plan office.toml --target calls.busy<5% --choose fax.lines=3..4 --replications 2 --out saved");
-    let stderr = dir.faxsim("merge saved").expect_error(2);
-    assert!(stderr.contains("`faxsim plan`"), "{stderr}");
-    dir.faxsim("plan office.toml --replications 2 --out general");
-    assert!(dir.faxsim("merge general").expect_error(2).contains("search of `faxsim plan`"));
-}
-
-#[test]
 fn claims_name_their_policy_and_leave_out_pairs() {
     let dir = TestDir::new(&site(2, 8, "failover = true")).with_details();
     let command =

@@ -1,6 +1,7 @@
 //! Lookalike failures share one sample, whose verdict is the one that the runs of each give. A shard settles
 //! whole classes of them.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::fs;
 
@@ -9,7 +10,7 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 use serde_json::Value;
 
-use crate::cli::{TestDir, file_names};
+use crate::cli::TestDir;
 use crate::support::size::quick_or_full;
 
 /// Returns equal locations behind one load balancer, some of them short of lines or channels.
@@ -78,16 +79,15 @@ fn copied_verdicts_agree_with_runs_of_each_part_with_new_seeds() {
     assert!(copies >= 2 * sites, "{copies}");
 }
 
-/// Returns the values of each run of the first case in `folder` in which `part` fails.
-fn runs_of(dir: &TestDir, folder: &str, part: &str) -> Vec<String> {
-    let read = |name: &str| fs::read_to_string(dir.path(folder).join(name)).unwrap();
-    let manifest: Value = read(".faxsim/study.json").parse().unwrap();
-    let fails_part = |case: &Value| case["set"].to_string().contains(&format!("part='{part}'"));
-    let case = manifest["variations"].as_array().unwrap().iter().position(fails_part).unwrap() + 1;
-    let journal = read(".faxsim/journal-0-of-1.csv");
-    let rows = journal.lines().filter_map(|row| row.strip_prefix(&format!("{case},")));
-    let mut runs: Vec<_> = rows.map(str::to_owned).collect();
-    runs.sort();
+/// Returns the seed and the values of each run in `folder`.
+fn runs_in(dir: &TestDir, folder: &str) -> BTreeSet<(usize, String)> {
+    let log = fs::read_to_string(dir.path(folder).join(".faxsim/runs-0-of-1.jsonl")).unwrap();
+    let mut runs = BTreeSet::new();
+    for line in log.lines().skip(1) {
+        let (label, values): (String, Value) = serde_json::from_str(line).unwrap();
+        let seed = label.split(['-', ' ']).nth(2).unwrap().parse().unwrap();
+        runs.insert((seed, values.to_string()));
+    }
     runs
 }
 
@@ -100,20 +100,24 @@ fn sample_of_a_class_fails_its_members_in_turn() {
     let rows = findings["failures"].as_array().unwrap();
     let members = 1 + rows.iter().filter(|row| row["copied_from"] == trunks[0]).count();
     assert!(members >= 2);
-    let sample = runs_of(&dir, "class", trunks[0]);
-    for (turn, trunk) in trunks[..members].iter().enumerate() {
+    let sample = runs_in(&dir, "class");
+    let mut by_trunk = Vec::new();
+    for trunk in &trunks[..members] {
         dir.faxsim(&format!("{command} --part {trunk} --out {trunk}"));
-        let own = runs_of(&dir, trunk, trunk);
-        for replication in (turn..6).step_by(members) {
-            assert_eq!(sample[replication], own[replication], "{trunk}");
-        }
-        assert_ne!(sample, own);
+        by_trunk.push(runs_in(&dir, trunk));
+    }
+    for (turn, own) in by_trunk.iter().enumerate().skip(1) {
+        // The runs without a failure are the same for all trunks.
+        let of_failure = own.difference(&by_trunk[0]);
+        let sampled: BTreeSet<_> =
+            of_failure.filter(|run| sample.contains(run)).map(|(seed, _)| *seed).collect();
+        assert_eq!(sampled, (turn + 1..=6).step_by(members).collect(), "{}", trunks[turn]);
     }
 }
 
 #[test]
 fn shards_leave_no_run_of_a_verdict_to_merge() {
-    for seed in 0..quick_or_full(1, 6) {
+    for seed in quick_or_full(1..2, 0..6) {
         let dir = TestDir::new(&locations(&mut ChaCha8Rng::seed_from_u64(seed)));
         let files = ["office.toml", "office.toml other.toml"][seed as usize % 2];
         let policies = if seed % 3 == 2 { "--policy conventional,patent" } else { "" };
@@ -125,7 +129,9 @@ fn shards_leave_no_run_of_a_verdict_to_merge() {
             dir.faxsim(&format!("{command} --out parts --shard {shard}/3")).expect_success();
         }
         assert_eq!(dir.faxsim("merge parts").code, whole.code);
-        assert!(!file_names(&dir.path("parts")).contains(&".faxsim/journal-0-of-1.csv".to_owned()));
+        // With one file, `merge` adds the runs of the remedies.
+        let has_added_runs = dir.path("parts/.faxsim/runs-0-of-1.jsonl").exists();
+        assert!(files == "office.toml" || !has_added_runs, "seed {seed}");
         for name in ["summary.json", "data/failures.csv", "data/timeline.csv"] {
             let read = |folder: &str| fs::read_to_string(dir.path(folder).join(name)).unwrap();
             assert_eq!(read("parts"), read("whole"), "seed {seed}: {name}");

@@ -355,9 +355,9 @@ fn interrupted_search_is_unconfirmed_and_resumes() {
     let command =
         format!("failover office.toml --part primary,pri {runs} --jobs 1 --json --report");
     let log_length = |folder: &str| {
-        fs::metadata(dir.path(folder).join(".faxsim/design-runs.jsonl")).map_or(0, |log| log.len())
+        fs::metadata(dir.path(folder).join(".faxsim/runs-0-of-1.jsonl")).map_or(0, |log| log.len())
     };
-    // The log starts with the runs of the remedies, which need no search.
+    // The log starts with the runs of the failures and their remedies, which need no search.
     dir.faxsim(&command.replace("--report", "--out unsearched"));
     let mut process = dir.command(command.split_whitespace().chain(["resumed"]));
     let mut child = process.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
@@ -377,7 +377,7 @@ fn interrupted_search_is_unconfirmed_and_resumes() {
         assert_eq!(dir.faxsim(&format!("{command} {folder}")).code, 1);
     }
     // Equal logs show that no run was made twice.
-    for name in [".faxsim/design-runs.jsonl", "proposed.toml", "index.html", "summary.json"] {
+    for name in [".faxsim/runs-0-of-1.jsonl", "proposed.toml", "index.html", "summary.json"] {
         assert!(read(&format!("resumed/{name}")) == read(&format!("whole/{name}")), "{name}");
     }
 }

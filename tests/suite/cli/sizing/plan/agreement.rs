@@ -378,7 +378,7 @@ fn any_search_resumes_from_its_saved_runs() {
         };
         let expected = plan("");
         assert_eq!(plan("--out=out"), expected);
-        let path = dir.path("out/.faxsim/plan-runs.jsonl");
+        let path = dir.path("out/.faxsim/runs-0-of-1.jsonl");
         let saved = fs::read_to_string(&path).unwrap();
         assert_eq!(
             (plan("--out=out"), fs::read_to_string(&path).unwrap()),

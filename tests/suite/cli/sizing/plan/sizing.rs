@@ -67,7 +67,7 @@ fn finished_runs_are_kept() {
     let dir = busy_hour_dir();
     let options = ["--out", "out", "--replications", "20", "--jobs", "1"];
     let text = plan_lines(&dir, "outgoing.delivery_time.mean < 3 min", &options).expect_success();
-    let journal = dir.path("out/.faxsim/plan-runs.jsonl");
+    let journal = dir.path("out/.faxsim/runs-0-of-1.jsonl");
     let before = fs::read_to_string(&journal).unwrap();
     assert_eq!(
         plan_lines(&dir, "outgoing.delivery_time.mean < 3 min", &options).expect_success(),
@@ -201,7 +201,7 @@ fn limiting_target_is_named() {
     let text = run_plan(&dir, "s.lines=1..8", &targets, "--out out").expect_success();
     insta::assert_snapshot!(text);
     // The folder keeps these runs when it gets those of another target.
-    let journal = || fs::read_to_string(dir.path("out/.faxsim/plan-runs.jsonl")).unwrap();
+    let journal = || fs::read_to_string(dir.path("out/.faxsim/runs-0-of-1.jsonl")).unwrap();
     let before = journal();
     let options = "--out out --replications 10";
     run_plan(&dir, "s.lines=1..8", &targets[..1], options).expect_success();

@@ -1,5 +1,5 @@
-//! The results in a folder of `faxsim failover`. Model revisions 4 to 6 saved no printed answer, so it is
-//! made from their `failover.json`. The `summary.json` of later revisions has the same fields in today's words.
+//! The results in a folder of `faxsim failover` that has no printed answer. Up to model revision 9 they are in
+//! `failover.json`. The `summary.json` of later revisions has the same fields in today's words.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -7,8 +7,9 @@ use std::path::Path;
 
 use serde::Deserialize;
 
+use super::{Ending, SavedAnswer};
 use crate::migrate::folder::{FLAT_FAILOVER_JSON, is_flat};
-use crate::migrate::words::Spelling;
+use crate::migrate::words::upgrade_policy;
 use crate::record::sizing::TargetVerdict;
 use crate::report::file_names::SUMMARY_JSON_FILE;
 use crate::report::format;
@@ -29,15 +30,14 @@ const HEADINGS: [&str; 11] = [
 ];
 
 /// The `failover.json` of a finished analysis.
-pub(crate) struct FailoverResults {
+pub(super) struct FailoverResults {
     /// The file as it was saved.
-    pub(crate) json: String,
+    json: String,
     document: Document,
 }
 
 #[derive(Deserialize)]
 struct Document {
-    revision: u32,
     verdict: Option<String>,
     replications: u32,
     #[serde(flatten)]
@@ -111,11 +111,7 @@ struct FailureChange {
 }
 
 #[derive(Deserialize)]
-pub(crate) struct Proposal {
-    /// The values of `--set` that make the proposed design.
-    pub(crate) set: Vec<String>,
-    #[serde(rename = "confirmed")]
-    pub(crate) is_confirmed: bool,
+struct Proposal {
     summary: String,
     changes: Vec<ProposedChange>,
     remarks: Vec<String>,
@@ -129,19 +125,24 @@ struct ProposedChange {
 
 impl FailoverResults {
     /// Returns `None` if `folder` has no valid file.
-    pub(crate) fn read(folder: &Path) -> Option<Self> {
+    pub(super) fn read(folder: &Path) -> Option<Self> {
         let file = if is_flat(folder) { FLAT_FAILOVER_JSON } else { SUMMARY_JSON_FILE };
         let json = fs::read_to_string(folder.join(file)).ok()?;
         let document = serde_json::from_str(&json).ok()?;
         Some(Self { json, document })
     }
 
-    pub(crate) const fn revision(&self) -> u32 {
-        self.document.revision
+    pub(super) fn into_answer(self) -> SavedAnswer {
+        SavedAnswer {
+            text: self.to_text(),
+            ending: Ending::Judged(self.verdict()),
+            json: self.json,
+            csv: None,
+        }
     }
 
     /// Returns `None` if the targets covered no traffic.
-    pub(crate) fn verdict(&self) -> Option<TargetVerdict> {
+    fn verdict(&self) -> Option<TargetVerdict> {
         Some(match self.document.verdict.as_deref()? {
             "met" => TargetVerdict::Yes,
             "missed" => TargetVerdict::No,
@@ -149,11 +150,7 @@ impl FailoverResults {
         })
     }
 
-    pub(crate) const fn proposal(&self) -> Option<&Proposal> {
-        self.document.proposal.as_ref()
-    }
-
-    pub(crate) fn to_text(&self) -> String {
+    fn to_text(&self) -> String {
         let document = &self.document;
         let mut sections = Vec::new();
         if document.policies.is_empty() {
@@ -169,8 +166,7 @@ impl FailoverResults {
         sections.extend(document.comparisons.iter().map(FileComparison::to_text));
         sections.extend(document.proposal.iter().map(Proposal::to_text));
         sections.extend(document.warnings.iter().map(|warning| format::warning(warning) + "\n"));
-        sections
-            .push(format!("{FLAT_FAILOVER_JSON} has all results, with intervals and targets.\n"));
+        sections.push("`--format json` has all results, with intervals and targets.\n".to_owned());
         sections.join("\n")
     }
 }
@@ -184,7 +180,7 @@ impl PolicyResults {
                 rows.push(remedy.harm.to_row(&format!("  with {}", remedy.remedy)));
             }
         }
-        let policy = Spelling::Today.policy(&self.policy);
+        let policy = upgrade_policy(&self.policy);
         format!("Policy {policy}, means of {replications} runs:\n{}", harm_table(rows))
     }
 }
