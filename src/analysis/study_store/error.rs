@@ -33,7 +33,7 @@ impl StoreError {
         let reason = if inputs::contains(path) {
             inputs::REFUSAL
         } else {
-            "is not as faxsim wrote it, so it will not be overwritten"
+            "may contain your own work, so it will not be overwritten"
         };
         Self::unusable(format_args!(
             "{} {reason}; move it, or choose another folder",

@@ -124,7 +124,7 @@ impl Merge {
         stored.add(&runs, &units)?;
         let results = StudyResults::new(manifest, stored, replications);
         results.check_has_content()?;
-        self.present(&results, &runs, design.as_ref(), Some(&store))
+        screen::print(&self.write_results(&results, &runs, design.as_ref(), Some(&store))?)
     }
 
     fn show_other_revision(&self, revision: u32) -> Result<(), Failure> {
@@ -136,19 +136,26 @@ impl Merge {
             self.folder.display()
         )]);
         match contents {
-            Contents::Study(study) => self.show_stored_study(&study),
+            Contents::Study { study, answer } => {
+                let text = self.write_stored_study(&study)?;
+                match answer {
+                    Some(answer) if self.format != OutputFormat::Csv => self.show_answer(answer),
+                    _ => screen::print(&text),
+                }
+            }
             Contents::Answer(answer) => self.show_answer(answer),
         }
     }
 
-    fn show_stored_study(&self, study: &StoredStudy) -> Result<(), Failure> {
+    /// Returns the text of its results.
+    fn write_stored_study(&self, study: &StoredStudy) -> Result<String, Failure> {
         let StoredStudy { manifest, plan, runs, replications, .. } = study;
         self.check_outputs(manifest)?;
         let limits = manifest.comparison().map_or(&[][..], |comparison| &comparison.focus.limits);
         let mut stored = StoredFindings::new(plan, limits, runs);
         stored.add(runs, &study.all_units())?;
         let results = StudyResults::new(manifest, stored, replications.clone());
-        self.present(&results, runs, study.design(&self.folder).as_ref(), None)
+        self.write_results(&results, runs, study.design(&self.folder).as_ref(), None)
     }
 
     /// Prints `answer`, and ends as its command did.
@@ -236,19 +243,19 @@ impl Merge {
         Ok(outputs.check(&OutputFolder::open(&self.folder)?, &self.folder, manifest)?)
     }
 
-    /// Writes and prints the `results` of a comparison. A `store` can repeat runs of its `design`.
-    fn present(
+    /// Writes the `results` of a comparison, and returns their text. A `store` can repeat runs of its `design`.
+    fn write_results(
         &self,
         results: &StudyResults<'_>,
         runs: &StudyRuns,
         design: Option<&Design>,
         store: Option<&RunStore>,
-    ) -> Result<(), Failure> {
+    ) -> Result<String, Failure> {
         scenario_notes::print_new(&results.warnings);
         let study = results.rank_for_reports(runs, design)?;
         let report = ReportRequest { design, store, figures: self.figures.resolve()? };
         output::write_results(&self.folder, runs, results, &study, self.report.then_some(report))?;
-        screen::print(&match self.format {
+        Ok(match self.format {
             OutputFormat::Table if self.all => results.to_text(&study),
             OutputFormat::Table => {
                 screen::render_summary(results.summary(&study), self.report_folder().as_deref())
@@ -295,7 +302,7 @@ fn missing_runs_failure(missing: &[WorkUnit], total: usize) -> Failure {
         unlisted => format!(", and {unlisted} more"),
     };
     let message = format_args!(
-        "{} of {} replications are missing: {}{more_suffix}; rerun their shards",
+        "{} of {} replications are missing: {}{more_suffix}; repeat the study's command, or their shards",
         missing.len(),
         total,
         listed.join(", "),

@@ -26,8 +26,11 @@ use crate::report::file_names::FAILURES_FILE;
 
 /// What a folder holds.
 pub(crate) enum Contents {
-    /// A finished study, from which today's tables and page can be made.
-    Study(Box<StoredStudy>),
+    /// A finished study, from which today's tables and page can be made. That of a search also has its `answer`.
+    Study {
+        study: Box<StoredStudy>,
+        answer: Option<SavedAnswer>,
+    },
     Answer(SavedAnswer),
 }
 
@@ -51,7 +54,7 @@ pub(crate) enum Ending {
     Unknown,
 }
 
-/// Reads `folder`. If it `needs_study`, a search gives its runs rather than its answer.
+/// Reads `folder`. If it `needs_study`, a search gives its runs as well as its answer.
 pub(crate) fn read(folder: &Path, needs_study: bool) -> Result<Contents, StoreError> {
     let study = StoredStudy::read(folder)?;
     let mut answer = answers::read_printed(folder)
@@ -62,12 +65,12 @@ pub(crate) fn read(folder: &Path, needs_study: bool) -> Result<Contents, StoreEr
         answer.csv = answer.csv.or_else(|| failures_table(folder));
         return Ok(Contents::Answer(answer));
     };
-    if study.is_finished() && (study.is_comparison() || needs_study || answer.is_none()) {
-        return Ok(Contents::Study(Box::new(study)));
-    }
     if study.is_comparison() {
         // Any answer is that of an earlier request.
         answer = None;
+    }
+    if study.is_finished() && (needs_study || answer.is_none()) {
+        return Ok(Contents::Study { study: Box::new(study), answer });
     }
     Ok(Contents::Answer(match answer {
         Some(answer) => SavedAnswer { csv: failures_table(folder).or(answer.csv), ..answer },

@@ -84,7 +84,7 @@ impl<E> RunSource<RunSpec<'_>, RunObservation, E> for WithProgress<'_, E> {
         runs: &[RunSpec<'_>],
     ) -> Result<Vec<Measured<RunObservation>>, E> {
         let Some(count) = self.needed.get() else { return self.source.fetch(purpose, runs) };
-        self.source.fetch(&format!("{purpose}; {count} {} are needed so far", self.noun), runs)
+        self.source.fetch(&format!("{purpose}; {} needed so far: {count}", self.noun), runs)
     }
 }
 

@@ -144,6 +144,15 @@ fn merge_shows_every_stored_folder_and_keeps_its_runs() {
 }
 
 #[test]
+fn the_page_of_a_stored_search_comes_with_its_answer() {
+    let files = ReleaseFiles::new("e2e835d8");
+    let answer = printed_answers(&files, "plan").remove(0);
+    let printed = files.faxsim("merge plan --report", 0);
+    assert!(printed.starts_with(answer["text"].as_str().unwrap()), "{printed}");
+    assert!(!files.read("plan/index.html").contains("weight:"));
+}
+
+#[test]
 fn all_answers_of_searches_that_share_a_folder_are_shown() {
     let files = ReleaseFiles::new("da12d7c2");
     let answers = ["plan", "capacity"].map(|folder| printed_answers(&files, folder).remove(0));

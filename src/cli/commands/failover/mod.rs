@@ -160,7 +160,10 @@ impl Failover {
         if let Some(path) = &self.propose {
             proposed_files::check(path, analysis.storage.folder.as_deref())?;
         }
-        let proposed_file = self.propose.clone().or_else(|| self.proposal_in_report(&analysis));
+        let proposed_file = self
+            .propose
+            .clone()
+            .or_else(|| Self::proposal_in_folder(&analysis, self.report.is_some(), is_merge));
         request.proposed_file = proposed_file.map(|path| path.display().to_string());
         let result = analysis.judge_failures(&request, &studies)?;
         self.present(&analysis, &command, result, format)
@@ -179,10 +182,14 @@ impl Failover {
         }
     }
 
-    /// Returns the path of the report's copy of the proposal, if it gets one.
-    fn proposal_in_report(&self, analysis: &Analysis) -> Option<PathBuf> {
-        let ([file], Some(folder)) = (&analysis.files[..], &self.report) else { return None };
-        (!is_read_only(folder)).then(|| folder.join(name_in_report(&file.name)))
+    /// Returns the path of the proposal in the study's folder. A report gets one, and `merge` repeats one that is there.
+    fn proposal_in_folder(analysis: &Analysis, is_report: bool, is_merge: bool) -> Option<PathBuf> {
+        let ([file], Some(folder)) = (&analysis.files[..], &analysis.storage.folder) else {
+            return None;
+        };
+        let path = folder.join(name_in_report(&file.name));
+        let is_repeated = is_merge && path.exists();
+        (is_repeated || is_report && !is_read_only(folder)).then_some(path)
     }
 
     fn write_folder(
@@ -222,7 +229,9 @@ impl Failover {
         let status = check_targets(&result);
         // The files of a folder refer to the copies beside them.
         result.file.clone_from(&analysis.files[analysis.files.len() - 1].name);
-        if let Some(decision) = result.decision.as_mut().filter(|_| self.report.is_some()) {
+        if let Some(decision) = &mut result.decision
+            && (self.report.is_some() || self.propose.is_none())
+        {
             name_in_report(&result.file).clone_into(&mut decision.file);
         }
         let deferral = interrupts::defer_exit();

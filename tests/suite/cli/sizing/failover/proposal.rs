@@ -380,6 +380,9 @@ fn interrupted_search_is_unconfirmed_and_resumes() {
     for name in [".faxsim/runs-0-of-1.jsonl", "proposed.toml", "index.html", "summary.json"] {
         assert!(read(&format!("resumed/{name}")) == read(&format!("whole/{name}")), "{name}");
     }
+    let summary = read("whole/summary.json");
+    assert_eq!(dir.faxsim("merge whole").code, 1);
+    assert!(read("whole/summary.json") == summary, "the proposal has changed");
 }
 
 #[test]
