@@ -30,7 +30,7 @@ pub(crate) enum FaxGroup {
     DuringOutgoing,
     /// Its caller first dialled one of the part's numbers between failure and repair.
     DuringIncoming,
-    /// It is blamed on the outage in another way: it was handed to the failed part, or queued behind the backlog.
+    /// Any other fax that is blamed on the outage: one that was handed to the failed part, or queued behind the backlog.
     Others,
 }
 
@@ -144,7 +144,7 @@ pub(crate) enum OutageTime {
     Exact(Span),
     /// The faxes that would have been offered after the run's length might have prolonged it.
     AtLeast(Span),
-    /// It would take a repair, and there is none.
+    /// The event needs a repair, and there is none.
     Never,
 }
 
@@ -243,7 +243,7 @@ pub(crate) struct OutageAccount {
     pub(crate) service_back_at: [Option<Time>; 3],
     /// The standby that took over.
     pub(crate) standby: Option<ServerId>,
-    /// It counts from the repair.
+    /// Measured from the repair.
     pub(crate) backlog_gone_after: OutageTime,
     /// The groups that have faxes or duplicates, in order.
     pub(crate) groups: Vec<(FaxGroup, GroupTally)>,

@@ -65,7 +65,7 @@ pub(crate) struct StudyContext {
     pub(crate) times: Option<(Direction, Breakdown)>,
     /// The alternatives that have outages.
     pub(crate) outages: CompactMap<Alternative, OutageMeans>,
-    /// What fails and for how long, if all runs have the same single outage.
+    /// The failed parts and their downtime, if all runs have the same single outage.
     pub(crate) sole_outage: Option<(FailedParts, Span)>,
     pub(crate) collapse: Option<Collapse>,
     /// Whether the question is that of `--fail-if-worse`, and not which alternative is best.

@@ -12,7 +12,7 @@ use crate::base::user_files::layout::real_path;
 use crate::base::user_files::temporary::{self, TemporaryFolder};
 use crate::report::origin::Origin;
 
-/// What becomes of the unedited files that an earlier command has written, and that no new one replaces.
+/// The treatment of the unedited files that an earlier command has written, and that no new one replaces.
 #[derive(Clone, Debug)]
 pub(crate) enum EarlierFiles {
     Keep,

@@ -21,7 +21,7 @@ use std::path::Path;
 pub(crate) use signature::{PNG_DPI, SVG_UNITS_PER_INCH};
 pub(crate) use signature::{SVG_START, Signature};
 
-/// What shows that a file is as faxsim wrote it.
+/// The evidence that a file is as faxsim wrote it.
 #[derive(Default)]
 pub(crate) struct OwnFile {
     /// The hashes that it may have.

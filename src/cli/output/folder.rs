@@ -1,5 +1,5 @@
-//! What the command line adds to [the writer of output folders](crate::analysis::study_store::output_folder): Ctrl-C, and
-//! notes on standard error.
+//! Adds the handling of Ctrl-C, and notes on standard error, to
+//! [the writer of output folders](crate::analysis::study_store::output_folder).
 
 use std::path::Path;
 

@@ -24,7 +24,7 @@ use crate::analysis::study_store::StoreError;
 use crate::record::sizing::TargetVerdict;
 use crate::report::file_names::FAILURES_FILE;
 
-/// What a folder holds.
+/// The study or the answer in a folder.
 pub(crate) enum Contents {
     /// A finished study, from which today's tables and page can be made. That of a search also has its `answer`.
     Study {
@@ -50,7 +50,7 @@ pub(crate) enum Ending {
     Judged(Option<TargetVerdict>),
     /// The answer is a search's result, which has no exit code.
     Found,
-    /// It did not finish, or its answer was not saved.
+    /// The command did not finish, or its answer was not saved.
     Unknown,
 }
 

@@ -50,7 +50,7 @@ impl OutageCause {
     }
 }
 
-/// What an outage had to do with one of its faxes.
+/// The effect of an outage on one of its faxes.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Membership {
     pub(super) group: FaxGroup,
@@ -59,7 +59,7 @@ pub(super) struct Membership {
 }
 
 pub(super) struct OpenAccount {
-    /// It lacks the times that `service` and `recovery` give.
+    /// The account so far, without the times that `service` and `recovery` give.
     account: OutageAccount,
     pub(super) cause: OutageCause,
     pub(super) scope: OutageScope,

@@ -36,7 +36,7 @@ impl UsualBacklog {
 /// How a fax that is blamed on an outage has left the backlog.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FaxEnd {
-    /// It was sent or stored, or has failed, at this time.
+    /// The fax was sent or stored, or has failed, at this time.
     At(Time),
     /// It was unfinished at this time, and is not followed further.
     After(Time),
