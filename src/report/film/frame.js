@@ -1,5 +1,7 @@
 // Draws a whole site at one moment. The picture depends on nothing but the time.
 
+/** @typedef {{from: Point, to: Point, source: Card, target: Card, count: number, isHandover: boolean}} Arc */
+
 /** A message that takes no time stays in view for this long, unless another follows. */
 const MESSAGE_DISPLAY_TIME = 5000;
 const MAX_CHIP_WIDTH = 150;
@@ -63,27 +65,32 @@ class Frame {
     return textWidth(label, { size: 11 }) <= this.layout.width / 2 ? label : 'PSTN';
   }
 
+  /** Returns the wires of all networks, and their labels. */
   drawNetworks() {
     const { width, pstnLines, arcHeight, lanSegments, bridgeLinks, isNarrow } = this.layout;
-    let svg = drawText({ x: width, y: pstnLines[0] - 6 }, this.pstnLabel(), { classes: 's e', size: 11 });
-    for (const y of pstnLines) svg += drawPath(`M0 ${y}H${width}`, 'wire dashed');
+    let wires = '';
+    let labels = drawText({ x: width, y: pstnLines[0] - 6 }, this.pstnLabel(), { classes: 's e', size: 11 });
+    for (const y of pstnLines) wires += drawPath(`M${this.layout.left} ${y}H${this.layout.right}`, 'wire dashed');
     for (const { box, centreX, state } of this.cards) {
-      if (state.lines.length > 0 && !isNarrow) svg += drawPath(`M${box.x + 12} ${box.y}v${-arcHeight}`, 'wire dashed');
-      svg += drawPath(`M${centreX} ${box.y + box.height}v12`, 'wire');
+      if (state.lines.length > 0 && !isNarrow) wires += drawPath(`M${box.x + 12} ${box.y}v${-arcHeight}`, 'wire dashed');
+      wires += drawPath(`M${centreX} ${box.y + box.height}v12`, 'wire');
     }
+    const taps = bridgeLinks.flatMap(link => link.taps);
     for (const { lan, left, right, y } of lanSegments) {
       const name = this.run.lans[lan];
       const problem = this.state.impairments.find(period => period.scope === 'lan' && period.owner === name);
-      svg += drawPath(`M${left} ${y}H${right}`, problem ? 'wire impaired' : 'wire');
+      wires += drawPath(`M${left} ${y}H${right}`, problem ? 'wire impaired' : 'wire');
       const label = problem ? `▲ ${describeImpairment(problem)}` : this.run.lans.length > 1 ? name : 'LAN';
-      svg += drawText({ x: right, y: y + 15 }, label, { classes: problem ? 'e alarm' : 'e s', size: 11, maxWidth: right - left });
+      const firstFree = Math.max(left, ...taps.filter(tap => tap.y === y && tap.x < right).map(tap => tap.x + 4));
+      labels += drawPlatedText({ x: right, y: y + 15 }, label, { classes: problem ? 'e alarm' : 'e s', size: 11, maxWidth: right - firstFree });
     }
-    for (const { name, left, right, y } of bridgeLinks) {
+    for (const { name, path, label } of bridgeLinks) {
       const isDown = this.state.impairments.some(period => period.scope === 'other' && period.owner === name);
-      svg += drawPath(`M${left} ${y}H${right}`, isDown ? 'wire impaired' : 'wire');
-      if (!isNarrow) svg += drawChip({ x: (left + right) / 2, y }, name, { maxWidth: right - left - 10, limit: width });
+      wires += drawPath(path, isDown ? 'bridge wire impaired' : 'bridge wire');
+      if (label) labels += drawChip(label.centre, name, { maxWidth: label.maxWidth, limit: width });
     }
-    return svg;
+    for (const { x, y } of taps) wires += `<circle class="tap" cx="${x}" cy="${y}" r="2.5"/>`;
+    return { wires, labels };
   }
 
   /** Names the impairments that have no other label in the picture. */
@@ -134,8 +141,8 @@ class Frame {
       const maxWidth = pile.width - pile.textOffset + 1;
       svg += `<g class="at-${pile.place}">` +
         drawPile({ x: left, y: floor, width: pile.textOffset - 7, height: 0 }, pile, this.layout) +
-        drawText({ x, y: floor - 15 }, pile.count, { ...OUTSIDE_COUNT_STYLE, maxWidth }) +
-        drawText({ x, y: floor - 1 }, pile.owner, { classes: 'owner', maxWidth }) + '</g>';
+        drawPlatedText({ x, y: floor - 15 }, pile.count, { ...OUTSIDE_COUNT_STYLE, maxWidth }) +
+        drawPlatedText({ x, y: floor - 1 }, pile.owner, { classes: 'owner', maxWidth }) + '</g>';
       firstFree = left + pile.width + OUTSIDE_PILE_GAP;
       remainingWidth -= pile.width + OUTSIDE_PILE_GAP;
     }
@@ -144,7 +151,7 @@ class Frame {
 
   /**
    * Returns the arcs from the server of a fax to the line that works for it. Small cells share an arc.
-   * @returns {{from: Point, to: Point, count: number, isHandover: boolean}[]}
+   * @returns {Arc[]}
    */
   findArcs() {
     const arcs = new Map();
@@ -161,35 +168,60 @@ class Frame {
         const to = card.slotAnchor(line);
         // An arc that arrives must not hide one that leaves.
         if (!card.hasLabelledSlots) to.x += (from.x <= to.x ? -1 : 1) * card.innerWidth / 4;
-        arcs.set(key, { from, to, isHandover, count: (arcs.get(key)?.count ?? 0) + 1 });
+        arcs.set(key, { from, to, source, target: card, isHandover, count: (arcs.get(key)?.count ?? 0) + 1 });
       }
     }
     return [...arcs.values()];
   }
 
+  /**
+   * Returns the track in the right margin that the arrows of `card` take to other rows, and its position.
+   * @param {Card} card
+   */
+  marginTrack(card) {
+    const track = this.cards.indexOf(card) % ARROW_TRACKS;
+    return { track, x: this.layout.right + (track + 1) * TRACK_PITCH };
+  }
+
+  /**
+   * Returns the path of an arc up to its head. An arc to another row goes round the cards.
+   * @param {Arc} arc
+   * @param {number} headLength
+   */
+  routeArc({ from, to, source, target }, headLength) {
+    const { arcHeight, width } = this.layout;
+    const endY = to.y - headLength + 1;
+    if (source.box.y === target.box.y) {
+      // A cubic curve rises to three quarters of the height of its control points.
+      const rise = (arcHeight - 10) * (0.5 + 0.5 * Math.min(1, 1.5 * Math.abs(to.x - from.x) / width)) * 4 / 3;
+      return `M${from.x} ${from.y}C${from.x} ${from.y - rise} ${to.x} ${to.y - rise} ${to.x} ${endY}`;
+    }
+    const { track, x } = this.marginTrack(source);
+    const rise = arcHeight - (ARROW_TRACKS - track) * TRACK_PITCH;
+    return `M${from.x} ${from.y}v${-rise}H${x}V${target.box.y - rise}H${to.x}V${endY}`;
+  }
+
   /** Returns the curves of the arcs, and their ends. */
   drawArcs() {
-    const { arcHeight, width, isNarrow } = this.layout;
+    const { isNarrow } = this.layout;
     /** @type {Map<string, {to: Point, count: number}>} */
     const totals = new Map();
     const arcs = this.findArcs();
     const isCrowded = arcs.length > MAX_BOLD_ARCS;
     let curves = '';
     let ends = '';
-    for (const { from, to, count, isHandover } of arcs) {
+    for (const arc of arcs) {
+      const { from, to, count, isHandover } = arc;
       const strokeWidth = Math.min(6, (isCrowded ? 0.75 : 2) + count / 4);
       const headLength = 7 + strokeWidth;
-      // A cubic curve rises to three quarters of the height of its control points.
-      const rise = (arcHeight - 10) * (0.5 + 0.5 * Math.min(1, 1.5 * Math.abs(to.x - from.x) / width)) * 4 / 3;
-      const curve = `M${from.x} ${from.y}C${from.x} ${from.y - rise} ${to.x} ${to.y - rise} ${to.x} ${to.y - headLength + 1}`;
-      curves += drawPath(curve, `arc arrow help${isHandover ? ' dashed' : ''}`, strokeWidth);
+      curves += drawPath(this.routeArc(arc, headLength), `arc arrow help${isHandover ? ' dashed' : ''}`, strokeWidth);
       ends += drawArrowhead(to, headLength, 'help');
       ends += `<circle class="f help" cx="${from.x}" cy="${from.y}" r="${isNarrow ? 3 : 4}"/>`;
       const key = `${to.x} ${to.y}`;
       totals.set(key, { to, count: (totals.get(key)?.count ?? 0) + count });
     }
     for (const { to, count } of totals.values()) {
-      if (count > 1 && !isNarrow) ends += drawText({ x: to.x + 9, y: to.y - 16 }, formatCount(count), { classes: 'b' });
+      if (count > 1 && !isNarrow) ends += drawPlatedText({ x: to.x + 9, y: to.y - this.layout.padding - 5 }, formatCount(count), { classes: 'b' });
     }
     return { curves: `<g opacity="${isCrowded ? 0.6 : 1}">${curves}</g>`, ends };
   }
@@ -220,7 +252,24 @@ class Frame {
     const slot = card.slotAnchor(line);
     const colour = isIncoming ? 'other' : line.kind === 'peer' ? 'help' : 'work';
     const head = isIncoming ? drawArrowhead(slot, 9, colour) : '';
-    return drawPath(`M10 ${y}H${slot.x}V${slot.y - 2}`, `arrow dashed ${colour}`, 2) + head + chip;
+    const rowY = card.box.y - this.layout.arcHeight;
+    const detour = rowY === y ? '' : `H${this.marginTrack(card).x}V${rowY}`;
+    return drawPath(`M10 ${y}${detour}H${slot.x}V${slot.y - 2}`, `arrow dashed ${colour}`, 2) + head + chip;
+  }
+
+  /**
+   * Returns the corners of a message's way from `card` down to the lanes. It goes round any lower rows.
+   * @param {Card} card
+   * @returns {Point[]}
+   */
+  routeToLanes(card) {
+    const { box, centreX } = card;
+    const start = { x: centreX + Math.min(12, box.width / 4), y: box.y + box.height + 1 };
+    const nextRow = this.layout.pstnLines.find(y => y > start.y);
+    if (nextRow === undefined) return [start];
+    const { track, x } = this.marginTrack(card);
+    const y = nextRow - 3 * (track + 1);
+    return [start, { x: start.x, y }, { x, y }];
   }
 
   /**
@@ -240,19 +289,22 @@ class Frame {
     const clients = [...new Set(lanes.flatMap(({ from, to }) => [from, to]).filter(end => end.kind === 'client').map(end => end.name))];
     const chipWidth = Math.min(this.chipWidth(), width / clients.length - 4);
     /** @param {Endpoint} end */
-    const anchor = end => {
-      if (end.kind === 'client') return { x: clients.indexOf(end.name) * (chipWidth + 4) + 18, y: messagesTop + 21 };
-      const { box, centreX } = this.cardOf(end);
-      return { x: centreX + Math.min(12, box.width / 4), y: box.y + box.height + 1 };
+    const route = end => {
+      if (end.kind === 'client') return [{ x: clients.indexOf(end.name) * (chipWidth + 4) + 18, y: messagesTop + 21 }];
+      return this.routeToLanes(this.cardOf(end));
     };
     let arrows = '';
     let labels = '';
     for (const [lane, message] of lanes.entries()) {
-      const from = anchor(message.from);
-      const to = anchor(message.to);
+      const down = route(message.from);
+      const [tip, ...corners] = route(message.to);
       const y = messagesTop + (lane + 1.75) * LANE_HEIGHT;
-      arrows += drawPath(`M${from.x} ${from.y}V${y}H${to.x}V${to.y + 8}`, `message arrow ink${message.viaPstn ? ' dashed' : ''}`, 1.5);
-      arrows += drawArrowhead(to, -9, 'ink');
+      const from = { x: down[down.length - 1].x, y };
+      const to = { x: (corners.at(-1) ?? tip).x, y };
+      const points = [...down, from, to, ...corners.toReversed(), { x: tip.x, y: tip.y + 8 }];
+      const path = `M${points.map(point => `${point.x} ${point.y}`).join('L')}`;
+      arrows += drawPath(path, `message arrow ink${message.viaPstn ? ' dashed' : ''}`, 1.5);
+      arrows += drawArrowhead(tip, -9, 'ink');
       const isLastOfMany = lane === lanes.length - 1 && shown.length > lanes.length;
       const label = message.label + (isLastOfMany ? ` (and ${shown.length - lanes.length} more)` : '');
       labels += drawChip({ x: (from.x + to.x) / 2, y }, label, { maxWidth: width - 2, limit: width });
@@ -266,15 +318,15 @@ class Frame {
 
   draw() {
     const arcs = this.drawArcs();
-    const site = this.drawNetworks() + this.cards.map(card => card.draw()).join('');
-    // An arc to another row would hide the number on a narrow card.
-    let svg = this.layout.isNarrow ? arcs.curves + site : site + arcs.curves;
-    svg += arcs.ends + this.drawOtherImpairments();
+    const networks = this.drawNetworks();
+    let svg = networks.wires + this.cards.map(card => card.draw()).join('') + arcs.curves + arcs.ends;
     if (this.run.messages.length > 0) {
       const sent = this.run.messages.filter(message => message.start <= this.time);
       svg += this.drawRemoteCall(sent) + this.drawStep(sent);
     }
-    return drawSvg(this.layout, `The servers under ${this.run.name}`, svg + this.drawOutsidePiles());
+    // Labels come last, so that arrows pass behind them.
+    svg += networks.labels + this.drawOtherImpairments() + this.drawOutsidePiles();
+    return drawSvg(this.layout, `The servers under ${this.run.name}`, svg);
   }
 }
 

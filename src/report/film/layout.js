@@ -1,14 +1,19 @@
 // Places the servers of a site in rows, LAN by LAN. Each row has the PSTN above it and its LANs below.
 // A card is the box of a server, and a sheet is one layer of a pile of waiting faxes.
+// Lines between rows run in the margins: bridges on the left, and arrows on the right.
 
 /**
  * @typedef {{lan: number, left: number, right: number, y: number}} LanSegment
- * @typedef {{name: string, left: number, right: number, y: number}} BridgeLink
+ * @typedef {{name: string, lans: number[], path: string, taps: Point[], label?: {centre: Point, maxWidth: number}}} BridgeLink
+ *   A tap is a point at which a bridge branches off a LAN.
+ * @typedef {{lan: number, servers: number[]}} ServerGroup
  * @typedef {{faxesPerSheet: number, serverSheets: number, outsideSheets: number}} PileScale
  *
  * @typedef {object} SiteLayout
  * @property {number} width
  * @property {number} height
+ * @property {number} left The end of the left margin.
+ * @property {number} right The start of the right margin.
  * @property {boolean} isNarrow
  * @property {number} padding The space between the edge of a card and its content.
  * @property {number} slotsHeight
@@ -31,6 +36,13 @@ const MAX_CARD = 280;
 /** A site of up to this many servers has wide cards, even if they need several rows. */
 const MAX_WRAPPED_WIDE_CARDS = 6;
 const BRIDGE_WIDTH = 76;
+const NARROW_BRIDGE_WIDTH = 12;
+const MIN_EMPTY_LAN_WIDTH = 120;
+/** The height of a LAN's label, or of a bridge's. */
+const NETWORK_LABEL_HEIGHT = 22;
+/** The distance between parallel wires or arrows. */
+const TRACK_PITCH = 6;
+const ARROW_TRACKS = 3;
 const MESSAGE_LANES = 3;
 const LANE_HEIGHT = 24;
 
@@ -81,7 +93,7 @@ function choosePileScale(runs, width) {
  * @param {{width: number, pitch: number, groupGap: number}} room `pitch` is the least width of a card and its gap.
  */
 function arrangeRows(run, { width, pitch, groupGap }) {
-  /** @type {{lan: number, servers: number[]}[][]} */
+  /** @type {ServerGroup[][]} */
   const rows = [];
   const maxColumns = Math.max(1, Math.floor(width / pitch));
   let remaining = 0;
@@ -114,6 +126,125 @@ function shortenNames(names) {
 }
 
 /**
+ * Returns the LANs that have a bridge but no server.
+ * @param {Run} run
+ */
+function findEmptyLans(run) {
+  const bridged = new Set(run.bridges.flatMap(([, lans]) => lans));
+  return [...run.lans.keys()].filter(lan => bridged.has(lan) && !run.servers.some(server => server.lan === lan));
+}
+
+/** Lays the wires of the bridges, row by row from the top. */
+class BridgeRouter {
+  /**
+   * @param {Run} run
+   * @param {SiteLayout} layout
+   */
+  constructor(run, layout) {
+    this.layout = layout;
+    /** @type {BridgeLink[]} */
+    this.links = run.bridges.map(([name, lans]) => ({ name, lans, path: '', taps: [] }));
+    /** @type {Map<BridgeLink, number[]>} The LANs that each bridge has yet to reach. */
+    this.unreached = new Map(this.links.map(link => [link, link.lans]));
+    /** @type {Map<BridgeLink, number>} How far down the margin each bridge has come. */
+    this.marginEnds = new Map();
+  }
+
+  /**
+   * Fills the gap between two neighbouring segments with a bridge, if one joins just those.
+   * @param {LanSegment} first
+   * @param {LanSegment} second
+   */
+  joinNeighbours(first, second) {
+    const link = this.links.find(({ lans, path }) => !path && lans.length === 2 && lans.includes(first.lan) && lans.includes(second.lan));
+    if (!link) return;
+    link.path = `M${first.right} ${first.y}H${second.left}`;
+    const centre = { x: (first.right + second.left) / 2, y: first.y };
+    if (!this.layout.isNarrow) link.label = { centre, maxWidth: second.left - first.right - 10 };
+    this.unreached.delete(link);
+  }
+
+  /**
+   * Returns the taps that each bridge needs on `segments`. They are at the left, away from a LAN's label.
+   * @param {LanSegment[]} segments
+   */
+  placeTaps(segments) {
+    /** @type {Map<BridgeLink, Point[]>} */
+    const taps = new Map();
+    for (const { lan, left, right, y } of segments) {
+      const links = this.links.filter(link => this.unreached.get(link)?.includes(lan));
+      const pitch = Math.min(2 * TRACK_PITCH, (right - left) / 3 / links.length);
+      for (const [position, link] of links.entries()) {
+        taps.set(link, [...taps.get(link) ?? [], { x: left + (position + 0.5) * pitch, y }]);
+        this.unreached.set(link, this.unreached.get(link)?.filter(other => other !== lan) ?? []);
+      }
+    }
+    return taps;
+  }
+
+  /**
+   * Returns the widest stretch of a row without a tap, so that no wire runs through a label there.
+   * @param {Point[]} taps
+   */
+  findLabelRoom(taps) {
+    const edges = [this.layout.left, ...taps.map(tap => tap.x), this.layout.right].sort((first, second) => first - second);
+    let room = { left: 0, width: 0 };
+    for (const [index, right] of edges.slice(1).entries()) {
+      const left = edges[index] + 2 * TRACK_PITCH;
+      const width = right - TRACK_PITCH - left;
+      if (width > room.width) room = { left, width };
+    }
+    return room;
+  }
+
+  /**
+   * Connects the bridges to the `segments` of one row, and returns the bottom of that row.
+   * A bridge that does not fit between two neighbours gets a horizontal track below them.
+   * @param {LanSegment[]} segments
+   */
+  connectRow(segments) {
+    for (const [index, segment] of segments.slice(1).entries()) this.joinNeighbours(segments[index], segment);
+    const tapsOfLinks = this.placeTaps(segments);
+    const labelRoom = this.findLabelRoom([...tapsOfLinks.values()].flat());
+    let bottom = segments[0].y + NETWORK_LABEL_HEIGHT;
+    for (const [link, taps] of tapsOfLinks) {
+      const height = link.label ? TRACK_PITCH : NETWORK_LABEL_HEIGHT;
+      const y = bottom + height / 2;
+      const stops = taps.map(tap => tap.x);
+      if (!link.label) {
+        const width = Math.min(labelRoom.width, textWidth(link.name) + 16);
+        link.label = { centre: { x: labelRoom.left + width / 2, y }, maxWidth: width };
+        stops.push(link.label.centre.x);
+      }
+      if (taps.length < link.lans.length) {
+        const x = 1 + this.layout.left * this.links.indexOf(link) / this.links.length;
+        link.path += `M${x} ${this.marginEnds.get(link) ?? y}V${y}`;
+        this.marginEnds.set(link, y);
+        stops.push(x);
+      }
+      link.path += `M${Math.min(...stops)} ${y}H${Math.max(...stops)}`;
+      for (const tap of taps) link.path += `M${tap.x} ${tap.y}V${y}`;
+      link.taps.push(...taps);
+      bottom += height;
+    }
+    return bottom;
+  }
+}
+
+/**
+ * Divides the width of `layout` among `lans`, which have no servers.
+ * @param {SiteLayout} layout
+ * @param {number[]} lans
+ * @param {number} y
+ * @returns {LanSegment[]}
+ */
+function spreadEmptyLans({ left, right, isNarrow }, lans, y) {
+  const gap = isNarrow ? NARROW_BRIDGE_WIDTH : BRIDGE_WIDTH;
+  const pitch = (right - left + gap) / lans.length;
+  return lans.map((lan, index) => ({ lan, left: left + index * pitch, right: left + (index + 1) * pitch - gap, y }));
+}
+
+/**
  * @param {Run} run
  * @param {number} width
  * @param {PileScale} scale
@@ -122,10 +253,18 @@ function shortenNames(names) {
 function layOutSite(run, width, scale) {
   const isNarrow = hasNarrowCards(run, width);
   const gap = isNarrow ? 4 : width < 450 ? 8 : 14;
-  const groupGap = isNarrow ? 12 : BRIDGE_WIDTH;
+  const groupGap = isNarrow ? NARROW_BRIDGE_WIDTH : BRIDGE_WIDTH;
+  const minPitch = (isNarrow ? MIN_NARROW_CARD : MIN_WIDE_CARD) + gap;
   // A card's outline needs a pixel on each side.
-  const available = width - 2 + gap;
-  const rows = arrangeRows(run, { width: available, pitch: (isNarrow ? MIN_NARROW_CARD : MIN_WIDE_CARD) + gap, groupGap });
+  const withoutMargins = width - 2 + gap;
+  const emptyLans = findEmptyLans(run);
+  /** @param {number} margins */
+  const arrangeWithin = margins => arrangeRows(run, { width: withoutMargins - margins, pitch: minPitch, groupGap });
+  const hasOneRow = emptyLans.length === 0 && arrangeWithin(0).length === 1;
+  const leftMargin = hasOneRow ? 0 : Math.min(width / 8, run.bridges.length * TRACK_PITCH);
+  const rightMargin = arrangeWithin(leftMargin).length === 1 ? 0 : (ARROW_TRACKS + 0.5) * TRACK_PITCH;
+  const available = withoutMargins - leftMargin - rightMargin;
+  const rows = arrangeWithin(leftMargin + rightMargin);
   const cardCounts = rows.map(row => row.reduce((sum, group) => sum + group.servers.length, 0));
   const pitches = rows.map((row, index) => (available - (row.length - 1) * groupGap) / cardCounts[index]);
   const pitch = Math.min(MAX_CARD + gap, ...pitches);
@@ -136,6 +275,8 @@ function layOutSite(run, width, scale) {
   const layout = {
     width,
     height: 0,
+    left: leftMargin,
+    right: width - rightMargin,
     isNarrow,
     padding: isNarrow ? 3 : pitch < 150 ? 6 : 10,
     slotsHeight: mostLines > 10 ? 42 : 30,
@@ -152,27 +293,33 @@ function layOutSite(run, width, scale) {
   };
   const fixedHeight = isNarrow ? 52 : 92;
   const cardHeight = layout.padding + layout.slotsHeight + scale.serverSheets * layout.sheetPitch + fixedHeight;
-  let pstnY = 22;
+  const router = new BridgeRouter(run, layout);
+  let nextY = 22;
   for (const [index, row] of rows.entries()) {
-    layout.pstnLines.push(pstnY);
-    const top = pstnY + layout.arcHeight;
-    const lanY = top + cardHeight + 12;
-    let x = (width - cardCounts[index] * pitch - (row.length - 1) * groupGap + gap) / 2;
+    layout.pstnLines.push(nextY);
+    const top = nextY + layout.arcHeight;
+    const segments = [];
+    let x = (layout.left + layout.right - cardCounts[index] * pitch - (row.length - 1) * groupGap + gap) / 2;
     for (const [position, { lan, servers }] of row.entries()) {
-      const left = position === 0 ? 0 : x;
+      const left = position === 0 ? layout.left : x;
       for (const server of servers) {
         layout.cards[server] = { x, y: top, width: pitch - gap, height: cardHeight };
         x += pitch;
       }
-      const next = row[position + 1];
-      layout.lanSegments.push({ lan, left, right: next ? x - gap : width, y: lanY });
-      const bridge = run.bridges.find(([, lans]) => lans.includes(lan) && lans.includes(next?.lan));
-      if (bridge) layout.bridgeLinks.push({ name: bridge[0], left: x - gap, right: x + groupGap, y: lanY });
+      segments.push({ lan, left, right: position < row.length - 1 ? x - gap : layout.right, y: top + cardHeight + 12 });
       x += groupGap;
     }
-    pstnY = lanY + 26;
+    layout.lanSegments.push(...segments);
+    nextY = router.connectRow(segments) + 8;
   }
-  layout.outsideFloor = pstnY - 4 + Math.max(28, scale.outsideSheets * layout.sheetPitch);
+  const emptyLansPerRow = Math.max(1, Math.floor((available + groupGap) / (MIN_EMPTY_LAN_WIDTH + groupGap)));
+  while (emptyLans.length > 0) {
+    const segments = spreadEmptyLans(layout, emptyLans.splice(0, emptyLansPerRow), nextY);
+    layout.lanSegments.push(...segments);
+    nextY = router.connectRow(segments) + 8;
+  }
+  layout.bridgeLinks = router.links;
+  layout.outsideFloor = nextY - 8 + Math.max(28, scale.outsideSheets * layout.sheetPitch);
   layout.messagesTop = layout.outsideFloor + 8;
   layout.height = layout.messagesTop + (run.messages.length > 0 ? (MESSAGE_LANES + 1) * LANE_HEIGHT + 8 : 0);
   return layout;

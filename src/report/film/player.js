@@ -7,6 +7,8 @@ const SPEEDS = [1, 2, 5, 10, 20, 60, 180, 600, 1800, 7200, 28800];
 /** The real time for which playing rests on a message, and the longest wait for the next. */
 const MESSAGE_REST = 1800;
 const MAX_MESSAGE_WAIT = 2500;
+/** The part of the run by which Page Up and Page Down move. */
+const PAGE_FRACTION = 0.1;
 
 const HATCHING = '<svg width="0" height="0" style="position:absolute" aria-hidden="true">' +
   '<pattern id="film-hatching" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">' +
@@ -159,30 +161,40 @@ class Player {
     this.show(step ?? this.time);
   }
 
+  /** @param {number} time */
+  pauseAt(time) {
+    this.setPlaying(false);
+    this.show(Math.round(time));
+  }
+
   /** @param {PointerEvent} event */
   drag(event) {
     if (event.buttons !== 1) return;
     if (event.type === 'pointerdown' && event.isTrusted) control('timeline').setPointerCapture(event.pointerId);
-    this.setPlaying(false);
-    this.show(Math.round(this.timeline.timeAt(event.clientX - control('timeline').getBoundingClientRect().left)));
+    this.pauseAt(this.timeline.timeAt(event.clientX - control('timeline').getBoundingClientRect().left));
   }
 
   /** @param {KeyboardEvent} event */
   onKey(event) {
     const isOnSlider = event.target === control('timeline');
     if (event.altKey || event.ctrlKey || event.metaKey || event.target === this.speed) return;
+    const page = PAGE_FRACTION * (this.clock.end - this.from);
     if (event.key === 'ArrowRight') this.step(1);
     else if (event.key === 'ArrowLeft') this.step(-1);
+    else if (event.key === 'PageUp') this.pauseAt(this.time + page);
+    else if (event.key === 'PageDown') this.pauseAt(this.time - page);
+    else if (event.key === 'Home') this.pauseAt(this.from);
+    else if (event.key === 'End') this.pauseAt(this.clock.end);
     else if (event.key === ' ' && isOnSlider) this.setPlaying(!this.isPlaying);
     else return;
     event.preventDefault();
   }
 
-  /** Shows the moment that the address names, or else keeps the present one. */
+  /** Shows the moment that the address names and gives the slider the focus, or else keeps the present moment. */
   followAddress() {
-    const seconds = /^#\d+(\.\d+)?$/.test(location.hash) ? Number(location.hash.slice(1)) : null;
-    if (seconds !== null) this.setPlaying(false);
-    this.show(seconds === null ? this.time : Math.round(seconds * SECOND));
+    if (!/^#\d+(\.\d+)?$/.test(location.hash)) return this.show(this.time);
+    this.pauseAt(Number(location.hash.slice(1)) * SECOND);
+    control('timeline').focus({ preventScroll: true });
   }
 
   /** Offers the speeds at which the run takes from a few seconds to an hour, and selects about three minutes. */

@@ -53,6 +53,19 @@ function drawText({ x, y }, text, { classes = '', size = 12, maxWidth = Infinity
 }
 
 /**
+ * Draws `text` on a plate, which hides any line that passes behind it.
+ * @param {Point} point
+ * @param {string} text
+ * @param {TextStyle} style
+ */
+function drawPlatedText(point, text, style) {
+  const { classes = '', size = 12, maxWidth = Infinity } = style;
+  const width = Math.min(maxWidth, textWidth(text, style));
+  const left = classes.split(' ').includes('e') ? point.x - width : point.x;
+  return drawBox({ x: left - 2, y: point.y - size + 2, width: width + 4, height: size + 1 }, 'plate') + drawText(point, text, style);
+}
+
+/**
  * @param {Box} box
  * @param {string} classes
  */

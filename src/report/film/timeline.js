@@ -163,7 +163,10 @@ class Timeline {
   /** @param {number} time */
   draw(time) {
     const x = this.x(time);
-    const handle = drawPath(`M${x} ${this.top}V${this.bottom}`, 'l ink', 2) + `<circle class="f ink" cx="${x}" cy="${this.bottom}" r="4.5"/>`;
+    // The line skips any names above the lanes.
+    const pieces = this.runs.map((_, index) =>
+      `M${x} ${this.top + index * this.lanePitch + this.nameHeight}V${Math.min(this.bottom, this.top + (index + 1) * this.lanePitch)}`);
+    const handle = drawPath(pieces.join(''), 'l ink', 2) + `<circle class="f ink" cx="${x}" cy="${this.bottom}" r="4.5"/>`;
     return drawSvg({ width: this.width, height: this.bottom + 22 }, 'Waiting faxes over time', this.background + handle);
   }
 }

@@ -64,6 +64,19 @@
   await goTo('1.50');
   seen.dependsOnlyOnTime = find('.site').innerHTML === picture;
 
+  // The test fails on any console message, and so on a failed assertion.
+  const mark = find('#outage svg a[href^="#"]');
+  mark?.focus();
+  mark?.dispatchEvent(new MouseEvent('click', { bubbles: true, cancelable: true }));
+  await wait(100);
+  console.assert(document.activeElement === find('.timeline'), 'the slider lacks the focus');
+  const [first, last] = ['min', 'max'].map(end => Number(find('.timeline').getAttribute(`aria-value${end}`)));
+  const page = (last - first) / 10;
+  for (const [key, expected] of Object.entries({ Home: first, PageUp: first + page, End: last, PageDown: last - page })) {
+    const scrolls = document.activeElement.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true, cancelable: true }));
+    console.assert(!scrolls && Math.abs(position() - expected) < 0.01, `${key} leads to ${position()} s, not ${expected} s`);
+  }
+
   const output = document.createElement('pre');
   output.id = 'seen';
   output.textContent = JSON.stringify(seen);
