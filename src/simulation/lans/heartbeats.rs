@@ -52,11 +52,7 @@ impl Core<'_, '_> {
             None
         };
         let Some(line) = line else {
-            site.waiting_probes = site.waiting_probes.saturating_add(1);
-            self.telephony.claim_line(from);
-            self.resume_reserve_reviews(from);
-            let end = CallEnd::NotDialled;
-            return self.context.enqueue_input(from, Input::PeerCalled { peer: to, end });
+            return self.postpone_probe(from, to);
         };
         let peer = &mut self.servers[to];
         let remote_line = if peer.can_call() && has_both_channels {
@@ -68,6 +64,15 @@ impl Core<'_, '_> {
         let remote_end = RemoteEnd::Server(to, remote_line);
         self.start_call(CallKind::Heartbeat, None, capabilities, (from, line), remote_end);
         self.emit_heartbeat_sent(Node::Server(from), Node::Server(to), Medium::Pstn);
+    }
+
+    /// Tells `from` that its call to `to` was not made. The node repeats it when it is offered a line.
+    fn postpone_probe(&mut self, from: ServerId, to: ServerId) {
+        let site = &mut self.servers[from];
+        site.waiting_probes = site.waiting_probes.saturating_add(1);
+        self.telephony.claim_line(from);
+        self.resume_reserve_reviews(from);
+        self.context.enqueue_input(from, Input::PeerCalled { peer: to, end: CallEnd::NotDialled });
     }
 
     /// Returns whether `from` has a working line, and a call to `to` would get an answer or a busy signal.
@@ -97,7 +102,7 @@ impl Core<'_, '_> {
         let end = if end == CallEnd::Complete {
             CallEnd::Complete
         } else if !self.servers[from].can_call() {
-            CallEnd::NotDialled
+            return self.postpone_probe(from, to);
         } else if self.can_be_probed(to) {
             CallEnd::Busy
         } else {

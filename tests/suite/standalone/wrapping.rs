@@ -196,6 +196,12 @@ fn assert_same_outcomes(text: &str, seed: Option<u64>, policy: &str) -> Record {
     expected
 }
 
+/// With this seed, a modem fails during a probe call, which is repeated only if the node is offered a line.
+#[test]
+fn a_probe_that_a_failed_modem_has_cut_off_is_repeated() {
+    assert_same_outcomes_under_random_faults(127..128);
+}
+
 fn assert_same_outcomes_under_random_faults(seeds: std::ops::Range<u64>) {
     let office = include_str!("../../../scenarios/office-1993.toml");
     for (policy, _) in wrappable_policies() {
