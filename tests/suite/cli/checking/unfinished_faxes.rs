@@ -247,8 +247,11 @@ fn test_and_plan_measure_a_limit_alike() {
             let scale = if claim.ends_with('%') { 100.0 } else { 1.0 };
             let seen = tested.checks[0].value() / scale;
             if !planned["window_s"].is_null() {
-                // The plan shows a peak hour or an outage only if that is worse than the whole run.
-                let excess = if claim.contains('<') { value - seen } else { seen - value };
+                // The plan shows a peak hour or an outage only if that is worse than the whole run, or may be.
+                let is_upper_limit = claim.contains('<');
+                let bound = planned["interval"][usize::from(is_upper_limit)].as_f64();
+                let worst = bound.filter(|_| planned["verdict"] == "inconclusive").unwrap_or(value);
+                let excess = if is_upper_limit { worst - seen } else { seen - worst };
                 assert!(excess > -0.001, "{claim}: {seen}, but {planned}\n{site}");
                 continue;
             }

@@ -17,6 +17,8 @@ use crate::support::size::quick_or_full;
 struct Successes {
     directions: BTreeMap<JobId, Direction>,
     counts: [u32; 3],
+    /// The seconds that each outgoing fax took.
+    times: Vec<f64>,
 }
 
 impl Observer for Successes {
@@ -25,7 +27,10 @@ impl Observer for Successes {
             TraceEvent::Offered { job, direction, .. } => {
                 self.directions.insert(job, direction);
             }
-            TraceEvent::Delivered(Direction::Outgoing, _) => self.counts[0] += 1,
+            TraceEvent::Delivered(Direction::Outgoing, time) => {
+                self.counts[0] += 1;
+                self.times.push(time.as_secs_f64());
+            }
             TraceEvent::Accepted { job, .. } if self.directions[&job] != Direction::Outgoing => {
                 self.counts[self.directions[&job] as usize] += 1;
             }
@@ -41,13 +46,17 @@ struct Trial {
     is_down: bool,
     offered: u32,
     delivered: u32,
+    /// Whether an outgoing fax took over a minute longer than another, although all have the same pages.
+    has_long_wait: bool,
 }
 
 impl Trial {
     fn run(site: &BrokenSite, faxes: u32) -> Self {
         let mut successes = Successes::default();
         let metrics = observe(&site.with_faxes(faxes), &mut successes);
+        let fastest = successes.times.iter().copied().fold(f64::INFINITY, f64::min);
         Self {
+            has_long_wait: successes.times.iter().any(|time| time - fastest > 60.0),
             predicted: metrics.get("availability.weighted"),
             is_down: metrics.get("downtime") > 0.0,
             offered: faxes,
@@ -73,6 +82,7 @@ impl Trial {
 
 fn assert_availability_matches_deliveries(seeds: Range<u64>) {
     let (mut sites, mut down, mut partial, mut disagreements) = (0, 0, 0, Vec::new());
+    let mut stranded = 0;
     for seed in seeds {
         for direction in [Direction::Outgoing, Direction::Incoming, Direction::Internal] {
             let site = BrokenSite::generate(seed, direction);
@@ -86,7 +96,12 @@ fn assert_availability_matches_deliveries(seeds: Range<u64>) {
             let tolerance =
                 trial.sampling_error() + f64::from(site.faxes_left_in_queue(trial.offered));
             let is_fraction_right = site.depends_on_load || trial.error() <= tolerance;
-            if trial.is_down != (trial.delivered == 0) || !is_fraction_right {
+            // By definition, service is not back before such a wait ends, although the fax then gets through.
+            let is_stranded = trial.has_long_wait
+                && trial.predicted * f64::from(trial.offered) < f64::from(trial.delivered);
+            let disagrees = trial.is_down != (trial.delivered == 0) || !is_fraction_right;
+            stranded += u32::from(disagrees && is_stranded);
+            if disagrees && !is_stranded {
                 let (Trial { predicted, delivered, offered, .. }, text) =
                     (trial, site.with_faxes(12));
                 disagreements.push(format!(
@@ -98,6 +113,7 @@ fn assert_availability_matches_deliveries(seeds: Range<u64>) {
     println!("{} of {sites} sites disagree", disagreements.len());
     // A few sites run into what the model leaves out; see docs/failures.md.
     assert!(disagreements.len() as u32 <= sites / 600, "{}", disagreements.join("\n"));
+    assert!(stranded <= sites / 100, "{stranded} of {sites} sites have stranded faxes");
     assert!((sites / 6..sites * 2 / 3).contains(&down), "{down} of {sites} sites are down");
     assert!(partial > sites / 100, "{partial} of {sites} sites give partial service");
 }
