@@ -107,15 +107,6 @@ pub(crate) enum Dimension {
     Variation,
 }
 
-impl Dimension {
-    pub(crate) const fn other(self) -> Self {
-        match self {
-            Self::Policy => Self::Variation,
-            Self::Variation => Self::Policy,
-        }
-    }
-}
-
 #[derive(Clone, Debug)]
 pub(crate) struct Group {
     pub(crate) dimension: Dimension,

@@ -256,15 +256,6 @@ impl<'a> FindingsTable<'a> {
         }
     }
 
-    /// Returns the metrics that can make an alternative better, in the order in which tables show them.
-    pub(crate) fn directed_metrics(&self) -> Vec<usize> {
-        if self.has_default_metrics() {
-            return self.default_order();
-        }
-        let metrics = &self.plan.metrics;
-        (0..metrics.len()).filter(|&index| metrics[index].better.is_some()).collect()
-    }
-
     /// Returns whether `metric` says how evenly the servers share the work, and not how faxes fare.
     pub(crate) fn is_load_balance(&self, metric: usize) -> bool {
         let name = &self.plan.metrics[metric].name;

@@ -71,4 +71,5 @@ pub(crate) struct StudyContext {
     /// Whether the question is that of `--fail-if-worse`, and not which alternative is best.
     pub(crate) is_gate: bool,
     pub(crate) has_faults: bool,
+    pub(crate) has_one_server: bool,
 }

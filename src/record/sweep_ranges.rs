@@ -21,7 +21,7 @@ impl Attainment {
     }
 
     /// Returns whether all of `parts` are met, or `None` if there are none.
-    fn of_all(parts: impl Iterator<Item = Self>) -> Option<Self> {
+    pub(crate) fn of_all(parts: impl Iterator<Item = Self>) -> Option<Self> {
         parts.reduce(|first, second| match (first.is_met, second.is_met) {
             (true, true) => {
                 Self { is_met: true, is_borderline: first.is_borderline || second.is_borderline }
@@ -193,17 +193,6 @@ impl<'a> SweepRanges<'a> {
         (0..self.values.len()).map(at_value).collect()
     }
 
-    /// Returns the curves that no other beats in any asked panel, at the value at `position`. There are none if
-    /// that is true of all curves.
-    pub(crate) fn common_leaders(&self, position: usize) -> Vec<usize> {
-        let all = self.asked_curves();
-        let mut leaders = all.clone();
-        for lead in self.asked_panels().iter().filter_map(|panel| panel.leads[position].as_ref()) {
-            leaders.retain(|curve| lead.curves.is_empty() || lead.curves.contains(curve));
-        }
-        if leaders == all { Vec::new() } else { leaders }
-    }
-
     pub(crate) fn asked_leads(&self) -> impl Iterator<Item = &Lead> {
         self.asked_panels().iter().flat_map(|panel| &panel.leads).flatten()
     }
@@ -228,29 +217,6 @@ impl<'a> SweepRanges<'a> {
             }
         }
         most_frequent(&limits)
-    }
-
-    /// Returns the targets besides that of the first chart that asked curves miss, each with those curves.
-    pub(crate) fn other_missed_targets(&self) -> Vec<(StudyCriterion, Vec<usize>)> {
-        let shown = self.main_criterion();
-        let mut missed: Vec<(StudyCriterion, Vec<usize>)> = Vec::new();
-        for curve in self.asked_curves() {
-            let members = self
-                .asked_panels()
-                .iter()
-                .flat_map(|panel| panel.curves[curve].members.iter().flatten());
-            for value in members.flat_map(|&member| self.study.target_values(member)) {
-                if value.is_met() || shown.is_some_and(|shown| shown.is_same(value.criterion)) {
-                    continue;
-                }
-                match missed.iter_mut().find(|(known, _)| known.is_same(value.criterion)) {
-                    Some((_, curves)) if curves.contains(&curve) => {}
-                    Some((_, curves)) => curves.push(curve),
-                    None => missed.push((value.criterion, vec![curve])),
-                }
-            }
-        }
-        missed
     }
 
     /// Returns what the sweep's first chart shows: the limiting target, or else the most frequent reason.

@@ -105,10 +105,10 @@ pub(crate) struct NotableJob {
     pub outcome: &'static str,
     /// The time at which the job was offered, in seconds since the start of the run.
     pub arrived: f64,
-    /// The time from offer to outcome, in seconds.
+    /// The seconds until it failed, or from when it was due until it was sent or stored.
     pub took: f64,
-    /// The job's event log, one line per event.
-    pub story: Vec<String>,
+    /// The job's events, each with its time in seconds since the start of the run.
+    pub story: Vec<(f64, String)>,
 }
 
 impl TimeSeries {

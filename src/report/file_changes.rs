@@ -2,9 +2,8 @@
 
 use std::fmt::Write as _;
 
-use maud::{Html, html};
-
 use super::format::abbreviate;
+use super::model::Table;
 use crate::base::ordering::CompactSet;
 use crate::base::words::{join_with_and, pluralise};
 use crate::record::file_changes::{Condition, FileChanges, KeyChange};
@@ -54,25 +53,6 @@ impl FileChanges {
         }
     }
 
-    /// Names the first change in a few words, as in "fax.lines 4 → 6".
-    pub(super) fn to_phrase(&self) -> String {
-        const MAX_LENGTH: usize = 14;
-        let Some(change) = self.keys.first() else { return "the same settings".to_owned() };
-        let [before, after] = change
-            .values()
-            .map(|value| abbreviate(value, MAX_LENGTH).replace(char::is_control, " "));
-        let key = match change.path.split_once('.') {
-            Some((_, rest)) if rest.contains('.') => rest,
-            _ => &change.path,
-        };
-        let others = if self.keys.len() > 1 {
-            format!(", and {} more", self.keys.len() - 1)
-        } else {
-            String::new()
-        };
-        format!("{key} {before} → {after}{others}")
-    }
-
     /// Names the first few changes in one sentence.
     pub(crate) fn to_sentence(&self) -> String {
         const MAX_NAMED: usize = 3;
@@ -106,16 +86,16 @@ impl FileChanges {
         text + "\n"
     }
 
-    pub(crate) fn to_html(&self) -> Html {
-        html! { section {
-            h2 { (self.heading()) }
-            @if !self.keys.is_empty() { div.wide { table {
-                thead { tr { th { "key" } th { (self.baseline) } th { (self.file) } } }
-                tbody { @for change in &self.keys { tr {
-                    th scope="row" { (change.path) }
-                    @for value in change.values() { td { (abbreviate(value, MAX_VALUE_LENGTH)) } }
-                } } }
-            } } }
-        } }
+    pub(crate) fn to_table(&self) -> Table {
+        let headings = ["key", &self.baseline, &self.file];
+        let mut table =
+            Table { caption: self.heading(), text_columns: vec![1, 2], ..Table::new(headings) };
+        for change in &self.keys {
+            let values = change
+                .values()
+                .map(|value| abbreviate(value, MAX_VALUE_LENGTH).replace(char::is_control, " "));
+            table.push([change.path.clone()].into_iter().chain(values));
+        }
+        table
     }
 }

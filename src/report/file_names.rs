@@ -20,6 +20,8 @@ pub(crate) const TARGETS_FILE: &str = "data/targets.csv";
 pub(crate) const TIMELINE_FILE: &str = "data/timeline.csv";
 
 pub(crate) const DELIVERY_TIME_CHART: &str = "delivery-time";
+pub(crate) const FIRST_RUN_CHART: &str = "first-run";
+pub(crate) const LOSSES_CHART: &str = "undelivered-causes";
 pub(crate) const LOAD_BALANCE_CHART: &str = "load-balance";
 pub(crate) const OUTAGE_CHART: &str = "outage";
 pub(crate) const PROPOSED_SITE_CHART: &str = "proposed-site";
@@ -31,6 +33,11 @@ pub(crate) const TIMELINE_CHART: &str = "timeline";
 
 /// Follows a chart's name, with a number, in the file names of its further parts.
 pub(crate) const PART_SUFFIX: &str = "-part";
+
+// These follow the name of a metric's chart, in the names of its further charts.
+pub(crate) const DIFFERENCES_SUFFIX: &str = "-differences";
+pub(crate) const RUNS_SUFFIX: &str = "-runs";
+pub(crate) const VARIATION_DIFFERENCES_SUFFIX: &str = "-variation-differences";
 
 /// Returns the name of the chart of the means of `metric`.
 pub(crate) fn metric_chart(metric: &str) -> &str {
@@ -44,16 +51,24 @@ pub(crate) fn is_file_of_chart(stem: &str, chart: &str) -> bool {
 }
 
 /// Returns the names of all charts that a study of `metrics` may have.
-pub(crate) fn study_charts<'m>(metrics: impl Iterator<Item = &'m str>) -> Vec<&'m str> {
-    let mut names = vec![
+pub(crate) fn study_charts<'m>(metrics: impl Iterator<Item = &'m str>) -> Vec<String> {
+    let fixed = [
         RANKING_CHART,
         SERVER_LOAD_CHART,
         DELIVERY_TIME_CHART,
         TIME_SPENT_CHART,
+        LOSSES_CHART,
+        FIRST_RUN_CHART,
         OUTAGE_CHART,
         SITE_CHART,
     ];
-    names.extend(metrics.map(metric_chart));
+    let mut names = fixed.map(str::to_owned).to_vec();
+    for chart in metrics.map(metric_chart) {
+        names.extend(
+            ["", DIFFERENCES_SUFFIX, VARIATION_DIFFERENCES_SUFFIX, RUNS_SUFFIX]
+                .map(|suffix| format!("{chart}{suffix}")),
+        );
+    }
     names
 }
 

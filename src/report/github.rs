@@ -68,14 +68,15 @@ pub(crate) fn summary(checks: &[CheckRecord], totals: &str) -> String {
 
 /// Returns the job summary of a comparison, with the message of its `failure`, which may be empty.
 #[cfg(feature = "cli")]
-pub(crate) fn study_summary(summary: &super::screen::Summary, failure: &str) -> String {
+pub(crate) fn study_summary(report: &super::model::Report, failure: &str) -> String {
     const WIDTH: usize = 110;
     let outcome = if failure.is_empty() { "" } else { " did not pass" };
-    let body = super::screen::Summary { verdict: String::new(), ..summary.clone() }.render(WIDTH);
+    let screen = super::screen::Screen { width: WIDTH, shows_all: false, page: None };
+    let body = screen.render(&super::model::Report { verdict: String::new(), ..report.clone() });
     let body = anstream::adapter::strip_str(&body).to_string() + failure;
     format!(
         "<h3>faxsim compare{outcome}: {}</h3>\n\n<pre>{}</pre>\n\n",
-        escape_xml(&summary.verdict),
+        escape_xml(&report.verdict),
         escape_xml(body.trim())
     )
 }

@@ -5,7 +5,7 @@
 //! is the line width and the indices of the columns that may wrap.
 
 use super::format;
-use super::tables::render_table;
+use super::text_table::render_table;
 use crate::record::metrics::Metric;
 use crate::scenario::CallEstimates;
 
@@ -57,4 +57,40 @@ pub(crate) fn facts(rows: impl Iterator<Item = [&'static str; 3]>, width: u16) -
 pub(crate) fn mutants(rows: impl IntoIterator<Item = Vec<String>>, width: u16) -> String {
     let headings = ["Mutant", "bug", "violated invariant", "steps", "states", "runs", "time"];
     render_table(headings, |column| column >= 3, rows, Some((width, &[1, 2][..])))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::record::metrics::all;
+
+    #[test]
+    fn metric_definitions_are_wrapped() {
+        let narrow = anstream::adapter::strip_str(&metrics(all(), 72)).to_string();
+        assert!(narrow.lines().all(|line| line.chars().count() <= 72), "{narrow}");
+        assert!(all().all(|metric| narrow.contains(metric.name)), "{narrow}");
+    }
+
+    #[test]
+    fn mutant_descriptions_are_wrapped_but_names_are_not() {
+        // A mutant is a deliberately faulty variant of the protocol. Its row starts with its name
+        // and description.
+        let description = "A call that broke counts as one in which every page has been confirmed.";
+        let row = ["broken-call-counts", description, "no fax is lost", "4", "16", "18", "0.0 s"];
+        let table = mutants([row.map(str::to_owned).to_vec()], 80);
+        let table = anstream::adapter::strip_str(&table).to_string();
+        assert!(table.lines().all(|line| line.chars().count() <= 80), "{table}");
+        let words = |text: &str| text.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
+        assert!(words(description).iter().all(|word| words(&table).contains(word)), "{table}");
+        assert!(table.lines().any(|line| line.ends_with("  16    18  0.0 s")), "{table}");
+    }
+
+    #[test]
+    fn only_headings_are_bold() {
+        let text = metrics(all(), u16::MAX);
+        let lines: Vec<_> = text.lines().collect();
+        let bold: Vec<_> = lines.iter().filter(|line| line.contains('\x1b')).collect();
+        assert_eq!(bold, [&lines[0]]);
+        assert!(lines[0].starts_with("\x1b[1mMetric "), "{}", lines[0]);
+    }
 }

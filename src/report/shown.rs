@@ -1,6 +1,5 @@
 //! Chooses the alternatives that the tables and charts of a large study show.
 
-use crate::base::ordering::StableSort as _;
 use crate::record::alternatives::{Alternative, Dimension};
 use crate::record::ranking::{RankedStudy, Ranking};
 
@@ -8,7 +7,7 @@ use crate::record::ranking::{RankedStudy, Ranking};
 pub(super) const MAX_SHOWN: usize = 12;
 
 /// Returns the alternatives to show, from the best down: the baseline, the best and the worst.
-pub(super) fn shown_in_order(study: &RankedStudy<'_>, ranking: &Ranking) -> Vec<Alternative> {
+pub(crate) fn shown_in_order(study: &RankedStudy<'_>, ranking: &Ranking) -> Vec<Alternative> {
     let mut members = ranking.order(study.table);
     if members.len() > MAX_SHOWN && ranking.group.dimension == Dimension::Variation {
         let mut others = members.clone();
@@ -16,12 +15,5 @@ pub(super) fn shown_in_order(study: &RankedStudy<'_>, ranking: &Ranking) -> Vec<
         let hidden = &others[MAX_SHOWN / 2..others.len() + 1 - MAX_SHOWN / 2];
         members.retain(|member| !hidden.contains(member));
     }
-    members
-}
-
-/// Returns the alternatives to show, in the study's order.
-pub(crate) fn shown_members(study: &RankedStudy<'_>, ranking: &Ranking) -> Vec<Alternative> {
-    let mut members = shown_in_order(study, ranking);
-    members.stable_sort();
     members
 }

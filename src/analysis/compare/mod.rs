@@ -38,6 +38,7 @@ use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::base::words::capitalise;
 use crate::record::metrics::is_about_availability;
 use crate::record::study::{Finding, StudyPlan};
+use crate::report::model::{Block, Report};
 use crate::report::origin::{Command, option_args};
 use crate::report::rare_faults;
 use crate::scenario::canonical_metric_name;
@@ -453,15 +454,19 @@ impl Study {
         }
     }
 
-    /// Returns the paragraphs that follow the tables. They may be empty.
-    pub(crate) fn remarks(
+    /// Adds to `report` what only the scenarios and the single runs show.
+    pub(crate) fn add_remarks(
         &self,
+        report: &mut Report,
         runs: &StudyRuns,
         replications: &[u32],
-    ) -> Result<[String; 3], StoreError> {
-        let ignored_keys = Scenario::ignored_keys_note(&self.design.all_scenarios());
-        let [ignored_keys, queues] = [ignored_keys, self.queue_warning.clone()]
-            .map(|warning| warning.map_or_default(|text| text + "\n"));
-        Ok([ignored_keys, self.busy_signals.format_notes(runs, replications)?, queues])
+    ) -> Result<(), StoreError> {
+        let notes = self.busy_signals.format_notes(runs, replications)?;
+        let mut paragraphs =
+            Vec::from_iter(Scenario::ignored_keys_note(&self.design.all_scenarios()));
+        paragraphs.extend((!notes.is_empty()).then_some(notes));
+        paragraphs.extend(self.queue_warning.clone());
+        report.answer.extend(paragraphs.into_iter().map(Block::Paragraph));
+        Ok(())
     }
 }

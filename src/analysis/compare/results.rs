@@ -9,20 +9,18 @@ use crate::analysis::study_store::manifest::Manifest;
 use crate::analysis::study_store::pooling::StoredFindings;
 use crate::analysis::study_store::study_runs::StudyRuns;
 use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
-use crate::base::words::{by_count, capitalise, format_count};
+use crate::base::words::by_count;
 use crate::node::systems;
 use crate::record::conclusion::{FindingIndex, FindingsTable};
 use crate::record::metrics;
 use crate::record::ranking::RankedStudy;
 use crate::record::study::{Finding, StudyPlan};
 use crate::record::study_context::StudyContext;
+use crate::report::json;
+use crate::report::study::StudyAnswer;
 #[cfg(feature = "cli")]
-use crate::report::page::study::StudyProvenance;
-use crate::report::screen::Summary;
-use crate::report::{comparison, json};
+use crate::report::study::page::StudyProvenance;
 use crate::scenario::Scenario;
-
-const EXACT_RESULTS: &str = "Chance plays no part in these runs, so their results are exact, but only for this very traffic.\n";
 
 pub(crate) struct StudyResults<'m> {
     pub(crate) manifest: &'m Manifest,
@@ -100,6 +98,7 @@ impl<'m> StudyResults<'m> {
             context.lengths =
                 scenarios.clone().map(|scenario| scenario.measured_window().length()).collect();
             context.has_faults = scenarios.clone().any(Scenario::has_faults);
+            context.has_one_server = scenarios.clone().all(|scenario| scenario.servers.len() == 1);
             let mut outages: Vec<_> = scenarios.map(Scenario::sole_outage).collect();
             outages.dedup();
             if outages.len() == 1 {
@@ -126,24 +125,14 @@ impl<'m> StudyResults<'m> {
         )
     }
 
-    pub(crate) fn to_text(&self, ranked: &RankedStudy<'_>) -> String {
-        let outages = ranked.outage_comparison().map_or_default(|outages| outages.to_text());
-        self.opening(ranked) + &outages + &comparison::render_tables(ranked, true)
-    }
-
-    pub(crate) fn summary(&self, ranked: &RankedStudy<'_>) -> Summary {
-        let is_exact = !self.stored.findings.exact_variations.contains(&false);
-        let plan = ranked.table.plan;
-        let runs = format!("means of {}", format_replications(plan, &self.replications));
-        let mut facts = Vec::from_iter(ranked.describe_run_size());
-        facts.extend(plan.warm_up().map(|warm_up| format!("after a warm-up of {warm_up}")));
-        facts.extend((!is_exact).then_some(runs));
-        let mut summary = ranked.summary(&self.comparison.file_changes);
-        if let Some(table) = summary.tables.first_mut() {
-            table.caption = capitalise(&facts.join(", "));
+    pub(crate) fn answer<'a>(&'a self, ranked: &'a RankedStudy<'a>) -> StudyAnswer<'a> {
+        let has_chance = self.stored.findings.exact_variations.contains(&false);
+        StudyAnswer {
+            study: ranked,
+            title: &self.comparison.title,
+            runs: has_chance.then(|| format_replications(ranked.table.plan, &self.replications)),
+            changes: &self.comparison.file_changes,
         }
-        summary.next_steps.extend(is_exact.then(|| EXACT_RESULTS.to_owned()));
-        summary
     }
 
     /// Returns the origin of the study, as its page states it.
@@ -151,49 +140,20 @@ impl<'m> StudyResults<'m> {
     pub(crate) fn provenance(&self) -> StudyProvenance {
         let Manifest { command, files, revision, .. } = self.manifest;
         StudyProvenance {
-            title: self.comparison.title.clone(),
             scenario: files[0].name.clone(),
             version: format!("{}, revision {revision} of the model", command.version),
             blake3: command.blake3.clone().unwrap_or_default(),
-            made: format_replications(self.stored.findings.plan(), &self.replications),
+            command: command.line(),
         }
     }
-
-    fn opening(&self, ranked: &RankedStudy<'_>) -> String {
-        let (note, runs) = if self.stored.findings.exact_variations.contains(&false) {
-            ("", format_replications(ranked.table.plan, &self.replications))
-        } else {
-            (EXACT_RESULTS, "1 run".to_owned())
-        };
-        comparison::headline(ranked, &self.comparison.file_changes)
-            + note
-            + &describe_study(&self.comparison.title, ranked.table.plan, &runs)
-    }
 }
 
-/// Describes the study in one line: title, variations, policies and replications.
-fn describe_study(title: &str, plan: &StudyPlan, runs: &str) -> String {
-    let title = match title {
-        "" => String::new(),
-        title => format!("{title}: "),
-    };
-    let policies = match &plan.policies()[..] {
-        [policy] => format!("policy {policy}"),
-        _ if plan.policies.len() == 1 => "each under its own policy".to_owned(),
-        several => format!("{} policies", several.len()),
-    };
-    let variations = format_count(plan.variations.len(), "variation");
-    let warm_up =
-        plan.warm_up().map_or_default(|warm_up| format!(", after a warm-up of {warm_up}"));
-    format!("{title}{variations}, {policies}, {runs} each{warm_up}\n\n")
-}
-
-/// Formats the number of replications per variation, such as "10 to 22 replications".
+/// Formats the number of replications per variation, such as "10 to 22 runs".
 fn format_replications(plan: &StudyPlan, completed: &[u32]) -> String {
     let min = completed.iter().copied().min().unwrap_or(0);
     let max = completed.iter().copied().max().unwrap_or(0);
     let count = if min == max { max.to_string() } else { format!("{min} to {max}") };
-    let noun = by_count(max, "replication", "replications");
+    let noun = by_count(max, "run", "runs");
     match plan.batches {
         1 => format!("{count} {noun}"),
         batches => format!("{count} {noun} in {batches} batches"),

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 use crate::record::alternatives::Focus;
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics;
-use crate::record::metrics::without_weight;
 use crate::record::study::{ExactValues, StudyMetric, StudyPlan, Variation};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -92,11 +91,6 @@ impl SavedComparison {
 
     pub(crate) fn metric_names(&self) -> impl Iterator<Item = &str> {
         self.metrics.iter().map(|metric| metric.name.as_str())
-    }
-
-    /// Leaves the weights to the `columns`. The searches of earlier releases listed them as metrics too.
-    pub(crate) fn remove_weights_from_metrics(&mut self) {
-        self.metrics.retain(|metric| without_weight(&metric.name) == metric.name);
     }
 
     /// Names the first difference from `saved` in the alternatives or the batches.

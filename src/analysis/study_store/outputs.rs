@@ -72,15 +72,15 @@ fn files_beside_page(manifest: &Manifest) -> Vec<&'static str> {
 fn existing_charts(folder: &Path, request: &Request, converted: Option<&str>) -> Vec<String> {
     let charts = match request {
         Request::Compare(study) => study_charts(study.metric_names()),
-        Request::Failover => FAILOVER_CHARTS.into(),
-        Request::Plan => vec![SITE_CHART],
+        Request::Failover => FAILOVER_CHARTS.map(str::to_owned).into(),
+        Request::Plan => vec![SITE_CHART.to_owned()],
     };
     // Checking any name finds a file that is in the way of the folder itself.
     let mut names = vec![format!("charts/{SITE_CHART}.svg")];
     for entry in fs::read_dir(folder.join("charts")).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
         if let Some((stem, extension)) = name.rsplit_once('.')
-            && (extension == "svg" || Some(extension) == converted)
+            && (["svg", "csv"].contains(&extension) || Some(extension) == converted)
             && charts.iter().any(|chart| is_file_of_chart(stem, chart))
         {
             names.push(format!("charts/{name}"));

@@ -8,21 +8,19 @@ use super::staged_files::StagedFiles;
 use super::study_runs::StudyRuns;
 use super::{load_balance, percentiles};
 use crate::analysis::experiment::design::{Design, WorkUnit};
-use crate::base::user_files::layout::chart_file;
 use crate::record::alternatives::Dimension;
-use crate::record::file_changes::FileChanges;
 use crate::record::ranking::RankedStudy;
 use crate::record::run_details::{FirstRun, RunDetails};
 use crate::report::chart::palette;
 use crate::report::diagram::Diagram;
 use crate::report::figure::Size;
-use crate::report::figure::study::{Placement, StudyCharts};
-use crate::report::file_names::{OUTAGE_CHART, OUTAGES_FILE};
+use crate::report::file_names::{OUTAGE_CHART, OUTAGES_FILE, SITE_CHART, is_file_of_chart};
 use crate::report::file_names::{
     RUNS_FILE, SERVERS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, TIMELINE_FILE,
 };
-use crate::report::page::{FILE, study as page};
-use crate::report::shown::shown_members;
+use crate::report::page::FILE;
+use crate::report::shown::shown_in_order;
+use crate::report::study::{StudyAnswer, page};
 use crate::report::study_csv::{self, RunTable};
 
 /// Stages the result tables and the `summary` in JSON. `saved` has the finished runs, and
@@ -70,7 +68,6 @@ const MAX_RUNS_SHOWN: u32 = 200;
 pub(crate) struct ReportContext<'a> {
     pub(crate) provenance: page::StudyProvenance,
     pub(crate) warnings: &'a [String],
-    pub(crate) changes: &'a [FileChanges],
     /// For the diagram. `None` if the scenario cannot be loaded, as in a folder without its logs.
     pub(crate) design: Option<&'a Design>,
     pub(crate) first_runs: Vec<FirstRun>,
@@ -100,7 +97,7 @@ fn read_details(
     replications: &[u32],
 ) -> Result<RunDetails, StoreError> {
     let plan = study.table.plan;
-    let members = shown_members(study, study.detailed(study.series()));
+    let members = shown_in_order(study, study.detailed(study.series()));
     let mut details = RunDetails::default();
     for &member in &members {
         let mut runs = Vec::new();
@@ -131,12 +128,13 @@ fn read_details(
 /// `stage_conversion` is called with the name, without an extension, and the SVG text of each chart.
 pub(crate) fn stage_report<E: From<StoreError>>(
     files: &mut StagedFiles,
-    study: &RankedStudy<'_>,
+    answer: &StudyAnswer<'_>,
     (saved, replications): (&StudyRuns, &[u32]),
     context: &ReportContext<'_>,
     size: Size,
     stage_conversion: impl Fn(&mut StagedFiles, &str, &str) -> Result<(), E>,
 ) -> Result<(), E> {
+    let study = answer.study;
     let mut details = read_details(study, saved, replications)?;
     details.first_runs.clone_from(&context.first_runs);
     if !details.first_runs.is_empty() {
@@ -154,28 +152,23 @@ pub(crate) fn stage_report<E: From<StoreError>>(
             ));
         }
     }
-    let charts = StudyCharts { study, details: &details, size, placement: Placement::File };
-    let figures = charts.figures();
-    if let Some(picture) = charts.outage_picture() {
-        let svg = picture.draw(None).to_svg();
-        stage_conversion(files, OUTAGE_CHART, &palette::with_light_colours(&svg))?;
-        files.write_bytes(&chart_file(OUTAGE_CHART), svg.as_bytes())?;
-    }
     let page = page::StudyPage {
-        study,
+        answer,
         details: &details,
-        figures: &figures,
+        size,
         sites: &sites,
-        changes: context.changes,
         warnings: context.warnings,
         provenance: &context.provenance,
     };
-    for figure in &figures {
-        stage_conversion(files, &figure.name, &figure.svg)?;
-        files.write_bytes(&chart_file(&figure.name), figure.svg.as_bytes())?;
+    let report = page.report();
+    for chart in report.charts() {
+        for (name, svg) in chart.parts().filter(|_| !is_file_of_chart(&chart.name, SITE_CHART)) {
+            let svg = if name == OUTAGE_CHART { &palette::with_light_colours(svg) } else { svg };
+            stage_conversion(files, &name, svg)?;
+        }
+        for (name, text) in chart.files() {
+            files.write_bytes(&name, text.as_bytes())?;
+        }
     }
-    if let Some((name, svg)) = sites.last().map(|(_, diagram)| diagram.file()) {
-        files.write_bytes(&name, svg.as_bytes())?;
-    }
-    Ok(files.write_bytes(FILE, page.render().as_bytes())?)
+    Ok(files.write_bytes(FILE, page.render(&report).as_bytes())?)
 }

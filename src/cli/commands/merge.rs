@@ -256,10 +256,11 @@ impl Merge {
         let report = ReportRequest { design, store, figures: self.figures.resolve()? };
         output::write_results(&self.folder, runs, results, &study, self.report.then_some(report))?;
         Ok(match self.format {
-            OutputFormat::Table if self.all => results.to_text(&study),
-            OutputFormat::Table => {
-                screen::render_summary(results.summary(&study), self.report_folder().as_deref())
-            }
+            OutputFormat::Table => screen::render(
+                &results.answer(&study).report(),
+                self.all,
+                self.report_folder().as_deref(),
+            ),
             format => format.render(results, &study)?,
         })
     }

@@ -7,7 +7,7 @@ use crate::cli::help_footer;
 use crate::cli::options::search_terms::SearchTerms;
 use crate::cli::output::screen;
 use crate::record::metrics::{Metric, all};
-use crate::report::tables;
+use crate::report::lists;
 
 const EXAMPLES: &str = "  faxsim metrics
   faxsim metrics blocking
@@ -27,6 +27,6 @@ impl Metrics {
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         let name = |metric: &Metric| metric.name.to_owned();
         let metrics = self.search.filter(all(), name, |metric| metric.definition.to_owned())?;
-        screen::print(&tables::metrics(metrics.into_iter(), screen::width()))
+        screen::print(&lists::metrics(metrics.into_iter(), screen::width()))
     }
 }

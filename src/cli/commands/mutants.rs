@@ -12,9 +12,9 @@ use crate::cli::output::reporting::ReportArguments;
 use crate::cli::output::screen;
 use crate::cli::{help_footer, option_args, runner};
 use crate::protocol::hardened::Mutant;
+use crate::report::lists;
 use crate::report::origin::Command;
 use crate::report::page::mutants::{self as page, MutantResult};
-use crate::report::tables;
 use crate::simulation::RunStopped;
 use crate::verify::mutants;
 
@@ -65,7 +65,7 @@ impl Mutants {
                 test_mutant(mutant, || should_continue(()))
             })?;
         let rows = results.iter().map(|(result, elapsed)| table_row(result, *elapsed));
-        screen::print(&tables::mutants(rows, screen::width()))?;
+        screen::print(&lists::mutants(rows, screen::width()))?;
         let results: Vec<_> = results.into_iter().map(|(result, _)| result).collect();
         if let Some(mut report_writer) = report_writer {
             report_writer.add(page::MUTANTS_FILE, &|out| page::csv(&results, out))?;

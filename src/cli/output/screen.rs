@@ -9,8 +9,10 @@ use clap::CommandFactory as _;
 
 use crate::cli::Cli;
 use crate::cli::exit::{Exit, Failure};
-use crate::report::screen::{Summary, wrap};
+use crate::report::model::Report;
+use crate::report::screen::{Screen, wrap};
 use crate::report::{format, page};
+use crate::sizing::report::summary::Summary;
 
 /// The width of a pipe, and of a terminal that does not tell its own.
 const DEFAULT_WIDTH: u16 = 100;
@@ -22,6 +24,12 @@ pub(in crate::cli) fn width() -> u16 {
         None | Some(0) => DEFAULT_WIDTH,
         Some(columns) => columns,
     }
+}
+
+/// Lays out `report` for the terminal. `folder` is that of its page, if one has been written.
+pub(in crate::cli) fn render(report: &Report, shows_all: bool, folder: Option<&Path>) -> String {
+    let page = folder.map(|folder| folder.join(page::FILE).display().to_string());
+    Screen { width: width().into(), shows_all, page: page.as_deref() }.render(report)
 }
 
 /// Lays out `summary` for the terminal. Its first next step is the page in the folder `report`.

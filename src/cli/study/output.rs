@@ -12,6 +12,7 @@ use crate::analysis::store::RunStore;
 use crate::analysis::study_store::outputs::Outputs;
 use crate::analysis::study_store::results::{self, ReportContext};
 use crate::analysis::study_store::study_runs::StudyRuns;
+use crate::base::ordering::StableSort as _;
 use crate::cli::exit::Failure;
 use crate::cli::interrupts;
 use crate::cli::output::folder;
@@ -19,7 +20,7 @@ use crate::record::ranking::RankedStudy;
 use crate::report::json;
 use crate::report::origin::Origin;
 use crate::report::page;
-use crate::report::shown::shown_members;
+use crate::report::shown::shown_in_order;
 
 /// What a study's page needs, besides its results.
 #[derive(Clone, Copy)]
@@ -39,7 +40,7 @@ pub(in crate::cli) fn write_results(
     ranked: &RankedStudy<'_>,
     report: Option<ReportRequest<'_>>,
 ) -> Result<(), Failure> {
-    let StudyResults { manifest, comparison, replications, warnings, .. } = results;
+    let StudyResults { manifest, replications, warnings, .. } = results;
     let Some(mut files) = folder::start_results(path, manifest, report.is_some())? else {
         return Ok(());
     };
@@ -49,7 +50,10 @@ pub(in crate::cli) fn write_results(
         {
             let ranking = ranked.detailed(ranked.subject);
             let animated = ranking.baseline_and_best_rival(ranked.table);
-            first_runs::repeat(store, runs, design, &shown_members(ranked, ranking), &animated)?
+            // The data files list the alternatives in the study's order.
+            let mut members = shown_in_order(ranked, ranking);
+            members.stable_sort();
+            first_runs::repeat(store, runs, design, &members, &animated)?
         }
         _ => Vec::new(),
     };
@@ -58,12 +62,11 @@ pub(in crate::cli) fn write_results(
     results::stage_tables(&mut files, ranked, runs, replications, &summary)?;
     if let Some(ReportRequest { design, figures, .. }) = report {
         let provenance = results.provenance();
-        let changes = &comparison.file_changes;
         results::stage_report(
             &mut files,
-            ranked,
+            &results.answer(ranked),
             (runs, replications),
-            &ReportContext { provenance, warnings, changes, design, first_runs },
+            &ReportContext { provenance, warnings, design, first_runs },
             figures.size,
             |files, name, svg| figures.stage_conversion(files, name, svg),
         )?;

@@ -94,7 +94,6 @@ impl StoredStudy {
         let earlier = EarlierManifest::deserialize(&document).map_err(|_| unknown_study(path))?;
         let mut comparison =
             SavedComparison::deserialize(&document).map_err(|_| unknown_study(path))?;
-        comparison.remove_weights_from_metrics();
         let plan = comparison.plan().ok_or_else(|| unknown_study(path))?;
         let journals = Journals::open(path, &earlier.measured)?;
         let revision = journals

@@ -28,10 +28,6 @@ impl Gap {
         matches!(self.difference.verdict, PairedVerdict::More | PairedVerdict::Less)
     }
 
-    pub(crate) const fn is_clear(&self) -> bool {
-        self.is_significant() && !self.is_negligible
-    }
-
     /// Returns whether the mean of `own` is the worse one, however slightly.
     pub(crate) fn is_adverse(&self) -> bool {
         match self.better {

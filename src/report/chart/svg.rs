@@ -19,6 +19,7 @@ use maud::{Html, ToHtml, html};
 use super::palette;
 use crate::base::user_files::layout::chart_file;
 use crate::report::format;
+use crate::report::model::PlottedValue;
 
 /// The style sheet for charts. A page includes it once; a standalone file embeds its own copy.
 pub(crate) static STYLE: LazyLock<String> =
@@ -39,11 +40,9 @@ pub(crate) const FILE_WIDTH: i32 = 960;
 /// The margin of a standalone file, in pixels.
 const FILE_MARGIN: i32 = 10;
 
-/// A responsive chart with its title, legend and data file.
+/// A responsive chart with its title, legend and values.
 #[derive(Clone, Debug)]
 pub(crate) struct SvgChart {
-    /// The name of the chart's file, or `None` if it is only in the page.
-    pub(crate) name: Option<&'static str>,
     /// The title shown in the standalone file.
     pub(crate) title: String,
     /// The text alternative, for screen readers.
@@ -53,8 +52,7 @@ pub(crate) struct SvgChart {
     pub(crate) height: i32,
     /// The SVG elements of the chart itself.
     pub(crate) body: Html,
-    /// The name of the file that holds the plotted data.
-    pub(crate) data_file: &'static str,
+    pub(crate) values: Vec<PlottedValue>,
 }
 
 /// A colour or symbol in a legend, with its label.
@@ -113,11 +111,6 @@ impl SvgChart {
     pub(crate) fn to_svg(&self) -> String {
         let size = [FILE_WIDTH, self.height];
         standalone_svg(&self.alt_text, &self.title, &self.legend, size, false, &self.body)
-    }
-
-    /// Renders the chart for embedding in a page, with download links.
-    pub(crate) fn to_html(&self) -> Html {
-        html! { (inline_svg(&self.to_svg())) (download_links(self.name, self.data_file)) }
     }
 }
 

@@ -4,38 +4,60 @@ use super::{Diagram, Kind, Mark, Wiring};
 use crate::base::ordering::StableSort as _;
 use crate::record::Record;
 use crate::report::chart::svg::LegendEntry;
-use crate::report::format::short_percentage;
+use crate::report::model::{Number, PlottedValue, Unit};
 
 pub(in crate::report) fn draw(wiring: &Wiring, title: &str, record: &Record) -> Diagram {
     let legend = vec![LegendEntry::swatch("work", "mean utilisation")];
-    Diagram::new(wiring, title, &|kind, names| marks(record, kind, names), legend)
+    let values = values(record);
+    Diagram::new(wiring, title, &|kind, names| marks(&values, kind, names), legend)
 }
 
-fn marks(record: &Record, kind: Kind, names: &[&str]) -> Vec<Mark> {
+/// Returns the values of all parts, of which a group shows the highest.
+pub(in crate::report) fn values(record: &Record) -> Vec<PlottedValue> {
+    let mut values = Vec::new();
+    let mut add = |name: &str, resource, fraction| {
+        values.push(PlottedValue::new(name, resource, fraction, Unit::Fraction))
+    };
+    for server in &record.servers {
+        add(&server.name, "lines", server.lines_busy_mean / f64::from(server.lines.max(1)));
+        add(&server.name, "disk", server.disk_mean / server.disk.get().max(1) as f64);
+    }
+    for lan in &record.lans {
+        add(&lan.name, "LAN", lan.utilisation);
+    }
+    for bridge in &record.bridges {
+        add(&bridge.name, "bridge", bridge.utilisation);
+    }
+    for trunk in &record.trunks {
+        add(&trunk.name, "channels", trunk.busy_mean / f64::from(trunk.channels.max(1)));
+    }
+    values
+}
+
+fn marks(values: &[PlottedValue], kind: Kind, names: &[&str]) -> Vec<Mark> {
     let mut sorted = names.to_vec();
     sorted.stable_sort();
-    let is_member = |name: &String| sorted.binary_search(&name.as_str()).is_ok();
-    let servers = || record.servers.iter().filter(|it| is_member(&it.name));
-    let lines = servers().map(|it| it.lines_busy_mean / f64::from(it.lines.max(1)));
-    let disks = servers().map(|it| it.disk_mean / it.disk.get().max(1) as f64);
-    let lans = record.lans.iter().filter(|it| is_member(&it.name)).map(|it| it.utilisation);
-    let bridges = record.bridges.iter().filter(|it| is_member(&it.name)).map(|it| it.utilisation);
-    let trunks = record.trunks.iter().filter(|it| is_member(&it.name));
-    let trunks = trunks.map(|it| it.busy_mean / f64::from(it.channels.max(1)));
-    let marks = match kind {
-        Kind::Server => vec![mark("lines", lines), mark("disk", disks)],
-        Kind::Queue => vec![mark("disk", disks)],
-        Kind::Lan => vec![mark("", lans)],
-        Kind::Bridge => vec![mark("", bridges)],
-        Kind::Trunk => vec![mark("", trunks)],
-        _ => Vec::new(),
+    let (resources, has_labels): (&[&str], _) = match kind {
+        Kind::Server => (&["lines", "disk"], true),
+        Kind::Queue => (&["disk"], true),
+        Kind::Lan => (&["LAN"], false),
+        Kind::Bridge => (&["bridge"], false),
+        Kind::Trunk => (&["channels"], false),
+        _ => (&[], false),
     };
-    marks.into_iter().flatten().collect()
-}
-
-/// Shows the highest of a group's `fractions`.
-fn mark(label: &'static str, fractions: impl Iterator<Item = f64>) -> Option<Mark> {
-    let highest = fractions.reduce(f64::max)?;
-    let shade = Some(("work", 0.6 * highest.min(1.0).sqrt()));
-    Some(Mark { label, figure: short_percentage(highest), shade, ..Mark::default() })
+    let mut marks = Vec::new();
+    for &resource in resources {
+        let members = values.iter().filter(|own| {
+            own.series == resource && sorted.binary_search(&own.group.as_str()).is_ok()
+        });
+        if let Some(highest) = members.map(|own| own.value).reduce(f64::max) {
+            marks.push(Mark {
+                label: if has_labels { resource } else { "" },
+                figure: Number::fraction(highest).to_string(),
+                shade: Some(("work", 0.6 * highest.min(1.0).sqrt())),
+                ..Mark::default()
+            });
+        }
+    }
+    marks
 }

@@ -9,6 +9,7 @@ use crate::report::chart::svg::{
     FILE_WIDTH, css_percent, label_row, standalone_svg, stretch_to_width,
 };
 use crate::report::format;
+use crate::report::model::{Number, Unit};
 
 /// One time series.
 #[derive(Clone, Debug)]
@@ -21,8 +22,7 @@ pub(crate) struct Panel<'a> {
     pub most: Option<f64>,
     /// The upper limit of the y axis. Use the same limit for panels that are meant to be compared.
     pub top: f64,
-    /// A function that formats a value with its unit.
-    pub words: fn(f64) -> String,
+    pub unit: Unit,
     /// The start and end of each outage that affects this series, in seconds since the start of the
     /// run.
     pub broken: Vec<(f64, f64)>,
@@ -89,7 +89,7 @@ fn render_panel(axis: TimeAxis, panel: &Panel<'_>, panel_y: i32) -> Html {
     let capacity_y = panel.most.filter(|capacity| *capacity <= panel.top).map(&y);
     html! {
         text.b y=(panel_y + 12) { (format::abbreviate(&panel.title, 34)) }
-        text.s.e x="100%" y=(panel_y + 12) { "scale 0 to " ((panel.words)(panel.top)) }
+        text.s.e x="100%" y=(panel_y + 12) { "scale 0 to " (Number::new(panel.top, panel.unit).to_string()) }
         rect.lane y=(panel_y + 18) width="100%" height=(PANEL_HEIGHT) {}
         (stretch_to_width(panel_y + 18, PANEL_HEIGHT, panel.values.len(), &area_path))
         @for (from, width) in outages {

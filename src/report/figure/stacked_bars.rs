@@ -13,6 +13,7 @@ use crate::report::chart::plotting::{
     text_width, wrap_to_width,
 };
 use crate::report::chart::series::colour_of;
+use crate::report::model::{Number, Unit};
 
 const LEGEND_LINE_HEIGHT: i32 = 17;
 const SWATCH_WIDTH: i32 = 14;
@@ -25,7 +26,7 @@ const CUT_FACTOR: f64 = 3.0;
 const CUT_LENGTH: f64 = 1.4;
 
 /// Returns the value at the end of a scale for these `lengths`. A longer bar is cut to it.
-pub(in crate::report) fn scale_end(lengths: &[f64]) -> f64 {
+fn scale_end(lengths: &[f64]) -> f64 {
     let mut sorted = lengths.to_vec();
     sorted.stable_sort_by(|first, second| second.total_cmp(first));
     match sorted[..] {
@@ -82,7 +83,7 @@ pub(super) struct StackedBars<'a> {
     /// The label and the fill of each segment.
     pub(super) segments: &'a [(&'a str, Fill)],
     pub(super) rows: &'a [StackedRow<'a>],
-    pub(super) format: fn(f64) -> String,
+    pub(super) unit: Unit,
 }
 
 impl StackedBars<'_> {
@@ -171,8 +172,11 @@ impl StackedBars<'_> {
     /// Draws the segments of `row` in `lane`, followed by their sum.
     fn draw_bar(&self, area: &Canvas<'_>, row: &StackedRow<'_>, lane: Bounds) {
         let totals = self.totals();
-        let widest_total =
-            totals.iter().map(|&total| bold_width(&(self.format)(total))).max().unwrap_or(0);
+        let widest_total = totals
+            .iter()
+            .map(|&total| bold_width(&Number::new(total, self.unit).to_string()))
+            .max()
+            .unwrap_or(0);
         let room = f64::from(lane.width() - scaled(widest_total + TEXT_GAP));
         let total: f64 = row.values.iter().sum();
         let end = scale_end(&totals);
@@ -188,7 +192,7 @@ impl StackedBars<'_> {
             if segment.width() > 0 {
                 fill.draw(area, segment);
             }
-            let text = (self.format)(value);
+            let text = Number::new(value, self.unit).to_string();
             if value < 0.98 * total && scaled(text_width(&text, 12) + 6) < segment.width() {
                 let style = text_style(12, INK, HPos::Center, VPos::Center);
                 draw_text(area, &text, (left.midpoint(right), lane.middle()), &style);
@@ -204,7 +208,12 @@ impl StackedBars<'_> {
             bold_style(HPos::Left)
         };
         let gap = if left > lane.left { scaled(TEXT_GAP) } else { 0 };
-        draw_text(area, &(self.format)(total), (left + gap, lane.middle()), &style);
+        draw_text(
+            area,
+            &Number::new(total, self.unit).to_string(),
+            (left + gap, lane.middle()),
+            &style,
+        );
     }
 }
 

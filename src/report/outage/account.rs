@@ -1,7 +1,5 @@
 //! Words the accounts of a run's outages, for the terminal and the page.
 
-use maud::{Html, html};
-
 use super::duration;
 use crate::base::units::{Span, Time};
 use crate::base::words::{by_count, format_thousands, join_truncated, pluralise};
@@ -11,8 +9,7 @@ use crate::record::outage_account::{
     FaxGroup, OutageAccount, OutageTime, OutageTotals, ServerCounts, worst_first,
 };
 use crate::report::format;
-use crate::report::page::{numeric_table, prose};
-use crate::report::screen::Table;
+use crate::report::model::{INDENT, Table};
 
 /// The most accounts that `--all` and the page show.
 pub(crate) const MAX_ACCOUNTS: usize = 10;
@@ -50,44 +47,29 @@ impl<'a> AccountText<'a> {
         texts
     }
 
-    /// Returns the title and the rows, as a table's caption.
     pub(crate) fn to_table(&self) -> Table {
-        let mut table = Table::new(HEADINGS);
-        table.remark_column = Some(HEADINGS.len() - 1);
-        let mut lines = vec![self.title()];
-        lines.extend(self.rows().into_iter().map(Row::into_line));
-        lines.extend(self.remarks());
-        table.caption = lines.join("\n");
-        table
+        self.table_of(self.rows())
     }
 
-    /// Like [`Self::to_table`], with the notice and the groups of faxes.
-    pub(crate) fn to_full_table(&self) -> Table {
-        let mut table = self.to_table();
-        if let Some(notice) = self.notice() {
-            let line = format!("\n{}", notice.into_line());
-            table.caption.insert_str(self.title().len(), &line);
-        }
+    /// Like [`Self::to_table`], with the notice, and a table of any groups of faxes.
+    pub(crate) fn to_full_tables(&self) -> Vec<Table> {
+        let mut tables =
+            vec![self.table_of(self.notice().into_iter().chain(self.rows()).collect())];
+        let mut groups = Table { text_columns: vec![HEADINGS.len() - 1], ..Table::new(HEADINGS) };
         for row in self.groups() {
-            table.push(row);
+            groups.push(row);
         }
+        tables.extend((groups.row_count() > 0).then_some(groups));
+        tables
+    }
+
+    fn table_of(&self, rows: Vec<Row>) -> Table {
+        let mut table = Table::of_facts(super::describe(self.account, self.record.start));
+        for Row { label, text } in rows {
+            table.push_fact(&format!("{INDENT}{label}"), text);
+        }
+        table.notes = self.remarks();
         table
-    }
-
-    /// Renders the account without its [title](Self::title).
-    pub(crate) fn to_html(&self) -> Html {
-        html! { div.account {
-            dl { @for Row { label, text } in self.notice().into_iter().chain(self.rows()) {
-                dt { (label) }
-                dd { (text) }
-            } }
-            @if !self.account.groups.is_empty() { (numeric_table(&HEADINGS, self.groups())) }
-            @for remark in self.remarks() { p { (prose(&remark)) } }
-        } }
-    }
-
-    pub(crate) fn title(&self) -> String {
-        super::describe(self.account, self.record.start) + "."
     }
 
     /// Formats the time of day, or else the time since the start, as hours and minutes and then its seconds and
@@ -114,7 +96,7 @@ impl<'a> AccountText<'a> {
                 Row { label: "backlog gone", text: self.backlog() },
             ]
         };
-        if account.sent_by_peers.total() > 0 {
+        if self.record.servers.len() > 1 {
             rows.push(Row { label: "sent by peers", text: self.sent_by_peers() });
         }
         rows.push(Row { label: "delayed", text: self.delayed() });
@@ -201,6 +183,12 @@ impl<'a> AccountText<'a> {
                 "by the repair".to_owned()
             }
             (OutageTime::Exact(after), Some(at)) => {
+                // From an hour, the duration is rounded to minutes, and the clock must follow it.
+                let seconds = after.as_secs_f64();
+                let shown =
+                    if seconds < 3_600.0 { seconds } else { (seconds / 60.0).round() * 60.0 };
+                let at =
+                    account.up_at.map_or(at, |up_at| up_at + Span::from_secs(shown.round() as u64));
                 let [minutes, _, day] = self.clock(at);
                 format!("{} after the repair, at {minutes}{day}", duration(after))
             }
@@ -214,6 +202,7 @@ impl<'a> AccountText<'a> {
         let peers = &self.account.sent_by_peers;
         let faxes = pluralise(peers.total(), "fax", "faxes");
         match peers.0[..] {
+            [] => "0".to_owned(),
             [(peer, 1)] => format!("{faxes}, by {}", self.record.server_name(peer)),
             [(peer, _)] => format!("{faxes}, all by {}", self.record.server_name(peer)),
             _ => format!("{faxes}: {}", self.list_servers(peers)),
@@ -241,7 +230,7 @@ impl<'a> AccountText<'a> {
         let dropped = account.faxes_in(FaxGroup::InCall);
         details.extend((dropped > 0).then(|| pluralise(dropped, "call dropped", "calls dropped")));
         let unread = account.faxes_in(FaxGroup::Unread);
-        details.extend((unread > 0).then(|| format_thousands(unread) + " could not be read"));
+        details.extend((unread > 0).then(|| format_thousands(unread) + " unreadable"));
         if details.is_empty() { delayed } else { format!("{delayed}; {}", details.join(", ")) }
     }
 
@@ -290,12 +279,6 @@ impl<'a> AccountText<'a> {
     }
 }
 
-impl Row {
-    fn into_line(self) -> String {
-        format!("  {:13}  {}", self.label, self.text)
-    }
-}
-
 const fn group_label(group: FaxGroup) -> &'static str {
     match group {
         FaxGroup::Waiting => "waiting at the failure",
@@ -328,6 +311,8 @@ fn sum_up(accounts: &[&OutageAccount]) -> Option<String> {
     {
         let phrase = match time {
             OutageTime::Undefined | OutageTime::Exact(Span::ZERO) => continue,
+            // The note should fit one line, and the details have every backlog.
+            OutageTime::Exact(_) if event == "backlog gone" => continue,
             OutageTime::Exact(span) => format!("{preposition} {}", duration(span)),
             OutageTime::AtLeast(span) => format!("after at least {}", duration(span)),
             OutageTime::Never => "never".to_owned(),

@@ -1,24 +1,17 @@
 //! Sets the outage accounts of several alternatives side by side, as means with intervals.
 
-use maud::{Html, html};
-
-use super::{format_seconds, qualify};
+use super::qualify;
 use crate::base::statistics::interval::MeanEstimate;
 use crate::base::words::format_thousands;
 use crate::record::alternatives::Alternative;
 use crate::record::conclusion::FindingIndex;
 use crate::record::outage_means::{Censoring, OutageFigure, OutageMeans};
-use crate::record::ranking::RankedStudy;
-use crate::report::page::numeric_table;
-use crate::report::screen::{Table, numbers};
-use crate::report::shown::shown_members;
-use crate::report::text_table::render_table;
+use crate::record::ranking::{RankedStudy, Ranking};
+use crate::report::model::{Number, Table, Unit};
+use crate::report::shown::shown_in_order;
 
-/// With more alternatives, the terminal's table has a row for each.
-const MAX_COLUMNS: usize = 3;
-
-/// The figures on the screen. The page and `--all` have all.
-const MAIN_FIGURES: [OutageFigure; 11] = [
+/// The figures on the screen. The details have all.
+const MAIN_FIGURES: [OutageFigure; 8] = [
     OutageFigure::Outages,
     OutageFigure::ServiceBackAfter,
     OutageFigure::ServiceNeverBack,
@@ -27,62 +20,40 @@ const MAIN_FIGURES: [OutageFigure; 11] = [
     OutageFigure::BacklogLowerBound,
     OutageFigure::SentByPeers,
     OutageFigure::Delayed,
-    OutageFigure::Late,
-    OutageFigure::Undelivered,
-    OutageFigure::Duplicated,
 ];
 
 pub(crate) struct OutageComparison<'a> {
     /// Says which outages these are.
     pub(crate) subject: String,
-    /// Each alternative with its name.
-    pub(crate) alternatives: Vec<(String, &'a OutageMeans)>,
+    /// Each alternative with its name. It has no means if none of its runs has an outage.
+    pub(crate) alternatives: Vec<(String, Option<&'a OutageMeans>)>,
 }
 
 impl OutageComparison<'_> {
-    pub(crate) fn to_table(&self) -> Table {
-        let mut table;
-        if self.alternatives.len() <= MAX_COLUMNS {
-            table = Table::new(self.headings());
-            for row in self.rows(&MAIN_FIGURES) {
-                table.push(row);
-            }
-        } else {
-            let figures: Vec<_> =
-                MAIN_FIGURES.into_iter().filter(|&figure| self.shows(figure)).collect();
-            let headings = figures.iter().map(|&figure| label(figure).trim_start());
-            table = Table::new([""].into_iter().chain(headings));
-            table.caption.clone_from(&self.subject);
-            for (name, means) in &self.alternatives {
-                let cells = figures.iter().map(|&figure| format_figure(means, figure));
-                table.push([name.clone()].into_iter().chain(cells));
-            }
+    /// Returns the label and the values of each main figure.
+    pub(crate) fn main_rows(&self) -> Vec<Vec<String>> {
+        self.rows(&MAIN_FIGURES, Margins::Hidden)
+    }
+
+    pub(crate) fn to_full_table(&self) -> Table {
+        let names = self.alternatives.iter().map(|(name, _)| name.as_str());
+        let mut table =
+            Table { caption: self.subject.clone(), ..Table::new([""].into_iter().chain(names)) };
+        for row in self.rows(&OutageFigure::ALL, Margins::Shown) {
+            table.push(row);
         }
-        if table.contains("±") || self.shows(OutageFigure::Outages) {
-            self.note().clone_into(&mut table.note);
+        if self.shows(OutageFigure::Outages) {
+            table
+                .notes
+                .push("longest times of the runs with an outage, faxes of all runs".to_owned());
         }
+        table.notes.extend(table.contains("±").then(|| "± 95 % confidence interval".to_owned()));
         table
-    }
-
-    /// Renders all figures, however wide the table gets.
-    pub(crate) fn to_text(&self) -> String {
-        let rows = self
-            .rows(&OutageFigure::ALL)
-            .into_iter()
-            .map(|row| row.iter().map(|cell| cell.replace('\u{a0}', " ")).collect());
-        render_table(self.headings(), |column| column > 0, rows, None) + "\n"
-    }
-
-    pub(crate) fn to_html(&self) -> Html {
-        html! {
-            (numeric_table(&self.headings(), self.rows(&OutageFigure::ALL)))
-            p.pale.notes { "Means of all runs: " (self.note()) "." }
-        }
     }
 
     /// Returns whether any alternative has something to say in the row of `figure`.
     fn shows(&self, figure: OutageFigure) -> bool {
-        self.alternatives.iter().any(|(_, means)| match figure {
+        self.alternatives.iter().filter_map(|(_, means)| *means).any(|means| match figure {
             OutageFigure::Outages => {
                 means.runs_with_outage != means.runs || means.total(figure) != means.runs
             }
@@ -96,39 +67,33 @@ impl OutageComparison<'_> {
         })
     }
 
-    /// Says how the figures combine the runs, and the outages of a run.
-    fn note(&self) -> &'static str {
-        if self.shows(OutageFigure::Outages) {
-            "longest times of the runs with an outage, faxes of all runs; ± 95 % confidence interval"
-        } else {
-            "± 95 % confidence interval"
-        }
-    }
-
-    fn headings(&self) -> Vec<&str> {
-        let names = self.alternatives.iter().map(|(name, _)| name.as_str());
-        [self.subject.as_str()].into_iter().chain(names).collect()
-    }
-
-    fn rows(&self, figures: &[OutageFigure]) -> Vec<Vec<String>> {
+    fn rows(&self, figures: &[OutageFigure], margins: Margins) -> Vec<Vec<String>> {
         let mut rows = Vec::new();
         for &figure in figures.iter().filter(|&&figure| self.shows(figure)) {
             let row = rows.push_mut(vec![label(figure).to_owned()]);
-            row.extend(self.alternatives.iter().map(|(_, means)| format_figure(means, figure)));
+            row.extend(
+                self.alternatives.iter().map(|&(_, means)| format_figure(means, figure, margins)),
+            );
         }
         rows
     }
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Margins {
+    Shown,
+    Hidden,
+}
+
 impl RankedStudy<'_> {
-    /// Returns `None` if no run of the alternatives that are shown in detail has an outage.
-    pub(crate) fn outage_comparison(&self) -> Option<OutageComparison<'_>> {
-        let ranking = self.detailed(self.series());
+    /// Returns `None` if no run of the alternatives in `ranking` has an outage.
+    pub(crate) fn outage_comparison(&self, ranking: &Ranking) -> Option<OutageComparison<'_>> {
         let mut alternatives = Vec::new();
-        for member in shown_members(self, ranking) {
-            let means = self.context.outages.get(&member);
-            alternatives.extend(means.map(|means| (self.name(&ranking.group, member), means)));
+        for member in shown_in_order(self, ranking) {
+            alternatives
+                .push((self.name(&ranking.group, member), self.context.outages.get(&member)));
         }
+        alternatives.iter().find(|(_, means)| means.is_some())?;
         let outages = match &self.context.sole_outage {
             Some((failed, duration)) => {
                 let [name, duration] = [super::name(failed), super::duration(*duration)];
@@ -137,7 +102,11 @@ impl RankedStudy<'_> {
             None => "Outages".to_owned(),
         };
         let subject = format!("{outages}{}", self.condition(&ranking.group));
-        (!alternatives.is_empty()).then_some(OutageComparison { subject, alternatives })
+        Some(OutageComparison { subject, alternatives })
+    }
+
+    pub(crate) fn format_outage(&self, member: Alternative, figure: OutageFigure) -> String {
+        format_figure(self.context.outages.get(&member), figure, Margins::Hidden)
     }
 
     /// Returns the runs in which the finding `at` this position is not known exactly.
@@ -148,12 +117,12 @@ impl RankedStudy<'_> {
 }
 
 /// An indented label is a part of the figure above it.
-const fn label(figure: OutageFigure) -> &'static str {
+pub(crate) const fn label(figure: OutageFigure) -> &'static str {
     match figure {
         OutageFigure::Outages => "outages",
         OutageFigure::NoticedAfter => "noticed after",
         OutageFigure::ServiceBackAfter => "service back after",
-        OutageFigure::BacklogGoneAfter => "backlog gone after the repair",
+        OutageFigure::BacklogGoneAfter => "backlog gone after repair",
         OutageFigure::ServiceNeverBack | OutageFigure::BacklogNeverGone => "\u{a0}\u{a0}never in",
         OutageFigure::BacklogLowerBound => "\u{a0}\u{a0}a lower bound in",
         OutageFigure::SentByPeers => "faxes sent by peers",
@@ -171,7 +140,9 @@ const fn label(figure: OutageFigure) -> &'static str {
     }
 }
 
-fn format_figure(means: &OutageMeans, figure: OutageFigure) -> String {
+fn format_figure(means: Option<&OutageMeans>, figure: OutageFigure, margins: Margins) -> String {
+    let Some(means) = means else { return "-".to_owned() };
+    let format_time = |mean| format_mean(mean, Unit::Seconds, margins);
     let total = format_thousands(means.total(figure) as u64);
     match figure {
         OutageFigure::Outages => format!("{total} in {} runs", means.runs),
@@ -191,29 +162,18 @@ fn format_figure(means: &OutageMeans, figure: OutageFigure) -> String {
             qualify(time, means.censoring(figure.metric()))
                 .unwrap_or_else(|| "no repair".to_owned())
         }
-        _ => means.get(figure).map_or_default(format_count),
+        _ => means.get(figure).map_or_default(|mean| format_mean(mean, Unit::Count, margins)),
     }
 }
 
-fn format_count(mean: MeanEstimate) -> String {
-    let margin = numbers::margin(mean);
-    with_margin(numbers::mean_amount(mean), (margin >= 0.05).then(|| numbers::amount(margin)))
-}
-
-fn format_time(mean: MeanEstimate) -> String {
-    let margin = numbers::margin(mean);
-    // Seconds mean nothing beside a margin of several minutes.
-    let step = if margin >= 120.0 { 60.0 } else { 1.0 };
-    let round = |seconds: f64| format_seconds((seconds / step).round() * step);
-    if margin < 0.5 {
-        return format_seconds(mean.value);
-    }
-    with_margin(round(mean.value), Some(round(margin)))
-}
-
-fn with_margin(value: String, margin: Option<String>) -> String {
-    match margin {
-        Some(margin) => format!("{value} ±\u{a0}{margin}"),
-        None => value,
+fn format_mean(mean: MeanEstimate, unit: Unit, margins: Margins) -> String {
+    let number = Number::new(mean.value, unit);
+    match mean.interval {
+        Some(interval) if margins == Margins::Shown => {
+            format!("{number} {}", number.format_margin(interval.margin_around(mean.value)))
+                .trim_end()
+                .to_owned()
+        }
+        _ => number.to_string(),
     }
 }

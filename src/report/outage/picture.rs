@@ -11,8 +11,9 @@ use crate::record::outage_account::{OutageAccount, OutageCourse, OutageTime};
 use crate::record::window::Window;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
-use crate::report::file_names::{OUTAGE_CHART, OUTAGES_FILE};
+use crate::report::file_names::OUTAGE_CHART;
 use crate::report::format;
+use crate::report::model::{Chart, Number, PlottedValue, Unit, Width};
 
 /// The number of steps in the curve of a backlog.
 const COLUMNS: usize = 320;
@@ -105,7 +106,12 @@ impl<'a> OutagePicture<'a> {
     }
 
     /// If `animation` is the address of a page with the animation, each mark links to its moment there.
-    pub(crate) fn draw(&self, animation: Option<&str>) -> SvgChart {
+    pub(crate) fn chart(&self, animation: Option<&str>) -> Chart {
+        let documents = vec![self.draw(None).to_svg()];
+        Chart { documents, ..Chart::of_svg(OUTAGE_CHART, self.draw(animation), Width::Full) }
+    }
+
+    fn draw(&self, animation: Option<&str>) -> SvgChart {
         let curves: Vec<_> = self.lanes.iter().map(|lane| self.curve(lane.course)).collect();
         let top = curves.iter().flatten().copied().fold(1.0, f64::max);
         let bottom = HEADER_HEIGHT + LANE_HEIGHT * self.lanes.len() as i32;
@@ -135,7 +141,6 @@ impl<'a> OutagePicture<'a> {
         };
         let title = super::describe(self.worst, self.start);
         SvgChart {
-            name: Some(OUTAGE_CHART),
             alt_text: self.alt_text(&title),
             title,
             legend: vec![
@@ -145,8 +150,44 @@ impl<'a> OutagePicture<'a> {
             ],
             height: bottom + 14,
             body,
-            data_file: OUTAGES_FILE,
+            values: self.values(&curves),
         }
+    }
+
+    /// Returns the `curves` of the lanes, and the moments of their marks.
+    fn values(&self, curves: &[Vec<f64>]) -> Vec<PlottedValue> {
+        let period = [self.window.from, self.window.until].map(Time::as_secs_f64);
+        let mut values = Vec::new();
+        for (lane, curve) in self.lanes.iter().zip(curves) {
+            values.extend(PlottedValue::over_time(
+                &lane.name,
+                "waiting faxes",
+                curve,
+                Unit::Count,
+                period,
+            ));
+            let Some(account) = lane.account else { continue };
+            let moments = [
+                (
+                    "noticed after",
+                    Some(account.down_at),
+                    account.notice.as_ref().map(|notice| notice.at),
+                ),
+                ("service back after", Some(account.down_at), account.all_service_back_at()),
+                ("repaired after", Some(account.down_at), account.up_at),
+                ("backlog gone after the repair", account.up_at, account.backlog_gone_at()),
+            ];
+            for (series, from, at) in moments {
+                if let Some((from, at)) = from.zip(at) {
+                    let seconds = at.max(from).since(from).as_secs_f64();
+                    values.push(
+                        PlottedValue::new(&lane.name, series, seconds, Unit::Seconds)
+                            .at(at.as_secs_f64()),
+                    );
+                }
+            }
+        }
+        values
     }
 
     fn alt_text(&self, title: &str) -> String {
@@ -173,13 +214,13 @@ impl<'a> OutagePicture<'a> {
         ((seconds - self.window.from.as_secs_f64()) / length).clamp(0.0, 1.0)
     }
 
-    /// Returns the mean backlog in each of the [`COLUMNS`].
+    /// Returns the largest backlog in each of the [`COLUMNS`].
     fn curve(&self, course: &OutageCourse) -> Vec<f64> {
         let interval = course.measured.length().as_secs_f64() / course.backlog.len() as f64;
         let first =
             (self.window.from.as_secs_f64() - course.measured.from.as_secs_f64()) / interval;
         let per_column = self.window.length().as_secs_f64() / interval / COLUMNS as f64;
-        let mut means = Vec::new();
+        let mut peaks = Vec::new();
         for column in 0..COLUMNS {
             let [from, until] =
                 [column, column + 1].map(|edge| (first + per_column * edge as f64) as usize);
@@ -187,21 +228,22 @@ impl<'a> OutagePicture<'a> {
                 .backlog
                 .get(from..until.max(from + 1).min(course.backlog.len()))
                 .unwrap_or_default();
-            means.push(values.iter().sum::<f64>() / values.len().max(1) as f64);
+            // The values are means over short intervals, and a backlog is a whole number.
+            peaks.push(values.iter().copied().fold(0.0, f64::max).ceil());
         }
-        means
+        peaks
     }
 
     /// Draws the name and the `curve` of a lane, whose scale ends at `top`.
     fn draw_backlog(&self, lane: &Lane<'_>, curve: &[f64], top: f64) -> Html {
         let mut path = format!("M0 {CURVE_HEIGHT}");
-        for (column, mean) in (1..).zip(curve) {
-            let _ = write!(path, "V{:.1}H{column}", f64::from(CURVE_HEIGHT) * (1.0 - mean / top));
+        for (column, faxes) in (1..).zip(curve) {
+            let _ = write!(path, "V{:.1}H{column}", f64::from(CURVE_HEIGHT) * (1.0 - faxes / top));
         }
         let peak = curve.iter().copied().fold(0.0, f64::max);
         html! {
             text.b y="14" font-size="14" { (format::abbreviate(&lane.name, 22)) }
-            text.s.e x="100%" y="14" { "up to " (format::count(peak)) " waiting" }
+            text.s.e x="100%" y="14" { "up to " (Number::count(peak).to_string()) " waiting" }
             rect.lane y=(CURVE_TOP) width="100%" height=(CURVE_HEIGHT) {}
             (stretch_to_width(CURVE_TOP, CURVE_HEIGHT, COLUMNS, &html! { path.f.slow d={ (path) "V" (CURVE_HEIGHT) "z" } {} }))
             @if let Some(account) = lane.account {

@@ -8,6 +8,7 @@ use crate::report::diagram::Diagram;
 use crate::report::figure::over_time::{self, Panel, TimeAxis};
 use crate::report::film::{self, FilmRun};
 use crate::report::format;
+use crate::report::model::Unit;
 
 /// The page's file name.
 pub(crate) const FILE: &str = "film.html";
@@ -16,7 +17,7 @@ pub(crate) const FILE: &str = "film.html";
 const FALLBACK_INTERVALS: usize = 240;
 
 /// Renders a link to the animation, if its page is among `files`.
-pub(super) fn link(files: &[&str]) -> Html {
+pub(in crate::report) fn link(files: &[&str]) -> Html {
     html! {
         @if files.contains(&FILE) { a href=(FILE) { "Watch the animation" } }
     }
@@ -71,7 +72,7 @@ impl FilmPage<'_> {
             values: &means,
             most: None,
             top: means.iter().copied().fold(1.0, f64::max).ceil(),
-            words: format::count,
+            unit: Unit::Count,
             broken: Vec::new(),
         };
         let axis = TimeAxis { from: 0.0, until: history.end as f64 / 1e3, start: history.start };

@@ -10,9 +10,10 @@ use crate::record::timeline::LatencyHistogram;
 use crate::report::chart::lines::HEIGHT;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent};
 use crate::report::figure::distributions::{TIME_TICKS, render_cdfs};
-use crate::report::file_names::{DELIVERY_TIME_CHART, FAXES_FILE, METRICS_FILE, TIME_SPENT_CHART};
-use crate::report::format::{self, span};
+use crate::report::file_names::{DELIVERY_TIME_CHART, TIME_SPENT_CHART};
+use crate::report::format;
 use crate::report::headline;
+use crate::report::model::{Chart, Number, PlottedValue, Unit, Width};
 
 /// The segments of a breakdown bar, as `(CSS class, label, causes covered)`. The class is a colour,
 /// or `out` for hatching.
@@ -40,12 +41,12 @@ fn sum_by_group(seconds: &dyn Fn(Cause) -> f64) -> [f64; 5] {
     CAUSE_GROUPS.map(|(.., causes)| causes.iter().map(|&cause| seconds(cause)).sum())
 }
 
-/// Returns the chart of delivery time by cause, and a heading that names the main delay. Returns
+/// Returns the chart of delivery time by cause, whose title names the main delay. Returns
 /// `None` if there is no delivery time to show.
-pub(super) fn breakdown_chart(
+pub(in crate::report) fn breakdown_chart(
     findings: &RunFindings,
     histograms: &[LatencyHistogram; 2],
-) -> Option<(SvgChart, String)> {
+) -> Option<Chart> {
     let mut body = String::new();
     // Each bar is a label, the overall mean (`None` for a bar of the slowest faxes), and the
     // seconds spent in each group of causes.
@@ -71,12 +72,25 @@ pub(super) fn breakdown_chart(
         return None;
     }
     let mut y = 0;
+    let mut values = Vec::new();
+    let mut direction = "";
     for (name, mean, groups) in &bars {
         let is_overall_mean = mean.is_some();
+        let total = mean.unwrap_or_else(|| groups.iter().sum());
+        let group = if is_overall_mean {
+            direction = name;
+            direction.to_owned()
+        } else {
+            format!("{direction}, {name}")
+        };
+        values.push(PlottedValue::new(&group, "total", total, Unit::Seconds));
+        for (&seconds, (_, label, _)) in groups.iter().zip(CAUSE_GROUPS) {
+            values.push(PlottedValue::new(&group, label, seconds, Unit::Seconds));
+        }
         y += if is_overall_mean && y > 0 { 12 } else { 0 };
         body += &html! {
             text class=[is_overall_mean.then_some("b")] y=(y + 11) { (name) }
-            text.e x="100%" y=(y + 11) { (span(mean.unwrap_or_else(|| groups.iter().sum()))) }
+            text.e x="100%" y=(y + 11) { (Number::seconds(total).to_string()) }
         }
         .into_string();
         let mut segment_x = 0.0;
@@ -99,37 +113,46 @@ pub(super) fn breakdown_chart(
         colour => LegendEntry::swatch(colour, label),
     });
     let chart = SvgChart {
-        name: Some(TIME_SPENT_CHART),
         title: "Breakdown of delivery time".to_owned(),
         alt_text: "Breakdown of delivery time for outgoing and incoming faxes: the mean and the slowest 5 %"
             .to_owned(),
         legend: legend.collect(),
         height: y,
         body: Html::from_already_escaped(body),
-        data_file: METRICS_FILE,
+        values,
     };
-    Some((chart, headline::main_delay_heading(findings)))
+    let chart = Chart::of_svg(TIME_SPENT_CHART, chart, Width::Third)
+        .with_caption("Mean time per delivered fax, by cause.");
+    Some(Chart { title: headline::main_delay_heading(findings), ..chart })
 }
 
-/// Returns the chart of the delivery time distribution, and a heading that summarises it. Returns
+/// Returns the chart of the delivery time distribution, whose title summarises it. Returns
 /// `None` if there is nothing to plot.
-pub(super) fn distribution_chart(histograms: &[LatencyHistogram; 2]) -> Option<(SvgChart, String)> {
+pub(in crate::report) fn distribution_chart(histograms: &[LatencyHistogram; 2]) -> Option<Chart> {
     let points = histograms.each_ref().map(LatencyHistogram::cdf);
     if points.iter().all(Vec::is_empty) {
         return None;
     }
-    let (body, legend) = render_cdfs(&[("outgoing", &points[0]), ("incoming", &points[1])]);
+    let curves = [("outgoing", &points[0][..]), ("incoming", &points[1][..])];
+    let (body, legend) = render_cdfs(&curves);
+    let mut values = Vec::new();
+    for (name, steps) in curves {
+        values.extend(steps.iter().map(|&(seconds, share)| {
+            PlottedValue::new("", name, share, Unit::Fraction).at(seconds)
+        }));
+    }
     let chart = SvgChart {
-        name: Some(DELIVERY_TIME_CHART),
         title: "Percentage of faxes delivered within a given time".to_owned(),
         alt_text: "Percentage of outgoing and incoming faxes delivered within a given time"
             .to_owned(),
         legend,
         height: HEIGHT,
         body,
-        data_file: FAXES_FILE,
+        values,
     };
-    Some((chart, distribution_heading(histograms)))
+    let caption = format!("{}.", chart.title);
+    let chart = Chart::of_svg(DELIVERY_TIME_CHART, chart, Width::Third).with_caption(caption);
+    Some(Chart { title: distribution_heading(histograms), ..chart })
 }
 
 /// Formats a heading such as "93 % delivered within 5 min". The duration is the shortest round one
@@ -158,8 +181,11 @@ fn distribution_heading(histograms: &[LatencyHistogram; 2]) -> String {
     chosen.map_or_else(
         || "Most faxes were undelivered".to_owned(),
         |(limit, fraction)| {
-            let percentage =
-                if fraction >= 1.0 { "All".to_owned() } else { format::short_percentage(fraction) };
+            let percentage = if fraction >= 1.0 {
+                "All".to_owned()
+            } else {
+                Number::fraction(fraction).to_string()
+            };
             format!("{percentage} delivered within {}", format::short_span(limit))
         },
     )

@@ -6,8 +6,8 @@ use maud::{Html, html};
 use crate::base::ordering::StableSort as _;
 use crate::record::load_balance::ServerLoad;
 use crate::report::chart::svg::{SvgChart, css_percent};
-use crate::report::file_names::SERVER_LOAD_CHART;
-use crate::report::format::{abbreviate, number, short_percentage};
+use crate::report::format::abbreviate;
+use crate::report::model::{Number, PlottedValue, Unit};
 
 /// Of more servers, only the busiest and the least busy are shown.
 const MAX_SERVERS: usize = 10;
@@ -36,7 +36,7 @@ pub(in crate::report) fn shown(servers: &[ServerLoad]) -> Vec<&ServerLoad> {
     shown
 }
 
-pub(super) fn chart(servers: &[ServerLoad], data_file: &'static str) -> SvgChart {
+pub(in crate::report) fn chart(servers: &[ServerLoad]) -> SvgChart {
     let shown = shown(servers);
     let most_busy =
         shown.iter().map(|server| server.line_utilisation).fold(f64::MIN_POSITIVE, f64::max);
@@ -48,9 +48,13 @@ pub(super) fn chart(servers: &[ServerLoad], data_file: &'static str) -> SvgChart
         rows.push(bar(
             [0.0, server.line_utilisation / most_busy],
             y,
-            &short_percentage(server.line_utilisation),
+            &Number::fraction(server.line_utilisation).to_string(),
         ));
-        rows.push(bar([SECOND_PANEL, server.faxes / most_faxes], y, &number(server.faxes)));
+        rows.push(bar(
+            [SECOND_PANEL, server.faxes / most_faxes],
+            y,
+            &Number::count(server.faxes).to_string(),
+        ));
         y += BAR_PITCH + 4;
     }
     let body = html! {
@@ -58,14 +62,30 @@ pub(super) fn chart(servers: &[ServerLoad], data_file: &'static str) -> SvgChart
         @for row in rows { (row) }
     };
     SvgChart {
-        name: Some(SERVER_LOAD_CHART),
         alt_text: ALT_TEXT.to_owned(),
         title: title(servers),
         legend: Vec::new(),
         height: y,
         body,
-        data_file,
+        values: values("", servers),
     }
+}
+
+/// Returns the values of the `servers` that are shown. `group` names their alternative, or is empty.
+pub(in crate::report) fn values(group: &str, servers: &[ServerLoad]) -> Vec<PlottedValue> {
+    let mut values = Vec::new();
+    for server in shown(servers) {
+        let quantities = [
+            ("line utilisation", Some(server.line_utilisation), Unit::Fraction),
+            ("faxes", Some(server.faxes), Unit::Count),
+            ("faxes for peers", server.for_peers, Unit::Count),
+        ];
+        for (quantity, value, unit) in quantities {
+            let series = format!("{}: {quantity}", server.name);
+            values.extend(value.map(|value| PlottedValue::new(group, &series, value, unit)));
+        }
+    }
+    values
 }
 
 /// Renders a bar that starts at `left`, and has this `fraction` of the longest bar's length.

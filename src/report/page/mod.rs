@@ -9,31 +9,29 @@
 
 pub(crate) mod animation;
 pub(crate) mod campaign;
-pub(crate) mod causes;
 #[cfg(feature = "figures")]
 pub(crate) mod charts;
 pub(crate) mod checks;
-mod delivery_times;
+pub(super) mod delivery_times;
 pub(crate) mod load_balance;
 pub(crate) mod mutants;
-pub(crate) mod run;
+pub(crate) mod render;
 #[cfg(feature = "figures")]
 pub(crate) mod search;
 pub(crate) mod sequence;
-#[cfg(feature = "figures")]
-pub(crate) mod study;
-mod timeline;
+pub(super) mod timeline;
 pub(crate) mod violation;
 
 use maud::{DOCTYPE, Html, html};
 
-use super::chart::svg::{self, LegendEntry, SvgChart};
+use super::chart::svg;
 use super::diagram::Diagram;
 use super::figure::Figure;
 use super::format::warning;
+use super::model::Block;
 use super::origin::Command;
 use super::{format, sequence_svg};
-use crate::base::user_files::layout::chart_file;
+use crate::base::user_files::layout::{SCENARIO_FILE, chart_file};
 use crate::base::words::pluralise;
 use crate::record::revision::REVISION;
 use crate::report::file_names::SITE_CHART;
@@ -168,18 +166,6 @@ pub(crate) fn status_icon(is_good: bool) -> Html {
     html! { span.sign.(colour) role="img" aria-label=(label) { (symbol) } }
 }
 
-/// Renders `chart` with a `heading`, `caption` and `legend`. Any of these three may be empty.
-fn captioned_chart(chart: &SvgChart, heading: &str, caption: &str, legend: &[LegendEntry]) -> Html {
-    html! {
-        figure {
-            @if !heading.is_empty() { h2 { (heading) } }
-            @if !caption.is_empty() { p { (caption) } }
-            (svg::render_legend(legend))
-            (chart.to_html())
-        }
-    }
-}
-
 /// Renders a link to the what-if page, if that page is among `files`.
 pub(crate) fn what_if_link(files: &[&str]) -> Html {
     html! { @if files.contains(&WHAT_IF_FILE) { a href=(WHAT_IF_FILE) { "Try other values" } } }
@@ -193,17 +179,12 @@ pub(crate) fn collapsible(summary: &str, hint: &str, body: &Html) -> Html {
 
 /// Renders `figure` with its heading, caption and download links.
 fn render_figure(figure: &Figure) -> Html {
-    render_figure_with_file(figure, Some(&figure.name))
-}
-
-/// Like [`render_figure`]. Without a `file_name`, the figure is only in the page.
-fn render_figure_with_file(figure: &Figure, file_name: Option<&str>) -> Html {
     html! {
         figure id=(figure.name) {
             h2 { (figure.title) }
             p { (figure.reading) }
             div.wide { (svg::inline_svg(&figure.svg)) }
-            (svg::download_links(file_name, figure.values))
+            (svg::download_links(Some(&figure.name), figure.values))
         }
     }
 }
@@ -250,11 +231,38 @@ pub(crate) fn numeric_table(
     }
 }
 
+/// Returns the command that repeats a report in its folder, which has these `files`.
+fn command_in_folder(command: &Command, files: &[&str]) -> String {
+    let mut command = command.clone();
+    if let [_, scenario, ..] = &mut command.words[..]
+        && files.contains(&SCENARIO_FILE)
+        && !scenario.starts_with('-')
+        && !files.contains(&scenario.as_str())
+    {
+        SCENARIO_FILE.clone_into(scenario);
+    }
+    format!("{} --report DIR", command.line())
+}
+
+/// Returns the blocks that say how a page was produced, with links to the `files` beside it.
+pub(crate) fn reproduction(command: &Command, files: &[&str]) -> [Block; 3] {
+    let hash = command.blake3.as_ref().and_then(|hash| hash.get(..16));
+    let input = hash.map_or_default(|hash| format!(" Input hash: BLAKE3 {hash}…."));
+    [
+        Block::Paragraph(format!(
+            "Made by faxsim {}, model revision {REVISION}.{input} In the folder of this page:",
+            command.version
+        )),
+        Block::Command(command_in_folder(command, files)),
+        Block::Files(files.iter().map(|&file| file.to_owned()).collect()),
+    ]
+}
+
 /// Renders a description of how a page was produced: the command line, the version, the input's
 /// hash, any further `notes`, and links to `files`.
 pub(crate) fn provenance(command: &Command, files: &[&str], notes: &Html) -> Html {
     html! {
-        pre { (command.line()) " --report DIR" }
+        pre { (command_in_folder(command, files)) }
         p.pale {
             "faxsim " (command.version) ", model revision " (REVISION) "."
             @if let Some(blake3) = &command.blake3 {

@@ -25,8 +25,8 @@ use crate::report::chart::svg::{
     self, LegendEntry, SvgChart, cross_at, css_percent, label_row, stretch_to_width,
 };
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
-use crate::report::file_names::{TIMELINE_CHART, TIMELINE_FILE};
 use crate::report::format::{abbreviate, instant, short_span, time_in_run};
+use crate::report::model::{PlottedValue, Unit};
 
 /// The maximum number of rows for servers, and likewise for trunks.
 const MAX_ROWS: usize = 8;
@@ -56,6 +56,9 @@ struct TimelineBuilder<'a> {
     body: String,
     /// Whether each optional legend entry is needed, indexed by the `LEGEND_*` constants.
     legend_needed: [bool; 7],
+    /// The name of the current row.
+    row_name: String,
+    values: Vec<PlottedValue>,
 }
 
 const LEGEND_UNDELIVERED: usize = 0;
@@ -68,7 +71,11 @@ const LEGEND_VOICE: usize = 6;
 
 /// Draws the timeline. `paused_servers` names the servers whose only outages were pauses, in which
 /// a server freezes and later resumes.
-pub(super) fn draw(run: RunData<'_>, timeline: &RunTimeline, paused_servers: &[&str]) -> SvgChart {
+pub(in crate::report) fn draw(
+    run: RunData<'_>,
+    timeline: &RunTimeline,
+    paused_servers: &[&str],
+) -> SvgChart {
     let RunData { record, course: time_series } = run;
     let mut builder = TimelineBuilder {
         series: time_series,
@@ -77,6 +84,8 @@ pub(super) fn draw(run: RunData<'_>, timeline: &RunTimeline, paused_servers: &[&
         y: 12,
         body: String::new(),
         legend_needed: [false; 7],
+        row_name: String::new(),
+        values: Vec::new(),
     };
     builder.draw_fax_columns(timeline);
     let servers = select_servers(run, timeline);
@@ -163,6 +172,19 @@ impl TimelineBuilder<'_> {
         self.body += &markup.into_string();
     }
 
+    /// Keeps the `counts` of the current row, which has one for each time interval.
+    fn record<T: Copy + Into<f64>>(&mut self, series: &str, counts: &[T]) {
+        let counts: Vec<f64> = counts.iter().map(|&count| count.into()).collect();
+        let period = [self.series.from, self.series.until()];
+        self.values.extend(PlottedValue::over_time(
+            &self.row_name,
+            series,
+            &counts,
+            Unit::Count,
+            period,
+        ));
+    }
+
     /// Draws the background of a row.
     fn draw_lane(&mut self, y: i32, height: i32) {
         self.append(html! { rect.lane y=(y) width="100%" height=(height) {} });
@@ -171,6 +193,7 @@ impl TimelineBuilder<'_> {
     /// Draws a row's `name` followed by its `notes`. Notes that do not fit into a narrow chart are
     /// shown only in wide ones.
     fn draw_title(&mut self, name: &str, notes: &[String]) {
+        name.clone_into(&mut self.row_name);
         let name = abbreviate(name, 30);
         let mut used_width = svg::text_width(&name, 13.5);
         let notes = notes.iter().enumerate().map(|(index, note)| {
@@ -243,6 +266,13 @@ impl TimelineBuilder<'_> {
             }
             let from =
                 self.series.from + self.series.stretch * (index * intervals_per_column) as f64;
+            let classes =
+                ["delivered within 5 minutes", "delivered later", "undelivered", "in progress"];
+            for (class, &count) in classes.into_iter().zip(column) {
+                self.values.push(
+                    PlottedValue::new(&self.row_name, class, count.into(), Unit::Count).at(from),
+                );
+            }
             let total_text = pluralise(column.iter().sum::<u32>().into(), "fax", "faxes");
             // One suffix for each delivery class except the first, `Fast`.
             let suffixes = [" took over 5 minutes", " undelivered", " still in progress"];
@@ -328,6 +358,15 @@ impl TimelineBuilder<'_> {
         // One path for the server's own calls, and one for calls on behalf of peers.
         let mut paths = [const { String::new() }; 2];
         for call in calls.iter().filter(|call| call.line < line_count) {
+            let series = format!(
+                "call on line {}{}",
+                call.line + 1,
+                if call.for_peer { " for a peer" } else { "" }
+            );
+            let [start, end] = call.times;
+            self.values.push(
+                PlottedValue::new(&self.row_name, &series, end - start, Unit::Seconds).at(start),
+            );
             let [from, until] = call.times.map(|at| self.position(at) * CALL_RESOLUTION as f64);
             let y = call.line as f64 * 11.0 + 4.5;
             let path = &mut paths[usize::from(call.for_peer)];
@@ -370,6 +409,14 @@ impl TimelineBuilder<'_> {
         let closing_path = format!("H{}V{AREA_HEIGHT}z", busy.len());
         let has_others = others.iter().any(|value| *value > 0.0);
         let colour = if legend == LEGEND_VOICE { "other" } else { "help" };
+        self.record("mean busy", busy);
+        self.record("peak busy", peaks);
+        if has_others {
+            self.record(
+                if legend == LEGEND_VOICE { "busy with voice" } else { "busy for peers" },
+                others,
+            );
+        }
         self.legend_needed[legend] |= has_others;
         self.legend_needed[LEGEND_PEAK] |= !peaks.is_empty();
         let markup = html! {
@@ -412,6 +459,7 @@ impl TimelineBuilder<'_> {
             return;
         }
         self.legend_needed[LEGEND_BLOCKED] = true;
+        self.record("blocked calls", counts);
         let max_count = counts.iter().copied().max().unwrap_or(1).max(4);
         let ticks = counts.iter().enumerate().filter(|(_, count)| **count > 0);
         let path = ticks.fold(String::new(), |mut path, (interval, &count)| {
@@ -535,7 +583,6 @@ impl TimelineBuilder<'_> {
         let legend =
             entries.into_iter().filter(|(is_used, _)| *is_used).map(|(_, entry)| entry).collect();
         SvgChart {
-            name: Some(TIMELINE_CHART),
             title: if record.title.is_empty() {
                 "Simulation run".to_owned()
             } else {
@@ -548,7 +595,7 @@ impl TimelineBuilder<'_> {
             legend,
             height: bottom + 18,
             body: html! { (grid) (Html::from_already_escaped(self.body)) (axis) },
-            data_file: TIMELINE_FILE,
+            values: self.values,
         }
     }
 }

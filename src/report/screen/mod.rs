@@ -1,195 +1,93 @@
-//! Lays out the answer of `run`, `compare`, `plan` and `failover` for one screen.
-//!
-//! Each command gives a [`Summary`] as data. This module owns the width, the colours and the number of rows.
-//! `table` fits tables, `wrap` breaks lines, and `numbers` rounds.
+//! Renders a [`Report`] for a terminal. This module owns the width and the colours. `table` fits tables, and `wrap`
+//! breaks lines.
 
-pub(crate) mod numbers;
 mod table;
 mod wrap;
 
 use anstyle::{AnsiColor, Style};
 
-pub(crate) use self::table::{Cell, Table};
 pub(crate) use self::wrap::wrap;
 use super::format::warning;
-use crate::base::words::pluralise;
-use crate::record::sizing::TargetVerdict;
+use super::model::{Block, Report, Tone};
 
-/// The meaning of a verdict or a cell, which its colour repeats.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Tone {
-    #[default]
-    Neutral,
-    Good,
-    Doubtful,
-    Bad,
+const BOLD: Style = Style::new().bold();
+
+/// The way in which a report is printed.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Screen<'a> {
+    pub(crate) width: usize,
+    /// Whether the details follow the answer.
+    pub(crate) shows_all: bool,
+    /// The path of the report's page, if one has been written.
+    pub(crate) page: Option<&'a str>,
 }
 
-impl Tone {
-    fn style(self) -> Style {
-        match self {
-            Self::Neutral => Style::new(),
-            Self::Good => AnsiColor::Green.on_default(),
-            Self::Doubtful => AnsiColor::Yellow.on_default(),
-            Self::Bad => AnsiColor::Red.on_default(),
+impl Screen<'_> {
+    /// Returns the text with ANSI styles.
+    pub(crate) fn render(self, report: &Report) -> String {
+        let width = self.width;
+        let mut paragraphs = vec![
+            [verdict_lines(&report.verdict, report.tone, width), wrap(&report.context, width)]
+                .concat(),
+        ];
+        for block in &report.answer {
+            paragraphs.push(match block {
+                Block::Table(table) => table.render(width),
+                _ => self.detail_lines(block),
+            });
         }
-    }
-}
-
-impl From<TargetVerdict> for Tone {
-    fn from(verdict: TargetVerdict) -> Self {
-        match verdict {
-            TargetVerdict::Yes => Self::Good,
-            TargetVerdict::Undecided => Self::Doubtful,
-            TargetVerdict::No => Self::Bad,
+        let mut ending: Vec<_> =
+            report.warnings.iter().flat_map(|sentence| wrap(&warning(sentence), width)).collect();
+        let mut sentences = Vec::from_iter(report.next_step.clone());
+        let location = self.page.map(|path| format!("The report is {path}."));
+        if !self.shows_all {
+            let hint = "`--report DIR` draws the charts.".to_owned();
+            sentences.extend(location.clone().or(sentences.is_empty().then_some(hint)));
+            sentences.push("`--all` shows the details.".to_owned());
         }
-    }
-}
-
-/// The size beyond which a summary leaves out details.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Budget {
-    rows: usize,
-    words: usize,
-}
-
-impl Budget {
-    /// A terminal of 24 rows, less three for standard error and the prompt.
-    const SCREEN: Self = Self { rows: 21, words: 200 };
-    /// The same for 40 rows and 300 words.
-    pub(crate) const PROPOSAL: Self = Self { rows: 37, words: 285 };
-
-    fn allows(self, text: &str) -> bool {
-        text.lines().count() <= self.rows && text.split_whitespace().count() <= self.words
-    }
-}
-
-/// The answer of a command, in the order in which it is shown. A text between backticks is never broken.
-#[derive(Clone, Debug)]
-pub(crate) struct Summary {
-    pub(crate) verdict: String,
-    pub(crate) tone: Tone,
-    /// The sentences that complete the verdict.
-    pub(crate) lead: Vec<String>,
-    pub(crate) tables: Vec<Table>,
-    /// The number of tables at the end that give way to the first details, the last one first.
-    pub(crate) optional_tables: usize,
-    /// The findings on this site that could change a decision. They always show.
-    pub(crate) findings: Vec<String>,
-    /// Further findings, the most important first. They show as far as the budget allows.
-    pub(crate) details: Vec<String>,
-    /// The reasons to doubt the answer, without a label. They always show.
-    pub(crate) warnings: Vec<String>,
-    /// The means of the outage accounts. They need a screen of their own, so they do not count for the budget.
-    pub(crate) outages: Option<Table>,
-    pub(crate) next_steps: Vec<String>,
-    pub(crate) budget: Budget,
-}
-
-impl Summary {
-    /// Starts a summary whose verdict is the first of the `sentences`, and whose lead is the rest.
-    pub(crate) fn new(sentences: Vec<String>, tone: Tone) -> Self {
-        let mut sentences = sentences.into_iter();
-        Self {
-            verdict: sentences.next().unwrap_or_default(),
-            tone,
-            lead: sentences.collect(),
-            tables: Vec::new(),
-            optional_tables: 0,
-            findings: Vec::new(),
-            details: Vec::new(),
-            warnings: Vec::new(),
-            outages: None,
-            next_steps: Vec::new(),
-            budget: Budget::SCREEN,
-        }
-    }
-
-    /// Renders the summary with ANSI styles, for a terminal of `width` columns.
-    pub(crate) fn render(&self, width: usize) -> String {
-        let mut blocks = self.fitting_blocks(width);
-        if let Some(outages) = &self.outages {
-            blocks.insert(blocks.len() - 1, outages.render(width));
-        }
-        join_blocks(&blocks)
-    }
-
-    /// Returns the blocks with as many details and tables as the budget allows.
-    fn fitting_blocks(&self, width: usize) -> Vec<Vec<String>> {
-        const DETAILS_BEFORE_TABLES: usize = 3;
-        let mut table_count = self.tables.len();
-        let mut shown = self.details.len();
-        loop {
-            let blocks = self.blocks(&self.tables[..table_count], shown, width);
-            if self.budget.allows(&join_blocks(&blocks)) {
-                return blocks;
+        ending.extend(wrap(&sentences.join(" "), width));
+        paragraphs.push(ending);
+        if self.shows_all {
+            for section in &report.details {
+                let blocks: Vec<_> =
+                    section.blocks.iter().map(|block| self.detail_lines(block)).collect();
+                if blocks.iter().any(|lines| !lines.is_empty()) {
+                    paragraphs.push(vec![format!("{BOLD}== {} =={BOLD:#}", section.title)]);
+                    paragraphs.extend(blocks);
+                }
             }
-            if shown <= DETAILS_BEFORE_TABLES
-                && table_count + self.optional_tables > self.tables.len()
-            {
-                table_count -= 1;
-                shown = self.details.len();
-            } else if shown > 0 {
-                shown -= 1;
-            } else {
-                return blocks;
-            }
+            paragraphs.push(Vec::from_iter(location));
         }
+        paragraphs.retain(|lines| !lines.is_empty());
+        join_blocks(&paragraphs)
     }
 
-    /// Returns the lines of each paragraph or table. The last block has the next steps.
-    fn blocks(&self, tables: &[Table], shown: usize, width: usize) -> Vec<Vec<String>> {
-        let style = self.tone.style().bold();
-        let verdict = wrap(&self.verdict, width).into_iter();
-        let mut opening: Vec<_> = verdict.map(|line| format!("{style}{line}{style:#}")).collect();
-        opening.extend(wrap(&self.lead.join(" "), width));
-        let mut blocks = vec![opening];
-        blocks.extend(tables.iter().map(|table| table.render(width)));
-
-        let mut sentences = [&self.findings, &self.details[..shown]].concat();
-        sentences.extend(self.warnings.iter().map(|sentence| warning(sentence)));
-        blocks.push(sentences.iter().flat_map(|sentence| wrap(sentence, width)).collect());
-
-        let rest = match self.details.len() - shown {
-            _ if tables.len() < self.tables.len() => "the load and the rest".to_owned(),
-            0 => "the details".to_owned(),
-            hidden => pluralise(hidden as u64, "more finding", "more findings"),
-        };
-        blocks.push(wrap(&format!("{} `--all` shows {rest}.", self.next_steps.join(" ")), width));
-
-        blocks.retain(|lines| !lines.is_empty());
-        blocks
+    fn detail_lines(self, block: &Block) -> Vec<String> {
+        match block {
+            Block::Paragraph(text) => wrap(text, self.width),
+            Block::Table(table) => table.render_whole(self.width),
+            Block::Command(command) => vec![format!("  {command}")],
+            Block::Chart(_) | Block::Log(_) | Block::Animation(_) | Block::Files(_) => Vec::new(),
+        }
     }
 }
 
-fn join_blocks(blocks: &[Vec<String>]) -> String {
+fn style_of(tone: Tone) -> Style {
+    match tone {
+        Tone::Neutral => Style::new(),
+        Tone::Good => AnsiColor::Green.on_default(),
+        Tone::Doubtful => AnsiColor::Yellow.on_default(),
+        Tone::Bad => AnsiColor::Red.on_default(),
+    }
+}
+
+pub(crate) fn verdict_lines(verdict: &str, tone: Tone, width: usize) -> Vec<String> {
+    let style = style_of(tone).bold();
+    wrap(verdict, width).into_iter().map(|line| format!("{style}{line}{style:#}")).collect()
+}
+
+/// Joins the lines of each of the `blocks`, with an empty line between two.
+pub(crate) fn join_blocks(blocks: &[Vec<String>]) -> String {
     let paragraphs: Vec<_> = blocks.iter().map(|lines| lines.join("\n") + "\n").collect();
-    paragraphs.join("\n")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn details_give_way_but_findings_and_warnings_do_not() {
-        let numbered = |noun: &str, count: usize| -> Vec<_> {
-            (0..count).map(|number| format!("{noun} {number}.")).collect()
-        };
-        for count in 0..30 {
-            let summary = Summary {
-                findings: numbered("Finding", count / 2),
-                warnings: numbered("doubt", count / 2),
-                details: numbered("Detail", 30),
-                ..Summary::new(vec!["Verdict.".to_owned()], Tone::Bad)
-            };
-            let text = summary.render(80);
-            let shown = text.matches("Detail").count();
-            assert_eq!(text.matches("Finding").count(), count / 2);
-            assert_eq!(text.matches("doubt").count(), count / 2);
-            assert!(shown == 0 || text.lines().count() == Budget::SCREEN.rows, "{text}");
-            let hidden = (30 - shown).to_string();
-            assert!(text.lines().last().unwrap().split(' ').any(|word| word == hidden), "{text}");
-        }
-    }
+    paragraphs.join("\n").replace('\u{a0}', " ")
 }

@@ -1,87 +1,22 @@
-//! A table that fits any terminal. If it is too wide, it wraps its headings, turns, drops its optional
+//! Fits a table into a terminal. If it is too wide, it wraps its headings, turns, drops its bars and its optional
 //! columns, and then wraps its cells.
 
-use anstyle::Style;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
-use super::Tone;
 use super::wrap::{phrases, wrap};
+use super::{BOLD, style_of};
 use crate::base::words::pluralise;
+use crate::report::model::{Cell, INDENT, Table};
 
 const GAP: &str = "  ";
-/// Precedes the further lines of a row's name.
-const INDENT: &str = "  ";
+/// Separates the notes that share a line.
+const NOTE_GAP: &str = "   ";
 const MAX_HEADING_LINES: usize = 3;
 /// Cells are not wrapped into narrower columns.
 const MIN_WRAPPED_WIDTH: usize = 12;
-
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Cell {
-    text: String,
-    tone: Tone,
-}
-
-impl Cell {
-    pub(crate) fn new(text: impl Into<String>, tone: Tone) -> Self {
-        Self { text: text.into(), tone }
-    }
-}
-
-impl From<String> for Cell {
-    fn from(text: String) -> Self {
-        Self::new(text, Tone::Neutral)
-    }
-}
-
-impl From<&str> for Cell {
-    fn from(text: &str) -> Self {
-        Self::new(text, Tone::Neutral)
-    }
-}
-
-/// The first row holds the headings, and the first column the names of the rows. A column without any text
-/// below its heading is left out.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Table {
-    rows: Vec<Vec<Cell>>,
-    /// The number of columns at the right that may be dropped, the last one first.
-    pub(crate) optional_columns: usize,
-    /// A column of remarks, which is the first to be dropped.
-    pub(crate) remark_column: Option<usize>,
-    /// Whether rows and columns may change places.
-    pub(crate) may_turn: bool,
-    /// Lines above the table.
-    pub(crate) caption: String,
-    /// Lines below the table.
-    pub(crate) note: String,
-}
+const BAR_WIDTH: usize = 10;
 
 impl Table {
-    pub(crate) fn new<T: Into<Cell>>(headings: impl IntoIterator<Item = T>) -> Self {
-        Self { rows: vec![headings.into_iter().map(Into::into).collect()], ..Self::default() }
-    }
-
-    /// Adds a row. Missing cells at its end are empty.
-    pub(crate) fn push<T: Into<Cell>>(&mut self, cells: impl IntoIterator<Item = T>) {
-        let mut row: Vec<_> = cells.into_iter().map(Into::into).collect();
-        row.resize(self.column_count(), Cell::default());
-        self.rows.push(row);
-    }
-
-    /// Keeps about `count` rows, and says how many are missing.
-    pub(crate) fn truncate(&mut self, count: usize) {
-        // The note takes a line too.
-        if let Some(hidden @ 2..) = self.rows.len().checked_sub(count + 1) {
-            self.rows.truncate(count + 1);
-            self.note = format!("and {hidden} more rows\n{}", self.note);
-        }
-    }
-
-    /// Returns whether any cell below the headings contains `text`.
-    pub(crate) fn contains(&self, text: &str) -> bool {
-        self.rows[1..].iter().flatten().any(|cell| cell.text.contains(text))
-    }
-
     fn turned(&self) -> Self {
         let mut rows = vec![Vec::new(); self.column_count()];
         for row in &self.rows {
@@ -89,48 +24,33 @@ impl Table {
                 turned_row.push(cell.clone());
             }
         }
-        Self { rows, note: self.note.clone(), ..Self::default() }
+        Self { rows, ..Self::default() }
     }
 
-    fn column_count(&self) -> usize {
-        self.rows[0].len()
-    }
-
-    fn remove_column(&mut self, column: usize) {
-        self.remark_column.take_if(|remarks| *remarks >= column);
-        for row in &mut self.rows {
-            row.remove(column);
-        }
-    }
-
-    /// Returns the lines of the table, none wider than `width`. A table without rows has only its caption.
-    pub(crate) fn render(&self, width: usize) -> Vec<String> {
-        [fit_lines(&self.caption, width), self.render_rows(width)].concat()
-    }
-
-    fn render_rows(&self, width: usize) -> Vec<String> {
-        if self.rows.len() == 1 {
-            return Vec::new();
-        }
+    /// Writes the bars into the texts of their cells.
+    fn with_bars(&self) -> Self {
         let mut table = self.clone();
-        if let Some(column) = self.remark_column
-            && !self.fits(width)
-        {
-            table.remove_column(column);
-        }
-        if self.may_turn && !self.fits(width) && self.turned().fits(width) {
-            table = self.turned();
-        }
-        for column in (1..table.column_count()).rev() {
-            if table.cell_width(column) == 0 {
-                if column + table.optional_columns >= table.column_count() {
-                    table.optional_columns -= 1;
-                }
-                table.remove_column(column);
+        for column in 1..self.column_count() {
+            let text_width = self.cell_width(column);
+            for cell in table.rows[1..].iter_mut().map(|row| &mut row[column]) {
+                let Some(fraction) = cell.bar else { continue };
+                let filled = (fraction * BAR_WIDTH as f64).round() as usize;
+                let bar = "█".repeat(filled) + &"░".repeat(BAR_WIDTH - filled);
+                cell.text = format!("{bar} {:>text_width$}", cell.text).replace(' ', "\u{a0}");
             }
         }
+        table
+    }
+
+    /// Returns the lines of the table, none wider than `width`. A table without rows has only its caption and notes.
+    pub(crate) fn render(&self, width: usize) -> Vec<String> {
+        let mut table = self.without_empty_columns();
+        if table.with_bars().fits(width) {
+            table = table.with_bars();
+        } else if table.may_turn && !table.fits(width) && table.turned().fits(width) {
+            table = table.turned();
+        }
         while table.optional_columns > 0 && !table.fits(width) {
-            table.optional_columns -= 1;
             table.remove_column(table.column_count() - 1);
         }
         let mut hidden = 0;
@@ -138,17 +58,40 @@ impl Table {
             table.remove_column(table.column_count() - 1);
             hidden += 1;
         }
-        let mut lines = table.lay_out(&table.column_widths(width));
-        lines.extend(fit_lines(&table.note, width));
-        if hidden > 0 {
-            lines.push(format!("and {}", pluralise(hidden, "more column", "more columns")));
+        let mut notes = self.notes.clone();
+        notes.extend((hidden > 0).then(|| pluralise(hidden, "more column", "more columns")));
+        [wrap(&self.caption, width), table.lay_out(width), note_lines(&notes, width)].concat()
+    }
+
+    /// Like [`Self::render`], but exceeds `width` rather than drop a column or split a name.
+    pub(crate) fn render_whole(&self, width: usize) -> Vec<String> {
+        let table = self.without_empty_columns().with_bars();
+        let mut widths = table.narrow_widths();
+        for &column in &table.text_columns {
+            widths[column] = widths[column].min(3 * MIN_WRAPPED_WIDTH);
         }
-        lines
+        let rows = table.lay_out_unsplit(width.max(total(&widths)));
+        [wrap(&self.caption, width), rows, note_lines(&self.notes, width)].concat()
+    }
+
+    /// Lays out the rows, and wraps only columns of words to make them fit.
+    fn lay_out_unsplit(&self, width: usize) -> Vec<String> {
+        let mut widths = self.narrow_widths();
+        while total(&widths) > width
+            && let Some(&widest) = self.text_columns.iter().max_by_key(|&&column| widths[column])
+        {
+            widths[widest] -= 1;
+        }
+        self.lines(&self.widen_for_headings(widths, width), width)
+    }
+
+    fn lay_out(&self, width: usize) -> Vec<String> {
+        self.lines(&self.column_widths(width), width)
     }
 
     /// Returns the width of the widest cell of `column`, below its heading.
     fn cell_width(&self, column: usize) -> usize {
-        self.rows[1..].iter().map(|row| row[column].text.width()).max().unwrap_or(0)
+        self.cells(column).map(|cell| cell.text.width()).max().unwrap_or(0)
     }
 
     /// Returns the widths at which only headings wrap.
@@ -165,7 +108,8 @@ impl Table {
         widths
     }
 
-    fn fits(&self, width: usize) -> bool {
+    /// Returns whether no cell needs to be wrapped.
+    pub(in crate::report) fn fits(&self, width: usize) -> bool {
         total(&self.narrow_widths()) <= width
     }
 
@@ -178,6 +122,10 @@ impl Table {
                 _ => return widths,
             }
         }
+        self.widen_for_headings(widths, width)
+    }
+
+    fn widen_for_headings(&self, mut widths: Vec<usize>, width: usize) -> Vec<usize> {
         let headings = &self.rows[0];
         let heights = headings.iter().zip(&widths).map(|(cell, &own)| cell.lines(own).len());
         for height in (1..heights.max().unwrap_or(1)).rev() {
@@ -194,9 +142,16 @@ impl Table {
         widths
     }
 
-    fn lay_out(&self, widths: &[usize]) -> Vec<String> {
+    fn lines(&self, widths: &[usize], width: usize) -> Vec<String> {
         let mut lines = Vec::new();
+        if self.row_count() == 0 {
+            return lines;
+        }
         for (index, row) in self.rows.iter().enumerate() {
+            if row[0].is_title {
+                lines.extend(row[0].lines(width));
+                continue;
+            }
             let is_heading = index == 0;
             let mut texts: Vec<_> =
                 row.iter().zip(widths).map(|(cell, &own)| cell.lines(own)).collect();
@@ -210,7 +165,11 @@ impl Table {
                 // The last line of a heading is directly above its column.
                 let blanks = vec![String::new(); height - own.len()];
                 own = if is_heading { [blanks, own].concat() } else { [own, blanks].concat() };
-                let style = if is_heading { Style::new().bold() } else { row[column].tone.style() };
+                let style = match &row[column] {
+                    _ if is_heading => BOLD,
+                    cell if cell.is_best => style_of(cell.tone).bold(),
+                    cell => style_of(cell.tone),
+                };
                 for (line, text) in parts.iter_mut().zip(own) {
                     let padding = " ".repeat(widths[column].saturating_sub(text.width()));
                     let text =
@@ -225,14 +184,6 @@ impl Table {
             lines.extend(parts.iter().map(|line| line.join(GAP).trim_end().replace('\u{a0}', " ")));
         }
         lines
-    }
-
-    /// Returns whether `column` holds numbers, which are aligned to the right.
-    fn is_numeric(&self, column: usize) -> bool {
-        let mut cells = self.rows[1..].iter().map(|row| &row[column].text);
-        column > 0
-            && Some(column) != self.remark_column
-            && cells.any(|text| text.contains(|letter: char| letter.is_ascii_digit()))
     }
 }
 
@@ -258,11 +209,17 @@ impl Cell {
     }
 }
 
-/// Wraps the lines of `text`. One that fits keeps its spaces, which align it or separate the entries of a legend.
-fn fit_lines(text: &str, width: usize) -> Vec<String> {
-    let mut lines = Vec::new();
-    for line in text.lines() {
-        lines.extend(if line.width() <= width { vec![line.to_owned()] } else { wrap(line, width) });
+/// Puts as many `notes` on each line as fit.
+fn note_lines(notes: &[String], width: usize) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for note in notes {
+        match lines.last_mut() {
+            Some(line) if line.width() + NOTE_GAP.len() + note.width() <= width => {
+                line.push_str(NOTE_GAP);
+                line.push_str(note);
+            }
+            _ => lines.extend(wrap(note, width)),
+        }
     }
     lines
 }

@@ -8,6 +8,7 @@ use crate::base::ids::ServerId;
 use crate::base::ordering::CompactMap;
 use crate::base::units::Time;
 use crate::record::Results;
+use crate::record::causes::LatencyBreakdown;
 use crate::record::state_history::StateHistory;
 use crate::record::time_series::{
     LanSeries, NotableJob, OutagePeriod, ServerSeries, TimeSeries, TrunkSeries,
@@ -71,7 +72,7 @@ impl<'s> TimeSeriesRecorder<'s> {
         }
     }
 
-    fn on_settled(&mut self, now: Time, settlement: &Settlement) {
+    fn on_settled(&mut self, now: Time, settlement: &Settlement, breakdown: &LatencyBreakdown) {
         let outcome = match settlement.outcome {
             Some(Outcome::Delivered) => "delivered",
             Some(Outcome::Rejected) => "rejected",
@@ -79,11 +80,18 @@ impl<'s> TimeSeriesRecorder<'s> {
             Some(Outcome::Lost) => "lost",
             None => "in flight",
         };
+        // This is the time by which a fax is late.
+        let took = match breakdown.spent_until_destination {
+            Some(spent) if settlement.outcome == Some(Outcome::Delivered) => {
+                spent.total().saturating_sub(breakdown.due.since(settlement.arrived))
+            }
+            _ => now.since(settlement.arrived),
+        };
         let job = NotableJob {
             job: settlement.job.0,
             outcome,
             arrived: settlement.arrived.as_secs_f64(),
-            took: now.since(settlement.arrived).as_secs_f64(),
+            took: took.as_secs_f64(),
             story: Vec::new(),
         };
         if settlement.outcome == Some(Outcome::Delivered) {
@@ -106,12 +114,15 @@ impl Observer for TimeSeriesRecorder<'_> {
         false
     }
 
+    fn reckon(&mut self, now: Time, job: &Settlement, breakdown: &LatencyBreakdown) {
+        self.on_settled(now, job, breakdown);
+    }
+
     fn see(&mut self, now: Time, event: &TraceEvent) {
         match *event {
             TraceEvent::Takeover(takeover) => {
                 self.on_takeover(now, takeover.asker, takeover.helper);
             }
-            TraceEvent::Settled(ref settlement) => self.on_settled(now, settlement),
             TraceEvent::TurnedAway { trunk, .. } => {
                 if let Some(interval) = self.interval_index(now) {
                     self.rejected_calls[trunk.index()][interval] += 1;

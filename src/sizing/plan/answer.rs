@@ -3,13 +3,13 @@
 use std::io::Write;
 
 use super::search::KeySearch;
-use crate::report::screen::Summary;
 use crate::report::{format, json};
 use crate::scenario::LoadedScenario;
 use crate::sizing::design::{add_changes, change_for};
 use crate::sizing::report::capacity::{self, advice, days, summary};
 use crate::sizing::report::json::plan::PlanJson;
 use crate::sizing::report::sizing;
+use crate::sizing::report::summary::Summary;
 use crate::sizing::report::target_table;
 use crate::sizing::results::capacity::{Assessment, CapacityPlan, SituationKind};
 use crate::sizing::results::designs::DesignPlan;

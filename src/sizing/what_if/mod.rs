@@ -19,7 +19,8 @@ use serde_json::{Value as Json, json};
 
 use crate::base::ordering::CompactMap;
 use crate::base::words::capitalise;
-use crate::report::{format, tables};
+use crate::report::screen::Screen;
+use crate::report::{format, run};
 use crate::scenario::{LoadedScenario, ScenarioError};
 use crate::simulation;
 use crate::sizing::capacity::incremental::{IncrementalPlanner, RunCache};
@@ -203,8 +204,8 @@ impl WhatIfSession {
             Ok(run) => run.results(&loaded.scenario),
             Err(stopped) => return json!({ "printed": stopped.to_string() }),
         };
-        let text = tables::render_results(&results)
-            + &tables::render_caveats(&results.record.findings.caveats);
+        let text =
+            Screen { width: 100, shows_all: true, page: None }.render(&run::report(&results));
         json!({ "printed": anstream::adapter::strip_str(&text).to_string() })
     }
 }

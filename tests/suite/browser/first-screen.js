@@ -1,4 +1,4 @@
-// Reports a page whose first screen lacks the headline, or its whole scoreboard, strips or first chart.
+// Reports a page whose first screen lacks the headline, or its whole first table, strips or first chart.
 const SCREEN_HEIGHT = 800;
 addEventListener('load', () => {
   const isOnScreen = element => {
@@ -7,18 +7,16 @@ addEventListener('load', () => {
   };
   const problems = [];
   if (![...document.querySelectorAll('h1')].some(isOnScreen)) problems.push('no headline');
-  // Two pages draw their chart as a table with bars or shaded cells.
-  const charts = document.querySelectorAll('figure svg[role=img], figure table:has(.bar, .cell)');
-  const board = document.querySelector('.board table');
-  // A sweep has its ranking as a chart, and no scoreboard.
-  const sweep = board ? null : document.querySelector('figure:has(a[href="charts/ranking.svg"]):has(a[href="data/summary.csv"])');
+  const charts = document.querySelectorAll('figure svg[role=img], figure table:has(.bar)');
+  const board = document.querySelector('header + .blocks > .table:first-child table');
+  const sweep = document.querySelector('header + .blocks > #ranking:first-child:has(+ .table)');
   if (sweep) {
     // Every strip has a mark or a name in it.
     const texts = [...sweep.querySelectorAll('text')].filter(text => text.checkVisibility());
     const strips = texts.filter(text => /^\s*(best$|[✓✗?])/.test(text.textContent.trim()));
     if (strips.length === 0 || !strips.every(isOnScreen)) problems.push('no whole strips');
   } else if (board) {
-    if (!isOnScreen(board)) problems.push('no whole scoreboard');
+    if (!isOnScreen(board)) problems.push('no whole table');
   } else if (![...charts].some(isOnScreen)) {
     problems.push('no whole chart');
   }

@@ -149,7 +149,7 @@ fn the_page_of_a_stored_search_comes_with_its_answer() {
     let answer = printed_answers(&files, "plan").remove(0);
     let printed = files.faxsim("merge plan --report", 0);
     assert!(printed.starts_with(answer["text"].as_str().unwrap()), "{printed}");
-    assert!(!files.read("plan/index.html").contains("weight:"));
+    assert!(files.read("plan/index.html").contains("fax.lines=3"));
 }
 
 #[test]

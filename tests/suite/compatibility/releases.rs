@@ -387,7 +387,8 @@ fn comparison_of_two_files_is_merged_to_the_same_results() {
             fs::remove_file(files.path(name)).expect("the file exists");
         }
         let printed = files.faxsim("merge two-files --all", 0);
-        assert!(printed.contains("servers.fax.lines: 2 → 3"), "{printed}");
+        let is_change = |line: &str| line.split_whitespace().eq(["servers.fax.lines", "2", "3"]);
+        assert!(printed.lines().any(is_change), "{printed}");
         assert_same_values(&runs, &files.read("two-files/data/runs.csv"), RUNS);
         let summary = files.read("two-files/data/summary.csv");
         assert_same_values(&means, &summary, MEANS);

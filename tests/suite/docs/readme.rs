@@ -11,7 +11,6 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
-use crate::support::rows_without_outages;
 use crate::support::{doc_figures, programs, repository};
 
 /// Something that a page tells its reader to do.
@@ -207,7 +206,7 @@ fn run_first_command(folder: &Path) -> String {
 fn first_command_fits_one_screen_and_prints_report_path() {
     let folder = TempDir::new().expect("a temporary folder can be created");
     let printed = run_first_command(folder.path());
-    assert!(rows_without_outages(&printed) <= 24, "{printed}");
+    assert!(printed.lines().count() <= 24, "{printed}");
     let page = folder.path().join("index.html");
     assert!(page.is_file() && printed.contains(&page.display().to_string()), "{printed}");
     assert!(fs::read_to_string(page).expect("the page is readable").contains("id=\"film\""));

@@ -1,8 +1,6 @@
 //! Runs every policy on generated ordinary sites, and publishes the table that opens `docs/policies.md`. The rules
 //! of `hardened` were chosen on other sites.
 
-mod ordinary_sites;
-
 use std::fmt::Write as _;
 use std::num::NonZeroU32;
 use std::thread::available_parallelism;
@@ -11,6 +9,7 @@ use faxsim::internals::experiment::{Source, Variation};
 use faxsim::internals::statistics::interval::{self, DEFAULT_CONFIDENCE};
 
 use crate::support::doc_figures::check_experiment;
+use crate::support::ordinary_sites;
 use crate::support::seeds::experiment_seeds;
 use crate::support::study::{Effort, study};
 

@@ -4,6 +4,7 @@ pub(super) mod doc_figures;
 pub(super) mod durations;
 pub(super) mod folders;
 pub(super) mod generated_sites;
+pub(super) mod ordinary_sites;
 pub(super) mod programs;
 pub(super) mod recipes;
 pub(super) mod seeds;
@@ -18,12 +19,4 @@ use std::path::Path;
 /// Returns the root of the repository. Cargo starts these tests in its folder `tests`.
 pub(crate) fn repository() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the tests are in the repository")
-}
-
-/// Returns the number of rows of an answer, apart from the table of outage accounts that follows its screen.
-pub(crate) fn rows_without_outages(answer: &str) -> usize {
-    let lines: Vec<_> = answer.lines().collect();
-    let blocks = lines.split(|line| line.trim().is_empty());
-    let outages = blocks.filter(|block| block.iter().any(|line| line.contains("backlog gone")));
-    lines.len() - outages.map(|block| block.len() + 1).sum::<usize>()
 }

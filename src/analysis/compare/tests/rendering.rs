@@ -13,17 +13,23 @@ use crate::record::ranking::Standing;
 use crate::report::figure::Size;
 use crate::report::origin::Origin;
 use crate::report::page::FILE;
-use crate::report::regressions;
+use crate::report::screen::Screen;
+use crate::report::study::gate;
 
 const SCREEN_WIDTH: usize = 80;
 
 pub(super) fn screen(made_up: &mut MadeUpResults<'_>) -> String {
-    plain(&made_up.results.summary(made_up.ranked).render(SCREEN_WIDTH))
+    print(made_up, SCREEN_WIDTH, false)
+}
+
+fn print(made_up: &MadeUpResults<'_>, width: usize, shows_all: bool) -> String {
+    let report = made_up.results.answer(made_up.ranked).report();
+    plain(&Screen { width, shows_all, page: None }.render(&report))
 }
 
 /// Returns the text of `--all`.
 pub(super) fn details(made_up: &mut MadeUpResults<'_>) -> String {
-    plain(&made_up.results.to_text(made_up.ranked))
+    print(made_up, 2 * SCREEN_WIDTH, true)
 }
 
 /// Returns the screen, the text of `--all`, and the text of the page.
@@ -36,11 +42,11 @@ pub(super) fn all_forms(made_up: &mut MadeUpResults<'_>) -> String {
     )
 }
 
-/// Returns what `--fail-if-worse` writes to standard error.
+/// Returns what `--fail-if-worse` writes to standard error beside JSON or CSV.
 pub(super) fn gate_message(made_up: &mut MadeUpResults<'_>) -> String {
     let message = match made_up.ranked.gate_standing().unwrap() {
-        Standing::NotWorse => regressions::describe_pass(made_up.ranked),
-        standing => regressions::list(made_up.ranked, standing),
+        Standing::NotWorse => gate::describe_pass(made_up.ranked),
+        standing => gate::list(made_up.ranked, standing),
     };
     format!("\n==== standard error ====\n{}\n", plain(&message))
 }
@@ -53,15 +59,21 @@ fn page(made_up: &mut MadeUpResults<'_>) -> String {
     let context = ReportContext {
         provenance,
         warnings: &results.warnings,
-        changes: &results.comparison.file_changes,
         design: None,
         first_runs: Vec::new(),
     };
     let folder = TempDir::new().unwrap();
     let mut files = StagedFiles::new(folder.path(), EarlierFiles::Keep).unwrap();
     let runs = (made_up.runs, &results.replications[..]);
-    stage_report::<StoreError>(&mut files, ranked, runs, &context, Size::SCREEN, |_, _, _| Ok(()))
-        .unwrap();
+    stage_report::<StoreError>(
+        &mut files,
+        &results.answer(ranked),
+        runs,
+        &context,
+        Size::SCREEN,
+        |_, _, _| Ok(()),
+    )
+    .unwrap();
     files.publish(Origin::default()).unwrap();
     fs::read_to_string(folder.path().join(FILE)).unwrap()
 }

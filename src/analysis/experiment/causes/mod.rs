@@ -233,7 +233,7 @@ impl<E> CauseSearch<'_, E> {
                 let count = relief.parts.len();
                 if relief.kind.is_capacity()
                     && (2..=MAX_NARROWED_PARTS).contains(&count)
-                    && self.runs.can_afford(reserve + count + 2)
+                    && self.runs.can_afford(reserve + 2 * count - 2)
                 {
                     self.narrow(index, position)?;
                 }
@@ -242,8 +242,8 @@ impl<E> CauseSearch<'_, E> {
         Ok(())
     }
 
-    /// Narrows the relief at `position` of the attempt at `index`. Of servers that share their work, each helps
-    /// alone, so all stay.
+    /// Narrows the relief at `position` of the attempt at `index` to the fewest parts that give nearly its whole gain.
+    /// They are added in the order of the gain that each has alone.
     fn narrow(&mut self, index: usize, position: usize) -> Result<(), E> {
         let (mut reliefs, gain) =
             (self.attempts[index].reliefs.clone(), self.notable_gain(&self.attempts[index].after));
@@ -253,17 +253,16 @@ impl<E> CauseSearch<'_, E> {
             let after = self.runs.tally(&reliefs)?;
             gains.push((part, after.map_or(gain, |after| self.notable_gain(&after))));
         }
-        let mut others = reliefs.clone();
-        others.remove(position);
-        let without = if others.is_empty() { None } else { self.runs.tally(&others)? };
-        let base = without.map_or(0.0, |after| self.notable_gain(&after));
-        gains.retain(|(_, own)| own - base >= MIN_RELIEF * (gain - base));
-        reliefs[position].parts = gains.into_iter().map(|(part, _)| part).collect();
-        if !reliefs[position].parts.is_empty()
-            && let Some(after) = self.runs.tally(&reliefs)?
-            && self.notable_gain(&after) >= (1.0 - MIN_RELIEF / 2.0) * gain
-        {
-            self.attempts[index] = Attempt { reliefs, after };
+        gains.stable_sort_by(|(_, first), (_, second)| second.total_cmp(first));
+        for count in 1..gains.len() {
+            let mut parts = self.attempts[index].reliefs[position].parts.clone();
+            parts.retain(|part| gains[..count].iter().any(|(best, _)| best == part));
+            reliefs[position].parts = parts;
+            let Some(after) = self.runs.tally(&reliefs)? else { break };
+            if self.notable_gain(&after) >= (1.0 - MIN_RELIEF) * gain {
+                self.attempts[index] = Attempt { reliefs, after };
+                break;
+            }
         }
         Ok(())
     }

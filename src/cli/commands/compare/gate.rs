@@ -11,8 +11,9 @@ use crate::cli::exit::{Exit, Failure};
 use crate::cli::output::scenario_notes;
 use crate::cli::study::output;
 use crate::record::ranking::{RankedStudy, Standing};
-use crate::report::screen::Summary;
-use crate::report::{format, regressions};
+use crate::report::format;
+use crate::report::model::Report;
+use crate::report::study::gate;
 use crate::scenario::fault_odds::FORCE_FAULTS;
 
 /// The folder within that of a study, which has its runs with forced faults.
@@ -23,33 +24,39 @@ pub(super) struct GateVerdict {
     /// `None` if there is nothing to judge.
     pub(super) standing: Option<Standing>,
     text: String,
-    /// If the study has forced faults, the screen that takes the place of the usual one.
-    pub(super) screen: Option<Summary>,
+    /// If the study has forced faults, the report that takes the place of the usual one.
+    pub(super) report: Option<Report>,
 }
 
 impl GateVerdict {
     fn of(study: &RankedStudy<'_>) -> Self {
         let standing = study.gate_standing();
         let text = match standing {
-            Some(Standing::NotWorse) => regressions::describe_pass(study),
-            Some(standing) => regressions::list(study, standing),
+            Some(Standing::NotWorse) => gate::describe_pass(study),
+            Some(standing) => gate::list(study, standing),
             None => {
                 "--fail-if-worse has nothing to judge; compare two policies, files or designs in a \
                      metric that can be worse, such as outgoing.delivery_time.p95"
                     .to_owned()
             }
         };
-        Self { standing, text, screen: None }
+        Self { standing, text, report: None }
     }
 
-    /// Returns the result of the command. A regression takes precedence over the study's own `status`.
-    pub(super) fn into_result(self, status: Result<(), Failure>) -> Result<(), Failure> {
+    /// Returns the result of the command. A regression takes precedence over the study's own `status`. A pass
+    /// gets a note, unless it `is_told` by the table.
+    pub(super) fn into_result(
+        self,
+        status: Result<(), Failure>,
+        is_told: bool,
+    ) -> Result<(), Failure> {
         let exit = match self.standing {
             Some(Standing::Worse) => {
                 return Err(Failure::unshortened(Exit::CheckFailed, self.text));
             }
             Some(Standing::Undecided) => Exit::Undecided,
             Some(Standing::Incomparable) | None => Exit::Vacuous,
+            Some(Standing::NotWorse) if is_told => return status,
             Some(Standing::NotWorse) => {
                 return status.inspect(|()| scenario_notes::print_new(&[self.text]));
             }
@@ -125,10 +132,13 @@ impl Compare {
         }
         ranked.context.is_gate = true;
         let GateVerdict { standing, text, .. } = GateVerdict::of(&ranked);
-        let mut screen = results.summary(&ranked);
-        screen.findings.insert(0, format!("These are further runs, in which `--set {FORCE_FAULTS}` makes the rare faults happen."));
+        let mut report = results.answer(&ranked).report();
+        report.context = format!(
+            "{}, in which `--set {FORCE_FAULTS}` makes the rare faults happen",
+            report.context
+        );
         let text = format!("with `--set {FORCE_FAULTS}`, {text}");
-        Ok(GateVerdict { standing, text, screen: Some(screen) })
+        Ok(GateVerdict { standing, text, report: Some(report) })
     }
 }
 
@@ -138,5 +148,5 @@ fn lacking_baseline(saved: &Path) -> GateVerdict {
          them with the old version, by adding `--set {FORCE_FAULTS} --out {}` to its command",
         format::path_argument(saved.join(FORCED_FOLDER))
     );
-    GateVerdict { standing: Some(Standing::Undecided), text, screen: None }
+    GateVerdict { standing: Some(Standing::Undecided), text, report: None }
 }

@@ -25,8 +25,9 @@ use crate::node::systems;
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::RankedStudy;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
+use crate::report;
+use crate::report::model::Report;
 use crate::report::page::FILE;
-use crate::report::{self, comparison};
 
 const EXAMPLES: &str = "  faxsim compare office.toml
   faxsim compare old.toml new.toml
@@ -150,7 +151,7 @@ impl OutputFormat {
         study: &RankedStudy<'_>,
     ) -> Result<String, Failure> {
         Ok(match self {
-            Self::Table => comparison::render_tables(study, true),
+            Self::Table => screen::render(&results.answer(study).report(), true, None),
             Self::Json => results.to_json(study),
             Self::Csv => {
                 let mut out = Vec::new();
@@ -236,50 +237,32 @@ impl Compare {
         {
             screen::open(&folder.join(FILE))?;
         }
+        let of_forced_faults = verdict.as_mut().and_then(|verdict| verdict.report.take());
+        let shows_gate = of_forced_faults.is_some()
+            || ranked.context.is_gate && ranked.gate_standing().is_some();
+        let mut report = of_forced_faults.unwrap_or_else(|| results.answer(&ranked).report());
+        study.add_remarks(&mut report, &runs, &results.replications)?;
+        let has_table = !self.json && self.format == OutputFormat::Table;
         screen::print(&match self.format {
             _ if self.json => results.to_json(&ranked),
-            OutputFormat::Table if !self.all => {
-                let of_forced_faults = verdict.as_mut().and_then(|verdict| verdict.screen.take());
-                let mut summary = of_forced_faults.unwrap_or_else(|| results.summary(&ranked));
-                summary.findings.extend(study.remarks(&runs, &results.replications)?);
-                if self.report.is_none() {
-                    summary.next_steps.push("`--report DIR` draws the charts.".to_owned());
-                }
-                screen::render_summary(summary, self.report.as_deref())
-            }
-            OutputFormat::Table => {
-                let location = self.report.as_deref().map(output::report_location);
-                let mut text = results.to_text(&ranked);
-                for paragraph in study
-                    .remarks(&runs, &results.replications)?
-                    .iter()
-                    .chain(&location)
-                    .filter(|paragraph| !paragraph.is_empty())
-                {
-                    text = format!("{}\n\n{paragraph}", text.trim_end());
-                }
-                text
-            }
+            OutputFormat::Table => screen::render(&report, self.all, self.report.as_deref()),
             format => format.render(&results, &ranked)?,
         })?;
         if let Some(path) = &self.fax_records {
             fax_records::write(path, &study.design, &results.replications, self.study.jobs)?;
         }
-        let status = match verdict {
-            Some(verdict) => verdict.into_result(status),
-            None => status,
+        let Some(verdict) = verdict else {
+            self.report_to_github(&report, &status);
+            return status;
         };
-        self.report_to_github(&results, &ranked, &status);
-        status
+        let is_told = has_table && shows_gate && status.is_ok();
+        let status = verdict.into_result(status, is_told);
+        self.report_to_github(&report, &status);
+        status.map_err(|failure| if is_told { Failure::silent(failure.exit()) } else { failure })
     }
 
     /// Writes the job summary, and an annotation for a failure. Standard output may be for a program.
-    fn report_to_github(
-        &self,
-        results: &StudyResults<'_>,
-        ranked: &RankedStudy<'_>,
-        status: &Result<(), Failure>,
-    ) {
+    fn report_to_github(&self, answer: &Report, status: &Result<(), Failure>) {
         let mut message = "";
         if let Err(failure) = status {
             message = &failure.message;
@@ -295,9 +278,7 @@ impl Compare {
             };
             let _ = write!(io::stderr(), "{}", github::annotations(&[check]));
         }
-        github::append_summary(&|| {
-            report::github::study_summary(&results.summary(ranked), message)
-        });
+        github::append_summary(&|| report::github::study_summary(answer, message));
     }
 
     /// Refuses to hold two nodes against a default baseline, which a slower version would still beat.

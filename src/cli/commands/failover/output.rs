@@ -5,7 +5,6 @@ use std::slice;
 
 use crate::analysis::study_store::staged_files::StagedFiles;
 use crate::analysis::{Analysis, Failover};
-use crate::base::user_files::layout::chart_file;
 use crate::cli::commands::compare::OutputFormat;
 use crate::cli::exit::Failure;
 use crate::cli::output::{scenario_notes, screen};
@@ -105,13 +104,17 @@ pub(super) fn stage_page(
         let sites = [&result.baselines[0], &changed.scenario];
         failover::files(result.findings(), decision, view.as_ref(), sites, &result.file, command)
     };
-    if let Some(ComparisonView { comparison, figures }) = &view {
+    if let Some(ComparisonView { comparison, charts }) = &view {
         results.write(COMPARISON_FILE, &mut |out| csv::comparison(comparison, out))?;
         results
             .write(COMPARED_TIMELINE_FILE, &mut |out| csv::compared_timeline(comparison, out))?;
-        for figure in figures {
-            options.stage_conversion(results, &figure.name, &figure.svg)?;
-            results.write_bytes(&chart_file(&figure.name), figure.svg.as_bytes())?;
+        for chart in charts {
+            for (name, svg) in chart.parts() {
+                options.stage_conversion(results, &name, svg)?;
+            }
+            for (name, text) in chart.files() {
+                results.write_bytes(&name, text.as_bytes())?;
+            }
         }
     }
     for (name, text) in files {

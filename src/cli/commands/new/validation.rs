@@ -12,7 +12,7 @@ use crate::fitting::holdout::{
     Comparison, HoldoutTest, MarginCheck, SEEDS, Shortfall, Statistic, TARGET_BLOCKING, Unit,
     Verdict,
 };
-use crate::report::{format, tables};
+use crate::report::{format, text_table};
 use crate::scenario::call_logs::{CallOutcome, Direction, FailureGap};
 
 /// The name that advice gives to a scenario that replays the log.
@@ -161,8 +161,12 @@ pub(super) fn compare(site: &SiteLog, replay_command: &str) -> Result<Validation
     header.extend(["model", ""]);
     let column_count = header.len();
     // Right-align the numeric columns, which are all but the first and the last.
-    let mut report =
-        tables::render_table(header, |column| column > 0 && column + 1 < column_count, rows, None);
+    let mut report = text_table::render_table(
+        header,
+        |column| column > 0 && column + 1 < column_count,
+        rows,
+        None,
+    );
     let mut warnings = site.fit_warnings();
     if !failures.is_empty() {
         let verdict = if holdout.is_some() {

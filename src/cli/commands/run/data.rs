@@ -15,7 +15,8 @@ use crate::report::file_names::{
     SUMMARY_JSON_FILE, TAKEOVERS_FILE, TIMELINE_FILE,
 };
 use crate::report::origin::Command;
-use crate::report::{csv, json, page};
+use crate::report::run::reruns;
+use crate::report::{csv, json};
 use crate::scenario::LoadedScenario;
 
 /// The results that every folder of a run has.
@@ -69,7 +70,7 @@ impl RunTables<'_> {
         let mut files = Vec::from(RESULT_FILES.map(str::to_owned));
         let findings = &results.record.findings;
         if !findings.causes.reruns.is_empty() {
-            folder.write(RERUNS_FILE, &mut |out| page::causes::write_csv(findings, out))?;
+            folder.write(RERUNS_FILE, &mut |out| reruns::write_csv(findings, out))?;
             files.push(RERUNS_FILE.to_owned());
         }
         if copy_scenario(folder, loaded)? {

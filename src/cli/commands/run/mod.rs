@@ -26,13 +26,11 @@ use crate::cli::output::what_if::SliderArguments;
 use crate::cli::output::{screen, what_if};
 use crate::cli::runner::ErrorSlot;
 use crate::cli::study::console::Console;
-use crate::cli::study::output::report_location;
 use crate::cli::{ScenarioArguments, help_footer, option_args, runner};
 use crate::record::reruns::TestStatus;
 use crate::record::{Record, Results};
 use crate::report::origin::Origin;
-use crate::report::tables;
-use crate::report::{json, page, run_summary};
+use crate::report::{json, page, run};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::simulation::{self, TimelineRecorder};
 use crate::sizing::what_if::PageInput;
@@ -111,14 +109,8 @@ impl Run {
             crate::cli::output::scenario_notes::print_new(&results.record.findings.caveats);
             results.record.findings.caveats.extend(Scenario::input_warnings(&[scenario]));
             json::run::render(&results)
-        } else if self.all {
-            let tables = tables::render_results(&results);
-            let location = self.report.as_deref().map(|it| format!("\n{}", report_location(it)));
-            tables
-                + &tables::render_caveats(&results.record.findings.caveats)
-                + &location.unwrap_or_default()
         } else {
-            screen::render_summary(run_summary::summary(&results), self.report.as_deref())
+            screen::render(&run::report(&results), self.all, self.report.as_deref())
         };
         screen::print(&text)?;
         match &self.report {

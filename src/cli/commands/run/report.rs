@@ -3,7 +3,6 @@
 
 use super::stories;
 use crate::analysis::study_store::staged_files::StagedFiles;
-use crate::base::user_files::layout::chart_file;
 use crate::cli::exit::Failure;
 use crate::cli::runner::ConsoleDriver;
 use crate::record::Results;
@@ -13,11 +12,12 @@ use crate::record::time_series::{RunData, TimeSeries};
 use crate::record::timeline::RunTimeline;
 use crate::report::busy_calls::CallMetricNames;
 use crate::report::format;
+use crate::report::model::Chart;
 use crate::report::origin::Command;
 use crate::report::outage::picture::OutagePicture;
 use crate::report::outage::qualify;
-use crate::report::page::run::{self, ExpectationResult, RunReport};
 use crate::report::page::{self, FILE};
+use crate::report::run::page::{ExpectationResult, RunPage};
 use crate::scenario::Scenario;
 use crate::trace::{self, animation};
 use crate::verify::expect;
@@ -42,38 +42,29 @@ pub(super) fn write(
 ) -> Result<(), Failure> {
     let RunCourse { mut series, timeline, outages, history } = course;
     let record = &results.record;
-    // `remarkable` holds the failed and the slowest jobs. The report describes their events in
-    // sentences.
-    stories::fill_in(scenario, record.start, &mut series.remarkable)?;
-    let run_data = RunData { record, course: &series };
-    let diagram = run::diagram(scenario, record, &timeline);
-    let outage = OutagePicture::of(vec![(record.policy.clone(), &outages)]);
-    let report = RunReport {
-        run: run_data,
-        results,
-        run_timeline: &timeline,
-        outage: outage.as_ref(),
-        diagram: Some(&diagram),
-        figures: &run::figures(run_data),
-        expectations: &evaluate_expectations(scenario, results),
-    };
-    let charts = report.charts();
-    let mut texts = vec![diagram.file()];
-    let outage_chart = outage.as_ref().map(|picture| picture.draw(None));
-    for chart in charts.iter().map(|(chart, ..)| chart).chain(&outage_chart) {
-        texts.extend(chart.name.map(|name| (chart_file(name), chart.to_svg())));
-    }
+    stories::fill_in(scenario, &mut series.remarkable)?;
     if let Some(history) = history {
         let run = trace::ScenarioRun::new(scenario, &ConsoleDriver);
         let film = animation::html_page_of(&run, &history, None)?;
-        texts.push((page::animation::FILE.to_owned(), film));
+        folder.write_bytes(page::animation::FILE, film.as_bytes())?;
+        files.push(page::animation::FILE.to_owned());
     }
-    for (name, text) in texts {
+    let outage = OutagePicture::of(vec![(record.policy.clone(), &outages)]);
+    let page = RunPage {
+        run: RunData { record, course: &series },
+        results,
+        timeline: &timeline,
+        outage: outage.as_ref(),
+        scenario: Some(scenario),
+        expectations: &evaluate_expectations(scenario, results),
+        command,
+        files: &files.iter().map(String::as_str).collect::<Vec<_>>(),
+    };
+    let report = page.report();
+    for (name, text) in report.charts().flat_map(Chart::files) {
         folder.write_bytes(&name, text.as_bytes())?;
-        files.push(name);
     }
-    let file_names: Vec<_> = files.iter().map(String::as_str).collect();
-    Ok(folder.write_bytes(FILE, report.html(&charts, command, &file_names).as_bytes())?)
+    Ok(folder.write_bytes(FILE, page.render(&report).as_bytes())?)
 }
 
 /// Evaluates the scenario's expectations that apply to this single run. It skips those that need

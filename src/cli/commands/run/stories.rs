@@ -4,13 +4,12 @@
 use std::cell::RefCell;
 
 use crate::base::ids::JobId;
-use crate::base::units::{Span, Time};
+use crate::base::units::Time;
 use crate::cli::exit::Failure;
 use crate::cli::runner::ConsoleDriver;
 use crate::record::causes::LatencyBreakdown;
 use crate::record::time_series::NotableJob;
-use crate::report::format::Timestamp;
-use crate::report::story::{self, Sentence};
+use crate::report::story::Sentence;
 use crate::scenario::Scenario;
 use crate::trace::ScenarioRun;
 use crate::trace::listener::{TraceListener, TraceNotification, TraceObserver};
@@ -18,24 +17,14 @@ use crate::trace::story::Narrator;
 
 const MAX_STORY_LINES: usize = 60;
 
-/// Fills in the story of each of `jobs`. `start` is the start of the run, as an offset from Monday
-/// 00:00. If it is given, each line also shows the weekday and time of day.
-pub(super) fn fill_in(
-    scenario: &Scenario,
-    start: Option<Span>,
-    jobs: &mut [NotableJob],
-) -> Result<(), Failure> {
+pub(super) fn fill_in(scenario: &Scenario, jobs: &mut [NotableJob]) -> Result<(), Failure> {
     if jobs.is_empty() {
         return Ok(());
     }
     let lines_by_job: Vec<_> = jobs.iter().map(|_| RefCell::new(Vec::new())).collect();
     let narrators = jobs.iter().zip(&lines_by_job).map(|(job, lines)| {
-        let on_sentence = |at, sentence: &Sentence<'_>| {
-            lines.borrow_mut().push(story::line_with_clock(
-                start,
-                Timestamp::Instant(at),
-                sentence,
-            ));
+        let on_sentence = |at: Time, sentence: &Sentence<'_>| {
+            lines.borrow_mut().push((at.as_secs_f64(), sentence.to_plain_text(None)));
         };
         (JobId(job.job), Narrator::new(Some(JobId(job.job)), on_sentence))
     });
@@ -48,11 +37,10 @@ pub(super) fn fill_in(
         narrator.finish();
     }
     for (job, lines) in jobs.iter_mut().zip(lines_by_job) {
-        let lines = lines.into_inner();
-        let omitted = lines.len().saturating_sub(MAX_STORY_LINES);
-        job.story = lines.into_iter().take(MAX_STORY_LINES).collect();
-        if omitted > 0 {
-            job.story.push(format!("... and {omitted} more"));
+        job.story = lines.into_inner();
+        if let Some(&(at, _)) = job.story.get(MAX_STORY_LINES) {
+            let omitted = job.story.split_off(MAX_STORY_LINES).len();
+            job.story.push((at, format!("{omitted} more events follow.")));
         }
     }
     Ok(())

@@ -1,14 +1,13 @@
 //! The charts of why a study's faxes were undelivered, and of where their time went.
 
-use super::{Chart, Placement, StudyCharts, shown_in_order};
+use super::{Placement, Plot, StudyCharts, shown_in_order};
 use crate::record::study_context::{Breakdown, LOSS_SEGMENTS, TIME_SEGMENTS};
 use crate::report::chart::series::{
     BASELINE_STYLE, HARM_STYLE, NEUTRAL_STYLE, OTHER_STYLE, OWN_STYLE,
 };
 use crate::report::figure::stacked_bars::{Fill, StackedBars, StackedRow};
-use crate::report::file_names::{SUMMARY_FILE, TIME_SPENT_CHART};
-use crate::report::format::short_span;
-use crate::report::screen::numbers;
+use crate::report::file_names::{LOSSES_CHART, TIME_SPENT_CHART};
+use crate::report::model::{PlottedValue, Unit};
 
 /// Neighbours differ in shade, and each is light enough for text.
 const LOSS_FILLS: [Fill; LOSS_SEGMENTS.len()] = [
@@ -27,27 +26,23 @@ const TIME_FILLS: [Fill; TIME_SEGMENTS.len()] = [
 ];
 
 impl StudyCharts<'_> {
-    pub(in crate::report) fn losses(&self) -> Option<Chart> {
+    pub(in crate::report) fn losses(&self) -> Option<Plot> {
         let breakdown = self.details.has_losses.then_some(&self.study.context.losses)?;
         let title = "Why faxes were undelivered";
         let segments: Vec<_> =
             LOSS_SEGMENTS.iter().map(|segment| segment.label).zip(LOSS_FILLS).collect();
-        Some(Chart {
-            name: "undelivered-causes".to_owned(),
+        let (parts, values) =
+            self.draw_breakdown(breakdown, &segments, "Undelivered faxes per run", Unit::Count)?;
+        Some(Plot {
+            name: LOSSES_CHART.to_owned(),
             title: title.to_owned(),
             caption: "Faxes per run.",
-            finding: self.study.describe_losses(),
-            data_file: SUMMARY_FILE,
-            parts: self.draw_breakdown(
-                breakdown,
-                &segments,
-                "Undelivered faxes per run",
-                numbers::amount,
-            )?,
+            values,
+            parts,
         })
     }
 
-    pub(in crate::report) fn times(&self) -> Option<Chart> {
+    pub(in crate::report) fn times(&self) -> Option<Plot> {
         if !self.details.has_times {
             return None;
         }
@@ -55,13 +50,14 @@ impl StudyCharts<'_> {
         let segments: Vec<_> =
             TIME_SEGMENTS.iter().map(|segment| segment.label).zip(TIME_FILLS).collect();
         let quantity = format!("Mean time of an {} fax", direction.name());
-        Some(Chart {
+        let (parts, values) =
+            self.draw_breakdown(breakdown, &segments, &quantity, Unit::Seconds)?;
+        Some(Plot {
             name: TIME_SPENT_CHART.to_owned(),
             title: format!("Where an {} fax\u{2019}s time goes", direction.name()),
             caption: "The mean time per fax.",
-            finding: self.study.describe_times(),
-            data_file: SUMMARY_FILE,
-            parts: self.draw_breakdown(breakdown, &segments, &quantity, short_span)?,
+            values,
+            parts,
         })
     }
 
@@ -70,8 +66,8 @@ impl StudyCharts<'_> {
         breakdown: &Breakdown,
         segments: &[(&str, Fill)],
         quantity: &str,
-        format: fn(f64) -> String,
-    ) -> Option<Vec<String>> {
+        unit: Unit,
+    ) -> Option<(Vec<String>, Vec<PlottedValue>)> {
         let ranking = self.study.sole_ranking()?;
         let mut rows = Vec::new();
         for member in shown_in_order(self.study, ranking) {
@@ -87,8 +83,15 @@ impl StudyCharts<'_> {
             x_title: if self.placement == Placement::File { quantity } else { "" },
             segments,
             rows: &rows,
-            format,
+            unit,
         };
-        Some(bars.draw_parts())
+        let mut values = Vec::new();
+        for row in &rows {
+            for (&value, (label, _)) in row.values.iter().zip(segments) {
+                values.push(PlottedValue::new(&row.name, label, value, unit));
+            }
+            values.push(PlottedValue::new(&row.name, "total", row.values.iter().sum(), unit));
+        }
+        Some((bars.draw_parts(), values))
     }
 }

@@ -1,38 +1,36 @@
 //! The charts of a study that need more than its metrics: the load of each server, the percentiles of
 //! the delivery time, and the backlog of the first run.
 
-use super::{Chart, Placement, StudyCharts, with_bounds};
+use super::{Placement, Plot, StudyCharts, row_values, with_bounds};
 use crate::base::ordering::StableSort as _;
 use crate::base::words::{capitalise, join_truncated};
 use crate::record::alternatives::Dimension;
 use crate::record::load_balance::{AlternativeLoad, ServerLoad};
 use crate::record::metrics::percentile_family;
 use crate::record::run_details::{FirstRun, PERCENTILES};
-use crate::report::chart::series::{BASELINE_STYLE, OWN_STYLE, PEER_STYLE};
+use crate::report::chart::series::{OWN_STYLE, PEER_STYLE};
 use crate::report::figure::backlog_cells::{Backlog, BacklogCells};
 use crate::report::figure::grid::{ColumnHeading, Grid};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
 use crate::report::figure::row_plot::{Marks, Row, RowPlot};
-use crate::report::file_names::{
-    DELIVERY_TIME_CHART, SERVER_LOAD_CHART, SERVERS_FILE, SUMMARY_FILE, TIMELINE_FILE,
-};
-use crate::report::format::{number, short_percentage, short_span};
+use crate::report::file_names::{DELIVERY_TIME_CHART, FIRST_RUN_CHART, SERVER_LOAD_CHART};
+use crate::report::format::short_span;
 use crate::report::metric_labels::metric_title;
+use crate::report::model::{Number, PlottedValue, Unit};
 use crate::report::outage::picture::OutagePicture;
 use crate::report::page::load_balance;
+use crate::report::study::measures::Measure;
 
 impl<'a> StudyCharts<'a> {
-    pub(in crate::report) fn load_balance(&self) -> Option<Chart> {
+    pub(in crate::report) fn load_balance(&self) -> Option<Plot> {
         let study = self.study;
         let loads = &self.details.loads;
         let largest_site = loads.iter().max_by_key(|load| load.servers.len())?;
         let mut servers = loads.iter().flat_map(|load| &load.servers);
         let is_split = servers.any(|server| server.for_peers > Some(0.0));
         let mut rows = Vec::new();
-        let order = study
-            .sole_ranking()
-            .map(|ranking| ranking.order(study.table))
-            .filter(|order| order.len() > 2);
+        let mut values = Vec::new();
+        let order = study.sole_ranking().map(|ranking| ranking.order(study.table));
         let mut loads: Vec<_> = loads.iter().collect();
         loads.stable_sort_by_key(|load| {
             order.iter().flatten().position(|member| *member == load.alternative)
@@ -43,6 +41,7 @@ impl<'a> StudyCharts<'a> {
                 Dimension::Policy => study.policy_name(*alternative) + &study.condition(group),
                 Dimension::Variation => study.variation_name(alternative.variation).to_owned(),
             };
+            values.extend(load_balance::values(&heading, servers));
             for server in load_balance::shown(servers) {
                 rows.push(Row { heading: heading.clone(), style: OWN_STYLE, ..load_row(server) });
             }
@@ -56,35 +55,42 @@ impl<'a> StudyCharts<'a> {
             marks: Marks::Bars { legend },
             rows: &rows,
         };
-        Some(Chart {
+        Some(Plot {
             name: SERVER_LOAD_CHART.to_owned(),
             title: load_balance::title(&largest_site.servers),
             caption: "Mean line utilisation.",
-            finding: None,
-            data_file: SERVERS_FILE,
+            values,
             parts: plot.draw_parts(),
         })
     }
 
-    pub(in crate::report) fn percentiles(&self) -> Option<Chart> {
+    pub(in crate::report) fn percentiles(&self) -> Option<Plot> {
         let study = self.study;
         let percentiles = self.details.percentiles.as_ref()?;
         let metric = percentiles.metric;
         let name = self.metric_name(metric);
         let unit = study.display_unit(metric);
-        let group = &study.detailed(study.subject).group;
+        let ranking = study.detailed(study.subject);
+        let group = &ranking.group;
+        let order = ranking.order(study.table);
+        let mut alternatives: Vec<_> = percentiles.means.iter().collect();
+        alternatives
+            .stable_sort_by_key(|(member, _)| order.iter().position(|other| other == member));
         let mut rows = Vec::new();
-        for (member, means) in &percentiles.means {
+        for (member, means) in alternatives {
             let mark = if study.table.left_out(member.at(metric)).is_some() { "*" } else { "" };
             for (percent, mean) in PERCENTILES.iter().zip(means) {
                 rows.push(Row {
                     heading: study.name(group, *member),
                     name: format!("{percent} % within"),
-                    style: BASELINE_STYLE,
+                    style: self.style(group, *member),
                     value: Some(
                         with_bounds(mean.value, mean.interval, unit).map(|time| time.max(0.0)),
                     ),
-                    annotation: unit.format_with_suffix(mean.value, mean.interval) + mark,
+                    annotation: format!(
+                        "{}{mark}",
+                        study.number(Measure::mean(metric), mean.value)
+                    ),
                     is_minor: !name.ends_with(&percent.to_string()),
                     ..Row::default()
                 });
@@ -100,13 +106,12 @@ impl<'a> StudyCharts<'a> {
             marks: Marks::Bars { legend: &[] },
             rows: &rows,
         };
-        Some(Chart {
+        Some(Plot {
             name: DELIVERY_TIME_CHART.to_owned(),
             parts: plot.draw_parts(),
             title,
             caption: self.means_caption(metric),
-            finding: None,
-            data_file: SUMMARY_FILE,
+            values: row_values(&rows, unit, Unit::Seconds),
         })
     }
 
@@ -123,7 +128,7 @@ impl<'a> StudyCharts<'a> {
         OutagePicture::of(runs)
     }
 
-    pub(in crate::report) fn first_run(&self) -> Option<Chart> {
+    pub(in crate::report) fn first_run(&self) -> Option<Plot> {
         let study = self.study;
         let ranking = study.detailed(study.subject);
         let group = &ranking.group;
@@ -134,6 +139,7 @@ impl<'a> StudyCharts<'a> {
         let mut axis = TimeAxis { from: f64::INFINITY, until: 0.0, start: Some(first.start) };
         let mut names = Vec::new();
         let mut backlogs = Vec::new();
+        let mut values = Vec::new();
         for run in &runs {
             let from = run.measured.from.as_secs_f64();
             let until = run.measured.until.as_secs_f64();
@@ -142,7 +148,14 @@ impl<'a> StudyCharts<'a> {
             if run.start != first.start {
                 axis.start = None;
             }
-            names.push(study.name(group, run.alternative));
+            let name = names.push_mut(study.name(group, run.alternative));
+            values.extend(PlottedValue::over_time(
+                name,
+                "waiting faxes",
+                &run.backlog,
+                Unit::Count,
+                [from, until],
+            ));
             let outages = run
                 .outages
                 .iter()
@@ -170,13 +183,12 @@ impl<'a> StudyCharts<'a> {
             ),
             cells: &cells,
         };
-        Some(Chart {
-            name: "first-run".to_owned(),
+        Some(Plot {
+            name: FIRST_RUN_CHART.to_owned(),
             parts: grid.draw_parts(),
             title,
             caption: "One example, with the same random numbers for each alternative. Rejected and lost faxes do not wait.",
-            finding: None,
-            data_file: TIMELINE_FILE,
+            values,
         })
     }
 }
@@ -212,13 +224,13 @@ fn load_row(server: &ServerLoad) -> Row {
     let mut row = Row {
         name: server.name.clone(),
         value: Some([server.line_utilisation; 3]),
-        annotation: short_percentage(server.line_utilisation),
-        note: format!("{} faxes", number(server.faxes)),
+        annotation: Number::fraction(server.line_utilisation).to_string(),
+        note: format!("{} faxes", Number::count(server.faxes)),
         ..Row::default()
     };
     if let Some(for_peers) = server.for_peers.filter(|faxes| *faxes > 0.0) {
         row.peer_share = for_peers / server.faxes;
-        row.note = format!("{}, {} for peers", row.note, number(for_peers));
+        row.note = format!("{}, {} for peers", row.note, Number::count(for_peers));
     }
     row
 }

@@ -6,10 +6,11 @@ mod details;
 mod sweep;
 
 use self::sweep::SweepCharts;
+use super::Size;
 use super::row_plot::{Marks, Row, RowPlot};
-use super::{Figure, Size};
 use crate::base::ordering::StableSort as _;
 use crate::base::statistics::interval::Interval;
+use crate::base::statistics::significance::PairedVerdict;
 use crate::base::words::capitalise;
 use crate::record::alternatives::{Alternative, Dimension, Group};
 use crate::record::conclusion::{FindingIndex, IDEAL_POLICY};
@@ -20,41 +21,28 @@ use crate::record::run_details::RunDetails;
 use crate::record::study::StudyMetric;
 use crate::record::sweep_ranges::SweepRanges;
 use crate::report::chart::axis::ValueAxis;
-use crate::report::chart::series::{BASELINE_STYLE, REFERENCE_STYLE, nth_style};
+use crate::report::chart::series::{REFERENCE_STYLE, nth_style};
 use crate::report::file_names::{
-    DELIVERY_TIME_CHART, PART_SUFFIX, RANKING_CHART, RUNS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE,
-    metric_chart,
+    DELIVERY_TIME_CHART, DIFFERENCES_SUFFIX, RANKING_CHART, RUNS_SUFFIX,
+    VARIATION_DIFFERENCES_SUFFIX, metric_chart,
 };
 use crate::report::format::short_percentage;
 use crate::report::metric_labels::{DisplayUnit, metric_heading};
-use crate::report::shown::{MAX_SHOWN, shown_in_order, shown_members};
+use crate::report::model::{PlottedValue, Unit};
+use crate::report::shown::{MAX_SHOWN, shown_in_order};
+use crate::report::study::measures::{Measure, deciding_win};
 
 /// Bars would look alike if the shortest had this fraction of the longest. Such means are drawn as dots,
 /// whose axis need not start at zero.
 const SIMILAR_BARS: f64 = 0.9;
 
-/// A chart, as one SVG document for each part.
-pub(crate) struct Chart {
+/// A chart in one size, as an SVG document for each part.
+pub(crate) struct Plot {
     pub(crate) name: String,
     pub(crate) title: String,
     pub(crate) caption: &'static str,
-    /// What the chart shows about this study. On a page, it takes the place of the caption.
-    pub(crate) finding: Option<String>,
-    pub(crate) data_file: &'static str,
+    pub(crate) values: Vec<PlottedValue>,
     pub(crate) parts: Vec<String>,
-}
-
-impl Chart {
-    pub(crate) fn into_figures(self) -> impl Iterator<Item = Figure> {
-        let Self { name, title, caption, data_file, parts, .. } = self;
-        (1..).zip(parts).map(move |(number, svg)| Figure {
-            name: if number == 1 { name.clone() } else { format!("{name}{PART_SUFFIX}{number}") },
-            title: title.clone(),
-            reading: caption,
-            svg,
-            values: data_file,
-        })
-    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -74,23 +62,22 @@ pub(crate) struct StudyCharts<'a> {
 }
 
 impl StudyCharts<'_> {
-    /// Returns the charts that are written as files. The others are only in the page.
-    pub(crate) fn figures(&self) -> Vec<Figure> {
+    /// Returns the metrics whose means have a chart.
+    pub(in crate::report) fn charted_metrics(&self) -> Vec<usize> {
         let table = self.study.table;
-        let mut charts = Vec::from_iter(self.ranking());
+        let mut charted = Vec::new();
         for (metric, StudyMetric { name, .. }) in table.plan.metrics.iter().enumerate() {
             let is_wanted = !table.has_default_metrics()
                 || name == metrics::LOAD_BALANCE
                 || metrics::FAILOVER_TIMES.contains(&name.as_str())
                 || table.is_added(metric)
-                || self.is_chart_of_delivery_time(metric);
+                || self.is_chart_of_delivery_time(metric)
+                || table.varies(metric) && !self.is_repeated(metric);
             if is_wanted && table.for_metric(metric).any(|finding| finding.mean.is_some()) {
-                charts.push(self.means(metric));
+                charted.push(metric);
             }
         }
-        charts
-            .extend([self.load_balance(), self.percentiles(), self.times()].into_iter().flatten());
-        charts.into_iter().flat_map(Chart::into_figures).collect()
+        charted
     }
 
     /// Returns whether the means of `metric` take the place of the chart of percentiles.
@@ -101,40 +88,38 @@ impl StudyCharts<'_> {
             && table.delivery_time() == Some(metric)
     }
 
-    /// Returns the ranges of a sweep, or else the metric that decides the ranking, from the best down.
-    fn ranking(&self) -> Option<Chart> {
-        if self.study.x_axis.is_some() {
-            return self.ranges();
+    /// Returns the measure that decides the ranking of a study that is no sweep.
+    fn ranking_measure(&self) -> Option<Measure> {
+        let win = deciding_win(self.study.detailed(self.study.series()))?;
+        Some(self.study.reason_for(win))
+    }
+
+    pub(in crate::report) fn ranking_metric(&self) -> Option<usize> {
+        self.ranking_measure().map(|measure| measure.metric)
+    }
+
+    /// Returns the ranges of a sweep, or else the measure that decides the ranking.
+    pub(in crate::report) fn ranking(&self) -> Option<Plot> {
+        if let Some(ranges) = &SweepRanges::of(self.study) {
+            return SweepCharts { charts: self, ranges }.verdict();
         }
-        let metric = *self.study.detailed(self.study.series()).deciding_metrics().first()?;
-        let alt_text = format!(
-            "{}: the alternatives from the best down.",
-            metric_heading(self.metric_name(metric))
-        );
-        Some(Chart {
+        let measure = self.ranking_measure()?;
+        let title = capitalise(&self.study.label(measure));
+        let (parts, values) =
+            self.draw_mean_rows(measure, &format!("{title}: the alternatives from the best down."));
+        Some(Plot {
             name: RANKING_CHART.to_owned(),
-            parts: self.draw_mean_rows(metric, &alt_text, shown_in_order),
-            ..self.means(metric)
+            title,
+            caption: self.means_caption(measure.metric),
+            values,
+            parts,
         })
-    }
-
-    /// Returns the metric to chart although it is constant, if the runs of a study give no other chart.
-    pub(in crate::report) fn constant_metric(&self) -> Option<usize> {
-        let RunDetails { runs, loads, percentiles, .. } = self.details;
-        let has_chart =
-            !self.varying_metrics().is_empty() || !loads.is_empty() || percentiles.is_some();
-        (!runs.is_empty() && !has_chart).then(|| self.study.table.delivery_time().unwrap_or(0))
-    }
-
-    pub(in crate::report) fn varying_metrics(&self) -> Vec<usize> {
-        let table = self.study.table;
-        (0..table.plan.metrics.len()).filter(|&metric| table.varies(metric)).collect()
     }
 
     /// Returns whether a later metric of the same kind has the same means, as the measures of load balance
     /// have with servers of one size, the delivery times at a site that only sends, and the failed and
     /// undelivered faxes if none is rejected or lost.
-    pub(in crate::report) fn is_repeated(&self, metric: usize) -> bool {
+    fn is_repeated(&self, metric: usize) -> bool {
         let table = self.study.table;
         let is_replaceable = table.is_load_balance(metric)
             || table.is_superseded(metric)
@@ -282,10 +267,14 @@ impl StudyCharts<'_> {
         }
     }
 
-    pub(in crate::report) fn means(&self, metric: usize) -> Chart {
+    pub(in crate::report) fn means(&self, metric: usize) -> Plot {
         let name = self.metric_name(metric);
         let alt_text = format!("{}: means of each alternative.", metric_heading(name));
-        Chart {
+        let (parts, values) = match &SweepRanges::of(self.study) {
+            Some(ranges) => SweepCharts { charts: self, ranges }.means(metric, &alt_text),
+            None => self.draw_mean_rows(Measure::mean(metric), &alt_text),
+        };
+        Plot {
             name: if self.is_chart_of_delivery_time(metric) {
                 DELIVERY_TIME_CHART
             } else {
@@ -294,38 +283,26 @@ impl StudyCharts<'_> {
             .to_owned(),
             title: metric_heading(name),
             caption: self.means_caption(metric),
-            finding: None,
-            data_file: SUMMARY_FILE,
-            parts: match &SweepRanges::of(self.study) {
-                Some(ranges) => SweepCharts { charts: self, ranges }.means(metric, &alt_text),
-                None => self.draw_mean_rows(metric, &alt_text, shown_members),
-            },
+            values,
+            parts,
         }
     }
 
-    /// Returns the first chart of a sweep, with the ranges of its verdict.
-    pub(in crate::report) fn ranges(&self) -> Option<Chart> {
-        SweepCharts { charts: self, ranges: &SweepRanges::of(self.study)? }.verdict()
-    }
-
-    /// `members` returns the rows of a ranking in their order.
-    fn draw_mean_rows(
-        &self,
-        metric: usize,
-        alt_text: &str,
-        members: fn(&RankedStudy<'_>, &Ranking) -> Vec<Alternative>,
-    ) -> Vec<String> {
-        let unit = self.study.display_unit(metric);
+    /// Returns the parts and the values.
+    fn draw_mean_rows(&self, measure: Measure, alt_text: &str) -> (Vec<String>, Vec<PlottedValue>) {
+        let study = self.study;
+        let metric = measure.metric;
+        let unit = study.display_unit(metric);
         let mut rows = Vec::new();
-        for ranking in self.shown_rankings(self.study.series()) {
-            for member in members(self.study, ranking) {
-                let at = member.at(metric);
+        for ranking in self.shown_rankings(study.series()) {
+            for member in shown_in_order(study, ranking) {
+                let point = study
+                    .estimate(member, measure)
+                    .map(|mean| with_bounds(mean.value, mean.interval, unit));
                 rows.push(Row {
-                    value: self.point(at, unit),
-                    exact: self.exact(at, unit),
-                    annotation: self.study.format_mean(at),
-                    // Other colours have another meaning in the chart of load beside this one.
-                    style: BASELINE_STYLE,
+                    value: point.map(|point| point.map(|value| value.max(0.0))),
+                    exact: self.exact(member.at(metric), unit),
+                    annotation: study.format_value(member, measure),
                     ..self.row(&ranking.group, member)
                 });
             }
@@ -337,74 +314,77 @@ impl StudyCharts<'_> {
         let marks = if (SIMILAR_BARS * highest..highest).contains(&lowest)
             || self.server_template(metric).is_some()
         {
-            Marks::Dots { axis: self.value_axis(metric), has_zero_line: false }
+            let points: Vec<_> = rows.iter().filter_map(|row| row.value).collect();
+            let axis = if measure == Measure::mean(metric) {
+                self.value_axis(metric)
+            } else {
+                ValueAxis::new(&points, true)
+            };
+            Marks::Dots { axis, has_zero_line: false }
         } else {
             Marks::Bars { legend: &[] }
         };
         let x_title = &self.means_title(metric);
-        RowPlot { size: self.size, alt_text, x_title, marks, rows: &rows }.draw_parts()
+        let parts = RowPlot { size: self.size, alt_text, x_title, marks, rows: &rows }.draw_parts();
+        (parts, row_values(&rows, unit, study.unit(measure)))
     }
 
-    /// Returns the differences between policies, and those between variations if they are the subject.
-    pub(in crate::report) fn differences(&self, metric: usize) -> Vec<Chart> {
-        let (study, name, mut charts) = (self.study, self.metric_name(metric), Vec::new());
+    /// Returns the differences of the alternatives in `dimension` from their baselines.
+    pub(in crate::report) fn differences(&self, metric: usize, dimension: Dimension) -> Plot {
+        let study = self.study;
+        let name = self.metric_name(metric);
+        let measure = Measure::mean(metric);
         let unit = study.display_unit(metric).for_differences();
-        let mut kinds = Vec::from_iter((study.table.plan.policies.len() > 1).then_some((
-            Dimension::Policy,
-            "differences",
-            SUMMARY_FILE,
-        )));
-        if study.subject == Dimension::Variation && !self.details.runs.is_empty() {
-            kinds.push((Dimension::Variation, "variation-differences", SUMMARY_JSON_FILE));
-        }
-        for (dimension, kind, data_file) in kinds {
-            let (main, mut rows) = (&study.detailed(dimension).group, Vec::new());
-            let baseline = study.name(main, main.baseline);
-            for ranking @ Ranking { group, from_baseline, .. } in self.shown_rankings(dimension) {
-                let own_baseline = study.name(group, group.baseline);
-                for member in shown_members(study, ranking)
-                    .into_iter()
-                    .filter(|member| *member != group.baseline)
-                {
-                    let mut row = self.marked_row(group, &[member, group.baseline], metric);
-                    if own_baseline != baseline {
-                        row.heading = format!("{}, from {own_baseline}", row.heading);
-                    }
-                    if let Some(gap) = from_baseline.get(&(member, metric)) {
-                        row.value =
-                            Some(with_bounds(gap.difference.value, gap.difference.interval, unit));
-                        row.is_minor = !gap.is_significant();
-                        row.annotation
-                            .extend((!self.size.is_narrow()).then(|| RankedStudy::verdict(gap)));
-                    }
-                    rows.push(row);
+        let main = &study.detailed(dimension).group;
+        let baseline = study.name(main, main.baseline);
+        let mut rows = Vec::new();
+        for ranking @ Ranking { group, .. } in self.shown_rankings(dimension) {
+            let own_baseline = study.name(group, group.baseline);
+            for member in shown_in_order(study, ranking)
+                .into_iter()
+                .filter(|member| *member != group.baseline)
+            {
+                let mut row = self.marked_row(group, &[member, group.baseline], metric);
+                if own_baseline != baseline {
+                    row.heading = format!("{}, from {own_baseline}", row.heading);
                 }
+                if let Some(difference) = study.difference(ranking, member, measure) {
+                    row.value = Some(with_bounds(difference.value, difference.interval, unit));
+                    row.is_minor =
+                        !matches!(difference.verdict, PairedVerdict::More | PairedVerdict::Less);
+                    if !self.size.is_narrow() {
+                        row.annotation =
+                            study.judge_difference(ranking, member, measure, difference);
+                    }
+                }
+                rows.push(row);
             }
-            let title = format!("{}: difference from {baseline}", metric_heading(name));
-            let x_title = &format!("{}, difference from {baseline}", self.axis_title(metric, unit));
-            let parts = RowPlot {
-                size: self.size,
-                alt_text: &title,
-                x_title: &self.with_partial_note(x_title, metric),
-                marks: Marks::linear_dots(&rows, true),
-                rows: &rows,
-            }
-            .draw_parts();
-            let caption = "Dots are paired differences, with joint 95\u{a0}% confidence intervals. A filled dot is significant.";
-            charts.push(Chart {
-                name: format!("{name}-{kind}"),
-                title,
-                caption,
-                finding: None,
-                data_file,
-                parts,
-            });
         }
-        charts
+        let title = format!("{}: difference from {baseline}", metric_heading(name));
+        let x_title = &format!("{}, difference from {baseline}", self.axis_title(metric, unit));
+        let plot = RowPlot {
+            size: self.size,
+            alt_text: &title,
+            x_title: &self.with_partial_note(x_title, metric),
+            marks: Marks::linear_dots(&rows, true),
+            rows: &rows,
+        };
+        let suffix = if dimension == Dimension::Policy {
+            DIFFERENCES_SUFFIX
+        } else {
+            VARIATION_DIFFERENCES_SUFFIX
+        };
+        Plot {
+            name: format!("{}{suffix}", metric_chart(name)),
+            parts: plot.draw_parts(),
+            title,
+            caption: "Dots are paired differences, with their confidence bounds. A filled dot is significant.",
+            values: row_values(&rows, unit, study.unit(measure)),
+        }
     }
 
-    /// Returns the single runs of the deciding metrics and of the delivery time.
-    pub(in crate::report) fn of_runs(&self) -> Vec<Chart> {
+    /// Returns the metrics whose single runs have a chart: those that decide, and the delivery time.
+    pub(in crate::report) fn metrics_of_runs(&self) -> Vec<usize> {
         let study = self.study;
         let delivery_time = study.table.plan.metrics.iter().position(|metric| {
             metrics::subject(&metric.name) == Subject::DeliveryTime
@@ -414,10 +394,10 @@ impl StudyCharts<'_> {
         metrics.extend(delivery_time);
         metrics.stable_sort();
         metrics.dedup();
-        metrics.into_iter().filter_map(|metric| self.single_runs(metric)).collect()
+        metrics
     }
 
-    fn single_runs(&self, metric: usize) -> Option<Chart> {
+    pub(in crate::report) fn single_runs(&self, metric: usize) -> Option<Plot> {
         let (name, unit) = (self.metric_name(metric), self.study.display_unit(metric));
         let (group, mut rows) = (&self.study.detailed(self.study.series()).group, Vec::new());
         for (member, runs) in &self.details.runs {
@@ -437,15 +417,41 @@ impl StudyCharts<'_> {
             rows: &rows,
         }
         .draw_parts();
-        Some(Chart {
-            name: format!("{name}-runs"),
+        Some(Plot {
+            name: format!("{}{RUNS_SUFFIX}", metric_chart(name)),
             title,
             caption: "Each mark is one run.",
-            finding: None,
-            data_file: RUNS_FILE,
+            values: row_values(&rows, unit, self.study.unit(Measure::mean(metric))),
             parts,
         })
     }
+}
+
+/// Returns the values of `rows`, which are drawn in the unit `display`.
+fn row_values(rows: &[Row], display: DisplayUnit, unit: Unit) -> Vec<PlottedValue> {
+    let mut values = Vec::new();
+    for row in rows {
+        let plain = |series: &str, value: f64| {
+            PlottedValue::new(&row.heading, series, value * display.size, unit)
+        };
+        values
+            .extend(row.value.map(|point| plotted(&row.heading, &row.name, point, display, unit)));
+        values.extend(row.exact.map(|value| plain(&format!("{}, exact", row.name), value)));
+        values.extend(row.runs.iter().map(|&value| plain(&row.name, value)));
+    }
+    values
+}
+
+/// Returns a `point` that is drawn in the unit `display`, with its bounds.
+fn plotted(
+    group: &str,
+    series: &str,
+    point: [f64; 3],
+    display: DisplayUnit,
+    unit: Unit,
+) -> PlottedValue {
+    let [value, low, high] = point.map(|number| number * display.size);
+    PlottedValue { interval: Some([low, high]), ..PlottedValue::new(group, series, value, unit) }
 }
 
 /// Returns `[value, low, high]` in this `unit`. Without an `interval`, all three are equal.

@@ -1,6 +1,6 @@
 //! The charts of a sweep: a metric's means against the varied key, and the ranges of its verdict.
 
-use super::{Chart, MAX_SHOWN, StudyCharts, with_bounds};
+use super::{MAX_SHOWN, Plot, StudyCharts, plotted, with_bounds};
 use crate::record::alternatives::{Alternative, Dimension, LOAD_KEY};
 use crate::record::ranking::{Aspect, StudyCriterion};
 use crate::record::sweep_ranges::{Attainment, Curve, Lead, Panel, SweepRanges};
@@ -9,10 +9,11 @@ use crate::report::chart::series::nth_style;
 use crate::report::figure::curve_plot::{CurvePanel, CurvePlot, Series};
 use crate::report::figure::curves::Axes;
 use crate::report::figure::strips::{Shading, Strip, StripRange};
-use crate::report::file_names::{RANKING_CHART, SUMMARY_FILE};
+use crate::report::file_names::RANKING_CHART;
 use crate::report::metric_labels::metric_heading;
-use crate::report::scoreboard::MISS_MARK;
-use crate::report::sweep_verdict::SweepWording;
+use crate::report::model::{MISS_MARK, PlottedValue};
+use crate::report::study::measures::Measure;
+use crate::report::study::names::name_or_count;
 
 /// Draws the charts of one sweep.
 pub(super) struct SweepCharts<'a> {
@@ -21,21 +22,44 @@ pub(super) struct SweepCharts<'a> {
 }
 
 impl SweepCharts<'_> {
-    const fn wording(&self) -> SweepWording<'_> {
-        SweepWording { study: self.charts.study, ranges: self.ranges }
+    fn curve_name(&self, curve: &Curve) -> String {
+        self.charts.study.curve_name(self.ranges, curve)
     }
 
-    pub(super) fn means(&self, metric: usize, alt_text: &str) -> Vec<String> {
+    /// Returns the points of `panels`, which show `metric`.
+    fn values(&self, panels: &[CurvePanel], metric: usize) -> Vec<PlottedValue> {
+        let display = self.charts.study.display_unit(metric);
+        let unit = self.charts.study.unit(Measure::mean(metric));
+        let mut values = Vec::new();
+        for CurvePanel { title, series, .. } in panels {
+            for Series { name, points, exact, .. } in series {
+                values.extend(
+                    points
+                        .iter()
+                        .map(|&(x, point)| plotted(title, name, point, display, unit).at(x)),
+                );
+                let series = format!("{name}, exact");
+                values.extend(exact.iter().map(|&(x, value)| {
+                    PlottedValue::new(title, &series, value * display.size, unit).at(x)
+                }));
+            }
+        }
+        values
+    }
+
+    /// Returns the parts and the values.
+    pub(super) fn means(&self, metric: usize, alt_text: &str) -> (Vec<String>, Vec<PlottedValue>) {
         let mut panels = Vec::new();
         for panel in self.ranges.panels.iter().take(MAX_SHOWN) {
             panels.push(self.panel(panel, metric, None));
         }
         let axes = self.axes(metric);
-        self.plot(&axes, metric, alt_text, self.charts.value_axis(metric)).draw_parts(&panels)
+        let plot = self.plot(&axes, metric, alt_text, self.charts.value_axis(metric));
+        (plot.draw_parts(&panels), self.values(&panels, metric))
     }
 
     /// Returns the chart of the value that was judged, below the strips. There is none without any strip.
-    pub(super) fn verdict(&self) -> Option<Chart> {
+    pub(super) fn verdict(&self) -> Option<Plot> {
         let study = self.charts.study;
         let metric = self.ranges.main_metric()?;
         let target = self
@@ -51,8 +75,9 @@ impl SweepCharts<'_> {
         }
         panels.iter().find(|panel| !panel.strips.is_empty())?;
         let unit = study.display_unit(metric);
-        let limit = target
-            .and_then(|target| Some((target.limit()? / unit.size, study.format_limit(target)?)));
+        let limit = target.and_then(|target| {
+            Some((target.limit()? / unit.size, study.format_limit(Measure::of(target))?))
+        });
         let series = panels.iter().flat_map(|panel| &panel.series);
         let mut points: Vec<_> =
             series.flat_map(|series| &series.points).map(|&(_, point)| point).collect();
@@ -68,13 +93,12 @@ impl SweepCharts<'_> {
             ..self.plot(&axes, metric, &alt_text, ValueAxis::new(&points, true))
         };
         let has_peak_hour = target.is_some_and(|target| self.ranges.has_peak_hours(target));
-        Some(Chart {
+        Some(Plot {
             name: RANKING_CHART.to_owned(),
             parts: plot.draw_parts(&panels),
             title: if has_peak_hour { title + ", in the worst hour" } else { title },
             caption: self.charts.means_caption(metric),
-            finding: None,
-            data_file: SUMMARY_FILE,
+            values: self.values(&panels, metric),
         })
     }
 
@@ -132,7 +156,7 @@ impl SweepCharts<'_> {
         let mut series = Vec::new();
         for (index, curve) in self.shown_curves(panel).iter().enumerate() {
             let mut own = Series {
-                name: self.wording().curve_name(curve),
+                name: self.curve_name(curve),
                 style: self.style(index),
                 ..Series::default()
             };
@@ -143,7 +167,11 @@ impl SweepCharts<'_> {
             }
             series.push(own);
         }
-        CurvePanel { title: self.wording().panel_title(panel), series, strips: Vec::new() }
+        CurvePanel {
+            title: self.charts.study.panel_title(self.ranges, panel),
+            series,
+            strips: Vec::new(),
+        }
     }
 
     fn add_point(
@@ -161,11 +189,11 @@ impl SweepCharts<'_> {
         if let Some(value) = target.and_then(|target| study.judged_value(member, target)) {
             let bounds = with_bounds(value.mean.value, value.mean.interval, unit);
             series.points.push((x, bounds.map(|bound| bound.max(0.0))));
-            series.last_value = study.format_score(metric, target, value.mean);
+            series.last_value = study.format_value(member, Measure::of(value.criterion));
         } else {
             series.points.extend(self.charts.point(at, unit).map(|point| (x, point)));
             series.exact.extend(self.charts.exact(at, unit).map(|value| (x, value)));
-            series.last_value = study.format_mean(at);
+            series.last_value = study.format_value(member, Measure::mean(metric));
         }
     }
 
@@ -178,7 +206,7 @@ impl SweepCharts<'_> {
                 let ranges = merge_ranges(
                     attainments.into_iter().map(|own| Some(self.attainment_look(own?))),
                 );
-                of_targets.push(Strip { name: self.wording().curve_name(curve), ranges });
+                of_targets.push(Strip { name: self.curve_name(curve), ranges });
             }
         }
         let is_alone = self.ranges.asked_panels().len() == 1;
@@ -200,7 +228,10 @@ impl SweepCharts<'_> {
     }
 
     fn lead_look(&self, lead: &Lead) -> (Shading, Vec<String>) {
-        let names = self.wording().names(&lead.curves);
+        let curves = &self.ranges.panels[0].curves;
+        let names = name_or_count(&Vec::from_iter(
+            lead.curves.iter().map(|&index| self.curve_name(&curves[index])),
+        ));
         // A reason splits a range, and the parts would be too narrow even for the name.
         let has_room = !self.charts.size.is_narrow() && self.ranges.asked_panels().len() == 1;
         let texts = match (&lead.curves[..], lead.reason) {

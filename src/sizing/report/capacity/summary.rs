@@ -5,8 +5,9 @@ use super::{
     trunks, verdict,
 };
 use crate::record::sizing::{Sizing, TargetVerdict};
-use crate::report::screen::{Cell, Summary, Table, Tone};
+use crate::report::model::{Cell, Table, Tone};
 use crate::sizing::report::sizing;
+use crate::sizing::report::summary::Summary;
 use crate::sizing::results::capacity::{
     Assessment, Bottleneck, CapacityPlan, SituationKind, TargetResult, keep_worse_results,
 };
@@ -52,7 +53,9 @@ pub(crate) fn of_capacity(plan: &CapacityPlan, advice: &PlanAdvice) -> Summary {
         for estimate in &analysis.by_capacity {
             table.push(costs::row(analysis, estimate));
         }
-        table.note = costs::heading(analysis) + ". " + costs::redial_note(analysis).unwrap_or("");
+        table
+            .notes
+            .push(costs::heading(analysis) + ". " + costs::redial_note(analysis).unwrap_or(""));
         tables.push(table);
     }
     let verdicts = plan.situations.iter().map(|situation| &situation.at_current_capacity);

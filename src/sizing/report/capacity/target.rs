@@ -10,7 +10,7 @@ use crate::record::metrics::Subject;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, spell_out_span};
 use crate::report::outage::{describe_censoring, qualify};
-use crate::report::screen::numbers::{self, Rounding};
+use crate::sizing::report::numbers::{self, Rounding};
 use crate::sizing::results::capacity::{ServiceTarget, TargetResult};
 
 /// The display texts for a target.

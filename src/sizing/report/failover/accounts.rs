@@ -33,7 +33,7 @@ pub(crate) fn of_chosen_parts<'a>(
             let account = impacts
                 .find(|impact| impact.outage == outage)
                 .and_then(|impact| impact.account.as_ref());
-            alternatives.extend(account.map(|account| (heading.clone(), account)));
+            alternatives.extend(account.map(|account| (heading.clone(), Some(account))));
         }
         if !alternatives.is_empty() {
             let subject = format!("{name} down {}", clock(findings).format_times(outage));

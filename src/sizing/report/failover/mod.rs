@@ -31,8 +31,8 @@ use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, shell_quote};
 use crate::report::metric_labels::describe_late_limits;
-use crate::report::screen::numbers;
 use crate::scenario::ACCEPT_ONE_COPY;
+use crate::sizing::report::numbers;
 use crate::sizing::results::capacity::TargetResult;
 use crate::sizing::results::failover::{
     FailoverFindings, FailureFinding, Impact, MovedNumber, PolicyFindings, failure_name,

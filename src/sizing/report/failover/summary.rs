@@ -9,9 +9,11 @@ use crate::base::ordering::StableSort as _;
 use crate::base::words::pluralise;
 use crate::record::file_changes::FileChanges;
 use crate::record::sizing::TargetVerdict;
+use crate::report::model::{Cell, Table, Tone};
 use crate::report::outage::comparison::OutageComparison;
-use crate::report::screen::{Budget, Cell, Summary, Table, Tone, numbers};
 use crate::sizing::report::capacity::designs::format_cost;
+use crate::sizing::report::numbers;
+use crate::sizing::report::summary::{Budget, Summary};
 use crate::sizing::report::year;
 use crate::sizing::results::capacity::TargetResult;
 use crate::sizing::results::decision::Decision;
@@ -34,8 +36,9 @@ pub(crate) fn summary<'a>(
         Some(comparison) => of_comparison(comparison),
         None => of_failures(findings, decision.map(|decision| &decision.proposal)),
     };
-    summary.outages =
-        accounts::of_chosen_parts(findings, comparison).first().map(OutageComparison::to_table);
+    summary.outages = accounts::of_chosen_parts(findings, comparison)
+        .first()
+        .map(OutageComparison::to_full_table);
     summary.findings.extend(describe_assumptions(findings));
     summary.findings.extend(findings.year.iter().map(|own| year::summary(own).join(" ")));
     summary.warnings.clone_from(&findings.caveats);
@@ -123,7 +126,7 @@ fn failure_table(findings: &FailoverFindings, limit: usize) -> Table {
     }
     if hidden > 0 {
         let failures = pluralise(hidden as u64, "more failure", "more failures");
-        table.note = format!("not shown: {failures}, with a missed target in {hidden_misses}");
+        table.notes.push(format!("not shown: {failures}, with a missed target in {hidden_misses}"));
     }
     table
 }

@@ -54,7 +54,7 @@ pub(crate) fn render_text(
         let _ = writeln!(text, "{note}");
     }
     for account in accounts::of_chosen_parts(findings, comparison.as_ref()) {
-        let _ = write!(text, "\n{}", account.to_text());
+        let _ = writeln!(text, "\n{}", account.to_full_table().render_whole(100).join("\n"));
     }
     text += &render_remedies(findings, decision);
     if let Some(year) = &findings.year {

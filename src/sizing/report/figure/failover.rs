@@ -4,19 +4,18 @@
 use super::outcome_cells::{OutcomeCells, WORSE_SIGN};
 use crate::record::sizing::TargetVerdict;
 use crate::record::window::Window;
+use crate::report::figure::Size;
 use crate::report::figure::backlog_cells::{Backlog, BacklogCells};
 use crate::report::figure::grid::{ColumnHeading, Grid};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
-use crate::report::figure::study::Chart;
-use crate::report::figure::{Figure, Size};
-use crate::report::file_names::{
-    COMPARED_TIMELINE_FILE, COMPARISON_FILE, RANKING_CHART, TIMELINE_CHART,
-};
+use crate::report::figure::study::Plot;
+use crate::report::file_names::{RANKING_CHART, TIMELINE_CHART};
+use crate::report::model::{PlottedValue, Unit};
 use crate::sizing::results::failover::Impact;
 use crate::sizing::results::failover_comparison::{FailoverComparison, FailureSummary};
 
 /// The most rows in the file of each chart. There can be thousands of pairs.
-const MAX_OUTCOMES: usize = 60;
+pub(crate) const MAX_OUTCOMES: usize = 60;
 const MAX_BACKLOGS: usize = 4;
 
 pub(crate) struct FailoverCharts<'a> {
@@ -25,15 +24,8 @@ pub(crate) struct FailoverCharts<'a> {
 }
 
 impl FailoverCharts<'_> {
-    pub(crate) fn figures(&self) -> Vec<Figure> {
-        [self.outcomes(MAX_OUTCOMES), self.backlogs()]
-            .into_iter()
-            .flat_map(Chart::into_figures)
-            .collect()
-    }
-
     /// Returns the chart of at most `limit` failures, and of the runs without one if faxes suffer in them.
-    pub(crate) fn outcomes(&self, limit: usize) -> Chart {
+    pub(crate) fn outcomes(&self, limit: usize) -> Plot {
         let all = self.comparison.summaries();
         let title = if all.len() > limit {
             "Late and undelivered faxes in the main failures"
@@ -66,14 +58,32 @@ impl FailoverCharts<'_> {
             note: &self.explain_outcomes(&failures),
             cells: &OutcomeCells::new(&failures),
         };
-        Chart {
+        Plot {
             name: RANKING_CHART.to_owned(),
             title: title.to_owned(),
             caption: "",
-            finding: None,
-            data_file: COMPARISON_FILE,
+            values: self.harm_values(&failures),
             parts: grid.draw_parts(),
         }
+    }
+
+    fn harm_values(&self, failures: &[FailureSummary<'_>]) -> Vec<PlottedValue> {
+        let mut values = Vec::new();
+        for (name, failure) in row_names(failures).iter().zip(failures) {
+            for (impact, alternative) in failure.impacts.iter().zip(&self.comparison.alternatives) {
+                let Some(impact) = impact else { continue };
+                for (state, faxes) in [("late", impact.total(1)), ("undelivered", impact.total(0))]
+                {
+                    values.push(PlottedValue::new(
+                        name,
+                        &format!("{}: {state}", alternative.name),
+                        faxes,
+                        Unit::Count,
+                    ));
+                }
+            }
+        }
+        values
     }
 
     fn columns(&self) -> Vec<ColumnHeading> {
@@ -98,7 +108,7 @@ impl FailoverCharts<'_> {
         format!("Faxes per run: late, then undelivered. {}.", signs.join(", "))
     }
 
-    pub(crate) fn backlogs(&self) -> Chart {
+    pub(crate) fn backlogs(&self) -> Plot {
         const TITLE: &str = "Waiting faxes, during and after the outage";
         let failures = main_failures(self.comparison.summaries(), MAX_BACKLOGS);
         let mut backlogs = Vec::new();
@@ -117,6 +127,20 @@ impl FailoverCharts<'_> {
             }
             backlogs.push(row);
         }
+        let mut values = Vec::new();
+        for (failure, row) in row_names(&failures).iter().zip(&backlogs) {
+            for (backlog, alternative) in row.iter().zip(&self.comparison.alternatives) {
+                if let Some(Backlog { from, until, means, .. }) = backlog {
+                    values.extend(PlottedValue::over_time(
+                        failure,
+                        &alternative.name,
+                        means,
+                        Unit::Count,
+                        [*from, *until],
+                    ));
+                }
+            }
+        }
         let cells = BacklogCells {
             backlogs,
             period,
@@ -131,12 +155,11 @@ impl FailoverCharts<'_> {
             note: &format!("Waiting faxes (0 to {}) by time since the failure", cells.scale()),
             cells: &cells,
         };
-        Chart {
+        Plot {
             name: TIMELINE_CHART.to_owned(),
             title: TITLE.to_owned(),
             caption: "Means of all runs; the outage is shaded. Rejected and lost faxes do not wait, so a short backlog alone is not better.",
-            finding: None,
-            data_file: COMPARED_TIMELINE_FILE,
+            values,
             parts: grid.draw_parts(),
         }
     }

@@ -79,9 +79,10 @@ fn harmless_crash_is_not_blamed_for_a_small_trunk_in_any_output() {
             [&row["undelivered"], &row["helps"]],
             [&remaining.to_string(), &helps.to_string()]
         );
-        let sentence = lines_naming(&text, &[&row["change"]])[0];
-        assert_eq!(numbers(sentence).first().copied(), remaining.as_f64(), "{sentence}");
-        assert!(page_text(&page).contains(sentence), "{sentence}");
+        let change = row["change"].to_lowercase();
+        let line = lines_naming(&text, &[&change])[0];
+        assert_eq!(numbers(line).first().copied(), remaining.as_f64(), "{line}");
+        assert!(page_text(&page).contains(&format!("{change} {remaining} ")), "{line}");
     }
     assert!(page.contains("href=\"data/reruns.csv\""));
     let summary: Value = summary.parse().unwrap();
@@ -117,7 +118,8 @@ fn largest_harm_comes_first() {
     let dir = fixture("hidden-cause");
     let faxes = &run(&dir, "--causes none")["faxes"];
     let text = dir.faxsim("run office.toml --all --causes none").stdout;
-    let first_finding = text.lines().nth(1).unwrap();
+    let (_, harms) = text.split_once("== Harmed faxes ==").unwrap();
+    let first_finding = harms.lines().find(|line| !numbers(line).is_empty()).unwrap();
     assert_eq!(numbers(first_finding).first().copied(), faxes["late"].as_f64(), "{text}");
 }
 

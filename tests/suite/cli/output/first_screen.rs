@@ -43,7 +43,7 @@ fn headline_and_a_whole_chart_fit_the_first_screen() {
     assert_eq!(problems, [""; 0]);
     browser::assert_readable(&dir.path(""));
 
-    // These pages open with a chart, a scoreboard and strips.
+    // These pages open with a table in columns, one in rows, and strips.
     for path in [&pages[0], &pages[1], &pages[5]] {
         let page = fs::read_to_string(path).unwrap();
         fs::write(path, page.replace("</header>", "</header><div style='height:550px'></div>"))

@@ -48,19 +48,19 @@ fn chrome_trace_names_each_kind_of_outage() {
 }
 
 #[test]
-fn study_page_says_which_runs_its_means_cover() {
+fn study_page_has_the_means_of_every_value() {
     let dir = TestDir::new(&SITE.replace("at = [\"1 min\", \"12 min\"]", "rate = \"20 /h\""));
-    // With many values, the table of means has only one of them, which its heading names.
-    for (options, start, is_named) in [
-        ("conventional,hardened --vary load=1..14", "<h2>", true),
-        ("conventional --vary load=1,2", "<b>", true),
-        ("conventional,hardened", "<h2>", false),
-    ] {
-        let command = "compare office.toml --replications 2 --metric offered --force --report page";
-        dir.faxsim(&format!("{command} --policy {options}")).expect_success();
+    let command = "compare office.toml --replications 2 --metric offered --force --report page";
+    for (policies, loads) in [("conventional,hardened", 14), ("conventional", 2)] {
+        dir.faxsim(&format!("{command} --policy {policies} --vary load=1..{loads}"))
+            .expect_success();
         let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
-        let mut labels = page.split(start).skip(1).filter_map(|rest| rest.split('<').next());
-        assert_eq!(labels.any(|label| label.contains("load=")), is_named, "{options}");
+        for load in 1..=loads {
+            assert!(
+                page.contains(&format!("<th scope=\"row\">load={load}</th>")),
+                "{policies}: {load}"
+            );
+        }
     }
 }
 

@@ -209,7 +209,7 @@ fn lan_load_includes_background_traffic() {
     );
     let tables = TestDir::new(&office).with_details().faxsim("run office.toml").expect_success();
     let row = tables.lines().find(|line| line.starts_with("lan1 ")).expect(&tables);
-    assert!((numbers(row)[2] - 100.0 * total_load).abs() < 0.1, "{row}");
+    assert!((numbers(row)[1] - (100.0 * total_load).round()).abs() < 1e-9, "{row}");
 }
 
 #[test]
@@ -218,9 +218,7 @@ fn reports_use_time_of_day_when_start_is_set() {
     let tables = dir.faxsim("run office.toml --report page").expect_success();
     assert!(tables.contains("Tue 08:00") && tables.contains("Tue 08:20"), "{tables}");
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
-    for expected in
-        ["Tue 08:20</span>", "Tue 08:10</summary>", "Tue 08:00         0.000 s  ", ">08:15<"]
-    {
+    for expected in ["Tue 08:20</td>", "Tue 08:10:00: ", ">Tue 08:00:00</th>", ">08:15<"] {
         assert!(page.contains(expected), "{expected}");
     }
     let tables = TestDir::new(OFFICE).with_details().faxsim("run office.toml").expect_success();

@@ -1,6 +1,7 @@
 //! Tests of what the commands print and write.
 
 mod animation;
+mod answers;
 mod causes;
 mod edited_files;
 mod first_screen;

@@ -84,7 +84,7 @@ fn screen_tables_and_page_of_a_run_tell_the_same_account() {
 fn comparison_shows_the_means_of_the_accounts() {
     let folder = folder_with_site();
     let command = "compare site.toml --policy conventional,hardened --replications 3";
-    let text = output(folder.path(), &format!("{command} --report out"));
+    let text = output(folder.path(), &format!("{command} --report out --all"));
     // Under both policies, service is back after the `failover-time`.
     assert!(rows(&text).contains(&vec![30.0, 30.0]), "{text}");
 

@@ -28,11 +28,10 @@ fn read_files(dir: &TestDir, folder: &str) -> BTreeMap<String, Vec<u8>> {
 fn screen_has_the_counts_of_the_run() {
     let text = TestDir::new(OFFICE).faxsim("run office.toml").expect_success();
     let row = |label: &str| numbers(text.lines().find(|it| it.starts_with(label)).expect(&text));
-    assert_eq!(numbers(text.lines().next().unwrap()), [3.0], "{text}");
-    assert_eq!([row("outgoing ")[0], row("incoming ")[0]], [2.0, 1.0], "{text}");
-    // The columns after the lines and their utilisation: sent, received, and calls not answered.
-    assert_eq!(row("server14 ")[2..], [1.0, 1.0, 0.0], "{text}");
-    assert_eq!(row("server15 ")[2..], [1.0, 0.0, 0.0], "{text}");
+    assert_eq!(numbers(text.lines().next().unwrap())[..2], [3.0, 95.0], "{text}");
+    // The columns after the lines and their utilisation: sent, of those for peers, received, and missed calls.
+    assert_eq!(row("server14 ")[2..], [1.0, 0.0, 1.0, 0.0], "{text}");
+    assert_eq!(row("server15 ")[2..], [1.0, 1.0, 0.0, 0.0], "{text}");
 }
 
 #[test]
@@ -110,7 +109,7 @@ fn internal_documents_count_as_offered() {
     let run = observe(&dir, "office.toml");
     assert!(run["metrics"]["internal.offered"].as_f64().unwrap() > 0.0);
     assert_eq!(run["metrics"]["offered"], run["metrics"]["internal.offered"]);
-    let tables = dir.faxsim("run office.toml").expect_success();
+    let tables = dir.faxsim("run office.toml --all").expect_success();
     assert!(tables.contains("\ninternal "), "{tables}");
 }
 
@@ -186,8 +185,17 @@ fn report_is_self_contained_and_comes_with_its_data() {
     assert!(location.expect(&stdout).contains(&native("page/index.html")), "{stdout}");
     let files = read_files(&dir, "page");
     let inlined_charts = ["server-load"];
-    let charts = inlined_charts.iter().chain(&["timeline", "delivery-time", "time-spent", "site"]);
-    let mut expected_files: Vec<_> = charts.map(|name| format!("charts/{name}.svg")).collect();
+    let charts = inlined_charts.iter().chain(&[
+        "timeline",
+        "delivery-time",
+        "time-spent",
+        "site",
+        "disk",
+        "queues",
+    ]);
+    let mut expected_files: Vec<_> = charts
+        .flat_map(|name| ["csv", "svg"].map(|extension| format!("charts/{name}.{extension}")))
+        .collect();
     expected_files.extend(["film.html", "index.html"].map(str::to_owned));
     dir.faxsim("run office.toml --out out").expect_success();
     expected_files.extend(read_files(&dir, "out").into_keys());
@@ -208,7 +216,9 @@ fn report_is_self_contained_and_comes_with_its_data() {
         assert!(page.contains(svg_body(&read_text(&format!("charts/{name}.svg")))), "{name}");
     }
     let event_log = dir.faxsim("trace office.toml --job 2 --format story").expect_success();
-    let last_event = event_log.lines().last().unwrap();
+    let (_, last_event) = event_log.lines().last().unwrap().split_once(" s  ").unwrap();
+    // The page leaves out the letter of a message.
+    let last_event = last_event.split(" (").next().unwrap();
     assert!(page.contains(last_event), "the page has the log of a slow fax: {last_event}");
     // The mean of each time series equals the corresponding metric.
     let series_mean = |series: &str| {

@@ -92,7 +92,7 @@ fn check_readme_excerpt(name: &str, paragraphs: usize) {
 #[test]
 #[ignore = "checks the README"]
 fn published_readme_shows_what_a_terminal_gets() {
-    check_readme_excerpt("run", 2);
+    check_readme_excerpt("run", 4);
     check_readme_excerpt("compare", 2);
 }
 
@@ -171,7 +171,7 @@ fn pipe_gets_the_same_screen_and_all_gets_the_rest() {
 }
 
 #[test]
-fn long_table_keeps_the_values_that_the_verdict_names() {
+fn long_table_keeps_the_values_that_matter() {
     let dir = TestDir::new(
         "length = '4 h'\nservers.fax = { count = 2, lines = 1 }\n\
          clients.desk = { server = 'fax1' }\ntraffic = [{ rate = '30 /h' }]",
@@ -179,19 +179,26 @@ fn long_table_keeps_the_values_that_the_verdict_names() {
     let command = "compare office.toml --replications 5 --policy conventional";
     let loads = quick_or_full("0.6..2.8:0.1", "0.2..8:0.1");
     let text = dir.on_terminal(&format!("{command},patent --vary load={loads} 2> /dev/null"));
-    let (verdict, table) = text.split_once("\n\n").unwrap();
-    let headings = numbers(table.lines().find(|row| row.starts_with("load ")).expect(&text));
-    // The verdict starts with the highest load at which each policy meets the target.
+    let headings = numbers(text.lines().find(|row| row.starts_with("load ")).expect(&text));
     assert!(headings.len() < 15, "{text}");
-    assert!(numbers(verdict)[..2].iter().all(|load| headings.contains(load)), "{text}");
+    // For each policy, it has the highest load that meets the target, and the next.
+    let (_, block) = text.split_once("\nsent in 10 min, at worst\n").expect(&text);
+    for row in block.lines().take(2) {
+        let met = headings.len() - row.matches('✗').count();
+        assert!((headings[met] - headings[met - 1] - 0.1).abs() < 1e-9, "{text}");
+    }
 
     let sweep = "--metric outgoing.delivery_time.mean --vary fax1.turnaround-before-dial=\
                  300s,280s,260s,240s,220s,200s,180s,160s,140s,120s,100s,80s,0s";
     let text = show(&dir, &format!("{command} {sweep} 2> /dev/null"), "TERM=dumb");
     let (verdict, table) = text.split_once("\n\n").unwrap();
     let setting = verdict.split_whitespace().find(|word| word.contains('=')).expect(&text);
-    assert!(table.matches("turnaround-before-dial=").count() < 13, "{text}");
-    assert!(table.lines().any(|row| row.starts_with('1') && row.contains(setting)), "{text}");
+    let headings: Vec<_> = table.lines().next().unwrap().split_whitespace().collect();
+    let (_, best) = setting.split_once('=').unwrap();
+    assert!(
+        headings.len() < 13 && headings.iter().any(|heading| best.starts_with(heading)),
+        "{text}"
+    );
 }
 
 #[test]

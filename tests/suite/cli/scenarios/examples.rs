@@ -160,12 +160,15 @@ fn handovers(dir: &TestDir, arguments: &str) -> Vec<Json> {
     lines_naming(&trace, &["\"handed_over\""]).iter().map(|line| line.parse().unwrap()).collect()
 }
 
-/// Returns the number of faxes in the sentences of `run --all` that name both `north` and `south`.
+/// Returns the number of faxes in the takeovers of `run --all` that name both `north` and `south`.
 fn faxes_reported_as_taken_over(dir: &TestDir, options: &str) -> u64 {
     let text =
         dir.faxsim(&format!("run office.toml --all --causes none {options}")).expect_success();
-    let (opening, _) = text.split_once("\n\n").unwrap();
-    lines_naming(opening, &["north", "south"]).iter().map(|line| numbers(line)[0] as u64).sum()
+    let (_, rest) = text.split_once("Faxes that a peer took over").unwrap_or_default();
+    lines_naming(rest.split("\n\n").next().unwrap(), &["north", "south"])
+        .iter()
+        .map(|line| numbers(line)[0] as u64)
+        .sum()
 }
 
 #[test]

@@ -75,7 +75,7 @@ fn gate_does_not_pass_for_lack_of_runs() {
     let gate = format!("{STUDY} --fail-if-worse --metric late --replications");
     let output = dir.faxsim(&format!("{gate} 10"));
     assert_eq!(output.code, 5, "{output:?}");
-    let (_, advice) = output.stderr.split_once("--replications ").unwrap();
+    let (_, advice) = output.stdout.split_once("--replications ").unwrap();
     let runs = numbers_in(advice)[0];
     assert_eq!(dir.faxsim(&format!("{gate} {runs}")).code, 1);
     // Each modem is expected to fail five times in 78 runs. Without faults, the first runs suffice.

@@ -321,7 +321,8 @@ fn study_of_files_can_be_resumed_and_sharded() {
         dir.faxsim(&format!("{study} 4 --out shards --shard {shard}")).expect_success();
     }
     let merged = dir.faxsim("merge shards --report").expect_success();
-    assert!(text.starts_with(merged.trim_end()), "{text}\n{merged}");
+    let merged = merged.replace("shards", "whole");
+    assert!(merged.split("\n\n").all(|paragraph| text.contains(paragraph)), "{text}\n{merged}");
     for name in
         file_names(&dir.path("whole")).iter().filter(|name| !name.starts_with(".faxsim/runs-"))
     {

@@ -434,8 +434,9 @@ fn study_report_is_identical_with_and_without_shards() {
     };
     assert_eq!(files("one"), files("parts"));
     let page = fs::read_to_string(dir.path("one/index.html")).unwrap();
-    assert!(!page.contains("<figure id=\"lost"), "a constant metric needs no chart");
-    assert!(page.contains("<figure id=\"outgoing.delivery_time.mean-differences\">"));
+    let (open_part, _) = page.split_once("<details>").unwrap();
+    assert!(!open_part.contains("<figure id=\"lost"), "the chart of a constant metric is folded");
+    assert!(page.contains("<figure id=\"outgoing.delivery_time.mean-differences\""));
     // Replacing the study removes the old report.
     let other_study = "compare office.toml --policy patent --metric late --replications 2";
     dir.faxsim(&format!("{other_study} --out one --force")).expect_success();

@@ -27,11 +27,7 @@ fn slower_failover_fails_the_gate_from_ten_percent_and_thirty_seconds() {
         let output =
             two_files(&site(old), &site(new)).faxsim("compare old.toml new.toml --fail-if-worse");
         assert_eq!(output.code, code, "from {old} to {new}: {output:?}");
-        assert_eq!(
-            output.stderr.contains("error") && output.stderr.contains(FAILOVER_TIMES[0]),
-            code == 1,
-            "{output:?}"
-        );
+        assert_eq!(output.stdout.starts_with("FAIL: service back"), code == 1, "{output:?}");
     }
 }
 
@@ -44,7 +40,7 @@ fn long_outages_of_a_trunk_do_not_hide_a_slower_failover() {
         .map(|time| format!("{}{faults}", site(time).split_once("faults").unwrap().0));
     let gate = "compare old.toml new.toml --fail-if-worse";
     let slower = two_files(&old, &new).faxsim(gate);
-    assert!(slower.code == 1 && slower.stderr.contains(FAILOVER_TIMES[0]), "{slower:?}");
+    assert!(slower.code == 1 && slower.stdout.starts_with("FAIL: service back"), "{slower:?}");
     assert_eq!(two_files(&new, &old).faxsim(gate).code, 0);
 }
 

@@ -36,7 +36,7 @@ pub(super) fn page(dir: &TestDir) -> String {
 }
 
 #[test]
-fn headline_names_the_winner_first_in_either_order_and_tables_are_folded() {
+fn headline_names_the_winner_first_in_either_order_and_one_table_is_open() {
     let heading = Regex::new("<h1>(.*?)</h1>").unwrap();
     for (policies, rate, advantage) in [
         ("conventional,patent", 75, "outgoing.delivery_time.p95"),
@@ -50,7 +50,7 @@ fn headline_names_the_winner_first_in_either_order_and_tables_are_folded() {
         let headline = &heading.captures(&page).unwrap()[1];
         let positions = ["patent", "conventional"].map(|name| headline.find(name).unwrap());
         assert!(positions.is_sorted(), "{headline}");
-        assert!(!page.split("<details>").next().unwrap().contains("<table"));
+        assert_eq!(page.split("<details>").next().unwrap().matches("<table").count(), 1);
     }
 }
 
@@ -83,7 +83,7 @@ fn chart_data_agree_with_the_metrics_of_the_same_runs() {
 #[test]
 fn queue_is_left_out_if_the_first_run_is_too_long_or_cannot_be_repeated() {
     let study = "compare office.toml --policy conventional,patent --replications 2 --report study";
-    let has_queue = |dir: &TestDir| page(dir).contains("data/timeline.csv");
+    let has_queue = |dir: &TestDir| page(dir).contains("charts/first-run.csv");
     for option in ["--batches 2", "--set length=30d --set load=0.001"] {
         let dir = TestDir::new(&one_busy_server(100));
         assert_eq!(dir.faxsim(&format!("{study} {option}")).code, 0);

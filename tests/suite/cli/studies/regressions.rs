@@ -32,6 +32,11 @@ fn only_a_worse_alternative_fails() {
     ] {
         let output = dir.faxsim(&format!("compare {options} --replications 5 --fail-if-worse"));
         assert_eq!(output.code, code, "{options}: {output:?}");
+        // Beside CSV, the result goes to standard error.
+        let format = if options.ends_with("--json") { "" } else { "--format csv" };
+        let output =
+            dir.faxsim(&format!("compare {options} --replications 5 --fail-if-worse {format}"));
+        assert_eq!(output.code, code, "{options}: {output:?}");
         assert_mentions(&output.stderr, names);
     }
 }

@@ -75,8 +75,8 @@ fn each_policy_is_held_against_its_own_version() {
         assert_mentions(&unchanged["warnings"].to_string(), &["old"]);
         let slower = dir.faxsim(&format!("{study} --against old --fail-if-worse {SLOWDOWN}"));
         assert_eq!(slower.code, 1, "{slower:?}");
-        assert_mentions(&slower.stderr, &["policy=patent"]);
-        assert!(!mentions(&slower.stderr, "conventional"), "{slower:?}");
+        assert_mentions(&slower.stdout, &["policy=patent"]);
+        assert!(!mentions(&slower.stdout, "conventional"), "{slower:?}");
     }
 }
 

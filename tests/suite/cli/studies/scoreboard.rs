@@ -63,14 +63,16 @@ fn command_on_the_page_repeats_the_collapsed_run() {
     let command =
         "compare office.toml --policy conventional,patent --replications 20 --report study";
     assert_eq!(dir.faxsim(&format!("{command} --set load=1.1")).code, 0);
-    let pattern = Regex::new(r#"<p class="harm[^>]*>(.*?)<samp>faxsim (run .*?)</samp>"#).unwrap();
+    let pattern =
+        Regex::new(r#"(?s)<samp>faxsim (run .*?)</samp>.*<p class="harm">(.*?collapses.*?)</p>"#)
+            .unwrap();
     let fragile = page(&dir);
     let found = pattern.captures(&fragile).expect("a run collapses");
-    let repetition = found[2].replace("scenario.toml", "study/scenario.toml");
+    let repetition = found[1].replace("scenario.toml", "study/scenario.toml");
     dir.faxsim(&format!("{repetition} --causes none --out repeated")).expect_success();
     let faxes = rows(&dir, "repeated/data/faxes.csv");
     let missing = faxes.iter().filter(|fax| fax["outcome"] != "delivered").count();
-    assert_mentions(&found[1], &[&missing.to_string()]);
+    assert_mentions(&found[2], &[&missing.to_string()]);
 
     fs::write(dir.path("office.toml"), FRAGILE_SITE.replace("5 d", "5000 d")).unwrap();
     assert_eq!(dir.faxsim(&format!("{command} --force")).code, 0);
@@ -79,19 +81,15 @@ fn command_on_the_page_repeats_the_collapsed_run() {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn each_condition_without_an_axis_has_a_scoreboard() {
+fn each_condition_without_an_axis_has_a_row() {
     let dir = TestDir::new(FRAGILE_SITE);
     let command = "compare office.toml --policy conventional,patent,hardened --replications 2 --set length=1h \
                    --vary traffic1.from=clients1,clients2 --report study";
     let screen = dir.on_terminal(command);
     let page = page(&dir);
-    let title = Regex::new(r#"<figure class="board[^>]*><h2>(.*?)</h2>"#).unwrap();
-    let titles: Vec<_> = title.captures_iter(&page).collect();
-    assert_eq!(titles.len(), 2);
-    for (title, condition) in
-        titles.iter().zip(["traffic1.from=clients1", "traffic1.from=clients2"])
-    {
-        assert_mentions(&title[1], &[condition]);
+    let (open_part, _) = page.split_once("<details>").unwrap();
+    for condition in ["traffic1.from=clients1", "traffic1.from=clients2"] {
+        assert!(open_part.contains(&format!("{condition}</th>")), "{condition}");
         assert_mentions(&screen, &[condition]);
     }
 }

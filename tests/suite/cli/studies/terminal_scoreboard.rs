@@ -8,7 +8,6 @@ use serde_json::Value as Json;
 use super::oracle::generate_site;
 use super::{assert_mentions, best};
 use crate::cli::TestDir;
-use crate::support::rows_without_outages;
 use crate::support::seeds::first_seed;
 use crate::support::size::quick_or_full;
 
@@ -23,7 +22,7 @@ fn missed_targets(place: &Json) -> Vec<&Json> {
 
 #[test]
 fn eight_policies_fit_one_screen_in_the_order_of_their_places() {
-    let row_pattern = Regex::new(r"(?m)^(\d\??|=|-) +([a-z-]+)  .*$").unwrap();
+    let row_pattern = Regex::new(r"(?m)^(\d\??|=| +\() *([a-z-]+)\)?  +[\d✗].*$").unwrap();
     // So few runs get a warning about their random faults, above the answer.
     let rare_faults = Regex::new(r"(?s)\Awarning: .*?year\.\n").unwrap();
     let first = first_seed(0);
@@ -34,25 +33,18 @@ fn eight_policies_fit_one_screen_in_the_order_of_their_places() {
         let screen = rare_faults.replace(&dir.on_terminal(&command), "").into_owned();
         let study = dir.faxsim(&format!("{command} --json")).json();
         let places = study["rankings"][0]["places"].as_array().unwrap();
-        assert!(rows_without_outages(&screen) <= 24, "{screen}");
+        assert!(screen.lines().count() <= 24, "{screen}");
         assert!(screen.lines().all(|line| line.chars().count() <= 80), "{screen}");
 
         let board: Vec<_> = row_pattern.captures_iter(&screen).collect();
         assert_eq!((places.len(), board.len()), (7, 8), "{screen}");
         assert_eq!(&board[7][2], "ideal-pool");
-        // Of the missed targets, only the first is sure to have a column.
-        let first_missed = places.iter().flat_map(missed_targets).next();
         for (index, (place, row)) in places.iter().zip(&board).enumerate() {
             assert_eq!(&row[2], policy_name(place), "{screen}");
             let is_level = index > 0 && place["reason"].is_null();
             let is_unsure = !place["reason"].is_null() && place["sure"] == false;
             assert_eq!([&row[1] == "=", row[1].ends_with('?')], [is_level, is_unsure], "{screen}");
-            let missed = missed_targets(place);
-            if row[0].contains('✗') {
-                assert!(!missed.is_empty(), "{screen}");
-            } else {
-                assert!(first_missed.is_none_or(|metric| !missed.contains(&metric)), "{screen}");
-            }
+            assert_eq!(row[0].contains('✗'), !missed_targets(place).is_empty(), "{screen}");
         }
         if let [winner] = best(&study, "policy")[..] {
             assert_mentions(screen.lines().next().unwrap(), &[winner]);

@@ -8,7 +8,6 @@ use maud::html;
 use crate::record::window::Window;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
-use crate::report::file_names::TIMELINE_FILE;
 use crate::report::format;
 use crate::sizing::results::failover::{FailoverFindings, FailureFinding};
 
@@ -78,13 +77,12 @@ pub(super) fn charts(findings: &FailoverFindings) -> Vec<SvgChart> {
             (label_row(TOP + HEIGHT + 22, true, ticks.iter().map(|(at, label)| (position(*at), label.as_str()))))
         };
         SvgChart {
-            name: None,
             title: format!("Backlog without {}", failure.name()),
             alt_text: format!("Without {}, the backlog peaks at {peak} faxes", failure.name()),
             legend: legend(),
             height: TOP + HEIGHT + 26,
             body,
-            data_file: TIMELINE_FILE,
+            values: Vec::new(),
         }
     });
     charts.collect()

@@ -4,15 +4,16 @@ use maud::{Html, html};
 
 use super::{STYLE, table};
 use crate::report::diagram::Diagram;
-use crate::report::figure::{Figure, Size};
+use crate::report::figure::Size;
 use crate::report::file_names::SUMMARY_JSON_FILE;
+use crate::report::model::{Chart, Width};
 use crate::report::origin::Command;
-use crate::report::page::charts::{Width, render_responsive};
+use crate::report::page::charts::responsive;
 use crate::report::page::{
-    PNG_EXPORT_SCRIPT, collapsible, page_header, prose, provenance, render_page_with_head,
+    PNG_EXPORT_SCRIPT, collapsible, page_header, prose, provenance, render, render_page_with_head,
     render_warning, site_figures, warnings_link,
 };
-use crate::sizing::report::figure::failover::FailoverCharts;
+use crate::sizing::report::figure::failover::{FailoverCharts, MAX_OUTCOMES};
 use crate::sizing::results::failover_comparison::FailoverComparison;
 
 /// The failures that fit the first screen of a desktop.
@@ -23,14 +24,28 @@ const PHONE_COLUMNS: usize = 4;
 
 pub(crate) struct ComparisonView<'a> {
     pub(crate) comparison: &'a FailoverComparison<'a>,
-    /// The charts that are written as files.
-    pub(crate) figures: Vec<Figure>,
+    /// That of the harmed faxes, and that of the backlogs.
+    pub(crate) charts: Vec<Chart>,
 }
 
 impl<'a> ComparisonView<'a> {
     /// `size` is that of the files. The page draws its own charts.
     pub(crate) fn new(comparison: &'a FailoverComparison<'a>, size: Size) -> Self {
-        Self { comparison, figures: FailoverCharts { comparison, size }.figures() }
+        let outcomes = |size: Size| {
+            let limit = if size.is_narrow() {
+                (MAX_PHONE_ROWS / comparison.alternatives.len().div_ceil(PHONE_COLUMNS)).max(1)
+            } else {
+                MAX_ROWS
+            };
+            Some(FailoverCharts { comparison, size }.outcomes(limit))
+        };
+        let backlogs = |size| Some(FailoverCharts { comparison, size }.backlogs());
+        let files = FailoverCharts { comparison, size };
+        let charts = [
+            responsive(files.outcomes(MAX_OUTCOMES), &outcomes, Width::Full),
+            responsive(files.backlogs(), &backlogs, Width::Full),
+        ];
+        Self { comparison, charts: charts.into_iter().flatten().collect() }
     }
 
     /// Renders the headline, the charts and the warnings, and then the folded table and the `further` folds.
@@ -42,28 +57,19 @@ impl<'a> ComparisonView<'a> {
             span { "outages of " (findings.outages[0].length()) }
             (warnings_link(findings.caveats.len()))
         };
-        let outcomes = |size: Size| {
-            let limit = if size.is_narrow() {
-                (MAX_PHONE_ROWS / comparison.alternatives.len().div_ceil(PHONE_COLUMNS)).max(1)
-            } else {
-                MAX_ROWS
-            };
-            Some(FailoverCharts { comparison, size }.outcomes(limit))
-        };
-        let backlogs = |size| Some(FailoverCharts { comparison, size }.backlogs());
         let figures = html! { div #alternatives {
             p.pale { "Unless a row says otherwise, the change is against " (comparison.alternatives[0].name) "." }
             (table(&comparison.table(usize::MAX), &|_, name| html! { (name) }))
         } };
         html! {
             (page_header(&context, &comparison.headline(), &comparison.lead().join(" "), &[]))
-            div.overview {
-                (render_responsive(&outcomes, Width::Full, &self.figures))
+            div.blocks {
+                (render::chart(&self.charts[0]))
                 div.full-width #warnings {
                     p.pale { (prose(&comparison.chart_notes().join(" "))) }
                     @for caveat in &findings.caveats { (render_warning(caveat)) }
                 }
-                (render_responsive(&backlogs, Width::Full, &self.figures))
+                (render::chart(&self.charts[1]))
             }
             section { (collapsible("Each failure", "with all figures and verdicts", &figures)) (further) }
         }
@@ -75,7 +81,7 @@ impl<'a> ComparisonView<'a> {
         let mut data_files = vec![SUMMARY_JSON_FILE];
         data_files.extend(sites.last().map(|(name, _)| name.as_str()));
         let differences = html! {
-            @for changes in self.comparison.file_changes { (changes.to_html()) }
+            @for changes in self.comparison.file_changes { (render::table(&changes.to_table())) }
             (site_figures(sites))
         };
         let further = html! {

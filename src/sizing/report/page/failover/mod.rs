@@ -18,8 +18,8 @@ use crate::report::file_names::{
 };
 use crate::report::origin::Command;
 use crate::report::page::{
-    FILE, PNG_EXPORT_SCRIPT, collapsible, page_header, prose, provenance, render_page_with_head,
-    render_warning,
+    FILE, PNG_EXPORT_SCRIPT, collapsible, page_header, prose, provenance, render,
+    render_page_with_head, render_warning,
 };
 use crate::scenario::Scenario;
 use crate::sizing::report::failover as text;
@@ -98,7 +98,7 @@ pub(crate) fn files(
     };
     let accounts = html! {
         @for account in text::accounts::of_chosen_parts(findings, policies.map(|view| view.comparison)) {
-            section.account { (account.to_html()) }
+            section { (render::table(&account.to_full_table())) }
         }
     };
     let under = format!("under {}", main.policy);
@@ -198,7 +198,8 @@ fn failure_card(rank: usize, failure: &FailureFinding, chart: &SvgChart, file: &
             @if failure.impact.uncleared_runs() > 0 { " The backlog is not cleared by the end." }
             @if !identical.is_empty() { " Stands for " (text::list(identical, text::MAX_LISTED)) " too." }
         }
-        (chart.to_html())
+        (svg::inline_svg(&chart.to_svg()))
+        (svg::download_links(None, TIMELINE_FILE))
         pre { (text::replay_command(file, &text::set_options(&failure.replay))) }
     } }
 }

@@ -84,23 +84,17 @@ fn the_only_server_is_a_single_point_of_failure() {
 
 #[test]
 #[ignore = "simulates whole searches"]
-fn target_that_ignores_an_outage_is_met_with_a_warning() {
+fn blocking_target_counts_the_calls_that_a_dead_server_does_not_answer() {
     let dir = fixture_dir("one-server");
     let target = ["--target", "calls.busy < 2 %", "--replications", quick_or_full("15", "30")];
     let outage = &plan_situations(&dir, &["server down for 1 h"], &target)[1];
-    // A blind spot is a metric that the outage ruins although the targets are met.
     assert_eq!(
-        (&outage["verdict"], &outage["blind_spots"][0]["mean"]),
-        (&json!("met"), &json!(0.0))
+        (&outage["verdict"], &outage["targets"][0]["mean"]),
+        (&json!("missed"), &json!(1.0))
     );
     let search_options =
         [&target[..], &["--choose", "fax.lines=11..12", "--also=server down for 1 h"]].concat();
-    let evaluated = run_plan(&dir, &["server down for 1 h"], &target).expect_success();
-    let searched = run_plan(&dir, &[], &search_options).expect_success();
-    for text in [&evaluated, &searched] {
-        let warning = text.lines().take(3).find(|line| line.starts_with("Warning")).expect(text);
-        assert_contains_all(warning, &["do not count unanswered calls", "100 % of incoming calls"]);
-    }
+    assert_eq!(run_plan(&dir, &[], &search_options).code, 1);
     assert!(!run_plan(&dir, &[], &target).expect_success().contains("Warning"));
 }
 
@@ -330,7 +324,7 @@ fn a_study_names_its_worst_variation() {
     let dir = fixture_dir("worst-failure").with_details();
     let study = "compare office.toml --policy conventional --vary outage.part=big,small,sip,lan --metric rejected --replications 5";
     let text = dir.faxsim(&format!("{study} --report out")).expect_success();
-    assert_contains_all(text.lines().nth(1).unwrap(), &["outage.part=sip"]);
+    assert_contains_all(text.lines().next().unwrap(), &["outage.part=sip"]);
     let json = dir.faxsim(&format!("{study} --json")).json();
     assert_eq!(json["findings"]["worst_variation"], "outage.part=sip");
     assert_eq!(json["found"], dir.faxsim(&format!("{study} --format json")).json()["found"]);
@@ -338,7 +332,7 @@ fn a_study_names_its_worst_variation() {
     for part in ["big", "small", "sip", "lan"] {
         assert_contains_all(
             &page,
-            &[&format!("outage.part={part}</b>"), &format!("outage.part={part}\n</text>")],
+            &[&format!("outage.part={part}</th>"), &format!("outage.part={part}\n</text>")],
         );
     }
 }
@@ -353,7 +347,7 @@ fn plots_have_units_and_legends() {
     );
     let metrics = ["--metric", "outgoing.delivery_time.p95,outgoing.within(5 min)"];
     let text = dir.run(study.split(' ').chain(metrics)).expect_success();
-    assert_contains_all(text.lines().next().unwrap(), &["shared-queue"]);
+    assert_contains_all(text.split("\n\n").next().unwrap(), &["shared-queue"]);
     let read = |name: &str| fs::read_to_string(dir.path("out").join(name)).unwrap();
     let delivery_time_plot = read("charts/outgoing.delivery_time.p95.svg");
     assert_contains_all(

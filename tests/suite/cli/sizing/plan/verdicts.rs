@@ -203,7 +203,8 @@ fn text_page_and_json_warn_of_a_fault_that_never_happens() {
             let found = json(&dir, command, options);
             let warning = found["warnings"][0].as_str().unwrap_or_else(|| panic!("{found:#}"));
             let output = run(&dir, command, &format!("{options};--report=page{index}"));
-            assert!((output.stdout + &output.stderr).contains(warning), "{command}: {warning}");
+            let printed = output.stdout.replace('\n', " ") + &output.stderr;
+            assert!(printed.contains(warning), "{command}: {warning}");
             let page = fs::read_to_string(dir.path(&format!("page{index}/index.html"))).unwrap();
             assert!(page.contains(warning.split('`').next().unwrap()), "{command}: {warning}");
         }

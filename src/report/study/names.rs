@@ -1,0 +1,120 @@
+//! Names the alternatives, conditions and curves of a study.
+
+use crate::base::words::join_with_and;
+use crate::record::alternatives::{Alternative, Dimension, Group};
+use crate::record::ranking::RankedStudy;
+use crate::record::study::FILE_PREFIX;
+use crate::record::sweep_ranges::{Curve, Panel, SweepRanges};
+use crate::report::metric_labels::DisplayUnit;
+
+impl RankedStudy<'_> {
+    pub(in crate::report) fn policy_name(&self, member: Alternative) -> String {
+        self.table.plan.policy(member.variation, member.policy).to_owned()
+    }
+
+    pub(crate) fn variation_name(&self, variation: usize) -> &str {
+        without_file_key(&self.table.plan.variations[variation].name)
+    }
+
+    /// Names what distinguishes `member` from the rest of its `group`.
+    pub(in crate::report) fn name(&self, group: &Group, member: Alternative) -> String {
+        match group.dimension {
+            Dimension::Policy => self.policy_name(member),
+            Dimension::Variation => {
+                without_file_key(&self.grouping.names[member.variation]).to_owned()
+            }
+        }
+    }
+
+    /// Like [`Self::name`], with a reference in parentheses.
+    pub(super) fn heading(&self, group: &Group, member: Alternative) -> String {
+        let name = self.name(group, member);
+        if group.is_reference(member, self.table.plan) { format!("({name})") } else { name }
+    }
+
+    /// Returns a phrase such as "under patent" or "with lines=4".
+    pub(super) fn under(&self, group: &Group, member: Alternative) -> String {
+        let preposition = if group.dimension == Dimension::Policy { "under" } else { "with" };
+        format!("{preposition} {}", self.name(group, member))
+    }
+
+    /// Names what distinguishes `group` from the other groups, such as " with load=2".
+    pub(in crate::report) fn condition(&self, group: &Group) -> String {
+        let plan = self.table.plan;
+        let variation = group.baseline.variation;
+        let (setting, has_policy) = match group.dimension {
+            Dimension::Policy => {
+                ((plan.variations.len() > 1).then(|| self.variation_name(variation)), false)
+            }
+            Dimension::Variation => {
+                let setting = self.grouping.settings[variation].as_str();
+                ((!setting.is_empty()).then_some(setting), plan.policies.len() > 1)
+            }
+        };
+        let policy = has_policy.then(|| format!(" under {}", self.policy_name(group.baseline)));
+        setting.map(|setting| format!(" with {setting}")).into_iter().chain(policy).collect()
+    }
+
+    /// Chooses the unit of an axis, which suits the magnitude of the metric's means.
+    pub(in crate::report) fn display_unit(&self, metric: usize) -> DisplayUnit {
+        DisplayUnit::for_metric(
+            &self.table.plan.metrics[metric],
+            &self.table.for_metric(metric).collect::<Vec<_>>(),
+        )
+    }
+
+    /// Returns the singular and the plural for the alternatives of `dimension`.
+    pub(super) fn nouns(&self, dimension: Dimension) -> [&'static str; 2] {
+        match dimension {
+            Dimension::Policy => ["policy", "policies"],
+            Dimension::Variation if self.table.plan.compares_files() => ["file", "files"],
+            Dimension::Variation => ["variation", "variations"],
+        }
+    }
+
+    /// Returns a few words on what the policy of `member` does, or nothing unless `group` compares policies.
+    pub(super) fn policy_summary(&self, group: &Group, member: Alternative) -> &'static str {
+        if group.dimension != Dimension::Policy {
+            return "";
+        }
+        let policy = self.table.plan.policy(member.variation, member.policy);
+        self.context.policy_summaries.get(policy).copied().unwrap_or_default()
+    }
+
+    pub(in crate::report) fn curve_name(&self, ranges: &SweepRanges<'_>, curve: &Curve) -> String {
+        if ranges.dimension == Dimension::Policy {
+            return self.policy_name(curve.sample);
+        }
+        match &ranges.sweep.other_settings[curve.sample.variation][..] {
+            [setting] if setting.is_clear_without_key() => setting.value.clone(),
+            _ => without_file_key(&ranges.sweep.remainders[curve.sample.variation]).to_owned(),
+        }
+    }
+
+    /// Returns what sets `panel` apart from the others. It is empty if there are none.
+    pub(in crate::report) fn panel_title(&self, ranges: &SweepRanges<'_>, panel: &Panel) -> String {
+        let sample = panel.curves[0].sample;
+        match ranges.dimension {
+            Dimension::Policy => {
+                without_file_key(&ranges.sweep.remainders[sample.variation]).to_owned()
+            }
+            Dimension::Variation if ranges.panels.len() > 1 => self.policy_name(sample),
+            Dimension::Variation => String::new(),
+        }
+    }
+}
+
+/// Joins the `names` of alternatives, or counts them if they are too long for a verdict.
+pub(crate) fn name_or_count(names: &[String]) -> String {
+    const MAX_LENGTH: usize = 45;
+    let joined = join_with_and(names);
+    if names.len() > 1 && joined.len() > MAX_LENGTH {
+        format!("{} alternatives", names.len())
+    } else {
+        joined
+    }
+}
+
+fn without_file_key(name: &str) -> &str {
+    name.strip_prefix(FILE_PREFIX).unwrap_or(name)
+}
