@@ -376,17 +376,6 @@ pub(crate) fn sanitise_for_terminal(text: &str) -> String {
     clean
 }
 
-/// Formats a mean number of faxes, with one decimal if it is small.
-pub(crate) fn number(value: f64) -> String {
-    match value.abs() {
-        0.0 => "0".to_owned(),
-        ..0.005 => "0.00".to_owned(),
-        ..0.05 => format!("{value:.2}"),
-        ..9.95 => format!("{value:.1}"),
-        _ => format!("{value:.0}"),
-    }
-}
-
 /// Formats `span` in the largest unit that divides it, such as "2 hours" or "90 minutes".
 pub(crate) fn spell_out_span(span: Span) -> String {
     let seconds = span.as_nanos() / 1_000_000_000;

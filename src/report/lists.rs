@@ -1,62 +1,72 @@
 //! Renders reference lists for the console: metrics, scenario keys, call durations, policy facts
 //! (the variables of policy expressions) and mutants.
-//!
-//! In the calls of `render_table`, the second argument says which columns are numeric. The last one
-//! is the line width and the indices of the columns that may wrap.
 
 use super::format;
-use super::text_table::render_table;
+use super::model::{INDENT, Table};
 use crate::record::metrics::Metric;
 use crate::scenario::CallEstimates;
 
-/// Renders the name, unit and definition of each metric. Definitions are wrapped to fit a line of
-/// `width` characters.
+/// A longer name of a metric has a line of its own.
+const MAX_NAME_WIDTH: usize = 32;
+
+/// Starts a table whose first `word_columns` after the names hold words.
+fn start<'h>(headings: impl IntoIterator<Item = &'h str>, word_columns: usize) -> Table {
+    Table { text_columns: (1..=word_columns).collect(), ..Table::new(headings) }
+}
+
+/// Renders the name, unit and definition of each metric, for lines of `width` characters.
 pub(crate) fn metrics(metrics: impl Iterator<Item = Metric>, width: u16) -> String {
-    let rows = metrics.map(|metric| {
-        [metric.name, metric.unit_name(), metric.definition].map(str::to_owned).to_vec()
-    });
-    render_table(["Metric", "unit", "definition"], |_| false, rows, Some((width, &[2][..])))
+    let mut table = start(["Metric", "unit", "definition"], 2);
+    for metric in metrics {
+        let mut name = metric.name;
+        if name.len() > MAX_NAME_WIDTH {
+            table.push_title(std::mem::take(&mut name));
+        }
+        table.push([name, metric.unit_name(), metric.definition]);
+    }
+    table.render_list(width.into())
 }
 
 /// Renders scenario keys, grouped under the headers of their TOML tables. Each key is
-/// `[table, name, default, meaning]`. Defaults and meanings are wrapped to fit a line of `width`
-/// characters.
+/// `[table, name, default, meaning]`.
 pub(crate) fn keys(keys: &[[String; 4]], width: u16) -> String {
-    let rows = keys.chunk_by(|a, b| a[0] == b[0]).flat_map(|table_keys| {
-        let table = &table_keys[0][0];
-        let header = (!table.is_empty()).then(|| vec![table.clone(), String::new(), String::new()]);
-        let row = |[_, name, default, meaning]: &[String; 4]| {
-            vec![format!("  {name}"), default.clone(), meaning.clone()]
-        };
-        header.into_iter().chain(table_keys.iter().map(row))
-    });
-    render_table(["Key", "default", "meaning"], |_| false, rows, Some((width, &[1, 2][..])))
+    let mut table = start(["Key", "default", "meaning"], 2);
+    for table_keys in keys.chunk_by(|a, b| a[0] == b[0]) {
+        if !table_keys[0][0].is_empty() {
+            table.push_title(&table_keys[0][0]);
+        }
+        for [_, name, default, meaning] in table_keys {
+            table.push([format!("{INDENT}{name}"), default.clone(), meaning.clone()]);
+        }
+    }
+    table.render_list(width.into())
 }
 
 /// Renders the estimated duration of a call that sends the pages of an image file. There is a row
 /// for each resolution and encoding, and a column for each modem mode.
 pub(crate) fn call_durations(calls: &CallEstimates) -> String {
-    let rows = calls.rows.iter().map(|(resolution_and_encoding, bytes, times)| {
-        let times = times.map(|time| format::precise_span(time.as_secs_f64()));
-        let resolution_and_encoding = resolution_and_encoding.map(str::to_owned);
-        resolution_and_encoding.into_iter().chain([bytes.get().to_string()]).chain(times).collect()
-    });
     let modems = calls.modems.iter().map(String::as_str);
-    let headings = ["Resolution", "encoding", "bytes"].into_iter().chain(modems);
-    render_table(headings, |column| column >= 2, rows, None)
+    let mut table = start(["Resolution", "encoding", "bytes"].into_iter().chain(modems), 1);
+    for (resolution_and_encoding, bytes, times) in &calls.rows {
+        let times = times.map(|time| format::precise_span(time.as_secs_f64()));
+        let names = resolution_and_encoding.map(str::to_owned);
+        table.push(names.into_iter().chain([bytes.get().to_string()]).chain(times));
+    }
+    table.render_list(usize::MAX)
 }
 
 /// Renders the facts that policy expressions can refer to. Each row is `[name, unit, meaning]`.
 pub(crate) fn facts(rows: impl Iterator<Item = [&'static str; 3]>, width: u16) -> String {
-    let rows = rows.map(|row| row.map(str::to_owned).to_vec());
-    render_table(["Fact", "unit", "meaning"], |_| false, rows, Some((width, &[2][..])))
+    let table = start(["Fact", "unit", "meaning"], 2).with_rows(rows);
+    table.render_list(width.into())
 }
 
-/// Renders the results of mutation testing. The bug and the invariant are wrapped to fit a line of `width`
-/// characters.
+/// Renders the results of mutation testing.
 pub(crate) fn mutants(rows: impl IntoIterator<Item = Vec<String>>, width: u16) -> String {
-    let headings = ["Mutant", "bug", "violated invariant", "steps", "states", "runs", "time"];
-    render_table(headings, |column| column >= 3, rows, Some((width, &[1, 2][..])))
+    let table =
+        start(["Mutant", "bug", "violated invariant", "steps", "states", "runs", "time"], 2)
+            .with_rows(rows);
+    table.render_list(width.into())
 }
 
 #[cfg(test)]
@@ -91,6 +101,6 @@ mod tests {
         let lines: Vec<_> = text.lines().collect();
         let bold: Vec<_> = lines.iter().filter(|line| line.contains('\x1b')).collect();
         assert_eq!(bold, [&lines[0]]);
-        assert!(lines[0].starts_with("\x1b[1mMetric "), "{}", lines[0]);
+        assert!(lines[0].starts_with("\x1b[1mMetric"), "{}", lines[0]);
     }
 }

@@ -35,7 +35,6 @@ pub(crate) mod story;
 pub(crate) mod study;
 pub(crate) mod study_csv;
 mod takeovers;
-pub(crate) mod text_table;
 pub(crate) mod xferfaxlog;
 
 /// Returns a server's results for tests. Its name contains a comma, which CSV must quote.

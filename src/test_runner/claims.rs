@@ -2,6 +2,7 @@
 
 use super::cases::{CheckSpec, TestSuite};
 use super::culprit::FailedRun;
+use super::evaluate::Evidence;
 use super::evaluate::{CaseResult, replay_command};
 use super::fax_account::FaxAccount;
 use super::runs::{RunOutput, RunOutputs, seeds};
@@ -223,12 +224,12 @@ impl ClaimCheck<'_> {
         let worst = evaluation.worst.filter(|_| self.sampling != Sampling::OneRun);
         let worst_seed = worst.map(|(seed, _)| seed);
         let mut report = self.report(&summary, evaluation.verdict, worst, runs);
-        let mut culprit = None;
+        let mut evidence = None;
         if let (CheckVerdict::Failed, Some((_, value))) = (evaluation.verdict, evaluation.worst) {
             let failed_run = FailedRun { host, suite, variant: spec.variant, seed: worst_seed };
             if let Some(job) = failed_run.find_culprit(claim, value)? {
                 report += &failed_run.format_story(job)?;
-                culprit = Some((spec.variant, worst_seed, job));
+                evidence = Some(Evidence::Fax { variant: spec.variant, seed: worst_seed, job });
             }
         }
         // The allowance is how far the exact value may lie outside the confidence interval.
@@ -239,7 +240,7 @@ impl ClaimCheck<'_> {
         });
         let result = CaseResult {
             agreement: evaluation.agreement.zip(exact),
-            culprit,
+            evidence,
             ..CaseResult::new(evaluation.verdict, summary, report)
         };
         // A claim about the faults that never happen expects them.

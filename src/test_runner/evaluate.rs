@@ -23,18 +23,21 @@ pub(super) struct CaseResult {
     /// For a comparison with an exact value from theory: how well the mean agrees, and the numbers
     /// compared.
     pub(super) agreement: Option<(Agreement, ExactComparison)>,
-    /// The fax that explains the failure, if a single fax does.
-    pub(super) culprit: Option<CulpritFax>,
+    pub(super) evidence: Option<Evidence>,
 }
 
-/// Identifies the fax that explains a failure: the index of the scenario variant (`None` for the
-/// unmodified scenario), the seed (`None` for the scenario's own) and the job.
-pub(crate) type CulpritFax = (Option<usize>, Option<u64>, JobId);
+/// What a report can draw to explain a failure.
+pub(crate) enum Evidence {
+    /// One fax of a run. The variant is `None` for the unmodified scenario, and the seed for its own.
+    Fax { variant: Option<usize>, seed: Option<u64>, job: JobId },
+    /// The sequence chart of a counterexample, as SVG.
+    Chart(String),
+}
 
 impl CaseResult {
-    /// Creates a result without an exact-value comparison or a culprit.
+    /// Creates a result without an exact-value comparison or evidence.
     pub(super) const fn new(verdict: CheckVerdict, summary: String, report: String) -> Self {
-        Self { verdict, summary, report, agreement: None, culprit: None }
+        Self { verdict, summary, report, agreement: None, evidence: None }
     }
 
     pub(super) fn passed(summary: impl Into<String>) -> Self {
@@ -226,8 +229,8 @@ fn check_messages<'r>(
         report += &FailedRun { host, suite, variant: spec.variant, seed: failing_seed }
             .format_story(job)?;
     }
-    let culprit = job.map(|job| (spec.variant, failing_seed, job));
-    Ok(CaseResult { culprit, ..CaseResult::new(verdict, summary, report) })
+    let evidence = job.map(|job| Evidence::Fax { variant: spec.variant, seed: failing_seed, job });
+    Ok(CaseResult { evidence, ..CaseResult::new(verdict, summary, report) })
 }
 
 /// Returns the command that repeats a run.

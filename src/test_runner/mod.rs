@@ -35,7 +35,7 @@ use crate::simulation::{Progress, RunStopped};
 use crate::trace::{RunDriver, RunError, TraceError};
 pub(crate) use cases::{TestSuite, filter_checks};
 pub(crate) use charts::failure_charts;
-pub(crate) use evaluate::CulpritFax;
+pub(crate) use evaluate::Evidence;
 pub(crate) use find::{
     GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile, find_scenarios,
     unchecked_logs,

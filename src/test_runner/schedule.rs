@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use super::cases::{TestCase, TestSuite};
-use super::evaluate::{CaseResult, CulpritFax, Evaluator};
+use super::evaluate::{CaseResult, Evaluator, Evidence};
 use super::runs::{RunOutput, RunOutputs, RunPlan};
 use super::{Host, RunConsumer, TestError};
 use crate::record::verdict::{CheckRecord, CheckVerdict};
@@ -16,7 +16,7 @@ pub(crate) fn run_checks(
     host: &dyn Host,
     suites: &[TestSuite],
     bless: bool,
-) -> Result<Vec<Option<CulpritFax>>, TestError> {
+) -> Result<Vec<Option<Evidence>>, TestError> {
     let plan = RunPlan::new(suites);
     let mut pending = VecDeque::new();
     for (index, suite) in suites.iter().enumerate() {
@@ -29,7 +29,7 @@ pub(crate) fn run_checks(
         outputs: RunOutputs::default(),
         evaluator: Evaluator::new(host, bless),
         pending,
-        culprits: Vec::new(),
+        evidence: Vec::new(),
         exact_comparisons: 0,
         held_back: Vec::new(),
     };
@@ -40,7 +40,7 @@ pub(crate) fn run_checks(
         &mut schedule,
     )?;
     schedule.report_held_back();
-    Ok(schedule.culprits)
+    Ok(schedule.evidence)
 }
 
 /// A result that waits for the end, because it or an earlier one is a miss.
@@ -60,14 +60,14 @@ struct Schedule<'a> {
     /// The checks to come, each with the index of its suite.
     pending: VecDeque<(usize, &'a TestCase)>,
     /// One for each check so far.
-    culprits: Vec<Option<CulpritFax>>,
+    evidence: Vec<Option<Evidence>>,
     exact_comparisons: usize,
     held_back: Vec<HeldResult>,
 }
 
 impl Schedule<'_> {
     fn has_runs_of_next_check(&self) -> bool {
-        let needed = self.plan.needed_counts.get(self.culprits.len());
+        let needed = self.plan.needed_counts.get(self.evidence.len());
         needed.is_some_and(|&count| count <= self.outputs.complete_count)
     }
 
@@ -75,7 +75,7 @@ impl Schedule<'_> {
         let suite = &self.suites[suite_index];
         let run_time = self.outputs.take_wall_time(suite_index, &case.kind);
         let start = Instant::now();
-        let CaseResult { verdict, summary, report, agreement, culprit } =
+        let CaseResult { verdict, summary, report, agreement, evidence } =
             self.evaluator.evaluate(suite, suite_index, &case.kind, &mut self.outputs)?;
         let (agreement, exact) = agreement.unzip();
         let check = CheckRecord {
@@ -89,7 +89,7 @@ impl Schedule<'_> {
         };
         let duration = run_time + start.elapsed();
         let is_miss = agreement == Some(Agreement::Missed);
-        self.culprits.push(culprit);
+        self.evidence.push(evidence);
         self.exact_comparisons += usize::from(agreement.is_some());
         if is_miss || !self.held_back.is_empty() {
             self.held_back.push(HeldResult { check, duration, is_miss });

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::cases::TestSuite;
-use super::evaluate::{CaseResult, run_arguments};
+use super::evaluate::{CaseResult, Evidence, run_arguments};
 use super::{Host, TestError};
 use crate::base::units::Time;
 use crate::node::systems::Policy;
@@ -97,7 +97,9 @@ pub(super) fn in_search(
     let events = search_events(&trace.setting, &report.story);
     let hints = report.told[1..].iter().map(|hint| format!("note      {hint}"));
     let details = hints.chain([legend]).collect();
-    Ok(failure(&trace.violation, details, events, save(host, &report, &trace.setting.policy)))
+    let result =
+        failure(&trace.violation, details, events, save(host, &report, &trace.setting.policy));
+    Ok(CaseResult { evidence: report.chart.map(Evidence::Chart), ..result })
 }
 
 pub(super) fn in_fuzzed_run(
@@ -113,7 +115,9 @@ pub(super) fn in_fuzzed_run(
     let details = notes.chain(report.actions.iter().map(|action| format!("  {action}"))).collect();
     let closing = save(host, &report, &network.0.scenario.configured_policy());
     let violation = Violation { invariant: report.invariant, what: report.what };
-    Ok(failure(&violation, details, counterexample::shortened_events(&report.story), closing))
+    let result =
+        failure(&violation, details, counterexample::shortened_events(&report.story), closing);
+    Ok(CaseResult { evidence: report.chart.map(Evidence::Chart), ..result })
 }
 
 pub(super) fn in_saved_log(

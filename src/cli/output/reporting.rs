@@ -7,11 +7,11 @@ use clap::Args;
 
 use super::{folder, screen};
 use crate::analysis::study_store::staged_files::StagedFiles;
-use crate::base::user_files::layout::{SCENARIO_FILE, chart_file};
+use crate::base::user_files::layout::SCENARIO_FILE;
 use crate::cli::exit::Failure;
 use crate::cli::study::output::report_location;
 use crate::report::diagram::Diagram;
-use crate::report::figure::Figure;
+use crate::report::model::Chart;
 use crate::report::origin::{Command, Origin};
 use crate::report::page;
 use crate::scenario::LoadedScenario;
@@ -119,11 +119,11 @@ impl ReportWriter<'_> {
     /// the page from the command and the names of the other files.
     pub(in crate::cli) fn finish(
         mut self,
-        figures: &[Figure],
+        charts: &[Chart],
         render_html: impl FnOnce((&Command, &[&str])) -> String,
     ) -> Result<(), Failure> {
-        for figure in figures {
-            self.add_text(&chart_file(&figure.name), &figure.svg)?;
+        for (name, text) in charts.iter().flat_map(Chart::files) {
+            self.folder.write_bytes(&name, text.as_bytes())?;
         }
         let file_names: Vec<_> = self.files.iter().map(String::as_str).collect();
         let html = render_html((self.command, &file_names));

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use super::{Ending, SavedAnswer};
 use crate::migrate::folder::{ANSWERS, state_folder};
 use crate::report::file_names::{SUMMARY_JSON_FILE, TARGETS_FILE};
-use crate::report::text_table::render_table;
+use crate::report::model::Table;
 
 #[derive(Deserialize)]
 struct PrintedAnswer {
@@ -46,7 +46,7 @@ pub(super) fn read_plan(folder: &Path) -> Option<SavedAnswer> {
     let mut reader = csv::Reader::from_reader(table.as_bytes());
     let headings = reader.headers().ok()?.clone();
     let rows: Vec<Vec<String>> = reader.deserialize().collect::<Result<_, _>>().ok()?;
-    let text =
-        render_table(&headings, |_| false, rows, None) + "\n`--format json` has the sizes.\n";
+    let results = Table::new(&headings).with_rows(rows);
+    let text = results.render_list(usize::MAX) + "\n`--format json` has the sizes.\n";
     Some(SavedAnswer { text, json, csv: Some(table), ending: Ending::Found })
 }

@@ -13,7 +13,7 @@ use crate::migrate::words::upgrade_policy;
 use crate::record::sizing::TargetVerdict;
 use crate::report::file_names::SUMMARY_JSON_FILE;
 use crate::report::format;
-use crate::report::text_table::render_table;
+use crate::report::model::Table;
 
 const HEADINGS: [&str; 11] = [
     "failure",
@@ -236,5 +236,6 @@ impl Proposal {
 }
 
 fn harm_table(rows: Vec<Vec<String>>) -> String {
-    render_table(HEADINGS, |column| (1..HEADINGS.len() - 2).contains(&column), rows, None)
+    let table = Table::new(HEADINGS).with_rows(rows);
+    table.render_list(usize::MAX)
 }

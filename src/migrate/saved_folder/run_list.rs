@@ -12,7 +12,7 @@ use crate::base::words::format_count;
 use crate::migrate::folder::search_logs;
 use crate::record::study::{StudyMetric, Variation};
 use crate::report::csv::text_cell;
-use crate::report::text_table::render_table;
+use crate::report::model::Table;
 use crate::report::{format, json};
 
 /// The runs of one variation under one policy.
@@ -126,15 +126,15 @@ impl StoredVariation {
         for option in &self.options() {
             let _ = write!(text, " --set {}", format::shell_quote(option));
         }
-        let mut rows = Vec::new();
+        let heading = format!("mean of {}", format_count(self.runs.len(), "run"));
+        let mut table = Table::new(["metric", &heading]);
         // The backlog over time has hundreds of values.
         for metric in self.metrics.iter().filter(|metric| !metric.name.contains("backlog:")) {
             if let Some(mean) = self.mean(&metric.name) {
-                rows.push(vec![metric.name.clone(), format::value_with_unit(mean, metric.unit)]);
+                table.push([metric.name.clone(), format::value_with_unit(mean, metric.unit)]);
             }
         }
-        let heading = format!("mean of {}", format_count(self.runs.len(), "run"));
-        text + "\n" + &render_table(["metric", &heading], |column| column == 1, rows, None)
+        text + "\n" + &table.render_list(usize::MAX)
     }
 
     fn to_json(&self) -> Json {

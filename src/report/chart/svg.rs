@@ -17,7 +17,6 @@ use std::sync::LazyLock;
 use maud::{Html, ToHtml, html};
 
 use super::palette;
-use crate::base::user_files::layout::chart_file;
 use crate::report::format;
 use crate::report::model::PlottedValue;
 
@@ -167,15 +166,6 @@ pub(crate) fn inline_svg(document: &str) -> Html {
     let parts = document.split_once(HATCHING);
     let chart = parts.and_then(|(_, chart)| chart.trim_end().strip_suffix("</svg>"));
     Html::from_already_escaped(chart.unwrap_or(document).to_owned())
-}
-
-/// Renders links to a chart's data and, if it has a file of this `name`, to its SVG and PNG versions. The PNG
-/// link also points to the SVG file, which the page's script converts.
-pub(crate) fn download_links(name: Option<&str>, data_file: &str) -> Html {
-    html! { div.get {
-        a href=(data_file) { "data" }
-        @if let Some(file) = name.map(chart_file) { a href=(file) { "SVG" } a.png href=(file) { "PNG" } }
-    } }
 }
 
 /// Estimates an upper bound on the width of `label` at font size `size`.

@@ -33,8 +33,6 @@ pub(crate) struct Mark {
     pub(crate) shade: Option<(&'static str, f64)>,
     pub(crate) is_outlined: bool,
     pub(crate) tooltip: Option<String>,
-    /// The ID of the page's element that has the details.
-    pub(crate) anchor: Option<String>,
 }
 
 /// Returns the marks of a group, given its kind and the names of its members.

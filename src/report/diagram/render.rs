@@ -128,6 +128,6 @@ fn mark_row(mark: &Mark, area: Rectangle, dimensions: Dimensions) -> Html {
         text.e x=(area.right - dimensions.padding) y=(area.bottom - 6) { (mark.figure) }
     };
     html! {
-        @if let Some(anchor) = &mark.anchor { a href={ "#" (anchor) } { (content) } } @else { g { (content) } }
+        g { (content) }
     }
 }

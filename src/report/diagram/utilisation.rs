@@ -16,7 +16,7 @@ pub(in crate::report) fn draw(wiring: &Wiring, title: &str, record: &Record) -> 
 pub(in crate::report) fn values(record: &Record) -> Vec<PlottedValue> {
     let mut values = Vec::new();
     let mut add = |name: &str, resource, fraction| {
-        values.push(PlottedValue::new(name, resource, fraction, Unit::Fraction))
+        values.push(PlottedValue::new(name, resource, fraction, Unit::Fraction));
     };
     for server in &record.servers {
         add(&server.name, "lines", server.lines_busy_mean / f64::from(server.lines.max(1)));

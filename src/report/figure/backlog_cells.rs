@@ -9,7 +9,7 @@ use crate::report::chart::plotting::{
     fill_rectangle, fill_style, scaled, text_style,
 };
 use crate::report::chart::series::{BASELINE_STYLE, colour_of};
-use crate::report::format::number;
+use crate::report::model::Number;
 
 /// The mean number of waiting faxes in equal intervals. Times are in seconds.
 pub(crate) struct Backlog<'a> {
@@ -76,7 +76,7 @@ impl Cells for BacklogCells<'_> {
         fill_rectangle(area, panel, PALE, 0.07);
         draw_text(
             area,
-            &format!("up to {}", number(backlog.peak_in(self.period))),
+            &format!("up to {}", Number::count(backlog.peak_in(self.period))),
             (panel.right - scaled(3), panel.top + scaled(LINE_HEIGHT / 2)),
             &text_style(12, PALE, HPos::Right, VPos::Center),
         );

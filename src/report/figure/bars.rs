@@ -4,8 +4,9 @@
 use maud::html;
 
 use crate::base::words::pluralise;
-use crate::report::chart::svg::{FILE_WIDTH, css_percent, standalone_svg};
+use crate::report::chart::svg::{SvgChart, css_percent};
 use crate::report::format::abbreviate;
+use crate::report::model::{PlottedValue, Unit};
 
 /// One bar of the chart.
 #[derive(Clone, Copy, Debug)]
@@ -16,14 +17,14 @@ pub(crate) struct Bar<'a> {
     pub count: Option<u64>,
 }
 
-/// Draws `bars` as SVG. The unit names the things counted, in the singular and the plural. If a
+/// Draws `bars`. The unit names the things counted, in the singular and the plural. If a
 /// count is zero or unknown, the text `placeholder` is shown instead of the bar.
 pub(crate) fn draw_counts(
     title: &str,
     [singular, plural]: [&str; 2],
     placeholder: &str,
     bars: &[Bar<'_>],
-) -> String {
+) -> SvgChart {
     // The scale reaches at least 9, so that a small count does not fill the whole width.
     let max_count = bars.iter().filter_map(|bar| bar.count).max().unwrap_or(0).max(9) as f64;
     let bar_width = |count: u64| css_percent(libm::log1p(count as f64) / libm::log1p(max_count));
@@ -39,5 +40,17 @@ pub(crate) fn draw_counts(
             None => text.b.f.bad.e x="100%" y=(y + 12) { (placeholder) },
         }
     } };
-    standalone_svg(title, title, &[], [FILE_WIDTH, bars.len() as i32 * 30], false, &body)
+    let mut values = Vec::new();
+    for Bar { name, count } in bars {
+        values
+            .extend(count.map(|count| PlottedValue::new(name, plural, count as f64, Unit::Count)));
+    }
+    SvgChart {
+        title: title.to_owned(),
+        alt_text: title.to_owned(),
+        legend: Vec::new(),
+        height: bars.len() as i32 * 30,
+        body,
+        values,
+    }
 }

@@ -4,16 +4,17 @@
 use maud::html;
 
 use crate::base::ordering::StableSort as _;
-use crate::report::chart::svg::{FILE_WIDTH, css_percent, standalone_svg};
+use crate::report::chart::svg::{SvgChart, css_percent};
+use crate::report::model::PlottedValue;
 
 /// The distance from the centre line (the exact value) to the top and bottom edges, in pixels.
 const HALF_HEIGHT: f64 = 90.0;
 
-/// Draws `deviations` as SVG. Each is in half-widths of its confidence interval, so a deviation
+/// Draws `deviations`. Each is in half-widths of its confidence interval, so a deviation
 /// between -1 and 1 means that the interval contains the exact value.
-pub(crate) fn draw(title: &str, x_title: &str, deviations: &[f64]) -> String {
-    let mut sorted = deviations.to_vec();
-    sorted.stable_sort_by(f64::total_cmp);
+pub(crate) fn draw(title: &str, x_title: &str, mut deviations: Vec<PlottedValue>) -> SvgChart {
+    deviations.stable_sort_by(|first, second| first.value.total_cmp(&second.value));
+    let sorted: Vec<_> = deviations.iter().map(|deviation| deviation.value).collect();
     let y_limit = sorted.iter().fold(1.3, |limit: f64, it| limit.max(it.abs() * 1.08));
     // The y coordinate in pixels, rounded to one decimal.
     let to_y =
@@ -33,5 +34,12 @@ pub(crate) fn draw(title: &str, x_title: &str, deviations: &[f64]) -> String {
         }
         text.s.m x="50%" y=(HALF_HEIGHT * 2.0 + 14.0) { (x_title) }
     };
-    standalone_svg(title, title, &[], [FILE_WIDTH, HALF_HEIGHT as i32 * 2 + 18], false, &body)
+    SvgChart {
+        title: title.to_owned(),
+        alt_text: title.to_owned(),
+        legend: Vec::new(),
+        height: HALF_HEIGHT as i32 * 2 + 18,
+        body,
+        values: deviations,
+    }
 }

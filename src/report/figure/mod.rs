@@ -27,18 +27,3 @@ mod strips;
 pub(crate) mod study;
 
 pub(crate) use super::chart::size::Size;
-
-/// A rendered figure with its title, caption and data file.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Figure {
-    /// The file name, without the extension.
-    pub name: String,
-    /// The figure's heading.
-    pub title: String,
-    /// The caption, which explains how to read the figure.
-    pub reading: &'static str,
-    /// The SVG document.
-    pub svg: String,
-    /// The name of the file that holds the plotted data.
-    pub values: &'static str,
-}

@@ -7,7 +7,8 @@ use crate::base::user_files::layout::{chart_file, converted_chart_file};
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::csv::{rounded_cell, text_cell};
 use crate::report::diagram::Diagram;
-use crate::report::file_names::PART_SUFFIX;
+use crate::report::file_names::{PART_SUFFIX, SITE_CHART};
+use crate::report::sequence_svg;
 
 /// The part of a wide page that a chart takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -101,6 +102,33 @@ impl Chart {
             width,
             drawing: diagram.to_html(),
             documents: vec![diagram.svg.clone()],
+            values: Vec::new(),
+        }
+    }
+
+    /// Returns the diagrams of several files, each under its name. The last is the chart of the site.
+    pub(crate) fn of_sites(sites: &[(String, Diagram)]) -> Vec<Self> {
+        let mut charts = Vec::new();
+        for (number, (title, diagram)) in (1..).zip(sites) {
+            let name = if number == sites.len() {
+                SITE_CHART.to_owned()
+            } else {
+                format!("{SITE_CHART}{PART_SUFFIX}{}", number + 1)
+            };
+            charts.push(Self::of_diagram(&name, title, diagram, Width::Half));
+        }
+        charts
+    }
+
+    /// Returns the chart of the sequence diagram `document`.
+    pub(crate) fn of_sequence(name: &str, title: &str, document: String) -> Self {
+        Self {
+            name: name.to_owned(),
+            title: title.to_owned(),
+            caption: String::new(),
+            width: Width::Full,
+            drawing: sequence_svg::to_html(&document),
+            documents: vec![document],
             values: Vec::new(),
         }
     }

@@ -85,6 +85,7 @@ pub(crate) struct Section {
 pub(crate) enum Block {
     Paragraph(String),
     Table(Table),
+    /// A command, or other text whose layout matters.
     Command(String),
     Chart(Chart),
     /// A table that is folded under its caption, such as the events of one fax.

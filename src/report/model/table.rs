@@ -64,7 +64,7 @@ impl From<u64> for Cell {
 /// all empty, and a column without any text below its heading.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Table {
-    pub(in crate::report) rows: Vec<Vec<Cell>>,
+    pub(crate) rows: Vec<Vec<Cell>>,
     /// The number of columns at the right that a narrow screen may drop, the last one first.
     pub(crate) optional_columns: usize,
     /// The columns after the first that hold words, even if these have digits.
@@ -92,6 +92,16 @@ impl Table {
         let mut row: Vec<_> = cells.into_iter().map(Into::into).collect();
         row.resize(self.column_count(), Cell::default());
         self.rows.push(row);
+    }
+
+    pub(crate) fn with_rows<R: IntoIterator<Item: Into<Cell>>>(
+        mut self,
+        rows: impl IntoIterator<Item = R>,
+    ) -> Self {
+        for row in rows {
+            self.push(row);
+        }
+        self
     }
 
     pub(crate) fn push_fact(&mut self, label: &str, value: impl Into<Cell>) {

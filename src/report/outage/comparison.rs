@@ -35,13 +35,23 @@ impl OutageComparison<'_> {
         self.rows(&MAIN_FIGURES, Margins::Hidden)
     }
 
-    pub(crate) fn to_full_table(&self) -> Table {
+    /// Returns the table of the main figures.
+    pub(crate) fn to_table(&self) -> Table {
+        self.table_of(self.main_rows())
+    }
+
+    fn table_of(&self, rows: Vec<Vec<String>>) -> Table {
         let names = self.alternatives.iter().map(|(name, _)| name.as_str());
-        let mut table =
-            Table { caption: self.subject.clone(), ..Table::new([""].into_iter().chain(names)) };
-        for row in self.rows(&OutageFigure::ALL, Margins::Shown) {
+        let mut table = Table::new([self.subject.as_str()].into_iter().chain(names));
+        for row in rows {
             table.push(row);
         }
+        table
+    }
+
+    pub(crate) fn to_full_table(&self) -> Table {
+        let mut table = self.table_of(self.rows(&OutageFigure::ALL, Margins::Shown));
+        table.caption = std::mem::take(&mut table.rows[0][0].text);
         if self.shows(OutageFigure::Outages) {
             table
                 .notes

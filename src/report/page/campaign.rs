@@ -6,10 +6,11 @@ use std::io::Write;
 use maud::html;
 
 use super::violation::{self, ViolationReport};
-use super::{collapsible, page_header, provenance, render_figure, status_icon};
+use super::{collapsible, page_header, provenance, render, status_icon};
 use crate::base::words::{by_count, format_thousands, pluralise};
 use crate::report::diagram::Diagram;
-use crate::report::figure::{Figure, bars};
+use crate::report::figure::bars;
+use crate::report::model::{Chart, Width};
 use crate::report::origin::Command;
 
 /// The name of the CSV file with the coverage counts.
@@ -44,22 +45,15 @@ pub(crate) fn write_coverage_csv(campaign: &Campaign<'_>, out: impl Write) -> cs
     Ok(out.flush()?)
 }
 
-/// Returns a list with one figure, a bar chart of the coverage.
-pub(crate) fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
+/// Returns a list with one chart, that of the coverage.
+pub(crate) fn figures(campaign: &Campaign<'_>) -> Vec<Chart> {
     let bar = |&(name, runs): &(&'static str, u32)| bars::Bar { name, count: Some(runs.into()) };
-    vec![Figure {
-        name: "marks".to_owned(),
-        title: "Coverage".to_owned(),
-        reading: "Number of runs in which each kind of event occurred (logarithmic scale). Events that never occurred \
-            are untested.",
-        svg: bars::draw_counts(
-            "Runs that reached each coverage mark",
-            ["run", "runs"],
-            "never",
-            &campaign.marks.iter().map(bar).collect::<Vec<_>>(),
-        ),
-        values: COVERAGE_FILE,
-    }]
+    let bars: Vec<_> = campaign.marks.iter().map(bar).collect();
+    let drawing = bars::draw_counts("Coverage", ["run", "runs"], "never", &bars);
+    vec![Chart::of_svg("marks", drawing, Width::Full).with_caption(
+        "Number of runs in which each kind of event occurred (logarithmic scale). Events that never occurred \
+         are untested.",
+    )]
 }
 
 /// Renders the page, with the `diagram` of the site. `files` are the names of the files written
@@ -67,7 +61,7 @@ pub(crate) fn figures(campaign: &Campaign<'_>) -> Vec<Figure> {
 pub(crate) fn html_with_diagram(
     campaign: &Campaign<'_>,
     violations: &[ViolationReport],
-    figures: &[Figure],
+    figures: &[Chart],
     diagram: Option<&Diagram>,
     (command, files): (&Command, &[&str]),
 ) -> String {
@@ -118,7 +112,7 @@ pub(crate) fn html_with_diagram(
         @if let Some(diagram) = diagram { section { (super::site_figure(diagram, "Each run varies its settings.")) } }
         section {
             @for figure in figures {
-                @if violations.is_empty() { (render_figure(figure)) } @else { (collapsible(&figure.title, "runs per kind of event", &render_figure(figure))) }
+                @if violations.is_empty() { (render::chart(figure)) } @else { (collapsible(&figure.title, "runs per kind of event", &render::chart(figure))) }
             }
             (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {
                 @if *stopped { " Fuzzing stopped after " (runs) " " (run_or_runs(*runs)) "; use " code { "--runs " (runs) } " to stop at the same point." }

@@ -26,7 +26,6 @@ use maud::{DOCTYPE, Html, html};
 
 use super::chart::svg;
 use super::diagram::Diagram;
-use super::figure::Figure;
 use super::format::warning;
 use super::model::Block;
 use super::origin::Command;
@@ -154,11 +153,6 @@ pub(crate) fn site_figure(diagram: &Diagram, caption: &str) -> Html {
     } }
 }
 
-/// Renders the diagrams of several sites side by side, each under its name.
-pub(crate) fn site_figures(sites: &[(String, Diagram)]) -> Html {
-    html! { div.grid.sites { @for (name, diagram) in sites { figure { h2 { (name) } (diagram.to_html()) } } } }
-}
-
 /// Renders a check mark or a cross.
 pub(crate) fn status_icon(is_good: bool) -> Html {
     let (colour, symbol, label) =
@@ -177,18 +171,6 @@ pub(crate) fn collapsible(summary: &str, hint: &str, body: &Html) -> Html {
     html! { details { summary { (summary) " " span { (hint) } } div { (body) } } }
 }
 
-/// Renders `figure` with its heading, caption and download links.
-fn render_figure(figure: &Figure) -> Html {
-    html! {
-        figure id=(figure.name) {
-            h2 { (figure.title) }
-            p { (figure.reading) }
-            div.wide { (svg::inline_svg(&figure.svg)) }
-            (svg::download_links(Some(&figure.name), figure.values))
-        }
-    }
-}
-
 /// Renders a sequence chart with its `heading`, `caption` and links to `files`.
 fn sequence_chart(svg: &str, heading: &str, caption: &str, files: &[&str]) -> Html {
     let link_text = |file: &str| match file.rsplit('.').next() {
@@ -201,31 +183,10 @@ fn sequence_chart(svg: &str, heading: &str, caption: &str, files: &[&str]) -> Ht
         figure {
             h2 { (heading) }
             p { (caption) }
-            (svg::render_legend(&sequence_svg::legend(svg)))
-            label.enlarge.shrunk[sequence_svg::is_wider_than_page(svg)] { input type="checkbox"; " Enlarge" }
-            div.wide { (svg::inline_svg(svg)) }
+            (sequence_svg::to_html(svg))
             div.get {
                 @for file in files { a href=(file) { (link_text(file)) } }
                 @for file in files.iter().filter(|it| link_text(it) == "SVG") { a.png href=(file) { "PNG" } }
-            }
-        }
-    }
-}
-
-/// Renders a table with names in the first column and numbers in the others.
-pub(crate) fn numeric_table(
-    headings: &[&str],
-    rows: impl IntoIterator<Item = Vec<String>>,
-) -> Html {
-    html! {
-        div.wide {
-            table {
-                thead { tr { @for (index, heading) in headings.iter().enumerate() {
-                    th class=[(index > 0).then_some("n")] { (heading) }
-                } } }
-                tbody { @for row in rows {
-                    tr { @for (index, cell) in row.iter().enumerate() { td class=[(index > 0).then_some("n")] { (cell) } } }
-                } }
             }
         }
     }

@@ -5,11 +5,10 @@ use std::io::Write;
 
 use maud::html;
 
-use super::{collapsible, page_header, provenance, render_figure, render_page, status_icon};
+use super::{render, reproduction};
 use crate::base::ordering::StableSort as _;
-use crate::base::words::format_thousands;
-use crate::report::chart::svg::css_percent;
-use crate::report::figure::{Figure, bars};
+use crate::report::figure::bars;
+use crate::report::model::{Block, Cell, Chart, Report, Table, Tone, Width};
 use crate::report::origin::Command;
 
 /// The name of the CSV file with the results for all mutants.
@@ -37,6 +36,10 @@ impl MutantResult {
     pub(crate) const fn is_found(&self) -> bool {
         self.invariant.is_some() && self.runs.is_some()
     }
+
+    fn states_until_found(&self) -> Option<u64> {
+        self.invariant.map(|_| self.states.into())
+    }
 }
 
 /// Writes `results` as CSV.
@@ -54,120 +57,69 @@ pub(crate) fn csv(results: &[MutantResult], out: impl Write) -> csv::Result<()> 
 
 /// Returns two charts: the number of states, and the number of random runs, needed to detect each
 /// mutant.
-pub(crate) fn figures(results: &[MutantResult]) -> Vec<Figure> {
-    let bars = |count: fn(&MutantResult) -> Option<u64>| -> Vec<_> {
-        results.iter().map(|it| bars::Bar { name: it.mutant, count: count(it) }).collect()
+pub(crate) fn figures(results: &[MutantResult]) -> Vec<Chart> {
+    let chart = |title, [singular, plural]: [&str; 2], count: fn(&MutantResult) -> Option<u64>| {
+        let bars: Vec<_> =
+            results.iter().map(|it| bars::Bar { name: it.mutant, count: count(it) }).collect();
+        let drawing = bars::draw_counts(title, [singular, plural], "not detected", &bars);
+        Chart::of_svg(plural, drawing, Width::Half)
     };
-    // `invariant` is the violated invariant. If it is `None`, the search did not detect the mutant.
-    let state_bars = bars(|it| it.invariant.map(|_| it.states.into()));
-    let run_bars = bars(|it| it.runs);
     vec![
-        Figure {
-            name: "states".to_owned(),
-            title: "Exhaustive search".to_owned(),
-            reading: "States of a small system explored before the first violation (logarithmic scale).",
-            svg: bars::draw_counts(
-                "States until each mutant was detected (log scale)",
-                ["state", "states"],
-                "not detected",
-                &state_bars,
+        chart("Exhaustive search", ["state", "states"], MutantResult::states_until_found)
+            .with_caption(
+                "States of a small system explored before the first violation (logarithmic scale).",
             ),
-            values: MUTANTS_FILE,
-        },
-        Figure {
-            name: "runs".to_owned(),
-            title: "Random runs".to_owned(),
-            reading: "Runs of an office with random faults before the first violation (logarithmic scale).",
-            svg: bars::draw_counts(
-                "Runs until each mutant was detected (log scale)",
-                ["run", "runs"],
-                "not detected",
-                &run_bars,
-            ),
-            values: MUTANTS_FILE,
-        },
+        chart("Random runs", ["run", "runs"], |result| result.runs).with_caption(
+            "Runs of an office with random faults before the first violation (logarithmic scale).",
+        ),
     ]
 }
 
 /// Renders the page. `files` are the names of the files written beside it.
 pub(crate) fn html(
     results: &[MutantResult],
-    figures: &[Figure],
+    charts: &[Chart],
     (command, files): (&Command, &[&str]),
 ) -> String {
-    let [headline, lead] = summarise(results);
-    let render_detected_count = |is_detected: fn(&MutantResult) -> bool| {
-        let count = results.iter().filter(|it| is_detected(it)).count();
-        html! { (count) " " (status_icon(count == results.len())) }
+    let mut report = Report {
+        verdict: verdict(results),
+        context: "Mutation testing: small bugs injected into the hardened policy, one at a time"
+            .to_owned(),
+        answer: vec![table(results).into()],
+        ..Report::default()
     };
-    // `invariant` is set if the exhaustive search found a violated invariant.
-    let key_figures = [
-        (
-            render_detected_count(|it| it.invariant.is_some()),
-            "detected by exhaustive search".to_owned(),
-        ),
-        (render_detected_count(|it| it.runs.is_some()), "detected by random runs".to_owned()),
-    ];
-    let context_line = html! {
-        b { "Mutation testing" } span { "small bugs injected into the hardened policy, one at a time" }
-    };
-    let axis_max = |count: fn(&MutantResult) -> u64| {
-        results.iter().map(count).max().unwrap_or(0).max(9) as f64
-    };
-    let (max_states, max_runs) =
-        (axis_max(|it| it.states.into()), axis_max(|it| it.runs.unwrap_or(0)));
-    let bar_cell = |count: Option<u64>, axis_max: f64| {
-        let Some(count) = count else {
-            return html! { td { b { "not detected " (status_icon(false)) } } };
-        };
-        // The CSS variable `--v` sets the bar's length, on a logarithmic scale.
-        let bar_style =
-            format!("--v:{}", css_percent(libm::log1p(count as f64) / libm::log1p(axis_max)));
-        html! { td { (format_thousands(count)) i.bar.work style=(bar_style) {} } }
-    };
-    // List the mutants that either method missed first. Within each group, those that took the most
-    // random runs come first.
-    let mut sorted: Vec<_> = results.iter().collect();
-    sorted.stable_sort_by_key(|it| (it.is_found(), std::cmp::Reverse(it.runs)));
-    let body = html! {
-        (page_header(&context_line, &headline, &lead, &key_figures))
-        section { div.wide { table.full.told style="--n:3" {
-            thead { tr {
-                th { "bug" } th { "violated invariant, steps" } th { "states until detected" } th { "random runs until detected" }
-            } }
-            tbody { @for result in sorted { tr {
-                th scope="row" { (result.mutant) " " span.pale { (result.fault) } }
-                td { @if let (Some(invariant), Some(steps)) = (result.invariant, result.steps) { (invariant) ", " (steps) } @else { "-" } }
-                (bar_cell(result.invariant.map(|_| result.states.into()), max_states)) (bar_cell(result.runs, max_runs))
-            } } }
-        } } }
-        section {
-            @for figure in figures { (collapsible(&figure.title, "chart", &render_figure(figure))) }
-            (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {})))
-        }
-    };
-    render_page("Mutation testing", &body)
+    report.answer.extend(charts.iter().cloned().map(Block::from));
+    report.add_details("How to reproduce", reproduction(command, files));
+    render::page(&report, "Mutation testing", &html! {})
 }
 
-/// Returns the page's headline and lead sentence: whether all mutants were detected, and which were
-/// missed or hardest to detect.
-fn summarise(results: &[MutantResult]) -> [String; 2] {
-    let missed: Vec<_> = results.iter().filter(|it| !it.is_found()).map(|it| it.mutant).collect();
-    if !missed.is_empty() {
-        let headline =
-            format!("Injected bugs not detected: {} of {}.", missed.len(), results.len());
-        return [headline, format!("Missed: {}.", missed.join(", "))];
+/// Lists the mutants that either method missed, and then those that took the most random runs.
+fn table(results: &[MutantResult]) -> Table {
+    let mut sorted: Vec<_> = results.iter().collect();
+    sorted.stable_sort_by_key(|it| (it.is_found(), std::cmp::Reverse(it.runs)));
+    let headings = ["mutant", "bug", "violated invariant", "steps", "states", "random runs"];
+    let mut table = Table { text_columns: vec![1, 2], ..Table::new(headings) };
+    let count =
+        |count: Option<u64>| count.map_or_else(|| Cell::new("not detected", Tone::Bad), Cell::from);
+    for result in sorted {
+        table.push([
+            result.mutant.into(),
+            result.fault.into(),
+            result.invariant.unwrap_or_default().into(),
+            result.steps.map_or_default(|steps| Cell::from(steps as u64)),
+            count(result.states_until_found()),
+            count(result.runs),
+        ]);
     }
-    let hardest = results.iter().max_by_key(|it| it.runs).filter(|_| results.len() > 1);
-    let hardest = hardest.and_then(|it| Some((it.mutant, it.runs.filter(|runs| *runs > 1)?)));
-    let headline = match results {
-        [only] => format!("The injected bug {} was detected.", only.mutant),
-        _ => format!("All {} injected bugs were detected.", results.len()),
-    };
-    let lead = hardest.map(|(name, runs)| {
-        format!("The hardest, {name}, took {} random runs.", format_thousands(runs))
-    });
-    [headline, lead.unwrap_or_default()]
+    table
+}
+
+fn verdict(results: &[MutantResult]) -> String {
+    match (results.iter().filter(|result| !result.is_found()).count(), results) {
+        (0, [only]) => format!("The injected bug {} was detected.", only.mutant),
+        (0, _) => format!("All {} injected bugs were detected.", results.len()),
+        (missed, _) => format!("Injected bugs not detected: {missed} of {}.", results.len()),
+    }
 }
 
 #[cfg(test)]
@@ -175,24 +127,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn summary_names_missed_mutants_or_else_the_hardest() {
-        let mutant_result = |mutant, runs| MutantResult {
-            mutant,
-            fault: "",
-            invariant: Some("a law"),
-            steps: Some(3),
-            states: 9,
-            runs,
-        };
-        let [easy, hard, missed] = [
-            mutant_result("easy", Some(1)),
-            mutant_result("hard", Some(4_429)),
-            mutant_result("missed", None),
-        ];
-        let hardest = "The hardest, hard, took 4,429 random runs.";
-        assert_eq!(summarise(&[easy, hard]), ["All 2 injected bugs were detected.", hardest]);
-        assert_eq!(summarise(&[easy]), ["The injected bug easy was detected.", ""]);
-        let not_found = ["Injected bugs not detected: 1 of 3.", "Missed: missed."];
-        assert_eq!(summarise(&[easy, hard, missed]), not_found);
+    fn missed_mutants_come_first_and_then_the_hardest() {
+        let results =
+            [("easy", Some(1)), ("hard", Some(4_429)), ("missed", None)].map(|(mutant, runs)| {
+                MutantResult {
+                    mutant,
+                    fault: "",
+                    invariant: Some("no fax is lost"),
+                    steps: Some(3),
+                    states: 9,
+                    runs,
+                }
+            });
+        let table = table(&results);
+        let names: Vec<_> = table.cells(0).map(|cell| cell.text.as_str()).collect();
+        assert_eq!(names, ["missed", "hard", "easy"]);
+        assert!(verdict(&results).contains("1 of 3"));
     }
 }

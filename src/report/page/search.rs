@@ -2,12 +2,13 @@
 
 use std::io::Write;
 
-use maud::html;
+use maud::{Html, html};
 
 use super::violation::{self, ViolationReport};
-use super::{collapsible, page_header, provenance, render_figure};
+use super::{collapsible, page_header, provenance, render};
 use crate::base::words::format_thousands;
-use crate::report::figure::{Figure, curves};
+use crate::report::figure::curves;
+use crate::report::model::{Chart, PlottedValue, Unit, Width};
 use crate::report::origin::Command;
 
 /// The name of the CSV file with the number of states by depth.
@@ -44,7 +45,7 @@ pub(crate) fn write_depths_csv(depths: &[u32], out: impl Write) -> csv::Result<(
 
 /// Returns the figure of states by depth, or an empty list if there are fewer than two depths.
 /// `depths` is as for [`write_depths_csv`].
-pub(crate) fn figures(depths: &[u32]) -> Vec<Figure> {
+pub(crate) fn figures(depths: &[u32]) -> Vec<Chart> {
     if depths.len() < 2 {
         return Vec::new();
     }
@@ -54,21 +55,28 @@ pub(crate) fn figures(depths: &[u32]) -> Vec<Figure> {
     let axes =
         curves::Axes { across: "steps".to_owned(), values: &step_counts, up: "states".to_owned() };
     let curve = curves::Curve { name: "states found", points };
-    vec![Figure {
+    let mut values = Vec::new();
+    for (&steps, &states) in step_counts.iter().zip(depths) {
+        values.push(PlottedValue::new("", curve.name, states.into(), Unit::Count).at(steps));
+    }
+    let svg = curves::draw("States found, by steps from the initial state", &axes, &[curve], None);
+    vec![Chart {
         name: "states".to_owned(),
         title: "Search depth".to_owned(),
-        reading: "States reachable within each number of steps. If the search stopped early, the count for the \
-            greatest depth is incomplete.",
-        svg: curves::draw("States found, by steps from the initial state", &axes, &[curve], None),
-        values: DEPTHS_FILE,
+        caption: "States reachable within each number of steps. If the search stopped early, the count for the \
+            greatest depth is incomplete.".to_owned(),
+        width: Width::Full,
+        drawing: html! { div.wide { (Html::from_already_escaped(svg.clone())) } },
+        documents: vec![svg],
+        values,
     }]
 }
 
-/// Renders the page. `files` are the names of the files written beside it.
+/// Renders the page. `depths` is as for [`write_depths_csv`], and `files` are the names of the files written beside it.
 pub fn html(
     search: &SearchSummary<'_>,
     violations: &[ViolationReport],
-    figures: &[Figure],
+    depths: &[u32],
     (command, files): (&Command, &[&str]),
 ) -> String {
     let SearchSummary {
@@ -105,7 +113,7 @@ pub fn html(
             @if !never_occurred.is_empty() {
                 (collapsible("Not covered", "messages, timers and faults that never occurred", &html! { ul { @for kind in never_occurred { li { (kind) } } } }))
             }
-            @for figure in figures { (collapsible(&figure.title, "", &render_figure(figure))) }
+            @for figure in figures(depths) { (collapsible(&figure.title, "", &render::chart(&figure))) }
             (collapsible("How to reproduce", "and data files", &provenance(command, files, &html! {})))
         }
     };

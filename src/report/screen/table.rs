@@ -4,7 +4,7 @@
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::wrap::{phrases, wrap};
-use super::{BOLD, style_of};
+use super::{BOLD, join_blocks, style_of};
 use crate::base::words::pluralise;
 use crate::report::model::{Cell, INDENT, Table};
 
@@ -74,11 +74,17 @@ impl Table {
         [wrap(&self.caption, width), rows, note_lines(&self.notes, width)].concat()
     }
 
+    /// Returns the rows of a reference list as text. Names are never split, and no column is dropped.
+    pub(crate) fn render_list(&self, width: usize) -> String {
+        join_blocks(&[self.lay_out_unsplit(width)])
+    }
+
     /// Lays out the rows, and wraps only columns of words to make them fit.
     fn lay_out_unsplit(&self, width: usize) -> Vec<String> {
         let mut widths = self.narrow_widths();
         while total(&widths) > width
             && let Some(&widest) = self.text_columns.iter().max_by_key(|&&column| widths[column])
+            && widths[widest] > MIN_WRAPPED_WIDTH
         {
             widths[widest] -= 1;
         }

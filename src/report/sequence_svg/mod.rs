@@ -268,6 +268,15 @@ pub(super) fn is_wider_than_page(chart: &str) -> bool {
     view_box.split(' ').next().and_then(|width| width.parse().ok()) > Some(PAGE_WIDTH)
 }
 
+/// Renders the `document` of a sequence chart for a page, with its legend and a switch that enlarges it.
+pub(crate) fn to_html(document: &str) -> Html {
+    html! {
+        (svg::render_legend(&legend(document)))
+        label.enlarge.shrunk[is_wider_than_page(document)] { input type="checkbox"; " Enlarge" }
+        div.wide { (svg::inline_svg(document)) }
+    }
+}
+
 /// Returns legend entries for the symbols that occur in `markup`, the SVG of one or more charts.
 pub(crate) fn legend(markup: &str) -> Vec<svg::LegendEntry> {
     use svg::LegendEntry;

@@ -166,7 +166,7 @@ fn measure_table(study: &RankedStudy<'_>, measure: Measure) -> Table {
                 format!(" (vs {baseline})")
             };
             for &member in &group.members {
-                let Some(difference) = study.difference(ranking, member, measure) else { continue };
+                let Some(difference) = ranking.difference(member, measure) else { continue };
                 let row: &mut Vec<Cell> = rows.entry(member).or_default();
                 row.resize(headings.len(), Cell::default());
                 row.push(

@@ -107,7 +107,7 @@ pub(super) fn table(study: &RankedStudy<'_>) -> Option<Table> {
         }
         let measure = measure_of(judgement);
         let (word, tone) = word(standing);
-        let difference = study.difference(ranking, member, measure);
+        let difference = ranking.difference(member, measure);
         table.push([
             Cell::new(if standing == Standing::NotWorse { "ok" } else { word }, tone),
             study.label(measure).into(),

@@ -264,27 +264,6 @@ impl RankedStudy<'_> {
         }
     }
 
-    /// Returns the difference of `member` from the baseline of `ranking`. In a measure that is judged, it has the
-    /// bounds that judge it, so that no table contradicts the verdict.
-    pub(in crate::report) fn difference(
-        &self,
-        ranking: &Ranking,
-        member: Alternative,
-        measure: Measure,
-    ) -> Option<Difference> {
-        let is_own = |contrast: &Contrast| {
-            contrast.own == member && Measure::of(contrast.criterion) == measure
-        };
-        let judged =
-            ranking.judgements.iter().filter_map(|judgement| judgement.contrast).find(is_own);
-        let whole_run =
-            ranking.from_baseline.get(&(member, measure.metric)).map(|gap| gap.difference);
-        match whole_run.filter(|_| measure.judged_by.is_none()) {
-            Some(same @ Difference { verdict: PairedVerdict::Same, .. }) => Some(same),
-            whole_run => judged.map(|contrast| contrast.difference).or(whole_run),
-        }
-    }
-
     /// Formats the `difference` between the values of two `members`, with its margin towards zero.
     pub(super) fn format_difference(
         &self,
@@ -320,5 +299,25 @@ impl RankedStudy<'_> {
             _ => "is better",
         };
         phrase.to_owned()
+    }
+}
+
+impl Ranking {
+    /// Returns the difference of `member` from the baseline. In a measure that is judged, it has the
+    /// bounds that judge it, so that no table contradicts the verdict.
+    pub(in crate::report) fn difference(
+        &self,
+        member: Alternative,
+        measure: Measure,
+    ) -> Option<Difference> {
+        let is_own = |contrast: &Contrast| {
+            contrast.own == member && Measure::of(contrast.criterion) == measure
+        };
+        let judged = self.judgements.iter().filter_map(|judgement| judgement.contrast).find(is_own);
+        let whole_run = self.from_baseline.get(&(member, measure.metric)).map(|gap| gap.difference);
+        match whole_run.filter(|_| measure.judged_by.is_none()) {
+            Some(same @ Difference { verdict: PairedVerdict::Same, .. }) => Some(same),
+            whole_run => judged.map(|contrast| contrast.difference).or(whole_run),
+        }
     }
 }

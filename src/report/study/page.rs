@@ -10,7 +10,7 @@ use crate::report::diagram::Diagram;
 use crate::report::figure::Size;
 use crate::report::figure::study::{Placement, StudyCharts};
 use crate::report::file_names::{
-    PART_SUFFIX, RUNS_FILE, SERVERS_FILE, SITE_CHART, SUMMARY_FILE, SUMMARY_JSON_FILE,
+    RUNS_FILE, SERVERS_FILE, SITE_CHART, SUMMARY_FILE, SUMMARY_JSON_FILE,
 };
 use crate::report::model::{Block, Chart, Report, Width};
 use crate::report::outage::picture::OutagePicture;
@@ -107,28 +107,12 @@ impl StudyPage<'_> {
     }
 
     fn diagrams(&self) -> Vec<Chart> {
-        let mut charts = Vec::new();
-        for (number, (name, diagram)) in (1..).zip(self.sites) {
-            charts.push(match self.sites.len() {
-                1 if self.answer.study.table.plan.variations.len() == 1 => {
-                    Chart::of_diagram(SITE_CHART, "The site", diagram, Width::Full)
-                }
-                1 => Chart::of_diagram(
-                    SITE_CHART,
-                    &format!("The site with {name}"),
-                    diagram,
-                    Width::Full,
-                ),
-                last if last == number => Chart::of_diagram(SITE_CHART, name, diagram, Width::Half),
-                _ => Chart::of_diagram(
-                    &format!("{SITE_CHART}{PART_SUFFIX}{number}"),
-                    name,
-                    diagram,
-                    Width::Half,
-                ),
-            });
-        }
-        charts
+        let [(name, diagram)] = self.sites else { return Chart::of_sites(self.sites) };
+        let title = match self.answer.study.table.plan.variations.len() {
+            1 => "The site".to_owned(),
+            _ => format!("The site with {name}"),
+        };
+        vec![Chart::of_diagram(SITE_CHART, &title, diagram, Width::Full)]
     }
 
     fn origin(&self) -> [Block; 3] {

@@ -95,9 +95,9 @@ impl RankingTable<'_> {
     fn difference(&self, measure: Measure) -> Option<String> {
         let [first, second] = self.members[..] else { return None };
         let difference = if second == self.ranking.group.baseline {
-            self.study.difference(self.ranking, first, measure)?
+            self.ranking.difference(first, measure)?
         } else {
-            reversed(self.study.difference(self.ranking, second, measure)?)
+            reversed(self.ranking.difference(second, measure)?)
         };
         Some(self.study.format_difference([first, second], measure, difference))
     }

@@ -6,7 +6,7 @@ use crate::base::ordering::CompactSet;
 use crate::record::file_changes::{Condition, FileChanges};
 use crate::record::ranking::RankedStudy;
 use crate::record::study_context::Collapse;
-use crate::report::file_changes::conditions_prefix;
+use crate::report::file_changes::describe_conditions;
 use crate::report::format::{self, shell_quote};
 use crate::report::model::Number;
 
@@ -46,7 +46,9 @@ impl StudyWarning {
 impl fmt::Display for StudyWarning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::UnlikeFiles(conditions) => f.write_str(conditions_prefix(conditions).trim_end()),
+            Self::UnlikeFiles(conditions) => {
+                f.write_str(&describe_conditions(conditions).unwrap_or_default())
+            }
             Self::Collapse(name, collapse) => write!(
                 f,
                 "{name} collapses in some runs: {} faxes do not arrive, usually {}.",

@@ -10,4 +10,5 @@ pub(crate) mod page;
 pub(crate) mod sizing;
 pub(crate) mod summary;
 pub(crate) mod target_table;
+mod text_table;
 pub(crate) mod year;

@@ -55,18 +55,6 @@ pub(crate) fn amount(value: f64) -> String {
     }
 }
 
-/// Like [`amount`], followed by the `singular` or the `plural`.
-pub(crate) fn amount_of(value: f64, singular: &str, plural: &str) -> String {
-    let amount = amount(value);
-    format!("{amount} {}", if amount == "1" { singular } else { plural })
-}
-
-/// Like [`amount`], but without the decimals that the interval does not support.
-pub(crate) fn mean_amount(mean: MeanEstimate) -> String {
-    let is_rough = margin(mean) >= 1.0 && mean.value.abs() >= 1.0;
-    amount(if is_rough { mean.value.round() } else { mean.value })
-}
-
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;

@@ -9,7 +9,7 @@ use crate::base::words::{by_count, join_with_and};
 use crate::record::sizing::{AnalyticEstimates, POOLED_SUFFIX, Sizing, SizingTrial, TargetVerdict};
 use crate::report::comparison::format_estimate_in;
 use crate::report::format;
-use crate::report::text_table::render_table;
+use crate::sizing::report::text_table::render_table;
 
 /// Renders the result, a table of the values tried, and any estimates from formulas and rules of
 /// thumb. The `warnings` go directly below the result, and the `notes` above the table.

@@ -1,26 +1,16 @@
-//! Lays out the answer of `plan` or `failover` for one screen.
+//! Lays out the answer of `plan` for one screen.
 
 use crate::base::words::pluralise;
 use crate::report::format::warning;
 use crate::report::model::{Table, Tone};
 use crate::report::screen::{join_blocks, verdict_lines, wrap};
 
-/// The size beyond which a summary leaves out details.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Budget {
-    rows: usize,
-    words: usize,
-}
+/// A summary leaves out the details beyond a terminal of 24 rows, less three for standard error and the prompt.
+const MAX_ROWS: usize = 21;
+const MAX_WORDS: usize = 200;
 
-impl Budget {
-    /// A terminal of 24 rows, less three for standard error and the prompt.
-    const SCREEN: Self = Self { rows: 21, words: 200 };
-    /// The same for 40 rows and 300 words.
-    pub(crate) const PROPOSAL: Self = Self { rows: 37, words: 285 };
-
-    fn allows(self, text: &str) -> bool {
-        text.lines().count() <= self.rows && text.split_whitespace().count() <= self.words
-    }
+fn fits_screen(text: &str) -> bool {
+    text.lines().count() <= MAX_ROWS && text.split_whitespace().count() <= MAX_WORDS
 }
 
 /// The answer of a command, in the order in which it is shown. A text between backticks is never broken.
@@ -33,14 +23,11 @@ pub(crate) struct Summary {
     pub(crate) tables: Vec<Table>,
     /// The findings on this site that could change a decision. They always show.
     pub(crate) findings: Vec<String>,
-    /// Further findings, the most important first. They show as far as the budget allows.
+    /// Further findings, the most important first. They show as far as the screen allows.
     pub(crate) details: Vec<String>,
     /// The reasons to doubt the answer, without a label. They always show.
     pub(crate) warnings: Vec<String>,
-    /// The means of the outage accounts. They need a screen of their own, so they do not count for the budget.
-    pub(crate) outages: Option<Table>,
     pub(crate) next_steps: Vec<String>,
-    pub(crate) budget: Budget,
 }
 
 impl Summary {
@@ -55,26 +42,20 @@ impl Summary {
             findings: Vec::new(),
             details: Vec::new(),
             warnings: Vec::new(),
-            outages: None,
             next_steps: Vec::new(),
-            budget: Budget::SCREEN,
         }
     }
 
     /// Renders the summary with ANSI styles, for a terminal of `width` columns.
     pub(crate) fn render(&self, width: usize) -> String {
-        let mut blocks = self.fitting_blocks(width);
-        if let Some(outages) = &self.outages {
-            blocks.insert(blocks.len() - 1, outages.render(width));
-        }
-        join_blocks(&blocks)
+        join_blocks(&self.fitting_blocks(width))
     }
 
-    /// Returns the blocks with as many details as the budget allows.
+    /// Returns the blocks with as many details as the screen allows.
     fn fitting_blocks(&self, width: usize) -> Vec<Vec<String>> {
         let mut candidates = (1..=self.details.len()).rev().map(|shown| self.blocks(shown, width));
         candidates
-            .find(|blocks| self.budget.allows(&join_blocks(blocks)))
+            .find(|blocks| fits_screen(&join_blocks(blocks)))
             .unwrap_or_else(|| self.blocks(0, width))
     }
 
@@ -120,7 +101,7 @@ mod tests {
             let shown = text.matches("Detail").count();
             assert_eq!(text.matches("Finding").count(), count / 2);
             assert_eq!(text.matches("doubt").count(), count / 2);
-            assert!(shown == 0 || text.lines().count() == Budget::SCREEN.rows, "{text}");
+            assert!(shown == 0 || text.lines().count() == MAX_ROWS, "{text}");
             let hidden = (30 - shown).to_string();
             assert!(text.lines().last().unwrap().split(' ').any(|word| word == hidden), "{text}");
         }

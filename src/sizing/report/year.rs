@@ -1,54 +1,20 @@
-//! Describes an average year of random failures: sentences and a table for the terminal and the page.
+//! Describes an average year of random failures.
 
-use std::fmt::Write as _;
-
-use anstyle::Style;
-
-use crate::base::words::{format_thousands, join_with_and};
+use crate::base::words::join_with_and;
 use crate::record::events::Direction;
-use crate::report::format::{self, availability};
-use crate::report::text_table::render_table;
+use crate::report::format::availability;
+use crate::report::model::{Block, Cell, Number, Table};
 use crate::sizing::results::year::{Obstacle, PartShare, YEAR, Year, YearlyDowntime, YearlyMissed};
 
 pub(super) const HEADING: &str = "An average year";
-pub(super) const COLUMNS: [&str; 6] =
-    ["Part", "failures", "service downtime", "share", "undelivered faxes", "share"];
 
-/// The terminal shows only the worst parts.
-const MAX_ROWS: usize = 10;
-
-/// Renders the year for the terminal.
-pub(crate) fn text(year: &Year) -> String {
-    let bold = Style::new().bold();
-    let lines =
-        |sentences: Vec<String>| sentences.into_iter().map(|it| it + "\n").collect::<String>();
-    let mut table = String::new();
-    if year.downtime.is_ok() {
-        table = render_table(COLUMNS, |column| column > 0, rows(year).take(MAX_ROWS), None);
-        if year.parts.len() > MAX_ROWS {
-            let _ = writeln!(table, "showing the worst {MAX_ROWS} of {} parts", year.parts.len());
-        }
-    }
-    format!("{bold}{HEADING}{bold:#}\n{}{table}{}", lines(summary(year)), lines(notes(year)))
-}
-
-fn downtime(seconds: f64) -> String {
-    match seconds {
-        ..=0.0 => "0".to_owned(),
-        ..1.0 => "< 1 s".to_owned(),
-        _ => format::short_span(seconds),
-    }
+fn downtime(seconds: f64) -> Number {
+    Number::seconds(seconds.max(0.0))
 }
 
 /// Formats an expected number of faxes or failures.
-fn amount(count: f64) -> String {
-    match count {
-        ..=0.0 => "0".to_owned(),
-        ..0.01 => "< 0.01".to_owned(),
-        ..1.0 => format!("{count:.2}"),
-        ..10.0 => format!("{count:.1}"),
-        _ => format_thousands(count.round() as u64),
-    }
+fn amount(count: f64) -> Number {
+    Number::count(count.max(0.0))
 }
 
 /// Returns whether the combinations of failures that were not examined could show in the downtime.
@@ -56,46 +22,21 @@ fn is_lower_bound(it: &YearlyDowntime) -> bool {
     it.unexamined > (0.01 * it.any).max(1.0)
 }
 
-fn describe_downtime(it: &YearlyDowntime) -> Vec<String> {
-    let (at_least, at_most) = if is_lower_bound(it) { ("at least ", "at most ") } else { ("", "") };
-    let available = |seconds: f64| availability(1.0 - seconds / YEAR);
-    let mut sentences = vec![if it.any > 0.0 || is_lower_bound(it) {
-        let (downtime, available) = (downtime(it.any), available(it.any));
-        format!(
-            "Service is down for {at_least}{downtime} a year, so it is {at_most}{available} available."
-        )
-    } else {
-        "The random failures never stop the service completely.".to_owned()
-    }];
-    let directions = Direction::ALL.into_iter().zip(it.by_direction);
-    let used: Vec<_> =
-        directions.filter_map(|(name, it)| Some((name.name(), downtime(it?)))).collect();
-    if used.iter().any(|(_, text)| *text != downtime(it.any)) {
-        let list: Vec<_> = used.iter().map(|(name, text)| format!("{name} {text}")).collect();
-        sentences.push(format!("By direction: {}.", list.join(", ")));
-    }
-    if available(it.weighted) != available(it.any) {
-        sentences.push(format!(
-            "Counting each outage by its share of the traffic, availability is {at_most}{}.",
-            available(it.weighted)
-        ));
-    }
-    sentences
+/// Formats `seconds` of downtime with the availability that they leave.
+fn describe_downtime(seconds: f64, yearly: &YearlyDowntime) -> String {
+    let (at_least, at_most) =
+        if is_lower_bound(yearly) { ("at least ", "at most ") } else { ("", "") };
+    format!(
+        "{at_least}{} ({at_most}{} available)",
+        downtime(seconds),
+        availability(1.0 - seconds / YEAR)
+    )
 }
 
-fn describe_missed(it: &YearlyMissed) -> String {
-    let (low, high, offered) =
-        (amount(it.interval.low), amount(it.interval.high), amount(it.offered));
-    if it.faxes > 0.0 {
-        let faxes = amount(it.faxes);
-        format!(
-            "Failures cost about {faxes} of {offered} faxes a year (95 % interval: {low} to {high})."
-        )
-    } else {
-        format!(
-            "The simulated outages cost no faxes; up to {high} of {offered} a year could go unnoticed."
-        )
-    }
+fn describe_missed(missed: &YearlyMissed) -> String {
+    let [faxes, offered, low, high] =
+        [missed.faxes, missed.offered, missed.interval.low, missed.interval.high].map(amount);
+    format!("{faxes} of {offered} faxes (95 % interval: {low} to {high})")
 }
 
 pub(super) fn describe_obstacle(obstacle: &Obstacle) -> String {
@@ -109,42 +50,54 @@ pub(super) fn describe_obstacle(obstacle: &Obstacle) -> String {
     }
 }
 
-/// Returns the main findings as sentences.
-pub(super) fn summary(year: &Year) -> Vec<String> {
-    let mut sentences = match &year.downtime {
-        Ok(downtime) => describe_downtime(downtime),
-        Err(obstacle) => return vec![format!("Not estimated: {}.", describe_obstacle(obstacle))],
+/// Returns the label and the value of the downtime, and of the undelivered faxes.
+pub(super) fn main_facts(year: &Year) -> Vec<(&'static str, String)> {
+    const DOWNTIME: &str = "downtime in a year";
+    let not_estimated = |obstacle| format!("not estimated: {}", describe_obstacle(obstacle));
+    let downtime = match &year.downtime {
+        Ok(yearly) => describe_downtime(yearly.any, yearly),
+        Err(obstacle) => return vec![(DOWNTIME, not_estimated(obstacle))],
     };
-    sentences.push(match &year.missed {
-        Ok(missed) => describe_missed(missed),
-        Err(obstacle) => {
-            format!("Undelivered faxes are not estimated: {}.", describe_obstacle(obstacle))
-        }
-    });
-    sentences
+    let missed = year.missed.as_ref().map_or_else(not_estimated, describe_missed);
+    vec![(DOWNTIME, downtime), ("undelivered in a year", missed)]
 }
 
-/// Returns the cells of each part's row under [`COLUMNS`].
-pub(super) fn rows(year: &Year) -> impl Iterator<Item = Vec<String>> {
+/// Returns the downtime by direction and by part, and the method.
+pub(super) fn details(year: &Year) -> Vec<Block> {
+    let Ok(yearly) = &year.downtime else { return Vec::new() };
+    let mut facts = Table::of_facts("Downtime");
+    for (direction, seconds) in Direction::ALL.into_iter().zip(yearly.by_direction) {
+        if let Some(seconds) = seconds {
+            facts.push_fact(direction.name(), describe_downtime(seconds, yearly));
+        }
+    }
+    facts.push_fact("weighted by the traffic cut off", describe_downtime(yearly.weighted, yearly));
+    vec![facts.into(), table_of_parts(year).into(), notes(year).join(" ").into()]
+}
+
+fn table_of_parts(year: &Year) -> Table {
     // Sampling error can leave a harmless part with a negative number of faxes.
-    let share = |value: &dyn Fn(&PartShare) -> f64, part: &PartShare| {
-        let total: f64 = year.parts.iter().map(|it| value(it).max(0.0)).sum();
+    let share = |value: fn(&PartShare) -> f64, part: &PartShare| {
+        let total: f64 = year.parts.iter().map(|other| value(other).max(0.0)).sum();
         if total > 0.0 {
-            format::short_percentage(value(part).max(0.0) / total)
+            Number::fraction(value(part).max(0.0) / total).into()
         } else {
-            "-".to_owned()
+            Cell::default()
         }
     };
-    year.parts.iter().map(move |part| {
-        vec![
-            part.part.clone(),
-            amount(part.failures),
-            downtime(part.downtime),
-            share(&|it| it.downtime, part),
-            if year.missed.is_ok() { amount(part.missed) } else { "-".to_owned() },
-            share(&|it| it.missed, part),
-        ]
-    })
+    let mut table =
+        Table::new(["part", "failures", "service downtime", "share", "undelivered faxes", "share"]);
+    for part in &year.parts {
+        table.push([
+            part.part.as_str().into(),
+            amount(part.failures).into(),
+            downtime(part.downtime).into(),
+            share(|part| part.downtime, part),
+            if year.missed.is_ok() { amount(part.missed).into() } else { Cell::default() },
+            share(|part| part.missed, part),
+        ]);
+    }
+    table
 }
 
 /// Returns the method and the limits of the figures as sentences.

@@ -123,11 +123,6 @@ impl<'a> FailureChange<'a> {
         change
     }
 
-    /// Returns whether a count rises or falls by at least one fax.
-    pub(crate) fn may_have_changed(&self) -> bool {
-        self.differences.iter().any(|difference| difference.value.abs() >= 1.0)
-    }
-
     pub(crate) const fn trend(&self) -> Trend {
         match (self.impacts, self.worse_in.is_empty(), self.better_in.is_empty()) {
             ([None, _], ..) => Trend::Added,

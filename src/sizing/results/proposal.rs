@@ -91,16 +91,6 @@ impl Proposal {
         names
     }
 
-    /// Returns whether a partner stands in for the load balancer or SBC `name`.
-    pub(crate) fn adds_partner_for(&self, name: &str) -> bool {
-        self.changes.iter().any(|change| match &change.kind {
-            ChangeKind::PairedBalancer { name: paired, domains, .. } => {
-                paired == name || domains.iter().any(|domain| domain == name)
-            }
-            _ => false,
-        })
-    }
-
     /// Returns whether any change gives a number of lines or channels.
     pub(crate) fn has_sizes(&self) -> bool {
         self.changes.iter().any(|change| match &change.kind {

@@ -165,11 +165,7 @@ fn received_faxes_that_a_disk_loses_miss_the_target_or_are_in_the_headline() {
     let text =
         dir.faxsim(&format!("{command} --target calls.incoming.answered>=80%")).expect_success();
     let headline = text.split("\n\n").next().unwrap().replace('\n', " ");
-    assert!(
-        headline.starts_with("The targets hold")
-            && headline.contains("tried, but if fax1.disk fails"),
-        "{text}"
-    );
+    assert!(headline.starts_with("The targets hold") && headline.contains("fax1.disk"), "{text}");
 }
 
 fn check(site: &str, expectation: &str) -> CommandOutput {

@@ -222,7 +222,7 @@ impl<'s> Findings<'s> {
             page::SearchSummary { system, states, transitions, depth, bytes, is_exhausted, never };
         let figures = page::figures(by_depth);
         writer.finish(&figures, |provenance| {
-            page::html(&search, &self.violations, &figures, provenance)
+            page::html(&search, &self.violations, by_depth, provenance)
         })
     }
 }

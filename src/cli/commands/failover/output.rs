@@ -1,7 +1,6 @@
 //! Writes the findings of `faxsim failover` to the console and to its folder.
 
 use std::path::Path;
-use std::slice;
 
 use crate::analysis::study_store::staged_files::StagedFiles;
 use crate::analysis::{Analysis, Failover};
@@ -9,7 +8,6 @@ use crate::cli::commands::compare::OutputFormat;
 use crate::cli::exit::Failure;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::study::figure_options::FigureOptions;
-use crate::cli::study::output::report_location;
 use crate::report::diagram::Diagram;
 use crate::report::file_names::{
     COMPARED_TIMELINE_FILE, COMPARISON_FILE, FAILURES_FILE, SUMMARY_JSON_FILE, TIMELINE_FILE,
@@ -17,9 +15,8 @@ use crate::report::file_names::{
 use crate::report::json;
 use crate::report::origin::Command;
 use crate::report::page;
-use crate::sizing::report::failover::{csv, render_text, render_warnings, summary};
-use crate::sizing::report::page::failover;
-use crate::sizing::report::page::failover::ComparisonView;
+use crate::sizing::report::failover::page::FailoverPage;
+use crate::sizing::report::failover::{FailoverAnswer, csv};
 use crate::sizing::results::failover::FailoverFindings;
 use crate::sizing::results::failover_comparison::FailoverComparison;
 
@@ -38,37 +35,36 @@ pub(super) fn render(
             String::from_utf8_lossy(&bytes).into_owned()
         }
         OutputFormat::Table => {
-            let mut findings = result.findings().clone();
+            let mut findings = shown_findings(result);
             scenario_notes::remove_printed(&mut findings.caveats);
-            if !shows_all && !findings.has_chosen_parts {
-                findings.policies[0]
-                    .failures
-                    .iter_mut()
-                    .for_each(|failure| failure.remedies = None);
-            }
-            if let [policy] = &mut findings.policies[..] {
-                policy.merge_copies();
-            }
-            if !shows_all {
-                let comparison = match result.by_file.len() {
-                    1 => FailoverComparison::of(slice::from_ref(&findings), &[]),
-                    _ => result.comparison(),
-                };
-                let summary = summary(&findings, comparison.as_ref(), result.decision.as_ref());
-                return screen::render_summary(summary, report);
-            }
-            let location = report.map(|folder| format!("\n{}", report_location(folder)));
-            text(result, &findings) + &location.unwrap_or_default()
+            let comparison = result.comparison();
+            let answer = answer(result, &findings, comparison.as_ref());
+            screen::render(&answer.report(), shows_all, report)
         }
     }
 }
 
-/// `findings` are those of `result`, with the warnings to show.
-fn text(result: &Failover, findings: &FailoverFindings) -> String {
-    match result.comparison().filter(|_| result.by_file.len() > 1) {
-        Some(comparison) => comparison.to_text() + &render_warnings(&findings.caveats),
-        None => render_text(findings, result.decision.as_ref(), &result.file),
+fn answer<'a>(
+    result: &'a Failover,
+    findings: &'a FailoverFindings,
+    comparison: Option<&'a FailoverComparison<'a>>,
+) -> FailoverAnswer<'a> {
+    FailoverAnswer {
+        findings,
+        comparison,
+        decision: result.decision.as_ref(),
+        scenario: result.baselines.last().expect("there is a file"),
+        file: &result.file,
     }
+}
+
+/// Returns the findings to show. A part that was not simulated shares the row of its lookalike.
+fn shown_findings(result: &Failover) -> FailoverFindings {
+    let mut findings = result.findings().clone();
+    if let [policy] = &mut findings.policies[..] {
+        policy.merge_copies();
+    }
+    findings
 }
 
 pub(super) fn stage_data(
@@ -91,34 +87,34 @@ pub(super) fn stage_page(
     command: &Command,
     options: FigureOptions,
 ) -> Result<(), Failure> {
-    let (comparison, decision) = (result.comparison(), result.decision.as_ref());
-    let view = comparison.as_ref().map(|comparison| ComparisonView::new(comparison, options.size));
-    let files = if let Some(view) = view.as_ref().filter(|_| analysis.files.len() > 1) {
+    let findings = shown_findings(result);
+    let comparison = result.comparison();
+    let mut sites = Vec::new();
+    if analysis.files.len() > 1 {
         let names = analysis.files.iter().map(|file| file.name.clone());
-        let sites: Vec<_> = names.zip(result.baselines.iter().map(Diagram::of_site)).collect();
-        vec![(page::FILE.to_owned(), view.page_of_files(&sites, command))]
-    } else {
-        let changed = analysis
-            .site()
-            .with_overrides(decision.map_or(&[], |decision| &decision.proposal.set))?;
-        let sites = [&result.baselines[0], &changed.scenario];
-        failover::files(result.findings(), decision, view.as_ref(), sites, &result.file, command)
+        sites.extend(names.zip(result.baselines.iter().map(Diagram::of_site)));
+    }
+    let changes = result.decision.as_ref().map_or(&[][..], |decision| &decision.proposal.set);
+    let page = FailoverPage {
+        answer: answer(result, &findings, comparison.as_ref()),
+        proposed: &analysis.site().with_overrides(changes)?.scenario,
+        sites: &sites,
+        size: options.size,
+        command,
     };
-    if let Some(ComparisonView { comparison, charts }) = &view {
+    if let Some(comparison) = &comparison {
         results.write(COMPARISON_FILE, &mut |out| csv::comparison(comparison, out))?;
         results
             .write(COMPARED_TIMELINE_FILE, &mut |out| csv::compared_timeline(comparison, out))?;
-        for chart in charts {
-            for (name, svg) in chart.parts() {
-                options.stage_conversion(results, &name, svg)?;
-            }
-            for (name, text) in chart.files() {
-                results.write_bytes(&name, text.as_bytes())?;
-            }
+    }
+    let report = page.report();
+    for chart in report.charts() {
+        for (name, svg) in chart.parts() {
+            options.stage_conversion(results, &name, svg)?;
+        }
+        for (name, text) in chart.files() {
+            results.write_bytes(&name, text.as_bytes())?;
         }
     }
-    for (name, text) in files {
-        results.write_bytes(&name, text.as_bytes())?;
-    }
-    Ok(())
+    Ok(results.write_bytes(page::FILE, page.render(&report).as_bytes())?)
 }

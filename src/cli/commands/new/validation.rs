@@ -12,7 +12,8 @@ use crate::fitting::holdout::{
     Comparison, HoldoutTest, MarginCheck, SEEDS, Shortfall, Statistic, TARGET_BLOCKING, Unit,
     Verdict,
 };
-use crate::report::{format, text_table};
+use crate::report::format;
+use crate::report::model::Table;
 use crate::scenario::call_logs::{CallOutcome, Direction, FailureGap};
 
 /// The name that advice gives to a scenario that replays the log.
@@ -159,14 +160,9 @@ pub(super) fn compare(site: &SiteLog, replay_command: &str) -> Result<Validation
     let mut header = vec!["", "log"];
     header.extend(holdout.is_some().then_some(last_days.as_str()));
     header.extend(["model", ""]);
-    let column_count = header.len();
-    // Right-align the numeric columns, which are all but the first and the last.
-    let mut report = text_table::render_table(
-        header,
-        |column| column > 0 && column + 1 < column_count,
-        rows,
-        None,
-    );
+    let table =
+        Table { text_columns: vec![header.len() - 1], ..Table::new(header) }.with_rows(rows);
+    let mut report = table.render_list(usize::MAX);
     let mut warnings = site.fit_warnings();
     if !failures.is_empty() {
         let verdict = if holdout.is_some() {

@@ -28,8 +28,8 @@ use crate::report::origin::Command;
 use crate::report::page::checks as page;
 use crate::scenario::Scenario;
 use crate::test_runner::{
-    self, CulpritFax, GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile,
-    TestError, TestSuite,
+    self, Evidence, GOLDEN_EXTENSION, LETTERS_EXTENSION, STORY_EXTENSION, ScenarioFile, TestError,
+    TestSuite,
 };
 
 const EXAMPLES: &str = "  faxsim test office.toml
@@ -138,15 +138,16 @@ impl Test {
         check_results::expect(
             suites.iter().flat_map(|suite| suite.names().map(|_| suite.path.clone())).collect(),
         );
-        let mut culprit_faxes = test_runner::run_checks(&self.host(), &suites, self.bless)
-            .map_err(|error| match error {
+        let mut evidence = test_runner::run_checks(&self.host(), &suites, self.bless).map_err(
+            |error| match error {
                 TestError::HiddenState(_) => check_results::end_with_error(error.into()),
                 _ => error.into(),
-            })?;
+            },
+        )?;
         external::audit().map_err(|error| check_results::end_with_error(error.into()))?;
         for node in external::unused_policies() {
             check_results::add(self.unused_node_check(&suites[0], node), Duration::ZERO);
-            culprit_faxes.push(None);
+            evidence.push(None);
         }
         let checks = check_results::finish()?;
         if !is_env_set("CI") {
@@ -154,7 +155,7 @@ impl Test {
             let _ = failed::update(&checks, &all_check_names).map_err(Failure::report);
         }
         if let Some(report) = report {
-            write_report(&self.host(), report, &checks, &culprit_faxes, &suites)?;
+            write_report(&self.host(), report, &checks, &evidence, &suites)?;
             self.report.print_location()?;
             self.report.open_if_requested()?;
         }
@@ -312,25 +313,20 @@ fn format_names(suites: &[TestSuite]) -> String {
     suites.iter().flat_map(TestSuite::names).map(|name| name + "\n").collect()
 }
 
-/// Writes the HTML report. `culprit_faxes` holds, for each check, the fax that explains its
-/// failure, if there is one.
+/// Writes the HTML report. `evidence` has an entry for each check.
 fn write_report(
     host: &TestHost<'_>,
     mut report: ReportWriter<'_>,
     checks: &[CheckRecord],
-    culprit_faxes: &[Option<CulpritFax>],
+    evidence: &[Option<Evidence>],
     suites: &[TestSuite],
 ) -> Result<(), Failure> {
     report.add(page::CHECKS_FILE, &|out| page::csv(checks, out))?;
     report.add(page::EXACT_VALUES_FILE, &|out| page::write_exact_values_csv(checks, out))?;
-    let charts = test_runner::failure_charts(host, checks, culprit_faxes, suites)?;
-    for chart in &charts {
-        report.add_text(&chart.file, &chart.svg)?;
-    }
-    let figures = page::figures(checks);
-    report.finish(&figures, |command_and_files| {
-        page::html(checks, &format_totals(checks), (&charts, &figures), command_and_files)
-    })
+    let charts = test_runner::failure_charts(host, checks, evidence, suites)?;
+    let answer = page::report(checks, &format_totals(checks), &charts);
+    let charts: Vec<_> = answer.charts().cloned().collect();
+    report.finish(&charts, |origin| page::html(answer, origin))
 }
 
 /// Returns the exit status for the most severe verdict, in the order of `CheckVerdict`. Invalid

@@ -348,7 +348,7 @@ impl StudyCharts<'_> {
                 if own_baseline != baseline {
                     row.heading = format!("{}, from {own_baseline}", row.heading);
                 }
-                if let Some(difference) = study.difference(ranking, member, measure) {
+                if let Some(difference) = ranking.difference(member, measure) {
                     row.value = Some(with_bounds(difference.value, difference.interval, unit));
                     row.is_minor =
                         !matches!(difference.verdict, PairedVerdict::More | PairedVerdict::Less);

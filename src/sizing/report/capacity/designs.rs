@@ -9,7 +9,7 @@ use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::base::words::{by_count, capitalise, format_thousands, join_with_and, pluralise};
 use crate::record::sizing::TargetVerdict;
 use crate::report::format;
-use crate::report::text_table::render_table;
+use crate::sizing::report::text_table::render_table;
 use crate::sizing::results::capacity::{Assessment, Bottleneck, SituationKind, TargetResult};
 use crate::sizing::results::designs::{Design, DesignPlan, SearchedRange};
 use crate::sizing::results::plan_advice::PlanAdvice;

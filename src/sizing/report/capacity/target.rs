@@ -9,6 +9,7 @@ use crate::record::metrics;
 use crate::record::metrics::Subject;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, spell_out_span};
+use crate::report::model::{Number, Unit};
 use crate::report::outage::{describe_censoring, qualify};
 use crate::sizing::report::numbers::{self, Rounding};
 use crate::sizing::results::capacity::{ServiceTarget, TargetResult};
@@ -253,27 +254,6 @@ pub(super) fn format_percent(fraction: f64) -> String {
 }
 
 impl TargetResult {
-    /// Returns the measured value beside the limit, such as "answered 99.70 % (>= 99 %)".
-    pub(crate) fn value_and_limit(&self) -> Option<String> {
-        let ServiceTarget { metric, text, .. } = &self.target;
-        let labels = TargetLabels { is_value_inverted: false, ..TargetLabels::new(&self.target) };
-        let name = match self.participle() {
-            Some(participle) => participle,
-            None if metrics::subject(metric) == Subject::BusySignals => {
-                "busy or unanswered".to_owned()
-            }
-            None => metric.clone(),
-        };
-        let value = self.mean.map(|mean| labels.format_value(&self.target, mean.value));
-        match self.qualified(value) {
-            Some(value) => Some(format!("{name} {value} ({text})")),
-            None if self.verdict == TargetVerdict::No => {
-                Some(format!("{name}: most never arrive ({text})"))
-            }
-            None => None,
-        }
-    }
-
     /// Adds to a formatted `value` in how many runs it is not known exactly, or says that in its place.
     fn qualified(&self, value: Option<String>) -> Option<String> {
         let has_value = value.is_some();
@@ -328,9 +308,28 @@ impl TargetResult {
 
     /// Returns a phrase such as "81 % answered".
     pub(crate) fn short_result(&self) -> Option<String> {
+        self.with_label(self.short_value())
+    }
+
+    /// Formats the value as a report does.
+    pub(crate) fn rounded_value(&self) -> Option<String> {
+        let ServiceTarget { metric, unit, limit, .. } = &self.target;
+        let is_inverted = TargetLabels::new(&self.target).is_value_inverted;
+        let shown = |value: f64| if is_inverted { 1.0 - value } else { value };
+        let number =
+            self.mean.map(|mean| Number::new(shown(mean.value), Unit::of_metric(metric, unit)));
+        self.qualified(number.map(|number| number.with_limit(Some(shown(*limit))).to_string()))
+    }
+
+    /// Returns the [`Self::rounded_value`] in a phrase such as "81 % answered".
+    pub(crate) fn rounded_result(&self) -> Option<String> {
+        self.with_label(self.rounded_value())
+    }
+
+    fn with_label(&self, value: Option<String>) -> Option<String> {
         let labels = TargetLabels::new(&self.target);
         let metric = &self.target.metric;
-        let Some(value) = self.short_value() else {
+        let Some(value) = value else {
             return (self.verdict == TargetVerdict::No)
                 .then(|| "most faxes never arrive".to_owned());
         };
@@ -344,12 +343,6 @@ impl TargetResult {
             }
             None => format!("{value} {}", labels.short_label),
         })
-    }
-
-    /// Returns a phrase such as "81 % answered; the target is 99 %".
-    pub(crate) fn result_against_target(&self) -> Option<String> {
-        let threshold = TargetLabels::new(&self.target).threshold;
-        Some(format!("{}; the target is {threshold}", self.short_result()?))
     }
 
     /// Returns the verdict as shown next to the measured value.

@@ -11,7 +11,7 @@ use super::{
     situation_name, verdict,
 };
 use crate::report::format;
-use crate::report::text_table::render_table;
+use crate::sizing::report::text_table::render_table;
 use crate::sizing::results::capacity::{
     CapacityPlan, SituationKind, SituationResult, TargetResult,
 };

@@ -2,7 +2,7 @@
 
 use super::changes::names;
 use crate::base::statistics::interval::MeanEstimate;
-use crate::report::format::number;
+use crate::report::model::Number;
 use crate::sizing::results::failover::{Impact, PolicyFindings};
 
 /// The unreadable faxes have no confidence interval. They have risen if they exceed this multiple of
@@ -105,7 +105,8 @@ pub(crate) fn sentences(before: &PolicyFindings, after: &PolicyFindings) -> Vec<
     for harm in Harm::ALL {
         let noun = harm.noun();
         if harm.clear_rise(&before.baseline, &after.baseline) > 0.0 {
-            let [from, to] = [before, after].map(|design| number(harm.faxes(&design.baseline)));
+            let [from, to] =
+                [before, after].map(|design| Number::count(harm.faxes(&design.baseline)));
             sentences.push(format!(
                 "While nothing fails, the changes raise the {noun} of a run from {from} to {to}."
             ));
@@ -122,8 +123,8 @@ pub(crate) fn sentences(before: &PolicyFindings, after: &PolicyFindings) -> Vec<
         let mut sentence = format!(
             "If {} fails, the changes raise the {noun} from {} to {}.",
             largest.failure,
-            number(largest.from),
-            number(largest.to)
+            Number::count(largest.from),
+            Number::count(largest.to)
         );
         if !others.is_empty() {
             sentence = format!("{sentence} These also rise for {}.", names(&others));

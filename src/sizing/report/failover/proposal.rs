@@ -1,15 +1,15 @@
 //! Phrases a proposal as a whole: what it achieves, what it leaves open, and what it costs.
 
 use super::added_harm::{self, Harm};
-use super::changes::names;
-use super::tables::TextTable;
-use super::{clock, describe_count, policy_clause};
+use super::changes::{self, names};
+use super::{MIN_NAMED_FAXES, clock, worst_by};
 use crate::base::ordering::StableSort as _;
 use crate::base::words::{join_with_and, pluralise};
 use crate::record::events::Direction;
 use crate::record::metrics;
 use crate::record::sizing::TargetVerdict;
 use crate::report::format::{self, shell_quote};
+use crate::report::model::{Block, Number, Report, Table};
 use crate::scenario::{LoadedScenario, Scenario};
 use crate::sizing::report::capacity::TargetLabels;
 use crate::sizing::results::capacity::TargetResult;
@@ -21,6 +21,59 @@ use crate::sizing::results::failover::{
 use crate::sizing::results::proposal::{
     CarrierAlternative, Change, ChangeKind, Item, Miss, Proposal,
 };
+
+/// Adds the changes of `decision` to the answer, and their reasons to the details.
+pub(super) fn add_to(report: &mut Report, findings: &FailoverFindings, decision: &Decision) {
+    const DETAILS: &str = "Reasons for the changes";
+    let Decision { proposal, file, .. } = decision;
+    report.answer.push(change_table(findings, proposal).into());
+    let mut conditions: Vec<_> =
+        proposal.changes.iter().filter_map(changes::describe_condition).collect();
+    conditions.dedup();
+    let mut sentences = [added_harms(findings, proposal), open_risks(findings, proposal)].concat();
+    sentences.extend(policy_note(proposal));
+    sentences.extend(conditions.into_iter().map(str::to_owned));
+    sentences.extend(describe_existing_carriers(proposal));
+    if !sentences.is_empty() {
+        report.answer.push(sentences.join(" ").into());
+    }
+    if proposal.changes.is_empty() {
+        report.next_step = Some(format!("{file} has the site as it is."));
+        return;
+    }
+    let check = check_command(decision);
+    let check = check.map_or_default(|command| format!(" `{command}` repeats its test."));
+    report.next_step = Some(format!("The design is in {file}.{check}"));
+    for (number, change) in (1..).zip(&proposal.changes) {
+        let text =
+            format!("{number}. {} {}", changes::describe(change), changes::describe_reason(change));
+        report.add_details(DETAILS, [text]);
+    }
+    report.add_details(DETAILS, describe_cost(proposal).map(Block::from));
+}
+
+fn change_table(findings: &FailoverFindings, proposal: &Proposal) -> Table {
+    let mut table =
+        Table { caption: heading(findings, proposal) + ".", ..Table::new(["change", "cost"]) };
+    for (number, change) in (1..).zip(&proposal.changes) {
+        let text = changes::describe_order(change).unwrap_or_else(|| changes::describe(change));
+        table.push(match change.kind {
+            ChangeKind::Redundant { .. } => {
+                [format!("{number}. {text} This is assumed, not tested."), "?".to_owned()]
+            }
+            _ => [format!("{number}. {text}"), amount(change.cost)],
+        });
+    }
+    if proposal.cost() > 0.0 {
+        let unit = if proposal.has_assumed_prices() {
+            ", at assumed prices; `[design]` takes yours"
+        } else {
+            ""
+        };
+        table.push([format!("total{unit}"), amount(proposal.cost())]);
+    }
+    table
+}
 
 /// Says what the proposal achieves, and in exactly which failures.
 pub(crate) fn heading(findings: &FailoverFindings, proposal: &Proposal) -> String {
@@ -35,16 +88,6 @@ pub(crate) fn heading(findings: &FailoverFindings, proposal: &Proposal) -> Strin
         (false, _) => "whenever one part fails that is not made redundant".to_owned(),
     };
     heading_with_scope(findings, proposal, &scope)
-}
-
-/// Like [`heading`], for a text that names the untested parts itself.
-pub(super) fn short_heading(findings: &FailoverFindings, proposal: &Proposal) -> String {
-    let scope = if has_pairs(findings) {
-        "in every single failure tried"
-    } else {
-        "in every failure tried"
-    };
-    heading_with_scope(findings, proposal, scope)
 }
 
 fn heading_with_scope(findings: &FailoverFindings, proposal: &Proposal, scope: &str) -> String {
@@ -64,7 +107,10 @@ fn heading_with_scope(findings: &FailoverFindings, proposal: &Proposal, scope: &
         let start = clock(findings).format_instant(findings.outages[0].from);
         scope = format!("{scope}, if the outage starts at {start}");
     }
-    let under = policy_clause(findings, outcome);
+    let under = match findings.policies.len() {
+        1 => String::new(),
+        _ => format!(" under {}", outcome.policy),
+    };
     let failures = pluralise(total as u64, "failure", "failures");
     let result = match verdict {
         Some(TargetVerdict::Yes) if proposal.changes.is_empty() => {
@@ -138,33 +184,45 @@ fn has_pairs(findings: &FailoverFindings) -> bool {
 
 pub(crate) fn remarks(findings: &FailoverFindings, proposal: &Proposal) -> Vec<String> {
     let alternative = Vec::from_iter(describe_existing_carriers(proposal));
-    [alternative, added_harms(findings, proposal), open_risks(findings, proposal)].concat()
+    let remaining = proposal.changed_outcome().map_or_default(describe_remaining_harm);
+    [alternative, added_harms(findings, proposal), open_risks(findings, proposal), remaining]
+        .concat()
+}
+
+/// Words the single points of failure and the lost faxes of a changed design, for output that has no table.
+fn describe_remaining_harm(outcome: &PolicyFindings) -> Vec<String> {
+    let mut sentences = Vec::new();
+    let single_points: Vec<_> =
+        outcome.single_points().flat_map(FailureFinding::all_names).collect();
+    if !single_points.is_empty() {
+        sentences.push(format!(
+            "With these changes, service stops in the failure of {}.",
+            names(&single_points)
+        ));
+    }
+    if let Some(failure) = worst_by(outcome, |impact| impact.faxes.lost.value)
+        && failure.impact.faxes.lost.value >= MIN_NAMED_FAXES
+    {
+        let count = Number::count(failure.impact.faxes.lost.value);
+        sentences
+            .push(format!("If {} fails, faxes are still lost for good ({count}).", failure.name()));
+    }
+    sentences
 }
 
 /// Returns sentences on what the changes make worse.
-pub(crate) fn added_harms(findings: &FailoverFindings, proposal: &Proposal) -> Vec<String> {
+fn added_harms(findings: &FailoverFindings, proposal: &Proposal) -> Vec<String> {
     let Some(outcome) = proposal.changed_outcome() else { return Vec::new() };
     added_harm::sentences(findings.main(), outcome)
 }
 
 /// Returns sentences on what the changes leave open.
-pub(crate) fn open_risks(findings: &FailoverFindings, proposal: &Proposal) -> Vec<String> {
+fn open_risks(findings: &FailoverFindings, proposal: &Proposal) -> Vec<String> {
     let Some(outcome) = &proposal.outcome else {
         return vec!["The search was interrupted. Any changes so far may be too few, or more than the site needs.".to_owned()];
     };
     let mut sentences = describe_open_failures(outcome, proposal);
     if !proposal.changes.is_empty() {
-        let single_points: Vec<_> =
-            outcome.single_points().flat_map(FailureFinding::all_names).collect();
-        if !single_points.is_empty() {
-            sentences.push(format!(
-                "With these changes, service stops in the failure of {}.",
-                names(&single_points)
-            ));
-        }
-        let states = ["fax is still lost for good", "faxes are still lost for good"];
-        let loss = describe_count(outcome, states, |impact| impact.faxes.lost.value);
-        sentences.extend(loss.map(|loss| format!("If {loss}.")));
         sentences.extend(super::describe_moved_numbers(std::slice::from_ref(outcome)));
     }
     let needs_numbers = |change: &Change| matches!(&change.kind, ChangeKind::NewPart(part) if !part.numbers.is_empty());
@@ -291,7 +349,7 @@ pub(crate) fn policy_note(proposal: &Proposal) -> Option<String> {
 }
 
 /// Says that the existing carriers could stand in for the new trunks.
-pub(crate) fn describe_existing_carriers(proposal: &Proposal) -> Option<String> {
+fn describe_existing_carriers(proposal: &Proposal) -> Option<String> {
     let CarrierAlternative { trunks, numbers, set, cost } = proposal.existing_carriers.as_ref()?;
     let options: Vec<_> =
         set.iter().map(|option| format!("--set {}", shell_quote(option))).collect();
@@ -305,12 +363,12 @@ pub(crate) fn describe_existing_carriers(proposal: &Proposal) -> Option<String> 
     ))
 }
 
-pub(crate) fn amount(value: f64) -> String {
+fn amount(value: f64) -> String {
     format!("{value:.2}").trim_end_matches(".00").to_owned()
 }
 
 /// States the cost with the prices behind it, unless nothing changes.
-pub(crate) fn describe_cost(proposal: &Proposal) -> Option<String> {
+fn describe_cost(proposal: &Proposal) -> Option<String> {
     proposal.changes.first()?;
     let (prices, mut rates) = (&proposal.prices, Vec::new());
     for item in proposal.bought_items() {
@@ -361,37 +419,6 @@ pub(crate) fn describe_site_costs(proposal: &Proposal, sites: [&Scenario; 2]) ->
         }
     }
     (now != after).then(|| format!("All {}: {now} now → {after} after.", join_with_and(&nouns)))
-}
-
-/// Returns the value of each target in its worst single failure, before and after any changes.
-pub(crate) fn target_table(findings: &FailoverFindings, proposal: &Proposal) -> TextTable {
-    let after = proposal.changed_outcome();
-    let mut headings = vec!["target, in its worst case".to_owned(), "now".to_owned()];
-    headings.extend(after.map(|_| "with the changes".to_owned()));
-    let mut rows = Vec::new();
-    for (index, result) in findings.main().baseline.targets.iter().enumerate() {
-        let mut row = vec![TargetLabels::new(&result.target).requirement()];
-        row.extend(
-            [findings.main()]
-                .into_iter()
-                .chain(after)
-                .map(|design| describe_result(design.worst_result(index))),
-        );
-        rows.push(row);
-    }
-    TextTable { headings, rows }
-}
-
-fn describe_result((failure, result): (Option<String>, &TargetResult)) -> String {
-    let value = result.mean.map(|mean| {
-        TargetLabels::new(&result.target).format_value(&result.target, mean.value) + ", "
-    });
-    let verdict = result.verdict_label().trim_start_matches("target ");
-    format!(
-        "{}{verdict} ({})",
-        value.unwrap_or_default(),
-        failure.map_or_else(|| "no failure".to_owned(), |name| name + " down")
-    )
 }
 
 /// Returns the command that analyses the proposed file.

@@ -11,12 +11,13 @@ use crate::report::figure::over_time::{TimeAxis, time_ticks};
 use crate::report::figure::study::Plot;
 use crate::report::file_names::{RANKING_CHART, TIMELINE_CHART};
 use crate::report::model::{PlottedValue, Unit};
-use crate::sizing::results::failover::Impact;
+use crate::sizing::results::failover::{FailoverFindings, Impact};
 use crate::sizing::results::failover_comparison::{FailoverComparison, FailureSummary};
 
 /// The most rows in the file of each chart. There can be thousands of pairs.
 pub(crate) const MAX_OUTCOMES: usize = 60;
 const MAX_BACKLOGS: usize = 4;
+const MAX_BACKLOGS_OF_ONE_DESIGN: usize = 12;
 
 pub(crate) struct FailoverCharts<'a> {
     pub(crate) comparison: &'a FailoverComparison<'a>,
@@ -109,31 +110,71 @@ impl FailoverCharts<'_> {
     }
 
     pub(crate) fn backlogs(&self) -> Plot {
-        const TITLE: &str = "Waiting faxes, during and after the outage";
         let failures = main_failures(self.comparison.summaries(), MAX_BACKLOGS);
-        let mut backlogs = Vec::new();
-        let mut period = [0.0_f64, 1.0];
-        for failure in &failures {
+        let mut grid = BacklogGrid::new(self.columns());
+        for (name, failure) in row_names(&failures).into_iter().zip(&failures) {
             let mut row = Vec::new();
             for (&impact, alternative) in failure.impacts.iter().zip(&self.comparison.alternatives)
             {
-                let backlog =
-                    impact.map(|impact| since_failure(impact, alternative.findings.measured));
-                if let Some((impact, backlog)) = impact.zip(backlog.as_ref()) {
-                    let [from, until] = period_of_interest(impact, backlog);
-                    period = [period[0].min(from), period[1].max(until)];
-                }
-                row.push(backlog);
+                row.push(impact.map(|impact| grid.include(impact, alternative.findings.measured)));
             }
-            backlogs.push(row);
+            grid.push(name, row);
         }
+        grid.draw(self.size)
+    }
+}
+
+/// Returns the chart of the backlog in the worst failures under the first policy, beside that without them.
+pub(crate) fn backlogs_of_failures(findings: &FailoverFindings, size: Size) -> Plot {
+    let main = findings.main();
+    let columns = ["with the failure", "without it"]
+        .map(|name| ColumnHeading { name: name.to_owned(), detail: String::new() });
+    let mut grid = BacklogGrid::new(columns.into());
+    for failure in main.failures.iter().take(MAX_BACKLOGS_OF_ONE_DESIGN) {
+        let own = grid.include(&failure.impact, findings.measured);
+        let usual = Backlog { means: &main.baseline.backlog, outages: Vec::new(), ..own };
+        grid.push(failure.name(), vec![Some(own), Some(usual)]);
+    }
+    grid.draw(size)
+}
+
+/// Backlogs by failure and column, with times that count from each failure.
+struct BacklogGrid<'a> {
+    columns: Vec<ColumnHeading>,
+    row_names: Vec<String>,
+    backlogs: Vec<Vec<Option<Backlog<'a>>>>,
+    /// The first and the last time shown.
+    period: [f64; 2],
+}
+
+impl<'a> BacklogGrid<'a> {
+    const fn new(columns: Vec<ColumnHeading>) -> Self {
+        Self { columns, row_names: Vec::new(), backlogs: Vec::new(), period: [0.0, 1.0] }
+    }
+
+    /// Returns the backlog of `impact`, and widens the period to show it.
+    fn include(&mut self, impact: &'a Impact, measured: Window) -> Backlog<'a> {
+        let backlog = since_failure(impact, measured);
+        let [from, until] = period_of_interest(impact, &backlog);
+        self.period = [self.period[0].min(from), self.period[1].max(until)];
+        backlog
+    }
+
+    fn push(&mut self, name: String, row: Vec<Option<Backlog<'a>>>) {
+        self.row_names.push(name);
+        self.backlogs.push(row);
+    }
+
+    fn draw(self, size: Size) -> Plot {
+        const TITLE: &str = "Waiting faxes, during and after the outage";
+        let Self { columns, row_names, backlogs, period } = self;
         let mut values = Vec::new();
-        for (failure, row) in row_names(&failures).iter().zip(&backlogs) {
-            for (backlog, alternative) in row.iter().zip(&self.comparison.alternatives) {
+        for (failure, row) in row_names.iter().zip(&backlogs) {
+            for (backlog, column) in row.iter().zip(&columns) {
                 if let Some(Backlog { from, until, means, .. }) = backlog {
                     values.extend(PlottedValue::over_time(
                         failure,
-                        &alternative.name,
+                        &column.name,
                         means,
                         Unit::Count,
                         [*from, *until],
@@ -145,13 +186,13 @@ impl FailoverCharts<'_> {
             backlogs,
             period,
             ticks: time_ticks(TimeAxis { from: 0.0, until: period[1], start: None }, 5.0),
-            cell_height: if self.size.mm_per_unit.is_some() { 42 } else { 70 },
+            cell_height: if size.mm_per_unit.is_some() { 42 } else { 70 },
         };
         let grid = Grid {
-            size: self.size,
+            size,
             alt_text: TITLE,
-            columns: &self.columns(),
-            row_names: &row_names(&failures),
+            columns: &columns,
+            row_names: &row_names,
             note: &format!("Waiting faxes (0 to {}) by time since the failure", cells.scale()),
             cells: &cells,
         };

@@ -10,7 +10,7 @@ use crate::report::chart::plotting::{
 };
 use crate::report::chart::series::{HARM_STYLE, NEUTRAL_STYLE, SUCCESS_STYLE, colour_of};
 use crate::report::figure::grid::{Cells, draw_missing_part};
-use crate::report::format::number;
+use crate::report::model::Number;
 use crate::sizing::results::failover::Impact;
 use crate::sizing::results::failover_comparison::FailureSummary;
 
@@ -59,6 +59,10 @@ impl<'a> OutcomeCells<'a> {
             1.0,
         );
     }
+}
+
+fn number(faxes: f64) -> String {
+    Number::count(faxes).to_string()
 }
 
 /// Returns the mean numbers of undelivered and of late faxes.

@@ -55,9 +55,23 @@ fn golden_mismatch_gets_a_sequence_chart() {
     fs::write(dir.path("office.toml"), delayed).unwrap();
     assert_eq!(dir.faxsim("test office.toml --report page").code, 1);
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
-    assert!(page.contains("FAIL golden") && page.contains("\"charts/run-1.svg\""), "{page}");
+    assert!(
+        page.contains("FAIL office.toml: golden") && page.contains("\"charts/run-1.svg\""),
+        "{page}"
+    );
     let chart = fs::read_to_string(dir.path("page/charts/run-1.svg")).unwrap();
     assert_eq!(dir.faxsim("trace office.toml --format svg").stdout, chart);
+}
+
+#[test]
+fn report_of_faxsim_test_draws_the_counterexample_of_a_search() {
+    let search = "\n[[expect]]\npolicy = ['patent']\ncheck = {}\n";
+    let dir = TestDir::new(&format!("{OFFICE}{search}"));
+    assert_eq!(dir.faxsim("test office.toml --report page").code, 1);
+    let chart = fs::read_to_string(dir.path("page/charts/run-1.svg")).unwrap();
+    assert!(chart.contains(">s0<") && chart.contains("class=\"closing"), "{chart}");
+    let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
+    assert!(page.split("<details").next().unwrap().contains("\"charts/run-1.svg\""));
 }
 
 /// An exact value is a theoretical result that an expectation names after `~`.

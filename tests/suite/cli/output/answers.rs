@@ -17,6 +17,11 @@ const COMMANDS: [&str; 4] = [
     "compare office.toml --replications 3 --policy conventional,patent,hardened --vary load=0.5..2:0.5",
 ];
 
+const FAILOVER: [&str; 2] = [
+    "failover office.toml --replications 2 --at 10:00",
+    "failover office.toml --replications 2 --at 10:00 --policy conventional,hardened",
+];
+
 /// Returns standard output and standard error of `command`, on a screen of 80 columns.
 fn screen(dir: &TestDir, command: &str) -> [String; 2] {
     let output = dir.command(command.split(' ')).env("COLUMNS", "80").output().unwrap();
@@ -31,7 +36,7 @@ fn answers_fit_80_columns_and_24_rows() {
     let gate = "compare office.toml --replications 4 --policy patent,conventional --fail-if-worse";
     for seed in 0..quick_or_full(2, 30) {
         let dir = TestDir::new(&ordinary_sites::generate(seed));
-        for command in COMMANDS.into_iter().chain([gate]) {
+        for command in COMMANDS.into_iter().chain([gate]).chain(FAILOVER) {
             let [answer, notes] = screen(&dir, command);
             let rows = answer.lines().count()
                 + notes.lines().map(|note| note.len().div_ceil(80)).sum::<usize>();
@@ -69,7 +74,7 @@ fn read(quantity: &str) -> [f64; 2] {
             units.iter().find(|(unit, _)| part.get(1) == Some(unit)).map_or(1.0, |(_, size)| *size);
         let decimals = part[0].split_once('.').map_or(0, |(_, decimals)| decimals.len());
         let value: f64 = part[0].replace(',', "").parse().unwrap();
-        result = [result[0] + value * size, size / 10_f64.powi(decimals as i32)];
+        result = [result[0] + value * size, size / f64::from(10_u32.pow(decimals as u32))];
     }
     result
 }

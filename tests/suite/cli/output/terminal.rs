@@ -219,7 +219,7 @@ fn colour_marks_met_and_missed_unless_it_is_unwanted() {
         "failover office.toml --part server14 --at 9min --for 5min --replications 20 2> /dev/null";
     let text = show(&dir, command, "TERM=xterm");
     assert!(
-        text.contains(&format!("{red}missed")) && text.contains(&format!("{green}met")),
+        text.contains(&format!("{red}✗ 0 %")) && text.contains(&format!("{green}100 %")),
         "{text}"
     );
     assert!(!show(&dir, command, "TERM=xterm NO_COLOR=1").contains('\u{1b}'));

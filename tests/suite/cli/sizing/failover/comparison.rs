@@ -4,6 +4,7 @@ use std::fs;
 
 use serde_json::Value as Json;
 
+use super::row;
 use crate::browser;
 use crate::cli::sizing::NO_REMEDIES;
 use crate::cli::studies::alternatives::two_files;
@@ -57,7 +58,8 @@ fn regressions_come_first_and_the_last_file_decides_the_exit_code() {
     assert_eq!(change_of(&findings, "s2")["change"], "removed");
     assert_eq!(change_of(&findings, "s2")["after"], Json::Null);
     let text = dir.faxsim(&format!("failover old.toml new.toml {OPTIONS}")).stdout;
-    assert!(text.starts_with("new.toml is worse than old.toml in the failure of s1"), "{text}");
+    assert!(text.starts_with("old.toml "), "{text}");
+    assert_eq!(row(&text, "s1")[0], "worse");
 
     let output = dir.faxsim(&format!("failover new.toml old.toml {OPTIONS} --json"));
     assert_eq!(output.code, 0);
@@ -122,12 +124,11 @@ fn renamed_servers_are_compared_by_their_worst_failure() {
     let rename = |text: String| {
         text.replace("servers.s", "servers.t").replace("'s", "'t").replace("'tervice", "'service")
     };
-    for (servers, expected) in
-        [(1, "new.toml is worse than old.toml in its worst"), (2, "No failure is")]
-    {
+    for (servers, is_worse) in [(1, true), (2, false)] {
         let dir = two_files(&site(2), &rename(site(servers)));
         let text = dir.faxsim(&format!("failover old.toml new.toml {OPTIONS}")).stdout;
-        assert!(text.starts_with(expected), "{text}");
+        assert_eq!(text.starts_with("old.toml "), is_worse, "{text}");
+        assert_eq!(text.contains("the worst failure  "), is_worse, "{text}");
     }
 }
 
@@ -139,12 +140,8 @@ fn backup_trunk_is_better_although_another_failure_is_now_the_worst() {
         &format!("trunks.sip.channels = 12\ntrunks.backup.channels = 12\n{}", site(2)),
     );
     let text = dir.faxsim("failover old.toml new.toml").stdout;
-    assert!(
-        text.starts_with(
-            "new.toml is better than old.toml in the failure of sip, and clearly worse in none."
-        ),
-        "{text}"
-    );
+    assert!(text.starts_with("new.toml ") && !text.contains("worse"), "{text}");
+    assert_eq!(row(&text, "sip")[0], "better");
 }
 
 #[test]
@@ -198,13 +195,13 @@ fn policies_and_files_get_the_same_view() {
                 "failover {subject} --part s1.modem,s2 {OPTIONS} {NO_REMEDIES} --report {folder}"
             ))
             .stdout;
-        let mut view = text.lines().next().unwrap().to_owned();
+        let mut view = text.split(':').next().unwrap().to_owned();
         for name in ["data/comparison.csv", "data/comparison-timeline.csv"] {
             view += &fs::read_to_string(dir.path(&format!("{folder}/{name}"))).unwrap();
         }
         views.push(view.replace("old.toml", "conventional").replace("new.toml", "patent"));
     }
-    assert!(views[0].starts_with("patent is better than conventional in the failure of s1.modem"));
+    assert!(views[0].starts_with("patent "));
     assert_eq!(views[0], views[1]);
     if quick_or_full(false, true) {
         browser::assert_page_is_readable(&dir.path("policies/index.html"));
@@ -212,7 +209,7 @@ fn policies_and_files_get_the_same_view() {
 }
 
 #[test]
-fn headline_quotes_the_late_faxes_of_plain_runs_in_either_order() {
+fn answer_has_the_late_faxes_of_plain_runs_in_either_order() {
     let fault = "faults = [{ part = 's1.modem', at = '1 h', repair-after = '1 h' }]";
     let dir = TestDir::new(&format!("{DEPARTMENTS}{fault}")).with_details();
     let plain = dir
@@ -221,22 +218,18 @@ fn headline_quotes_the_late_faxes_of_plain_runs_in_either_order() {
         ))
         .json();
     let [alone, shared] = [0, 1].map(|policy| plain["found"][policy]["mean"].as_f64().unwrap());
-    for (policies, verdict, expected) in [
-        ("conventional,patent", "patent is better", [shared, alone]),
-        ("patent,conventional", "conventional is worse", [alone, shared]),
-    ] {
+    for (policies, change) in [("conventional,patent", "better"), ("patent,conventional", "worse")]
+    {
         let text = dir
             .faxsim(&format!(
                 "failover office.toml --policy {policies} --part s1.modem --at 1h {OPTIONS} {NO_REMEDIES}"
             ))
             .stdout;
-        assert!(text.starts_with(verdict), "{text}");
-        let words = text.lines().next().unwrap().trim_end_matches('.').split(' ');
-        let numbers: Vec<f64> = words.filter_map(|word| word.parse().ok()).collect();
-        assert!(
-            (0..2).all(|index| (numbers[index] - expected[index]).abs() <= 0.5),
-            "{expected:?}: {text}"
-        );
+        assert!(text.starts_with("patent "), "{text}");
+        assert_eq!(row(&text, "s1.modem")[0], change);
+        for (shown, expected) in row(&text, "most late faxes").into_iter().zip([shared, alone]) {
+            assert!((shown.parse::<f64>().unwrap() - expected).abs() <= 0.5, "{expected}: {text}");
+        }
     }
 }
 
@@ -279,7 +272,10 @@ fn charts_for_print_are_split_and_leave_no_stale_parts() {
         "failover old.toml new.toml --pairs --replications 2 --report page --figure-size 85x60",
     );
     assert!(dir.path("page/charts/ranking-part2.svg").exists());
-    for name in file_names(&dir.path("page")).iter().filter(|name| name.contains(".svg")) {
+    for name in file_names(&dir.path("page"))
+        .iter()
+        .filter(|name| name.contains(".svg") && !name.contains("site"))
+    {
         let chart = fs::read_to_string(dir.path(&format!("page/{name}"))).unwrap();
         let height = chart.split("height=\"").nth(1).unwrap().split("mm").next().unwrap();
         assert!(height.parse::<f64>().unwrap() <= 60.0, "{name}");
@@ -301,11 +297,7 @@ fn best_of_three_policies_is_named_in_any_order() {
                 "failover office.toml --policy {policies} --part s1.disk {OPTIONS} {NO_REMEDIES}"
             ))
             .stdout;
-        assert_eq!(
-            text.starts_with("hardened withstands") || text.starts_with("hardened is best."),
-            has_best,
-            "{text}"
-        );
+        assert_eq!(text.starts_with("hardened is best"), has_best, "{text}");
     }
 }
 
@@ -319,17 +311,12 @@ fn policy_that_misses_targets_in_the_fewest_failures_is_best() {
             "failover site.toml --policy conventional,shared-queue,hardened {OPTIONS}"
         ))
         .stdout;
-    let mut misses = Vec::new();
-    for (policy, rest) in text.lines().filter_map(|line| line.split_once(" misses a target ")) {
-        if !policy.contains(' ') {
-            misses
-                .push((rest.split(' ').find_map(|word| word.parse::<u32>().ok()).unwrap(), policy));
-        }
-    }
-    misses.sort_unstable();
-    assert!(misses.len() == 3 && misses[0].0 < misses[1].0, "{text}");
-    assert!(text.starts_with(&format!("{} ", misses[0].1)), "{text}");
-    assert!(text.lines().next().unwrap().split(' ').count() <= 12, "{text}");
+    let policies = row(&text, "at worst");
+    let counts = row(&text, "failures that miss a target").into_iter();
+    let misses: Vec<u32> =
+        counts.map(|cell| cell.split(' ').next().unwrap().parse().unwrap()).collect();
+    assert!(misses.len() == 3 && misses[0] < misses[1].min(misses[2]), "{text}");
+    assert!(text.starts_with(&format!("{} ", policies[0])), "{text}");
 }
 
 /// Callers who get a busy signal redial, so the loss of a trunk harms no fax but misses the target.
@@ -344,7 +331,7 @@ fn failure_that_misses_a_target_comes_before_one_that_harms_more_faxes() {
     ).with_details();
     let command = &format!("failover office.toml --part fax2,sip --replications 20 {NO_REMEDIES}");
     let text = dir.faxsim(command).stdout;
-    assert!(text.contains("The worst failure is sip"), "{text}");
+    assert!(text.find("\nsip ").unwrap() < text.find("\nfax2 ").unwrap(), "{text}");
     let findings: Json =
         serde_json::from_str(&dir.faxsim(&format!("{command} --json")).stdout).unwrap();
     let failures = findings["failures"].as_array().unwrap();

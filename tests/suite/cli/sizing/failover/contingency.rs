@@ -136,9 +136,9 @@ fn failures_are_ranked_and_agree_with_erlang_b() {
 }
 
 #[test]
-fn second_sentence_names_every_single_point() {
+fn answer_names_every_single_point() {
     let output = failover(&TestDir::new(&format!("{OUTBOUND}\n[lans.office]")), "--replications|2");
-    let line = output.stdout.lines().nth(1).unwrap();
+    let line = super::row(&output.stdout, "single points of failure")[0];
     for part in ["fax", "fax.disk", "fax.modem", "sip", "office"] {
         assert!(line.split([' ', ',']).any(|word| word == part), "{line}");
     }
@@ -354,7 +354,8 @@ fn pair_of_identical_servers_is_tried() {
     assert_eq!(failure(&findings, "fax1 + fax1.disk")["single_point"], false);
     assert_eq!(failure(&findings, "fax1 + fax2.disk")["identical"][0], "fax1.disk + fax2");
     let text = failover(&dir, options).stdout;
-    assert!(!text.contains("single point") && text.contains("fax1 + fax2"), "{text}");
+    assert_eq!(super::row(&text, "single points of failure"), ["none"]);
+    assert!(super::row(&text, "pairs that stop the service")[0].contains("fax1 + fax2"), "{text}");
 }
 
 #[test]
@@ -435,10 +436,7 @@ fn total_outage_misses_the_targets_however_few_the_runs() {
 fn summary_warns_of_harm_that_the_targets_do_not_measure() {
     let options = "--part|small|--target|calls.busy < 90 %";
     let text = failover(&TestDir::new(&balanced()).with_details(), options).expect_success();
-    assert!(
-        text.contains("The worst failure is small: ") && text.contains(" more faxes undelivered"),
-        "{text}"
-    );
+    assert!(super::row(&text, "small")[0].parse::<f64>().unwrap() > 5.0, "{text}");
 }
 
 #[test]
@@ -455,12 +453,8 @@ fn policies_are_analysed_as_they_would_be_alone() {
     assert_eq!(failure(&alone, "queue")["kind"], "shared queue");
     assert!(failures(&findings).iter().all(|it| it["part"] != "queue"));
     let text = failover(&dir, &both).stdout;
-    let row = text.lines().find(|line| line.starts_with("queue.disk")).unwrap();
-    assert_eq!(
-        row.split_whitespace().skip_while(|cell| *cell != "conventional").nth(1),
-        Some("-"),
-        "{text}"
-    );
+    let (_, rows) = text.split_once("\nqueue.disk\n").expect(&text);
+    assert_eq!(super::row(rows, "conventional")[0], "-", "{text}");
 }
 
 #[test]
@@ -531,11 +525,14 @@ fn page_has_a_chart_and_a_command_for_each_failure_and_escapes_the_title() {
     let findings = failover(&dir, "--replications|2|--json|--report|page").json();
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
     assert!(page.contains("&lt;b&gt;A &amp; B") && !page.contains("<b>A &"));
-    for (rank, failure) in (1..).zip(failures(&findings)) {
+    let backlogs = fs::read_to_string(dir.path("page/charts/timeline.csv")).unwrap();
+    for failure in failures(&findings) {
         let replay = failure["replay"].as_str().unwrap().replace('"', "&quot;");
         assert!(page.contains(&replay.replace("office.toml", "scenario.toml")));
-        // Both sizes of the diagram and both tables link to the chart.
-        assert_eq!(page.matches(&format!("href=\"#failure-{rank}\"")).count(), 4);
+        assert!(
+            backlogs.contains(&format!("\n{},", failure["part"].as_str().unwrap())),
+            "{failure}"
+        );
     }
 }
 

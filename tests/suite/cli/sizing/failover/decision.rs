@@ -60,12 +60,17 @@ fn read_proposal(dir: &TestDir) -> String {
 }
 
 fn changes_heading(page: &str) -> &str {
-    between(page, "id=\"changes\"><h2>", "<")
+    let (before, _) = page.split_once(".</h2>").expect(page);
+    before.rsplit("<h2>").next().unwrap()
+}
+
+fn changes(page: &str) -> &str {
+    between(page, changes_heading(page), "</figure>")
 }
 
 /// Runs the page's command for the proposed file, as a user would in a shell.
 fn rerun(dir: &TestDir, page: &str) -> Value {
-    let command = between(between(page, "id=\"changes\"", "</section>"), "<pre>faxsim ", "</pre>");
+    let command = between(page, "<samp>faxsim ", "</samp>");
     let command = command.replace("&quot;", "\"").replace("&gt;", ">").replace("&lt;", "<");
     let script = format!("cd page && \"$0\" {command} --json");
     let output = dir.command_for("sh", ["-c", &script, programs::faxsim_path()]).output();
@@ -136,14 +141,14 @@ fn failure_at_the_limit_gets_the_setting_that_settles_it() {
     assert_eq!(failures(&before, Some("inconclusive")), ["fax1"]);
     let page = read_page(&dir);
     assert_eq!(changes_heading(&page), "With 1 change, the targets hold in the failures tried");
-    assert!(between(&page, "<ol class=\"changes\">", "</ol>").contains("from 5 min to 30 s"));
+    assert!(changes(&page).contains("from 5 min to 30 s"));
     assert_eq!(failures(&rerun(&dir, &page), Some("met")), ["fax1"]);
 }
 
 #[test]
 fn second_copy_as_a_remedy_does_not_stop_the_service() {
     let dir = TestDir::new(&site(2, 3, "design.policies = ['hardened']"));
-    let text = dir.faxsim("failover office.toml --part fax1 --replications 10").stdout;
+    let text = dir.faxsim("failover office.toml --part fax1 --replications 10 --all").stdout;
     assert!(!between(&text, "\na second copy", "\n").contains("down for"), "{text}");
 }
 
@@ -200,9 +205,9 @@ fn headline_agrees_with_the_verdict_without_a_failure() {
     };
     let mean = analyse(0.1, "--json").json()["baseline"]["targets"][0]["mean"].as_f64().unwrap();
     for (limit, code, sentence) in [
-        (0.1, 0, "The targets hold in every failure tried."),
-        (mean, 5, "The targets are inconclusive when nothing fails."),
-        (0.99, 1, "The targets are missed even without a failure."),
+        (0.1, 0, "The targets hold in every failure tried"),
+        (mean, 5, "The targets are inconclusive even without a failure"),
+        (0.99, 1, "The targets are missed even without a failure"),
     ] {
         let output = analyse(limit, "");
         assert_eq!(output.code, code, "{}", output.stdout);
@@ -216,11 +221,8 @@ fn claims_name_their_policy_and_leave_out_pairs() {
     let command =
         "failover office.toml --replications 10 --target outgoing.within(10min)>85% --report page";
     let output = dir.faxsim(&format!("{command} --part fax1.disk --policy hardened,conventional"));
-    assert!(output.stdout.starts_with("conventional is worse than hardened"), "{}", output.stdout);
-    let lines: Vec<_> =
-        output.stdout.lines().filter(|line| line.starts_with("The targets")).collect();
-    assert!(lines[0].starts_with("The targets hold under hardened"), "{}", output.stdout);
-    assert!(lines[1].starts_with("The targets are missed under conventional"), "{}", lines[1]);
+    assert_eq!(super::row(&output.stdout, "at worst"), ["hardened", "conventional"]);
+    assert_eq!(super::row(&output.stdout, "failures that miss a target"), ["0 of 1", "1 of 1"]);
     assert_eq!(output.code, 1);
     assert!(changes_heading(&read_page(&dir)).starts_with("No change is needed under hardened"));
 
@@ -240,9 +242,7 @@ fn report_of_plan_does_not_replace_saved_runs() {
 
 #[test]
 fn page_gives_the_verdict_of_plan_on_the_site_without_a_failure() {
-    for (lines, verdict, sentence) in
-        [(12, "met", "meets the targets"), (1, "missed", "misses a target")]
-    {
+    for (lines, verdict) in [(12, "met"), (1, "missed")] {
         let dir = TestDir::new(&site(2, lines, "failover = true\ndesign.keep = ['servers']"));
         dir.faxsim("failover office.toml --part fax1 --replications 40 --report page");
         let plan = dir
@@ -252,11 +252,7 @@ fn page_gives_the_verdict_of_plan_on_the_site_without_a_failure() {
             .json();
         assert_eq!(plan["situations"][0]["verdict"], verdict);
         let page = read_page(&dir);
-        let capacity = between(&page, "<h2>Capacity</h2>", "</section>");
-        assert!(
-            capacity.contains(&format!("Without a failure, the site {sentence}")),
-            "{capacity}"
-        );
+        assert_eq!(between(&page, ">no failure</th>", "</tr>").contains('✗'), verdict == "missed");
     }
 }
 
@@ -360,14 +356,18 @@ fn page_warns_of_changes_that_leave_more_faxes_undelivered() {
 }
 
 #[test]
-fn page_denies_a_single_point_of_failure_only_if_the_targets_hold() {
+fn page_names_a_single_point_of_failure_only_without_failover() {
     for (extra, code) in [("failover = true", 0), ("", 1)] {
         let dir = TestDir::new(&site(2, 8, extra));
         let output = dir.faxsim(
             "failover office.toml --part fax1 --target late<5 --replications 10 --report page",
         );
         assert_eq!(output.code, code);
-        assert_eq!(read_page(&dir).contains("no single point of failure"), code == 0);
+        let page = read_page(&dir);
+        assert_eq!(
+            between(&page, ">single points of failure</th>", "</tr>").contains("fax1"),
+            code == 1
+        );
     }
 }
 
@@ -399,7 +399,7 @@ fn page_names_the_additional_cost_and_the_faxes_that_its_design_makes_unreadable
         let mut failures = design["failures"].as_array().unwrap().iter();
         failures.find(|failure| failure["part"] == "wan").unwrap()["unreadable"].as_f64().unwrap()
     });
-    let harm = between(open_part, "If wan fails, ", ".<");
+    let harm = between(open_part, "If wan fails, ", ". ").split(".<").next().unwrap();
     assert!(
         harm.ends_with(&format!("nobody can read for a time from {before:.0} to {after:.0}")),
         "{harm}"
@@ -407,7 +407,6 @@ fn page_names_the_additional_cost_and_the_faxes_that_its_design_makes_unreadable
 
     let present_cost = 2.0 * 150.0 + 12.0 * 28.0;
     let total = present_cost + proposal["cost"].as_f64().unwrap();
-    assert!(open_part.contains("Additional cost"));
     assert!(open_part.contains(&format!("{present_cost} now → {total} after")), "{open_part}");
     assert_eq!(between(&page, "with the prices ", ". "), "line 28 and server 150");
     assert_eq!(proposal["prices"]["bridge"], proposal["prices"]["load balancer"], "equal weights");
@@ -529,7 +528,7 @@ fn lines_are_not_added_to_a_server_that_is_down() {
     );
     dir.faxsim("failover office.toml --part primary --replications 10 --report page");
     let page = read_page(&dir);
-    let changes = between(&page, "<ol class=\"changes\">", "</ol>");
+    let changes = changes(&page);
     assert!(changes.contains("lines of spare from"), "{changes}");
     assert!(!changes.contains("lines of primary") && !changes.contains("channels"), "{changes}");
 }
@@ -567,9 +566,7 @@ fn missed_targets_lead_and_are_no_error() {
     let output = dir.faxsim(&format!(
         "failover office.toml --part fax1,fax2,fax1.modem --replications 10 {NO_REMEDIES}"
     ));
-    let lines: Vec<_> = output.stdout.lines().collect();
-    assert_eq!(lines[0], "The targets are missed in 3 of 3 failures.");
-    assert!(!output.stdout.contains("no single point of failure"), "{output:?}");
+    assert!(output.stdout.lines().next().unwrap().contains("3 of 3"), "{output:?}");
     assert_eq!((output.code, output.stderr.as_str()), (1, "result: a target is missed\n"));
 }
 

@@ -47,7 +47,7 @@ fn a_pair_of_load_balancers_is_assumed_to_be_redundant() {
 fn an_office_without_power_passes_and_its_faxes_are_named() {
     let dir = TestDir::new(SITE);
     let output = dir.faxsim("failover office.toml --part office --at 01:00").expect_success();
-    assert!(output.contains("30 faxes are not submitted"), "{output}");
+    assert_eq!(super::row(&output, "faxes not submitted"), ["30 (office)"]);
     let fault = "faults=[{part='office',at='01:00',repair-after='1h'}]";
     let results = dir.faxsim(&format!("run office.toml --json --set {fault}")).json();
     assert_eq!(results["metrics"]["not_submitted"], 30.0);

@@ -336,8 +336,6 @@ fn partner_of_an_sbc_carries_the_trunks_whose_risk_is_accepted() {
         assert!(text.contains("carry a and b") && !text.contains("Add a trunk"), "{text}");
         assert_eq!(dir.faxsim(&format!("failover design/proposed.toml {parts}")).code, 0);
     }
-    let page = fs::read_to_string(dir.path("design/index.html")).unwrap();
-    assert!(page.contains("has a partner") && !page.contains("part removed"));
     // The trunks can still fail by themselves.
     assert_eq!(dir.faxsim("failover design/proposed.toml --part a").code, 1);
 }
@@ -501,8 +499,7 @@ fn target_without_any_margin_does_not_hide_the_others() {
     let text = dir
         .faxsim("failover office.toml --part fax1.modem --target lost<=0 --target calls.busy<50%")
         .stdout;
-    let row = text.lines().find(|line| line.starts_with("no failure")).expect(&text);
-    assert!(row.contains("(< 50%)"), "{text}");
+    assert!(super::row(&text, "no failure")[2].contains("busy"), "{text}");
 }
 
 #[test]
@@ -553,7 +550,7 @@ mod before_release {
         dir.faxsim("failover office.toml --propose better.toml --report page");
         assert_eq!(dir.faxsim("failover better.toml").code, 0);
         let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
-        let body = page.split_once("<body").unwrap().1.split_once("class=\"further\"").unwrap().0;
+        let body = page.split_once("<body").unwrap().1.split_once("<details").unwrap().0;
         let (mut words, mut skipped_depth) = (0, 0);
         for (tag, text) in body.split('<').filter_map(|element| element.split_once('>')) {
             match tag.split(' ').next() {

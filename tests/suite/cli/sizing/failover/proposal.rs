@@ -58,14 +58,12 @@ fn terminal_page_json_and_file_agree() {
     let output = dir.faxsim(&format!("failover office.toml {options}"));
     assert_eq!(output.code, 1, "the exit code judges the input");
     let page = fs::read_to_string(dir.path("page/index.html")).unwrap();
-    let printed = page.split_once("class=\"further\"").unwrap().0;
+    let printed = page.split_once("<details").unwrap().0;
     assert!(!printed.contains("--set") && printed.contains("Make office redundant"));
+    let screen = output.stdout.split_whitespace().collect::<Vec<_>>().join(" ");
     for change in changes(&proposal) {
         for text in ["description", "reason"].map(|field| change[field].as_str().unwrap()) {
-            assert!(
-                !text.is_empty() && output.stdout.contains(text) && printed.contains(text),
-                "{text}"
-            );
+            assert!(!text.is_empty() && screen.contains(text) && page.contains(text), "{text}");
         }
         for key in change["keys"].as_array().unwrap().iter().filter(|key| !key["after"].is_object())
         {

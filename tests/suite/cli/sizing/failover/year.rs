@@ -54,10 +54,10 @@ fn assert_close(value: &Value, expected: f64, tolerance: f64) {
 fn two_servers_and_a_trunk_are_down_for_17_hours() {
     let dir = TestDir::new(include_str!("../../../../../scenarios/failover/year.toml"));
     let text = dir.faxsim("failover office.toml --part sip --replications 2 --report out").stdout;
-    let sentence = "Service is down for 17 h 15 min a year, so it is 99.80 % available.";
-    assert!(text.contains(sentence), "{text}");
+    let downtime = "17 h 15 min (99.80 % available)";
+    assert!(text.contains(downtime), "{text}");
     let read = |name: &str| std::fs::read_to_string(dir.path(name)).expect("the file exists");
-    assert!(read("out/index.html").contains(sentence));
+    assert!(read("out/index.html").contains(downtime));
     let year =
         &serde_json::from_str::<Value>(&read("out/summary.json")).expect("valid JSON")["year"];
     assert_eq!(year["parts"][0]["part"], "sip");

@@ -1,12 +1,10 @@
 //! Colours the diagram of the site by the harm that the failure of each part does.
 
-use super::anchor;
 use crate::base::ordering::CompactMap;
 use crate::report::chart::svg::LegendEntry;
 use crate::report::diagram::{Diagram, Kind, Mark, Wiring};
-use crate::report::format;
+use crate::report::model::{Number, PlottedValue, Unit};
 use crate::scenario::Scenario;
-use crate::sizing::report::failover::describe_harm;
 use crate::sizing::results::failover::{FailureFinding, PolicyFindings, is_above_zero};
 
 const TITLE: &str = "Additional faxes undelivered / late if a part fails";
@@ -15,23 +13,17 @@ const TITLE: &str = "Additional faxes undelivered / late if a part fails";
 struct HarmByPart<'a> {
     findings: CompactMap<String, (usize, &'a FailureFinding)>,
     most_harmed: f64,
-    /// Whether the page has a chart for each failure.
-    has_charts: bool,
 }
 
 /// The map of a changed site has the scale of the `original` one.
 pub(super) fn draw(
     findings: &PolicyFindings,
-    original: Option<&PolicyFindings>,
+    original: &PolicyFindings,
     scenario: &Scenario,
 ) -> Diagram {
-    let earlier = original
-        .iter()
-        .flat_map(|original| &original.failures)
-        .filter(|failure| !failure.is_pair());
+    let earlier = original.failures.iter().filter(|failure| !failure.is_pair());
     let most_harmed = earlier.map(|failure| failure.impact.harmed_faxes()).fold(1.0, f64::max);
-    let mut harm =
-        HarmByPart { findings: CompactMap::new(), most_harmed, has_charts: original.is_none() };
+    let mut harm = HarmByPart { findings: CompactMap::new(), most_harmed };
     let singles = findings.failures.iter().enumerate().filter(|(_, it)| !it.is_pair());
     for (rank, failure) in singles {
         harm.most_harmed = harm.most_harmed.max(failure.impact.harmed_faxes());
@@ -50,6 +42,19 @@ pub(super) fn draw(
         &|kind, names| harm.marks(kind, names),
         legend,
     )
+}
+
+/// Returns the figures of every part on the map.
+pub(super) fn values(findings: &PolicyFindings) -> Vec<PlottedValue> {
+    let mut values = Vec::new();
+    for failure in findings.failures.iter().filter(|failure| !failure.is_pair()) {
+        let faxes = &failure.impact.faxes;
+        for name in failure.all_names() {
+            values.push(PlottedValue::new(&name, "undelivered", faxes.missed.value, Unit::Count));
+            values.push(PlottedValue::new(&name, "late", faxes.late.value, Unit::Count));
+        }
+    }
+    values
 }
 
 impl HarmByPart<'_> {
@@ -73,20 +78,20 @@ impl HarmByPart<'_> {
     fn worst_mark(&self, label: &'static str, names: &[&str], suffix: &str) -> Option<Mark> {
         let tried =
             names.iter().filter_map(|name| self.findings.get_key_value(&format!("{name}{suffix}")));
-        let (name, &(rank, FailureFinding { impact, .. })) =
+        let (name, &(_, FailureFinding { impact, .. })) =
             tried.min_by_key(|(_, (rank, failure))| (!failure.impact.stops_service(), *rank))?;
         // The square root keeps small harms visible beside a large one.
         let opacity = 0.12 + 0.5 * (impact.harmed_faxes() / self.most_harmed).sqrt();
         let colour = if is_above_zero(&impact.faxes.missed) { "bad" } else { "help" };
         let [undelivered, late] =
-            [impact.faxes.missed, impact.faxes.late].map(|it| format::number(it.value));
+            [impact.faxes.missed, impact.faxes.late].map(|it| Number::count(it.value));
         let sign = if impact.stops_service() { "✕ " } else { "" };
-        let mut tooltip = format!("{}: {}", name, describe_harm(impact));
+        let mut tooltip = format!("{name}: {undelivered} more undelivered, {late} more late");
         let has_unreadable = impact.unreadable >= 1.0;
         if has_unreadable {
             tooltip = format!(
                 "{tooltip}; {} received faxes unreadable",
-                format::number(impact.unreadable)
+                Number::count(impact.unreadable)
             );
         }
         Some(Mark {
@@ -95,7 +100,6 @@ impl HarmByPart<'_> {
             shade: (impact.is_harmful() || has_unreadable).then_some((colour, opacity)),
             is_outlined: impact.stops_service(),
             tooltip: Some(tooltip),
-            anchor: self.has_charts.then(|| anchor(rank)),
         })
     }
 }
