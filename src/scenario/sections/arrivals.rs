@@ -89,8 +89,11 @@ pub(super) fn resolve_traffic(
     } else if let Some(instants) = keys.at.take() {
         Arrivals::At { instants, mix: resolve_mix(&mut keys, table, reader)? }
     } else if let Some(rate) = keys.rate {
-        let (stages, period) = resolve_rate(rate, table, reader.start);
-        Arrivals::Poisson { stages, period, mix: resolve_mix(&mut keys, table, reader)? }
+        let senders = keys.from.as_ref().map_or(0, Vec::len);
+        let mix = resolve_mix(&mut keys, table, reader)?;
+        let (stages, period) =
+            resolve_rate(rate.total(senders, table, reader)?, table, reader.start);
+        Arrivals::Poisson { stages, period, mix }
     } else if let Some(stages) = keys.stages.take() {
         let (stages, period) = resolve_stages(&stages, keys.every, table, reader)?;
         Arrivals::Poisson { stages, period, mix: resolve_mix(&mut keys, table, reader)? }

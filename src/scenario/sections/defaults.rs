@@ -354,6 +354,10 @@ fn infer_client_keys(root: &mut Table) {
         }
         let server = client.get("server").and_then(|server| first_name(&server.value));
         let Some(server) = server else { continue };
+        if let Some(lans) = listed_lans_of(&server_entries, server) {
+            set_if_absent(client, "lan", Some(&lans));
+            continue;
+        }
         if let Some(Entry { key: group, .. }) = groups::group_of(&server_entries, server) {
             // The server is a member of a server group. If that group's `lan` is a group of LANs,
             // use the LAN with the server's member number.
@@ -385,6 +389,29 @@ fn infer_client_keys(root: &mut Table) {
             set_if_absent(client, "lan", lan.as_ref());
         }
     }
+}
+
+/// If `server` is a group with a list of LANs, returns the LAN of each member. If it is a member of such a group,
+/// returns its own.
+fn listed_lans_of(servers: &[Entry], server: &str) -> Option<Value> {
+    let own = servers.iter().find(|entry| entry.key == server);
+    let group = groups::group_of(servers, server).or(own)?;
+    let lan_of = |entry: &'_ Entry| match &entry.node.value {
+        Value::Table(table) => table.get("lan").cloned(),
+        _ => None,
+    };
+    let listed = lan_of(group).filter(|lans| matches!(lans.value, Value::List(_)))?;
+    let mut lans = Vec::new();
+    for number in 1..=groups::group_size(&group.node)? {
+        let name = groups::member_name(&group.key, number);
+        let stated = servers.iter().find(|entry| entry.key == name).and_then(lan_of);
+        let lan = groups::item_for_member(stated.as_ref().unwrap_or(&listed), number);
+        if name == server {
+            return Some(lan.value.clone());
+        }
+        lans.push(lan.clone());
+    }
+    Some(Value::List(lans))
 }
 
 /// Defaults `documents` to the only document type, `from` to all clients and `to` to all

@@ -40,6 +40,7 @@ pub(super) mod study;
 pub(super) mod targets;
 pub(super) mod topology;
 pub(crate) mod traffic;
+mod traffic_rate;
 pub(super) mod trunk_quality;
 pub(super) mod trunks;
 pub(crate) mod turnaround;

@@ -87,8 +87,8 @@ section! {
         /// Number of identical servers, for capacity or redundancy: `count = 3` turns `NAME` into
         /// `NAME1`, `NAME2` and `NAME3`. Default: one, called `NAME`.
         pub(crate) count: Option<u32> = integer(1, 10_000), optional;
-        /// Its LAN. Default: the only one.
-        pub(crate) lan: Name<LanId> = name(), filled;
+        /// Its LAN. A group may have a list, which its members take in turn. Default: the only one.
+        pub(crate) lan: Name<LanId> = LanParser, filled;
         /// The peers that it shares load with, in this order. Default: all other servers; with the
         /// policy `ordered-list`, except those that only receive.
         pub(crate) peers: Option<Vec<Name<ServerId>>> = list(name::<ServerId>()), optional;
@@ -185,6 +185,28 @@ impl RetryIntervals {
     }
 }
 
+/// Accepts the LAN of one part. The list of a group has already been divided among its members.
+struct LanParser;
+
+impl ValueParser for LanParser {
+    type Output = Name<LanId>;
+
+    fn schema(&self) -> Json {
+        one_or_many(name::<LanId>()).schema()
+    }
+
+    fn expected(&self) -> String {
+        format!("{}, or with `count` a list of them", name::<LanId>().expected())
+    }
+
+    fn read(&self, node: &Node, reader: &ScenarioReader) -> Result<Name<LanId>, ScenarioError> {
+        if matches!(node.value, Value::List(_)) {
+            return Err(reader.type_error(node, &self.expected()));
+        }
+        name().read(node, reader)
+    }
+}
+
 /// Accepts one retry interval or a list, and yields the first. [`check_server`] reads the full
 /// list.
 struct FirstIntervalParser(ListParser<QuantityParser<Span>>);
@@ -216,7 +238,7 @@ section! {
         /// Default: one, called `NAME`.
         count: Option<u32> = integer(1, 10_000), optional;
         /// The client's LAN. Default: that of its server.
-        lan: Name<LanId> = name(), filled;
+        lan: Name<LanId> = LanParser, filled;
         /// The server that the client uses, or a failover list: it uses the first that is up,
         /// reachable and not drained. Without `failover`, it uses no others. Default: the only server.
         server: Vec<Name<ServerId>> = one_or_many(name::<ServerId>()), filled;

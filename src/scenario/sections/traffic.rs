@@ -5,6 +5,7 @@
 use super::arrivals;
 use super::day_variation::MAX_DAY_VARIATION;
 use super::phone_numbers::{PhoneNumber, phone_number};
+use super::traffic_rate::{TrafficRate, TrafficRateParser};
 use crate::base::engine::Distribution;
 use crate::base::ids::{ClientId, FacsimileId};
 use crate::base::units::{Date, EventRate, Span, Time};
@@ -62,8 +63,8 @@ section! {
         at: Option<Vec<Time>> = ascending_instants(), optional;
         /// Rate of random (Poisson) arrivals. A rate per day, such as "3000/day", follows a working day from
         /// 07:00 to 20:00 with 13 % of the faxes in its busy hour, on every day of the week. Any other
-        /// rate is even.
-        rate: Option<EventRate> = quantity("0 /d", "1000 /s"), optional;
+        /// rate is even. "45 /h each" is a rate for each of the senders in `from`.
+        rate: Option<TrafficRate> = TrafficRateParser, optional;
         /// Random (Poisson) arrivals whose rate changes at these times, for example to model a busy
         /// hour.
         stages: Option<Vec<StageKeys>> = list(inline_table::<StageKeys>()).at_least(1), optional;

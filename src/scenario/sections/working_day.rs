@@ -2,6 +2,7 @@
 
 use super::defaults::apply_preset;
 use super::traffic::StageKeys;
+use super::traffic_rate::without_each;
 use crate::base::units::spellings::find_unit;
 use crate::base::units::{EventRate, Span};
 use crate::scenario::calendar::Moment;
@@ -19,7 +20,8 @@ pub(crate) const BUSY_HOUR_FRACTION: f64 = 0.13;
 /// Returns whether the `rate` of `traffic` is written per day.
 pub(crate) fn has_daily_rate(traffic: &Table) -> bool {
     let Some(Value::Text(rate)) = traffic.get("rate").map(|node| &node.value) else { return false };
-    let unit = rate.trim().trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
+    let unit =
+        without_each(rate).trim().trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
     let words: Vec<_> = unit.split_whitespace().collect();
     matches!(find_unit::<EventRate>(&words.join(" ")), Some(("/d", _)))
 }

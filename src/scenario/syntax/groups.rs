@@ -200,6 +200,9 @@ fn expand_members(entities: Vec<Entry>, groups: &Groups) -> Vec<Entry> {
                 member_tables.remove(&key).unwrap_or_else(|| Entry { key, ..entity.clone() });
             if let Value::Table(table) = &mut member_entry.node.value {
                 table.entries.retain(|entry| entry.key != COUNT_KEY);
+                for entry in table.entries.iter_mut().filter(|entry| entry.key == "lan") {
+                    entry.node = item_for_member(&entry.node, number).clone();
+                }
                 let references =
                     table.entries.iter_mut().filter(|it| PAIRED_KEYS.contains(&it.key.as_str()));
                 references.for_each(|entry| resolve_paired_member(&mut entry.node, number, groups));
@@ -208,6 +211,14 @@ fn expand_members(entities: Vec<Entry>, groups: &Groups) -> Vec<Entry> {
         }
     }
     expanded
+}
+
+/// Returns the item of a list that is assigned in turn to the member `number`. Any other value holds for all.
+pub(in crate::scenario) fn item_for_member(node: &Node, number: usize) -> &Node {
+    match &node.value {
+        Value::List(items) if !items.is_empty() => &items[(number - 1) % items.len()],
+        _ => node,
+    }
 }
 
 /// Replaces a group name with the name of member `number`, wrapping around if the group has fewer
@@ -292,7 +303,7 @@ fn expand_fault_or_drain(item: Node, key: &str, groups: &Groups) -> Vec<Node> {
 }
 
 /// Returns the `count` of a table, if it is present and valid.
-pub(super) fn group_size(node: &Node) -> Option<usize> {
+pub(in crate::scenario) fn group_size(node: &Node) -> Option<usize> {
     let Value::Table(table) = &node.value else { return None };
     match table.get(COUNT_KEY)?.value {
         Value::Integer(count @ 1..=MAX_MEMBERS) => Some(count as usize),
