@@ -24,7 +24,7 @@ use clap::{ArgMatches, CommandFactory as _, FromArgMatches as _, Parser, Subcomm
 
 use commands::{
     check, compare, completions, explain, facts, failover, fuzz, keys, man, merge, metrics,
-    mutants, new, plan, replay, run, schema, test, trace,
+    mutants, new, plan, plot, replay, run, schema, test, trace,
 };
 pub(crate) use exit::{Exit, Failure};
 use options::arguments::{ScenarioArguments, load};
@@ -53,6 +53,7 @@ enum Command {
     Run(run::Run),
     Compare(compare::Compare),
     Merge(merge::Merge),
+    Plot(plot::Plot),
     Plan(plan::Plan),
     Failover(failover::Failover),
     Trace(trace::Trace),
@@ -78,6 +79,7 @@ impl Command {
             Self::Run(run) => run.run(),
             Self::Compare(compare) => compare.run(),
             Self::Merge(merge) => merge.run(),
+            Self::Plot(plot) => plot.run(),
             Self::Plan(plan) => plan.run(),
             Self::Failover(failover) => failover.run(),
             Self::Trace(trace) => trace.run(),

@@ -1,11 +1,14 @@
 //! Arranges a study as groups of alternatives. An *alternative* is a policy, a value of a varied key,
 //! or a file. The alternatives of one *group* run under the same condition, such as one load.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::conclusion::{FindingIndex, IDEAL_POLICY};
 use super::study::{FILE_PREFIX, StudyPlan, SweepAxis};
 use super::study_targets::StudyTarget;
+use super::tuning::{TunedKey, Tuning};
 use crate::base::ordering::{CompactMap, CompactSet};
 use crate::base::units::text::Quantity;
 use crate::base::units::{BitRate, Bytes, EventRate, Span};
@@ -31,9 +34,21 @@ pub(crate) struct Focus {
     /// In such a study, the metrics of `--metric +NAME`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) added: Vec<String>,
+    /// The varied settings whose values are ranked with the policies.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) tuned: Vec<TunedKey>,
+    /// For each varied `count`, the section of its group, such as `servers`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) counted: BTreeMap<String, String>,
 }
 
 impl Focus {
+    /// Returns the focus of a figure against the key `x`. Its curves are the policies, and it has no targets.
+    pub(crate) fn for_figure(&self, x: Option<String>) -> Self {
+        let Self { conditions, tuned, counted, .. } = self.clone();
+        Self { x, conditions, tuned, counted, ..Self::default() }
+    }
+
     fn is_condition(&self, key: &str) -> bool {
         key == LOAD_KEY || self.conditions.iter().any(|condition| condition == key)
     }
@@ -123,21 +138,40 @@ impl Group {
     }
 }
 
-/// Groups the alternatives that differ only in `dimension`.
-pub(crate) fn groups(plan: &StudyPlan, grouping: &Grouping, dimension: Dimension) -> Vec<Group> {
-    let (mut groups, mut indices) = (Vec::new(), CompactMap::new());
+/// Groups the policies, with their tuned settings, by the condition under which they run.
+pub(crate) fn groups_of_policies(plan: &StudyPlan, tuning: &Tuning<'_>) -> Vec<Group> {
+    let mut groups = CompactMap::new();
+    for policy in 0..plan.policies.len() {
+        for variation in 0..plan.variations.len() {
+            let first = tuning.first_of_condition(variation);
+            let group = groups.entry(first).or_insert_with(|| Group {
+                dimension: Dimension::Policy,
+                members: Vec::new(),
+                baseline: Alternative { variation: first, policy: plan.baseline },
+            });
+            let member = Alternative { variation, policy };
+            if tuning.original(member) == member {
+                group.members.push(member);
+            }
+        }
+    }
+    groups.into_values().collect()
+}
+
+/// Groups the variations that run under the same policy and condition.
+pub(crate) fn groups_of_variations(plan: &StudyPlan, grouping: &Grouping) -> Vec<Group> {
+    let mut groups = Vec::new();
+    let mut indices = CompactMap::new();
     for policy in 0..plan.policies.len() {
         for (variation, settings) in grouping.settings.iter().enumerate() {
             let member = Alternative { variation, policy };
-            let (condition, baseline) = match dimension {
-                Dimension::Policy => {
-                    ((variation, None), Alternative { variation, policy: plan.baseline })
-                }
-                Dimension::Variation => ((policy, Some(settings)), member),
-            };
-            let index = *indices.entry(condition).or_insert(groups.len());
+            let index = *indices.entry((policy, settings)).or_insert(groups.len());
             if index == groups.len() {
-                groups.push(Group { dimension, members: Vec::new(), baseline });
+                groups.push(Group {
+                    dimension: Dimension::Variation,
+                    members: Vec::new(),
+                    baseline: member,
+                });
             }
             groups[index].members.push(member);
         }
@@ -162,22 +196,30 @@ pub(crate) struct Sweep {
 const SELF_EXPLANATORY_KEYS: [&str; 1] = ["routing"];
 
 /// The value that a variation gives to one key.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Setting {
-    /// The last part of the key's path.
-    key: String,
+    pub(crate) path: String,
     pub(crate) value: String,
 }
 
 impl Setting {
     fn parse(assignment: &str) -> Self {
         let (path, value) = assignment.split_once('=').unwrap_or(("", assignment));
-        let key = path.rsplit('.').next().unwrap_or(path);
-        Self { key: key.to_owned(), value: value.to_owned() }
+        Self { path: path.to_owned(), value: value.to_owned() }
+    }
+
+    /// Returns the last part of the path.
+    pub(crate) fn key(&self) -> &str {
+        self.path.rsplit('.').next().unwrap_or_default()
+    }
+
+    /// Returns the value, with a space before any unit.
+    pub(crate) fn label(&self) -> String {
+        label_of(&self.value)
     }
 
     pub(crate) fn is_clear_without_key(&self) -> bool {
-        SELF_EXPLANATORY_KEYS.contains(&self.key.as_str())
+        SELF_EXPLANATORY_KEYS.contains(&self.key())
     }
 }
 
@@ -189,15 +231,19 @@ impl Sweep {
             .map_or_else(|| Self::by_default(plan, focus), |key| Self::of_key(plan, key))
     }
 
-    /// Returns the sweep of `load`, of another numeric condition, or else of the last numeric key.
+    /// Returns the sweep of `load`, of another numeric condition, or else of the last numeric key. If the keys
+    /// change together, it is that of the first.
     fn by_default(plan: &StudyPlan, focus: &Focus) -> Option<Self> {
         let keys = plan.varied();
         if keys.len() < 2 {
             return Self::of_key(plan, plan.variations.first()?.name.split_once('=')?.0);
         }
         let conditions = focus.conditions.iter().map(String::as_str);
-        let candidates = [LOAD_KEY].into_iter().chain(conditions).chain(keys.into_iter().rev());
-        candidates.filter_map(|key| Self::of_key(plan, key)).find(Self::has_other_keys)
+        let candidates = [LOAD_KEY].into_iter().chain(conditions).chain(keys.iter().copied().rev());
+        let sweep = candidates.filter_map(|key| Self::of_key(plan, key)).find(Self::has_other_keys);
+        sweep.or_else(|| {
+            Self::of_key(plan, keys.into_iter().find(|key| plan.has_several_values(key))?)
+        })
     }
 
     pub(crate) fn of_key(plan: &StudyPlan, key: &str) -> Option<Self> {
@@ -232,7 +278,7 @@ impl Sweep {
 }
 
 /// Splits a value into its number and the rest.
-fn split_number(text: &str) -> (&str, &str) {
+pub(crate) fn split_number(text: &str) -> (&str, &str) {
     text.split_at(
         text.find(|symbol: char| !symbol.is_ascii_digit() && !".-".contains(symbol))
             .unwrap_or(text.len()),

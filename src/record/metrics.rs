@@ -514,6 +514,7 @@ pub(crate) const DEFAULT_LIMITS: [Span; 4] =
 
 /// Jain's fairness index of the servers' line utilisation.
 pub(crate) const LOAD_BALANCE: &str = "load_balance";
+pub(crate) const LAN_MESSAGES: &str = "messages.lan";
 
 /// The fraction of the offered faxes that a run delivers.
 pub(crate) const DELIVERED_SHARE: &str = "delivered.share";

@@ -34,6 +34,7 @@ pub(crate) mod takeovers;
 pub(crate) mod time_samples;
 pub(crate) mod time_series;
 pub(crate) mod timeline;
+pub(crate) mod tuning;
 pub(crate) mod variation;
 pub(crate) mod verdict;
 pub(crate) mod window;

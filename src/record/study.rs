@@ -74,6 +74,13 @@ impl StudyPlan {
         if all_same { first.varied().map(|(path, _)| path).collect() } else { Vec::new() }
     }
 
+    pub(super) fn has_several_values(&self, key: &str) -> bool {
+        let assignments = self.variations.iter().flat_map(Variation::varied);
+        let mut values = assignments.filter(|(path, _)| *path == key).map(|(_, value)| value);
+        let first = values.next();
+        values.any(|value| Some(value) != first)
+    }
+
     /// Returns the policy that a variation runs in place `policy`. A file may bring its own.
     pub(crate) fn policy(&self, variation: usize, policy: usize) -> &str {
         let variation = &self.variations[variation];
@@ -149,8 +156,6 @@ impl SweepAxis {
         Some(Self { path: path.to_owned(), unit: common_unit?.to_owned(), values })
     }
 }
-
-impl StudyPlan {}
 
 /// The results of one replication of a variation. There is one row per batch and policy, with the
 /// policy varying fastest, and one value per metric in each row. A value is `None` if there were no

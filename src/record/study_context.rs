@@ -57,6 +57,8 @@ pub(crate) struct StudyContext {
     pub(crate) lengths: Vec<Span>,
     /// A few words on what each policy does, by its name.
     pub(crate) policy_summaries: CompactMap<String, &'static str>,
+    /// The labels that a figure shows in place of the names of policies.
+    pub(crate) policy_labels: CompactMap<String, String>,
     /// The name of each scenario file in the study, with the path by which a command finds it.
     pub(crate) files: Vec<(String, String)>,
     /// The faxes per run in each of the [`LOSS_SEGMENTS`]. Only a study with one ranking has breakdowns.

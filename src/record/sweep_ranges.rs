@@ -2,7 +2,7 @@
 //!
 //! A *curve* is one alternative at all values. A *panel* holds the curves that are compared with each other.
 
-use super::alternatives::{Alternative, Dimension, Sweep};
+use super::alternatives::{Alternative, Dimension, Setting, Sweep};
 use super::ranking::{CriterionValue, RankedStudy, Ranking, StudyCriterion};
 use crate::base::ordering::{CompactMap, StableSort as _};
 
@@ -45,17 +45,23 @@ pub(crate) struct Lead {
     pub(crate) is_undecided: bool,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Curve {
     /// One of its members, for its name.
     pub(crate) sample: Alternative,
     /// At each value, unless the study leaves it out.
     pub(crate) members: Vec<Option<Alternative>>,
     pub(crate) is_reference: bool,
+    /// The tuned settings that set it apart from the other curves of its policy.
+    pub(crate) settings: Vec<Setting>,
+    /// Whether the swept key is a setting that its policy does not read.
+    pub(crate) is_flat: bool,
 }
 
 #[derive(Debug)]
 pub(crate) struct Panel {
+    /// The values of other keys that all its curves share.
+    pub(crate) settings: Vec<Setting>,
     pub(crate) curves: Vec<Curve>,
     /// At each value, if one ranking compares the curves there.
     pub(crate) leads: Vec<Option<Lead>>,
@@ -78,7 +84,7 @@ impl<'a> SweepRanges<'a> {
     pub(crate) fn of(study: &'a RankedStudy<'a>) -> Option<Self> {
         let sweep = study.x_axis.as_ref()?;
         let plan = study.table.plan;
-        let compares_policies = plan.policies.len() > 1
+        let compares_policies = study.compares_policies()
             && (study.subject == Dimension::Policy || plan.compares_files());
         let dimension = if compares_policies || !sweep.has_other_keys() {
             Dimension::Policy
@@ -95,61 +101,99 @@ impl<'a> SweepRanges<'a> {
         Some(ranges)
     }
 
-    /// Returns, for each value of the other keys, the variation at each value of the swept one.
-    fn variations_by_remainder(&self) -> Vec<Vec<Option<usize>>> {
-        let mut rows = Vec::new();
-        let mut indices = CompactMap::new();
-        for (variation, remainder) in self.sweep.remainders.iter().enumerate() {
-            let row = *indices.entry(remainder).or_insert(rows.len());
-            if row == rows.len() {
-                rows.push(vec![None; self.values.len()]);
-            }
-            let position =
-                self.values.partition_point(|&value| value < self.sweep.axis.values[variation]);
-            rows[row][position] = Some(variation);
-        }
-        rows
-    }
-
     fn arrange(&self) -> Vec<Panel> {
-        let plan = self.study.table.plan;
-        let rows = self.variations_by_remainder();
-        let policies = &self.study.rankings(Dimension::Policy)[0].group;
-        let curve = |row: &[Option<usize>], policy: usize| {
-            let members: Vec<_> = row
-                .iter()
-                .map(|variation| Some(Alternative { variation: (*variation)?, policy }))
-                .collect();
-            let sample = members.iter().find_map(|member| *member).expect("a row has a variation");
-            let is_reference =
-                self.dimension == Dimension::Policy && policies.is_reference(sample, plan);
-            Curve { sample, members, is_reference }
+        let mut panels = match self.dimension {
+            Dimension::Policy => self.panels_of_policies(),
+            Dimension::Variation => self.panels_of_variations(),
         };
-        let mut curves_by_panel: Vec<Vec<Curve>> = Vec::new();
-        if self.dimension == Dimension::Policy {
-            for row in &rows {
-                curves_by_panel
-                    .push((0..plan.policies.len()).map(|policy| curve(row, policy)).collect());
-            }
-        } else {
-            for policy in 0..plan.policies.len() {
-                curves_by_panel.push(rows.iter().map(|row| curve(row, policy)).collect());
-            }
-            curves_by_panel[..=self.study.main_policy].rotate_right(1);
-        }
         let mut rankings = CompactMap::new();
         if !self.study.criteria_of(self.dimension).is_empty() {
             for ranking in self.study.rankings(self.dimension) {
                 rankings.extend(ranking.group.members.iter().map(|&member| (member, ranking)));
             }
         }
-        let panel = |curves: Vec<Curve>| Panel {
-            leads: (0..self.values.len())
-                .map(|position| lead_at(&curves, position, &rankings))
-                .collect(),
-            curves,
-        };
-        curves_by_panel.into_iter().map(panel).collect()
+        for panel in &mut panels {
+            let positions = 0..self.values.len();
+            panel.leads =
+                positions.map(|position| lead_at(&panel.curves, position, &rankings)).collect();
+        }
+        panels
+    }
+
+    /// Returns a panel for each value of the other keys, with a curve for each policy and its tuned settings.
+    fn panels_of_policies(&self) -> Vec<Panel> {
+        let RankedStudy { table, tuning, .. } = self.study;
+        let mut curves: Vec<Curve> = Vec::new();
+        let mut conditions = Vec::new();
+        let mut indices = CompactMap::new();
+        let mut places = Vec::new();
+        for policy in 0..table.plan.policies.len() {
+            for (variation, others) in self.sweep.other_settings.iter().enumerate() {
+                let (mut settings, condition): (Vec<_>, Vec<_>) =
+                    others.iter().cloned().partition(|setting| tuning.is_tuned(&setting.path));
+                settings.retain(|setting| tuning.reads(policy, &setting.path));
+                let panel = *indices.entry(condition.clone()).or_insert(conditions.len());
+                if panel == conditions.len() {
+                    conditions.push(condition);
+                }
+                let member = Alternative { variation, policy };
+                let known = curves
+                    .iter()
+                    .position(|curve| curve.sample.policy == policy && curve.settings == settings);
+                places.push((panel, known.unwrap_or(curves.len()), member));
+                if known.is_none() {
+                    curves.push(Curve { settings, ..self.empty_curve(member) });
+                }
+            }
+        }
+        let mut panels: Vec<_> = conditions
+            .into_iter()
+            .map(|settings| Panel { settings, curves: curves.clone(), leads: Vec::new() })
+            .collect();
+        for (panel, curve, member) in places {
+            panels[panel].curves[curve].members[self.position(member)] =
+                Some(tuning.original(member));
+        }
+        panels
+    }
+
+    /// Returns a panel for each policy, with a curve for each value of the other keys.
+    fn panels_of_variations(&self) -> Vec<Panel> {
+        let mut panels = Vec::new();
+        for policy in 0..self.study.table.plan.policies.len() {
+            let mut curves = Vec::new();
+            let mut indices = CompactMap::new();
+            for (variation, remainder) in self.sweep.remainders.iter().enumerate() {
+                let member = Alternative { variation, policy };
+                let index = *indices.entry(remainder).or_insert(curves.len());
+                if index == curves.len() {
+                    curves.push(self.empty_curve(member));
+                }
+                curves[index].members[self.position(member)] = Some(member);
+            }
+            panels.push(Panel { settings: Vec::new(), curves, leads: Vec::new() });
+        }
+        panels[..=self.study.main_policy].rotate_right(1);
+        panels
+    }
+
+    fn empty_curve(&self, sample: Alternative) -> Curve {
+        let RankedStudy { table, tuning, .. } = self.study;
+        let policies = &self.study.rankings(Dimension::Policy)[0].group;
+        let key = &self.sweep.axis.path;
+        Curve {
+            sample,
+            members: vec![None; self.values.len()],
+            is_reference: self.dimension == Dimension::Policy
+                && policies.is_reference(sample, table.plan),
+            settings: Vec::new(),
+            is_flat: tuning.is_tuned(key) && !tuning.reads(sample.policy, key),
+        }
+    }
+
+    /// Returns the index of the value at which `member` runs.
+    fn position(&self, member: Alternative) -> usize {
+        self.values.partition_point(|&value| value < self.sweep.axis.values[member.variation])
     }
 
     /// Returns the panels that the user asks about.
@@ -227,6 +271,9 @@ impl<'a> SweepRanges<'a> {
 
     /// Returns the metric of that chart, unless it would have no strip.
     pub(crate) fn main_metric(&self) -> Option<usize> {
+        if self.study.ranking_of_settings().is_some() {
+            return None;
+        }
         let table = self.study.table;
         let mut curves = self.asked_panels().iter().flat_map(|panel| &panel.curves);
         let has_targets = curves.any(|curve| self.attainments(curve).iter().any(Option::is_some));
@@ -242,6 +289,12 @@ impl<'a> SweepRanges<'a> {
         members.any(|&member| {
             self.study.judged_value(member, target).is_some_and(|value| value.is_of_peak_hour)
         })
+    }
+}
+
+impl RankedStudy<'_> {
+    pub(crate) fn has_several_panels(&self) -> bool {
+        SweepRanges::of(self).is_some_and(|ranges| ranges.panels.len() > 1)
     }
 }
 

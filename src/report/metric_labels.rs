@@ -37,6 +37,7 @@ pub(super) fn short_title(name: &str) -> String {
         DELIVERED_SHARE => "delivered",
         DEFAULT_BALANCE => "load balance",
         "duplicates" | "takeovers" => name,
+        metrics::LAN_MESSAGES => "LAN messages",
         "outage.service_back_after" => "service back after",
         "outage.backlog_gone_after" => "backlog gone after repair",
         "calls.incoming.answered" => "calls answered",

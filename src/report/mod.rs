@@ -18,6 +18,8 @@ pub(crate) mod headline;
 pub(crate) mod invariants;
 pub(crate) mod json;
 pub(crate) mod junit;
+#[cfg(feature = "figures")]
+mod key_labels;
 pub(crate) mod lists;
 pub(crate) mod metric_labels;
 pub(crate) mod model;

@@ -45,6 +45,11 @@ impl LoadedScenario {
 
     /// Returns whether the override of `path` changes a [`Condition`] rather than the design.
     pub(crate) fn is_condition(&self, path: &str) -> bool {
+        Condition::of_path(&self.full_path(path)).is_some()
+    }
+
+    /// Returns `path` with the section of the part that it starts with, as in `servers.fax.lines`.
+    pub(crate) fn full_path(&self, path: &str) -> String {
         let (root, name) = (self.effective_values(), path.split('.').next().unwrap_or(path));
         let has_part = |section: &Value| {
             section.as_table().is_some_and(|parts| {
@@ -54,7 +59,7 @@ impl LoadedScenario {
         let section =
             root.iter().find(|(_, section)| !root.contains_key(name) && has_part(section));
         let prefix = section.map(|(key, _)| format!("{key}."));
-        Condition::of_path(&(prefix.unwrap_or_default() + path)).is_some()
+        prefix.unwrap_or_default() + path
     }
 
     /// Returns the differences from `first`. `names` are those of `first` and of this file.

@@ -1,5 +1,7 @@
 //! Turns a request into the alternatives, metrics and stopping rule of a study.
 
+use std::collections::BTreeMap;
+
 use super::default_metrics::{self, with_further_metrics};
 use super::{CompareRequest, MSER_5, targets};
 use crate::analysis::Analysis;
@@ -14,15 +16,22 @@ use crate::base::units::Span;
 use crate::node::systems::{self, Entry};
 use crate::record::alternatives::{Focus, LOAD_KEY, Sweep};
 use crate::record::conclusion::DEFAULT_METRICS;
-use crate::record::metrics::never_flag;
+use crate::record::metrics::{LAN_MESSAGES, never_flag};
 use crate::record::study::FILE_PREFIX;
 use crate::record::study::{StudyPlan, Variation};
+use crate::record::tuning::{TunedKey, Tuning};
 use crate::scenario::alignment::TrafficAlignment;
 use crate::scenario::canonical_metric_name;
+use crate::scenario::canonical_policy_name;
 use crate::scenario::position_of_path;
 use crate::scenario::{Axis, Combine, Constraint, LoadedScenario, Scenario, Study};
 
 const DEFAULT_POLICIES: [&str; 4] = ["conventional", "patent", "hardened", "ideal-pool"];
+
+/// Starts the path of a policy's setting.
+const SETTINGS: &str = "settings.";
+/// The table of `[settings]` that the selection strategies of several policies read.
+const STRATEGY_SETTINGS: &str = "choose";
 
 /// Starts the name of a metric that is added to the default ones.
 const ADD_MARK: char = '+';
@@ -151,6 +160,11 @@ impl CompareRequest {
         let mut names = self.listed_metrics(study, &loaded.scenario)?;
         let added = self.added_metrics(&loaded.scenario);
         let mut further = default_metrics::of_site(loaded, &added);
+        let mut keys = self.vary.iter().chain(study.vary.iter().map(|axis| &axis.path));
+        if keys.any(|key| key.trim_start().starts_with(SETTINGS)) {
+            // They are the usual price of a faster setting.
+            add_new(&mut further, vec![LAN_MESSAGES.to_owned()]);
+        }
         let files = &analysis.files;
         if files.iter().any(|file| file.loaded.scenario.has_faults()) {
             add_new(&mut further, default_metrics::of_failover(&loaded.scenario));
@@ -314,8 +328,9 @@ impl CompareRequest {
     pub(super) fn focus(
         &self,
         loaded: &LoadedScenario,
-        plan: &StudyPlan,
+        design: &Design,
     ) -> Result<Focus, AnalysisError> {
+        let plan = &design.plan;
         let (varied, mut x) = (plan.varied(), self.x.as_deref());
         if let Some(index) = x.and_then(|key| position_of_path(&varied, key)) {
             x = Some(varied[index]);
@@ -332,13 +347,18 @@ impl CompareRequest {
             || loaded.scenario.study.policy.is_some();
         let (conditions, choices): (Vec<_>, Vec<_>) =
             varied.into_iter().partition(|key| loaded.is_condition(key));
-        let varies_site = choices.iter().any(|key| !key.starts_with("settings."));
+        let varies_site = choices.iter().any(|key| !key.starts_with(SETTINGS));
+        let ranks_policies = !varies_site || names_policies && plan.policies.len() > 1;
+        let is_tuned =
+            ranks_policies && !plan.compares_files() && self.against.is_none() && !self.is_listing;
         let has_site_metrics = !self.names_metrics(&loaded.scenario.study)
             && plan.metrics.len() > DEFAULT_METRICS.len();
         Ok(Focus {
             targets: if has_site_metrics { targets::metric_names(loaded) } else { Vec::new() },
             limits: Vec::new(),
             added: if has_site_metrics { self.added_metrics(&loaded.scenario) } else { Vec::new() },
+            tuned: if is_tuned { tuned_keys(design) } else { Vec::new() },
+            counted: counted_groups(loaded, plan),
             x: x.map(str::to_owned),
             policy: (varies_site && !names_policies).then(|| loaded.scenario.policy.to_owned()),
             conditions: conditions
@@ -348,6 +368,49 @@ impl CompareRequest {
                 .collect(),
         })
     }
+}
+
+/// Returns the varied keys of `[settings]` that some policy reads, unless they only change with the conditions.
+fn tuned_keys(design: &Design) -> Vec<TunedKey> {
+    let plan = &design.plan;
+    let mut keys = Vec::new();
+    for path in plan.varied() {
+        let Some((table, _)) = path.strip_prefix(SETTINGS).and_then(|rest| rest.split_once('.'))
+        else {
+            continue;
+        };
+        let mut policies = Vec::new();
+        for (index, name) in plan.policies.iter().enumerate() {
+            let configured = |variation| design.scenario(variation, index).configured_policy();
+            let is_changed =
+                (1..plan.variations.len()).any(|variation| configured(variation) != configured(0));
+            let (protocol, _) = name.split_once('/').unwrap_or((name, ""));
+            let is_read = table == STRATEGY_SETTINGS || canonical_policy_name(table) == protocol;
+            if is_changed && is_read {
+                policies.push(name.clone());
+            }
+        }
+        if !policies.is_empty() {
+            keys.push(TunedKey { path: path.to_owned(), policies });
+        }
+    }
+    let tuning = Tuning::new(plan, &keys);
+    if (0..plan.variations.len()).all(|variation| tuning.first_of_condition(variation) == variation)
+    {
+        keys.clear();
+    }
+    keys
+}
+
+/// Returns the values for [`Focus::counted`].
+fn counted_groups(loaded: &LoadedScenario, plan: &StudyPlan) -> BTreeMap<String, String> {
+    let mut sections = BTreeMap::new();
+    for key in plan.varied() {
+        if let [section, _, "count"] = loaded.full_path(key).split('.').collect::<Vec<_>>()[..] {
+            sections.insert(key.to_owned(), section.to_owned());
+        }
+    }
+    sections
 }
 
 /// Returns the policies of a request that names none: those of the `study`, or else the defaults and the

@@ -208,7 +208,7 @@ impl Analysis {
         let monitor = &self.store.monitor;
         let mut design = request.design(self, None)?;
         monitor.scenario_notes(&design.all_scenarios());
-        let mut focus = request.focus(&first.loaded, &design.plan)?;
+        let mut focus = request.focus(&first.loaded, &design)?;
         if request.warm_up.as_deref() == Some(MSER_5) && !request.is_listing {
             let warm_up = steady_state::estimate_warm_up(&design, &self.store)?;
             design = request.design(self, Some(warm_up))?;

@@ -62,16 +62,32 @@ impl<'m> StudyResults<'m> {
         Ok(())
     }
 
-    pub(crate) fn rank(&self, runs: &StudyRuns) -> Result<RankedStudy<'_>, StoreError> {
-        let table = FindingsTable {
+    fn table(&self) -> FindingsTable<'_> {
+        FindingsTable {
             plan: self.stored.findings.plan(),
             findings: &self.findings,
             targets: &self.comparison.focus.targets,
             limits: &self.comparison.focus.limits,
             added: &self.comparison.focus.added,
             partial: &self.partial,
+        }
+    }
+
+    pub(crate) fn rank(&self, runs: &StudyRuns) -> Result<RankedStudy<'_>, StoreError> {
+        self.stored.rank(self.table(), &self.comparison.focus, runs, &self.replications)
+    }
+
+    /// Arranges the alternatives for a figure. No runs are paired, so its rankings are no verdict.
+    #[cfg(feature = "cli")]
+    pub(crate) fn arrange(&self, runs: &StudyRuns) -> Result<RankedStudy<'_>, StoreError> {
+        let mut study = RankedStudy::new(self.table(), &self.comparison.focus, &mut |_| None);
+        let reader = BreakdownReader {
+            plan: study.table.plan,
+            saved: runs,
+            replications: &self.replications,
         };
-        self.stored.rank(table, &self.comparison.focus, runs, &self.replications)
+        reader.read_outages(&mut study.context)?;
+        Ok(study)
     }
 
     /// Like [`Self::rank`], with all that text and pages say besides. `design` is `None` if the scenarios cannot

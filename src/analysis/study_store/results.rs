@@ -11,13 +11,13 @@ use crate::analysis::experiment::design::{Design, WorkUnit};
 use crate::record::alternatives::Dimension;
 use crate::record::ranking::RankedStudy;
 use crate::record::run_details::{FirstRun, RunDetails};
-use crate::report::chart::palette;
 use crate::report::diagram::Diagram;
 use crate::report::figure::Size;
-use crate::report::file_names::{OUTAGE_CHART, OUTAGES_FILE, SITE_CHART, is_file_of_chart};
+use crate::report::file_names::OUTAGES_FILE;
 use crate::report::file_names::{
     RUNS_FILE, SERVERS_FILE, SUMMARY_FILE, SUMMARY_JSON_FILE, TIMELINE_FILE,
 };
+use crate::report::model::Report;
 use crate::report::page::FILE;
 use crate::report::shown::shown_in_order;
 use crate::report::study::{StudyAnswer, page};
@@ -124,15 +124,14 @@ fn read_details(
     Ok(details)
 }
 
-/// Stages the HTML report and its charts.
-/// `stage_conversion` is called with the name, without an extension, and the SVG text of each chart.
+/// Stages the HTML report, and lets `stage_charts` add its charts.
 pub(crate) fn stage_report<E: From<StoreError>>(
     files: &mut StagedFiles,
     answer: &StudyAnswer<'_>,
     (saved, replications): (&StudyRuns, &[u32]),
     context: &ReportContext<'_>,
     size: Size,
-    stage_conversion: impl Fn(&mut StagedFiles, &str, &str) -> Result<(), E>,
+    stage_charts: impl Fn(&mut StagedFiles, &Report) -> Result<(), E>,
 ) -> Result<(), E> {
     let study = answer.study;
     let mut details = read_details(study, saved, replications)?;
@@ -161,14 +160,6 @@ pub(crate) fn stage_report<E: From<StoreError>>(
         provenance: &context.provenance,
     };
     let report = page.report();
-    for chart in report.charts() {
-        for (name, svg) in chart.parts().filter(|_| !is_file_of_chart(&chart.name, SITE_CHART)) {
-            let svg = if name == OUTAGE_CHART { &palette::with_light_colours(svg) } else { svg };
-            stage_conversion(files, &name, svg)?;
-        }
-        for (name, text) in chart.files() {
-            files.write_bytes(&name, text.as_bytes())?;
-        }
-    }
+    stage_charts(files, &report)?;
     Ok(files.write_bytes(FILE, page.render(&report).as_bytes())?)
 }

@@ -12,6 +12,7 @@ use crate::cli::output::output_file::OutputFile;
 use crate::cli::output::{scenario_notes, screen};
 use crate::cli::{ScenarioArguments, file_name, help_footer};
 use crate::report::diagram::Diagram;
+use crate::report::figure::Size;
 use crate::report::lists;
 use crate::scenario::{Scenario, estimate_calls};
 
@@ -76,7 +77,9 @@ fn write_diagram(scenario: &Scenario, path: &Path) -> Result<(), Failure> {
         )));
     }
     let mut file = OutputFile::create(path, "site diagram", Signature::DIAGRAM)?;
-    file.append(hashes::xml_with_checksum(&Diagram::of_site(scenario).svg).as_bytes())?;
+    file.append(
+        hashes::xml_with_checksum(&Diagram::of_site(scenario).to_svg(Size::SCREEN)).as_bytes(),
+    )?;
     file.publish()?;
     screen::print(&format!("Wrote {}. Open it in a browser.\n", path.display()))
 }

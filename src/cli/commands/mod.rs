@@ -15,6 +15,7 @@ pub(super) mod metrics;
 pub(super) mod mutants;
 pub(super) mod new;
 pub(super) mod plan;
+pub(super) mod plot;
 pub(super) mod replay;
 pub(super) mod run;
 pub(super) mod schema;

@@ -14,7 +14,7 @@ const MAIN_COMMANDS: [&str; 6] = ["new", "run", "compare", "test", "plan", "fail
 
 /// The heading of each further group, with the names of its commands.
 const GROUPS: [(&str, &[&str]); 4] = [
-    ("Look closer", &["explain", "trace", "merge"]),
+    ("Look closer", &["explain", "trace", "plot", "merge"]),
     ("Test protocols", &["check", "fuzz", "replay", "mutants", "live"]),
     ("Look things up", &["keys", "metrics", "facts", "man", "help"]),
     ("Set up editors and shells", &["schema", "completions"]),

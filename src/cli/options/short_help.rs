@@ -55,6 +55,13 @@ fn common_options(command: &str) -> &'static [Summary] {
             REPORT,
             OPEN,
         ],
+        "plot" => &[
+            ("y", "Metrics to draw, separated by commas"),
+            ("x", "The varied key of the x axis"),
+            ("policy", "Policies to draw"),
+            ("size", "In millimetres, such as 170x55"),
+            ("output", "The file of the figure"),
+        ],
         "merge" => &[("report", "Also write the page with charts"), FORMAT],
         "test" => &[
             ("filter", "Run only checks with this text in their name"),

@@ -15,7 +15,7 @@ pub(in crate::cli) enum FigureFormat {
 
 impl FigureFormat {
     /// Returns the file name extension.
-    pub(super) const fn extension(self) -> &'static str {
+    pub(in crate::cli) const fn extension(self) -> &'static str {
         match self {
             Self::Pdf => "pdf",
             Self::Png => "png",
@@ -23,14 +23,14 @@ impl FigureFormat {
     }
 
     /// Fails with installation instructions if this build cannot write the format.
-    pub(super) fn check_supported(self) -> Result<(), Failure> {
+    pub(in crate::cli) fn check_supported(self) -> Result<(), Failure> {
         if cfg!(feature = "pictures") {
             return Ok(());
         }
         Err(Failure::new(
             Exit::Usage,
             format_args!(
-                "--figure-format {}: this faxsim writes figures as SVG only; install it with the \
+                "this faxsim writes figures as SVG only, not as {}; install it with the \
                  feature `pictures`, in a clone: cargo install --locked --features pictures --path .",
                 self.extension()
             ),
@@ -39,13 +39,13 @@ impl FigureFormat {
 
     /// Always fails, because this build lacks the feature `pictures`.
     #[cfg(not(feature = "pictures"))]
-    pub(super) fn convert(self, _: &str) -> Result<Vec<u8>, Failure> {
+    pub(in crate::cli) fn convert(self, _: &str) -> Result<Vec<u8>, Failure> {
         self.check_supported().map(|()| Vec::new())
     }
 
     /// Converts `svg` to this format.
     #[cfg(feature = "pictures")]
-    pub(super) fn convert(self, svg: &str) -> Result<Vec<u8>, Failure> {
+    pub(in crate::cli) fn convert(self, svg: &str) -> Result<Vec<u8>, Failure> {
         backend::convert_svg(svg, self).map_err(|error| {
             Failure::new(Exit::Unwritable, format_args!("cannot write a figure: {error}"))
         })

@@ -7,14 +7,15 @@ use crate::analysis::study_store::staged_files::StagedFiles;
 use crate::base::user_files::layout::converted_chart_file;
 use crate::cli::exit::{Exit, Failure};
 use crate::report::figure::Size;
+use crate::report::model::Report;
 
 /// The default font size, in points.
-const DEFAULT_FONT_SIZE: f64 = 8.0;
+pub(in crate::cli) const DEFAULT_FONT_SIZE: f64 = 8.0;
 
 /// Options for the size and format of a report's figures.
 #[derive(Clone, Debug, Args)]
 pub(in crate::cli) struct FigureArguments {
-    /// Figure size for print, in millimetres, such as 85x60. A chart that does not fit is split into several files
+    /// Figure size for print, in millimetres, such as 85x60. A chart of several alternatives is split if it does not fit
     #[arg(long, value_name = "WIDTHxHEIGHT", requires = "report", value_parser = parse_size)]
     figure_size: Option<[f64; 2]>,
     /// Font size of the figures in points [default: 8]
@@ -34,24 +35,29 @@ pub(in crate::cli) struct FigureOptions {
 }
 
 impl FigureOptions {
-    /// Stages the figure `name` in the format of `--figure-format`, if any.
-    pub(in crate::cli) fn stage_conversion(
+    /// Stages the charts of `report`, each with its data and in any format of `--figure-format`.
+    pub(in crate::cli) fn stage_charts(
         self,
         files: &mut StagedFiles,
-        name: &str,
-        svg: &str,
+        report: &Report,
     ) -> Result<(), Failure> {
-        let Some(format) = self.format else { return Ok(()) };
-        Ok(files
-            .write_bytes(&converted_chart_file(name, format.extension()), &format.convert(svg)?)?)
+        for chart in report.charts() {
+            for (name, text) in chart.files() {
+                files.write_bytes(&name, text.as_bytes())?;
+            }
+            let Some(format) = self.format else { continue };
+            for (name, svg) in chart.parts() {
+                files.write_bytes(
+                    &converted_chart_file(&name, format.extension()),
+                    &format.convert(svg)?,
+                )?;
+            }
+        }
+        Ok(())
     }
 }
 
 impl FigureArguments {
-    pub(in crate::cli) const fn is_given(&self) -> bool {
-        self.figure_size.is_some() || self.figure_format.is_some()
-    }
-
     pub(in crate::cli) fn resolve(&self) -> Result<FigureOptions, Failure> {
         let format = self.figure_format;
         format.map_or(Ok(()), FigureFormat::check_supported)?;
@@ -66,13 +72,13 @@ impl FigureArguments {
 }
 
 /// Parses a length without its unit: millimetres for a figure, or points for a font.
-fn parse_length(text: &str) -> Result<f64, String> {
+pub(in crate::cli) fn parse_length(text: &str) -> Result<f64, String> {
     let length = text.trim().parse().ok().filter(|length| (1.0..=10_000.0).contains(length));
     length.ok_or_else(|| "write a number from 1 to 10000".to_owned())
 }
 
 /// Parses `WIDTHxHEIGHT` into `[width, height]`, in millimetres.
-fn parse_size(text: &str) -> Result<[f64; 2], String> {
+pub(in crate::cli) fn parse_size(text: &str) -> Result<[f64; 2], String> {
     let text = text.trim().trim_end_matches("mm");
     let dimensions = text.split_once('x').map(|(width, height)| [width, height].map(parse_length));
     match dimensions {

@@ -2,7 +2,7 @@
 
 pub(super) mod console;
 pub(super) mod fax_records;
-mod figure_format;
+pub(in crate::cli) mod figure_format;
 pub(super) mod figure_options;
 pub(super) mod output;
 pub(super) mod shard;

@@ -68,7 +68,7 @@ pub(in crate::cli) fn write_results(
             (runs, replications),
             &ReportContext { provenance, warnings, design, first_runs },
             figures.size,
-            |files, name, svg| figures.stage_conversion(files, name, svg),
+            |files, report| figures.stage_charts(files, report),
         )?;
     }
     folder::publish(files, Origin::default())

@@ -11,6 +11,8 @@ mod properties;
 pub(crate) mod rule;
 pub(crate) mod series;
 
+use std::collections::BTreeMap;
+
 pub(crate) use self::contest::Contrast;
 use self::criteria::StudyCriteria;
 pub(crate) use self::criteria::{Aspect, StudyCriterion};
@@ -18,10 +20,11 @@ pub(crate) use self::differences::{Gap, Shortfall};
 pub(crate) use self::gate::{Judgement, Standing};
 use self::group::ReadRuns;
 pub(crate) use self::group::{CriterionValue, Place, Ranking, Win};
-use super::alternatives::{self, Alternative, Dimension, Focus, Grouping, Sweep};
+use super::alternatives::{self, Alternative, Dimension, Focus, Group, Grouping, Setting, Sweep};
 use super::conclusion::{Conclusion, FindingIndex, FindingsTable};
 use super::metrics::{Better, DELIVERED_SHARE};
 use super::study_context::StudyContext;
+use super::tuning::Tuning;
 use crate::base::ordering::CompactSet;
 
 /// The rankings of the alternatives that differ in one dimension.
@@ -34,17 +37,10 @@ struct RankedDimension {
 impl RankedDimension {
     fn new(
         table: FindingsTable<'_>,
-        grouping: &Grouping,
-        dimension: Dimension,
+        groups: Vec<Group>,
+        criteria: StudyCriteria,
         read_runs: ReadRuns<'_>,
     ) -> Self {
-        // Conditions are not ranked, because nobody chooses them.
-        let criteria = if dimension == Dimension::Variation && !grouping.is_like_for_like {
-            StudyCriteria::default()
-        } else {
-            StudyCriteria::new(table, dimension)
-        };
-        let groups = alternatives::groups(table.plan, grouping, dimension);
         let pairs: usize = groups.iter().map(|group| group.members.len() - 1).sum();
         let family_size = pairs * table.plan.metrics.len();
         let mut rankings = Vec::new();
@@ -61,6 +57,9 @@ pub(crate) struct RankedStudy<'a> {
     pub(crate) table: FindingsTable<'a>,
     pub(crate) conclusion: Conclusion,
     pub(crate) grouping: Grouping,
+    pub(crate) tuning: Tuning<'a>,
+    /// See [`Focus::counted`].
+    pub(crate) counted: BTreeMap<String, String>,
     pub(crate) x_axis: Option<Sweep>,
     /// The dimension that the user asks about.
     pub(crate) subject: Dimension,
@@ -77,11 +76,22 @@ impl<'a> RankedStudy<'a> {
     pub(crate) fn new(table: FindingsTable<'a>, focus: &Focus, read_runs: ReadRuns<'_>) -> Self {
         let plan = table.plan;
         let grouping = Grouping::new(plan, focus);
-        let of_policies = RankedDimension::new(table, &grouping, Dimension::Policy, read_runs);
-        let of_variations = RankedDimension::new(table, &grouping, Dimension::Variation, read_runs);
+        let tuning = Tuning::new(plan, &focus.tuned);
+        let groups = alternatives::groups_of_policies(plan, &tuning);
+        let criteria = StudyCriteria::new(table, Dimension::Policy);
+        let of_policies = RankedDimension::new(table, groups, criteria, read_runs);
+        // Conditions are not ranked, because nobody chooses them.
+        let criteria = if grouping.is_like_for_like {
+            StudyCriteria::new(table, Dimension::Variation)
+        } else {
+            StudyCriteria::default()
+        };
+        let groups = alternatives::groups_of_variations(plan, &grouping);
+        let of_variations = RankedDimension::new(table, groups, criteria, read_runs);
         let own_policy =
             plan.policies.iter().position(|policy| Some(policy) == focus.policy.as_ref());
         let is_about_variations = plan.variations.len() > 1
+            && tuning.is_empty()
             && (plan.policies.len() == 1 || own_policy.is_some() || plan.compares_files());
         let mut indecisive = CompactSet::new();
         for gap in of_policies.rankings.iter().flat_map(|ranking| ranking.from_baseline.values()) {
@@ -94,6 +104,8 @@ impl<'a> RankedStudy<'a> {
             table,
             conclusion: Conclusion::new(table, &indecisive),
             grouping,
+            tuning,
+            counted: focus.counted.clone(),
             x_axis: Sweep::new(plan, focus),
             subject: if is_about_variations { Dimension::Variation } else { Dimension::Policy },
             main_policy: own_policy.unwrap_or(plan.baseline),
@@ -113,6 +125,27 @@ impl<'a> RankedStudy<'a> {
 
     pub(crate) fn rankings(&self, dimension: Dimension) -> &[Ranking] {
         &self.of_dimension(dimension).rankings
+    }
+
+    /// Returns the ranking of the policies under the condition of `variation`.
+    pub(crate) fn ranking_of_policies(&self, variation: usize) -> &Ranking {
+        let first = self.tuning.first_of_condition(variation);
+        let rankings = &self.of_policies.rankings;
+        &rankings[rankings.partition_point(|ranking| ranking.group.baseline.variation < first)]
+    }
+
+    /// Returns the values of `variation` in the keys that are not tuned.
+    pub(crate) fn conditions_of(&self, variation: usize) -> Vec<Setting> {
+        let varied = self.table.plan.variations[variation].varied();
+        let untuned = varied.filter(|(path, _)| !self.tuning.is_tuned(path));
+        untuned
+            .map(|(path, value)| Setting { path: path.to_owned(), value: value.to_owned() })
+            .collect()
+    }
+
+    /// Returns the only ranking, if it compares values of tuned settings.
+    pub(crate) fn ranking_of_settings(&self) -> Option<&Ranking> {
+        if self.tuning.is_empty() { None } else { self.sole_ranking() }
     }
 
     /// Returns the rankings that answer the user's question.
@@ -151,8 +184,8 @@ impl<'a> RankedStudy<'a> {
 
     /// Returns the [preferred direction](Gap::better) of a finding's difference from the baseline policy.
     pub(crate) fn better(&self, [variation, policy, metric]: FindingIndex) -> Option<Better> {
-        let member = Alternative { variation, policy };
-        let gap = self.of_policies.rankings[variation].from_baseline.get(&(member, metric));
+        let member = self.tuning.original(Alternative { variation, policy });
+        let gap = self.ranking_of_policies(variation).from_baseline.get(&(member, metric));
         gap.map_or(self.table.plan.metrics[metric].better, |gap| gap.better)
     }
 
@@ -169,7 +202,11 @@ impl<'a> RankedStudy<'a> {
     }
 
     fn criterion_values(&self, member: Alternative) -> impl Iterator<Item = &CriterionValue> {
-        self.of_policies.rankings[member.variation].values.get(&member).into_iter().flatten()
+        self.ranking_of_policies(member.variation)
+            .values
+            .get(&self.tuning.original(member))
+            .into_iter()
+            .flatten()
     }
 
     /// Returns the value of `member` in `criterion`, if that is a target or the coverage of a time.
@@ -189,15 +226,23 @@ impl<'a> RankedStudy<'a> {
         self.criterion_values(member).filter(|value| value.criterion.limit().is_some())
     }
 
+    /// Returns whether there are several policies, or several settings of one.
+    pub(crate) const fn compares_policies(&self) -> bool {
+        self.table.plan.policies.len() > 1 || !self.tuning.is_empty()
+    }
+
     /// Returns the dimension whose members are the rows and curves of tables and charts.
     pub(crate) const fn series(&self) -> Dimension {
-        if self.table.plan.policies.len() > 1 { Dimension::Policy } else { self.subject }
+        if self.compares_policies() { Dimension::Policy } else { self.subject }
     }
 
     /// Returns the ranking for the charts and tables that can show only one: that of the worst variation.
     pub(crate) fn detailed(&self, dimension: Dimension) -> &Ranking {
         let worst =
             Alternative { variation: self.conclusion.worst_variation, policy: self.main_policy };
+        if dimension == Dimension::Policy {
+            return self.ranking_of_policies(worst.variation);
+        }
         let mut rankings = self.rankings(dimension).iter();
         rankings
             .find(|ranking| ranking.group.members.contains(&worst))

@@ -13,7 +13,8 @@ use super::pacing::Pacing;
 use super::render::{map_legend, render_map};
 use super::{CaptionKind, Recording};
 use crate::base::ordering::CompactSet;
-use crate::report::chart::svg::standalone_svg;
+use crate::report::chart::size::Size;
+use crate::report::chart::svg::SvgChart;
 use crate::report::format::{escape_xml, precise_span, wrap};
 
 /// The maximum number of transfers (faxes and messages in transit) in an animated SVG.
@@ -235,12 +236,14 @@ pub(crate) fn render_animated_svg(recording: &Recording<'_>) -> Option<String> {
             + &captions
             + &progress_bar.into_string(),
     );
-    Some(standalone_svg(
-        recording.title,
-        recording.title,
-        &map_legend(),
-        [width, height],
-        true,
-        &body,
-    ))
+    let chart = SvgChart {
+        title: recording.title.to_owned(),
+        alt_text: recording.title.to_owned(),
+        legend: map_legend(),
+        width: Some(width),
+        height,
+        body,
+        values: Vec::new(),
+    };
+    Some(chart.to_svg(Size::SCREEN))
 }

@@ -35,6 +35,31 @@ pub(crate) fn linear_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
         .unwrap_or_else(|| round_ticks(low, high, target_count))
 }
 
+/// What a user has fixed about an axis. The rest follows from its values.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct AxisLimits {
+    pub(crate) low: Option<f64>,
+    pub(crate) high: Option<f64>,
+    pub(crate) is_logarithmic: bool,
+}
+
+impl AxisLimits {
+    pub(in crate::report) fn in_unit(self, size: f64) -> Self {
+        Self {
+            low: self.low.map(|low| low / size),
+            high: self.high.map(|high| high / size),
+            ..self
+        }
+    }
+
+    /// Returns whether such an axis can show `value`.
+    pub(in crate::report) fn admits(self, value: f64) -> bool {
+        self.low.is_none_or(|low| low <= value)
+            && self.high.is_none_or(|high| value <= high)
+            && (value > 0.0 || !self.is_logarithmic)
+    }
+}
+
 /// A linear or logarithmic axis for the values of a metric.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::report) struct ValueAxis {
@@ -62,12 +87,57 @@ impl ValueAxis {
             && crowded_count > 1
             && crowded_count * 3 >= points.len() * 2
         {
-            return Self {
-                low: low.max(min_mean / 2.0) / 1.1,
-                high: high * 1.1,
-                is_logarithmic: true,
-            };
+            return Self::logarithmic(points);
         }
+        Self::linear([min_mean, low, high], may_zoom)
+    }
+
+    /// Covers the `points` whose means are positive.
+    fn logarithmic(points: &[[f64; 3]]) -> Self {
+        let positive = points.iter().filter(|[mean, ..]| *mean > 0.0);
+        let min_mean = positive.clone().map(|[mean, ..]| *mean).reduce(f64::min).unwrap_or(1.0);
+        let low = positive.clone().map(|[_, low, _]| *low).fold(min_mean, f64::min);
+        let high = positive.map(|[.., high]| *high).fold(min_mean, f64::max);
+        Self { low: low.max(min_mean / 2.0) / 1.1, high: high * 1.1, is_logarithmic: true }
+    }
+
+    /// Like [`Self::new`], within a user's `limits`. An axis with a limit is linear unless these say otherwise.
+    pub(in crate::report) fn within(points: &[[f64; 3]], limits: AxisLimits) -> Self {
+        let mut shown = points.to_vec();
+        shown.retain(|[mean, ..]| limits.admits(*mean));
+        let mut axis = Self::new(&shown, true);
+        if limits.is_logarithmic {
+            axis = Self::logarithmic(&shown);
+        } else if axis.is_logarithmic && limits != AxisLimits::default() {
+            axis = Self { low: 0.0, is_logarithmic: false, ..axis };
+        }
+        axis.low = limits.low.unwrap_or(axis.low);
+        axis.high = limits.high.unwrap_or(axis.high);
+        // One end may be beyond all values.
+        match (axis.low < axis.high, limits.low) {
+            (true, _) => axis,
+            (false, Some(low)) => Self { high: 2.0 * low.abs() + 1.0, ..axis },
+            (false, None) => {
+                Self { low: axis.high - (axis.high.abs() / 2.0).max(f64::EPSILON), ..axis }
+            }
+        }
+    }
+
+    pub(in crate::report) const fn between(low: f64, high: f64, is_logarithmic: bool) -> Self {
+        Self { low, high, is_logarithmic }
+    }
+
+    pub(in crate::report) const fn is_logarithmic(self) -> bool {
+        self.is_logarithmic
+    }
+
+    pub(in crate::report) fn contains(self, value: f64) -> bool {
+        (-1e-9..=1.0 + 1e-9).contains(&self.unbounded_position(value))
+    }
+
+    /// The `extremes` are the lowest mean, and the lowest and the highest bound.
+    fn linear(extremes: [f64; 3], may_zoom: bool) -> Self {
+        let [min_mean, low, high] = extremes;
         let is_zoomed = may_zoom && low > 0.0 && low >= high * 0.6 && high > low;
         let low = if is_zoomed {
             low - (high - low) * 0.1
@@ -90,7 +160,11 @@ impl ValueAxis {
 
     /// Returns the position of `value` along the axis, from 0 to 1.
     pub(in crate::report) fn position(self, value: f64) -> f64 {
-        let value = value.clamp(self.low, self.high);
+        self.unbounded_position(value.clamp(self.low, self.high))
+    }
+
+    /// Like [`Self::position`], also beyond the ends. A logarithmic axis has none for 0.
+    pub(in crate::report) fn unbounded_position(self, value: f64) -> f64 {
         if self.is_logarithmic {
             return libm::log(value / self.low) / libm::log(self.high / self.low);
         }
@@ -101,11 +175,9 @@ impl ValueAxis {
     pub(in crate::report) fn ticks(self, target_count: u32) -> Vec<(f64, String)> {
         let ticks = if self.is_logarithmic {
             let coarse = logarithmic_ticks(self.low, self.high, target_count + 2);
-            if coarse.len() >= 3 {
-                coarse
-            } else {
-                logarithmic_ticks(self.low, self.high, u32::MAX)
-            }
+            let fine = logarithmic_ticks(self.low, self.high, u32::MAX);
+            let enough = [coarse, fine].into_iter().find(|ticks| ticks.len() >= 3);
+            enough.unwrap_or_else(|| linear_ticks(self.low, self.high, target_count))
         } else {
             linear_ticks(self.low, self.high, target_count)
         };

@@ -1,10 +1,8 @@
-//! The colours of all charts. Figures drawn with `plotters` use the values directly. Pages,
-//! sequence charts and animations use CSS variables and classes named after each colour's role,
-//! such as `work` or `bad`.
+//! The colours of all charts. Figures drawn with `plotters` use the values directly. The others
+//! use CSS classes named after each colour's role, such as `work` or `bad`. On a page, these refer to
+//! variables. A file has literal colours, because few programs other than browsers resolve variables.
 //!
 //! The hues are those of Okabe and Ito (2008, Color Universal Design).
-
-use std::fmt::Write as _;
 
 /// A colour with its value in each theme, as `0xRR_GG_BB`.
 #[derive(Clone, Copy, Debug)]
@@ -26,7 +24,8 @@ impl Colour {
 }
 
 /// The background.
-const BACKGROUND: Colour = Colour::new("bg", 0xff_ff_ff, Some(0x12_16_1b), Some(0xff_ff_ff));
+pub(super) const BACKGROUND: Colour =
+    Colour::new("bg", 0xff_ff_ff, Some(0x12_16_1b), Some(0xff_ff_ff));
 /// Text and lines that carry data.
 pub(super) const INK: Colour = Colour::new("ink", 0x1a_1d_21, Some(0xe8_ec_f0), Some(0x00_00_00));
 /// Secondary text.
@@ -58,10 +57,17 @@ const ALL: [Colour; 13] = [
     LIGHT_GREY,
 ];
 
-/// The colours of a study's policies, in this order: the baseline policy, five others, and the
-/// idealised reference policy `ideal-pool`.
-pub(in crate::report) const SERIES: [Colour; 7] =
-    [DARK_GREY, ORANGE, BLUE, PURPLE, VERMILION, LIGHT_GREY, GREEN];
+// Further hues for series, from Paul Tol's "muted" scheme (Colour Schemes, SRON/EPS/TN/09-002).
+const INDIGO: Colour = Colour::new("indigo", 0x33_22_88, Some(0xa9_9c_f2), None);
+const WINE: Colour = Colour::new("wine", 0x88_22_55, Some(0xd9_5f_8e), None);
+const TEAL: Colour = Colour::new("teal", 0x44_aa_99, None, None);
+const OLIVE: Colour = Colour::new("olive", 0x99_99_33, Some(0xbb_bb_55), None);
+const ROSE: Colour = Colour::new("rose", 0xcc_66_77, None, None);
+
+/// The colours of the [styles of series](super::series).
+pub(in crate::report) const SERIES: [Colour; 12] = [
+    DARK_GREY, ORANGE, BLUE, PURPLE, VERMILION, LIGHT_GREY, GREEN, INDIGO, WINE, TEAL, OLIVE, ROSE,
+];
 
 /// Returns the CSS rules that define a variable for each colour, for light screens, dark screens
 /// and print.
@@ -82,17 +88,20 @@ pub(super) fn css_variables() -> String {
     )
 }
 
-/// Returns `svg` with the light colours in place of the variables, for converters that do not resolve those.
-pub(crate) fn with_light_colours(svg: &str) -> String {
-    let mut svg = svg.to_owned();
-    let mut rules = String::new();
-    for Colour { name, light, .. } in ALL {
-        let value = css_hex(light);
-        svg = svg.replace(&format!("var(--{name})"), &value);
-        let _ = write!(rules, ".f.{name}{{fill:{value}}}.l.{name}{{stroke:{value}}}");
+/// Returns the rules of `css` with light colours in place of its variables, and then for dark screens.
+pub(super) fn with_literal_colours(css: &str) -> String {
+    let mut light_rules = css.to_owned();
+    let mut dark_rules = css.to_owned();
+    for Colour { name, light, dark, .. } in ALL {
+        let variable = format!("var(--{name})");
+        light_rules = light_rules.replace(&variable, &css_hex(light));
+        dark_rules = dark_rules.replace(&variable, &css_hex(dark.unwrap_or(light)));
     }
-    svg.replacen("</style>", &(rules + "</style>"), 1)
+    format!("{light_rules}{DARK_SCREEN}{{{}}}", dark_rules.trim_end())
 }
+
+/// Starts the rules with which a file overrides its colours.
+pub(super) const DARK_SCREEN: &str = "@media screen and (prefers-color-scheme:dark)";
 
 /// Formats `value` in the shortest CSS hexadecimal notation: `#fff` or `#1a1d21`.
 fn css_hex(value: u32) -> String {

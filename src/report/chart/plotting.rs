@@ -11,7 +11,7 @@ use plotters::coord::Shift;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 
-use super::palette::{self, SERIES};
+use super::palette::{self, DARK_SCREEN, SERIES};
 use super::size::Size;
 use crate::report::format;
 
@@ -71,7 +71,9 @@ pub(in crate::report) fn render_svg(
     let body = svg.split_once('>').map_or("", |(_, body)| body);
     // Plotters writes literal colours, so the dark theme selects elements by their light colour.
     let mut dark_css = String::new();
-    for colour in [palette::INK, palette::PALE, palette::GRID].iter().chain(&SERIES) {
+    for colour in
+        [palette::BACKGROUND, palette::INK, palette::PALE, palette::GRID].iter().chain(&SERIES)
+    {
         let Some(dark) = colour.dark else { continue };
         let [light, dark] = [colour.light, dark].map(|value| format!("#{value:06X}"));
         let _ = write!(
@@ -79,11 +81,8 @@ pub(in crate::report) fn render_svg(
             "[fill=\"{light}\"]{{fill:{dark}}}[stroke=\"{light}\"]{{stroke:{dark}}}"
         );
     }
-    // A figure for print is sized in millimetres and must not shrink.
-    let lengths = size.units.map(|length| match size.mm_per_unit {
-        Some(mm_per_unit) => format!("{:.1}mm", f64::from(length) * mm_per_unit),
-        None => length.to_string(),
-    });
+    // A figure for print must not shrink.
+    let lengths = size.units.map(|length| size.format_length(length.into()));
     let min_width = match size.mm_per_unit {
         Some(_) => lengths[0].clone(),
         None if size.is_narrow() => "0".to_owned(),
@@ -94,8 +93,8 @@ pub(in crate::report) fn render_svg(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {} {}\" width=\"{svg_width}\" \
          height=\"{svg_height}\" role=\"img\" class=\"figure\" \
          style=\"min-width:{min_width}\">\n<title>{}</title>\n<style>.figure \
-         text{{font-family:ui-sans-serif,system-ui,'DejaVu Sans',sans-serif}}@media \
-         (prefers-color-scheme:dark){{{dark_css}}}</style>{body}",
+         text{{font-family:ui-sans-serif,system-ui,'DejaVu Sans',sans-serif}}\
+         {DARK_SCREEN}{{{dark_css}}}</style><rect width=\"100%\" height=\"100%\" fill=\"#FFFFFF\"/>{body}",
         width * SCALE,
         height * SCALE,
         format::escape_xml(alt_text),

@@ -1,5 +1,5 @@
 //! The styles of data series. Each has its own colour, dashes and marker, so that it can be told from
-//! the others in greyscale.
+//! the others in greyscale. A style is a number, and the three repeat with different periods.
 
 use plotters::element::DashedPathElement;
 use plotters::prelude::*;
@@ -7,9 +7,6 @@ use plotters::prelude::*;
 use super::plotting::{
     Canvas, DRAWING_CANNOT_FAIL, INK, SERIES_COLOURS, draw_line, line_style, scaled,
 };
-
-/// The style that is reserved for the idealised reference policy.
-pub(in crate::report) const REFERENCE_STYLE: usize = SERIES_COLOURS.len() - 1;
 
 // The styles whose colours also have a meaning of their own.
 pub(in crate::report) const BASELINE_STYLE: usize = 0;
@@ -20,39 +17,38 @@ pub(crate) const HARM_STYLE: usize = 4;
 pub(crate) const NEUTRAL_STYLE: usize = 5;
 pub(crate) const SUCCESS_STYLE: usize = 6;
 
+/// Styles that are this far apart have the same colour, and differ in their dashes and marker.
+pub(super) const COLOUR_COUNT: usize = SERIES_COLOURS.len();
+
 /// The lengths of dashes and gaps. A curve shows through the gaps of one that coincides with it.
-const DASHES: [Option<[i32; 2]>; SERIES_COLOURS.len()] =
+const DASHES: [Option<[i32; 2]>; 7] =
     [None, Some([13, 3]), Some([6, 4]), Some([3, 5]), Some([9, 7]), None, Some([2, 3])];
 
-/// The corners of each marker: circle, square, upward and downward triangle, wide and tall bar, diamond.
-const MARKERS: [&[(i32, i32)]; SERIES_COLOURS.len()] = [
+/// The corners of each marker.
+const MARKERS: [&[(i32, i32)]; 11] = [
+    // A circle, a square, and an upward and a downward triangle.
     &[],
     &[(-4, -4), (4, -4), (4, 4), (-4, 4)],
     &[(0, -6), (5, 3), (-5, 3)],
     &[(0, 6), (5, -3), (-5, -3)],
-    &[(-6, -2), (6, -2), (6, 2), (-6, 2)],
+    // A star, a tall bar and a diamond.
+    &[(0, -6), (2, -2), (6, 0), (2, 2), (0, 6), (-2, 2), (-6, 0), (-2, -2)],
     &[(-2, -6), (2, -6), (2, 6), (-2, 6)],
     &[(0, -5), (5, 0), (0, 5), (-5, 0)],
+    // An hourglass, a triangle to the right, a wide bar, and a triangle to the left.
+    &[(-4, -4), (4, -4), (-4, 4), (4, 4)],
+    &[(6, 0), (-3, 5), (-3, -5)],
+    &[(-6, -2), (6, -2), (6, 2), (-6, 2)],
+    &[(-6, 0), (3, 5), (3, -5)],
 ];
 
-/// Returns the style of the series at this `position` among those that are no reference.
-pub(in crate::report) const fn nth_style(position: usize) -> usize {
-    if position < REFERENCE_STYLE { position } else { position + 1 }
-}
-
 pub(crate) const fn colour_of(style: usize) -> RGBColor {
-    SERIES_COLOURS[style % SERIES_COLOURS.len()]
-}
-
-/// Returns the index of a style's dashes or marker. Each time that the colours repeat, it moves on by
-/// `shift`, so that the combination is new.
-const fn pattern_index(style: usize, shift: usize) -> usize {
-    (style + style / SERIES_COLOURS.len() * shift) % SERIES_COLOURS.len()
+    SERIES_COLOURS[style % COLOUR_COUNT]
 }
 
 pub(in crate::report) fn draw_curve(area: &Canvas<'_>, style: usize, points: Vec<(i32, i32)>) {
     let line = line_style(colour_of(style), 1.5);
-    match DASHES[pattern_index(style, 2)] {
+    match DASHES[style % DASHES.len()] {
         None => area.draw(&PathElement::new(points, line)),
         Some([dash, gap]) => {
             area.draw(&DashedPathElement::new(points, scaled(dash), scaled(gap), line))
@@ -62,21 +58,30 @@ pub(in crate::report) fn draw_curve(area: &Canvas<'_>, style: usize, points: Vec
 }
 
 /// Draws a hollow marker, through which one at the same point stays visible.
-pub(in crate::report) fn draw_marker(area: &Canvas<'_>, style: usize, (x, y): (i32, i32)) {
-    let corners = MARKERS[pattern_index(style, 1)];
-    let colour = colour_of(style);
-    if corners.is_empty() {
-        return area
-            .draw(&Circle::new((x, y), scaled(3), line_style(colour, 1.4)))
-            .expect(DRAWING_CANNOT_FAIL);
+pub(in crate::report) fn draw_marker(area: &Canvas<'_>, style: usize, centre: (i32, i32)) {
+    let line = line_style(colour_of(style), 1.4);
+    match outline(style, centre) {
+        Some(corners) => area.draw(&PathElement::new(corners, line)),
+        None => area.draw(&Circle::new(centre, scaled(3), line)),
     }
+    .expect(DRAWING_CANNOT_FAIL);
+}
+
+pub(in crate::report) fn draw_filled_marker(area: &Canvas<'_>, style: usize, centre: (i32, i32)) {
+    let fill = colour_of(style).filled();
+    match outline(style, centre) {
+        Some(corners) => area.draw(&Polygon::new(corners, fill)),
+        None => area.draw(&Circle::new(centre, scaled(4), fill)),
+    }
+    .expect(DRAWING_CANNOT_FAIL);
+}
+
+/// Returns the corners of the marker of `style`, or `None` if it is a circle.
+fn outline(style: usize, (x, y): (i32, i32)) -> Option<Vec<(i32, i32)>> {
+    let corners = MARKERS[style % MARKERS.len()];
     // The first side is drawn twice, which closes its corner.
-    let outline: Vec<_> = corners
-        .iter()
-        .chain(&corners[..2])
-        .map(|&(right, down)| (x + scaled(right), y + scaled(down)))
-        .collect();
-    draw_line(area, &outline, colour, 1.4);
+    let closed = corners.iter().chain(corners.get(..2)?);
+    Some(closed.map(|&(right, down)| (x + scaled(right), y + scaled(down))).collect())
 }
 
 /// Draws an asterisk above and to the right of the marker at this position.

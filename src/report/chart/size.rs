@@ -65,8 +65,16 @@ impl Size {
     }
 
     /// Returns whether a figure may be this high. On a screen, it can grow.
-    pub(in crate::report) const fn allows(self, height: i32) -> bool {
+    pub(crate) const fn allows(self, height: i32) -> bool {
         self.mm_per_unit.is_none() || height <= self.height()
+    }
+
+    /// Formats a `length` in drawing units as the width or height of an SVG document.
+    pub(super) fn format_length(self, length: f64) -> String {
+        match self.mm_per_unit {
+            Some(mm_per_unit) => format!("{:.1}mm", length * mm_per_unit),
+            None => length.to_string(),
+        }
     }
 
     /// Returns a size with the same width and the given `height`.

@@ -6,7 +6,7 @@
 //!
 //! - `p`: the root element of a chart.
 //! - `f`, `l`: a shape that is filled, or drawn as a line, in its colour class.
-//! - `n`: a stroke that keeps its width when stretched.
+//! - `paper`, `seam`: a fill or an outline in the colour of the background.
 //! - `g`, `lane`, `out`: a grid line, the background of a row, a hatched outage.
 //! - `s`, `b`: small or bold text.
 //! - `m`, `e`: text anchored at its middle or its end.
@@ -17,12 +17,16 @@ use std::sync::LazyLock;
 use maud::{Html, ToHtml, html};
 
 use super::palette;
+use super::size::Size;
 use crate::report::format;
 use crate::report::model::PlottedValue;
 
-/// The style sheet for charts. A page includes it once; a standalone file embeds its own copy.
-pub(crate) static STYLE: LazyLock<String> =
-    LazyLock::new(|| palette::css_variables() + include_str!("svg.css"));
+const CSS: &str = include_str!("svg.css");
+
+/// The style sheet for the charts of a page.
+pub(crate) static STYLE: LazyLock<String> = LazyLock::new(|| palette::css_variables() + CSS);
+/// The style sheet that a standalone file embeds.
+static FILE_STYLE: LazyLock<String> = LazyLock::new(|| palette::with_literal_colours(CSS));
 
 /// The hatching pattern that marks outages. Like [`STYLE`], it appears once in each page or
 /// standalone file.
@@ -33,13 +37,13 @@ pub(crate) const HATCHING: &str = "<pattern id=\"out\" width=\"4\" height=\"4\" 
 /// which a chart counts as wide.
 const BREAKPOINTS: [f64; 2] = [300.0, 600.0];
 
-/// The width of a chart in a standalone file, in pixels.
-pub(crate) const FILE_WIDTH: i32 = 960;
+/// The width of a chart in a standalone file for the screen, in pixels.
+const FILE_WIDTH: i32 = 960;
 
 /// The margin of a standalone file, in pixels.
 const FILE_MARGIN: i32 = 10;
 
-/// A responsive chart with its title, legend and values.
+/// A chart with its title, legend and values.
 #[derive(Clone, Debug)]
 pub(crate) struct SvgChart {
     /// The title shown in the standalone file.
@@ -47,6 +51,9 @@ pub(crate) struct SvgChart {
     /// The text alternative, for screen readers.
     pub(crate) alt_text: String,
     pub(crate) legend: Vec<LegendEntry>,
+    /// Present if the chart has absolute coordinates, and scales as a whole. Otherwise its horizontal
+    /// positions are fractions of any width.
+    pub(crate) width: Option<i32>,
     /// The height in pixels.
     pub(crate) height: i32,
     /// The SVG elements of the chart itself.
@@ -106,58 +113,77 @@ pub(crate) fn render_legend(entries: &[LegendEntry]) -> Html {
 }
 
 impl SvgChart {
-    /// Renders the chart as a standalone SVG document.
-    pub(crate) fn to_svg(&self) -> String {
-        let size = [FILE_WIDTH, self.height];
-        standalone_svg(&self.alt_text, &self.title, &self.legend, size, false, &self.body)
-    }
-}
-
-/// Renders a standalone SVG document with `title` and `legend` above `body`.
-///
-/// If `has_view_box` is set, `body` uses absolute coordinates and scales as a whole. Otherwise its
-/// horizontal positions are fractions of the width.
-pub(crate) fn standalone_svg(
-    alt_text: &str,
-    title: &str,
-    legend: &[LegendEntry],
-    size: [i32; 2],
-    has_view_box: bool,
-    body: &Html,
-) -> String {
-    let [width, height] = size;
-    let (mut x, mut row) = (0, 0);
-    let place_entry = |entry: &LegendEntry| {
-        let entry_width = 34 + self::text_width(&entry.label, 12.0) as i32;
-        if x > 0 && x + entry_width > width {
-            (x, row) = (0, row + 1);
-        }
-        x += entry_width;
-        (x - entry_width, row * 18)
-    };
-    let positions: Vec<_> = legend.iter().map(place_entry).collect();
-    let header_height = if legend.is_empty() { 40 } else { 58 + row * 18 };
-    let outer_size = [width, height + header_height].map(|length| length + 2 * FILE_MARGIN);
-    let outer_view_box = format!("-10 {} {} {}", -header_height - 10, outer_size[0], outer_size[1]);
-
-    let view_box = has_view_box.then(|| format!("0 0 {width} {height}"));
-    let document = html! {
-        svg xmlns="http://www.w3.org/2000/svg" viewBox=(outer_view_box) width=(outer_size[0]) height=(outer_size[1]) {
-            style { (Html::from_already_escaped_const(STYLE.as_str())) "svg{background:var(--bg)}" }
-            (Html::from_already_escaped_const(HATCHING))
-            svg.p width=(width) height=(height) viewBox=[view_box] role="img" {
-                title { (alt_text) }
-                g.head data-above=(header_height) {
-                    text.b y=(16 - header_height) font-size="15" { (title) }
-                    @for (LegendEntry { symbol, label }, (x, y)) in legend.iter().zip(positions) {
-                        g transform={ "translate(" (x) " " (30 - header_height + y) ")" } { (symbol) text x="20" y="9" { (label) } }
-                    }
+    /// Renders the chart as a standalone SVG document, with its title and legend. On paper it has the
+    /// width of `size`, and leaves its title to a caption.
+    pub(crate) fn to_svg(&self, size: Size) -> String {
+        let is_printed = size.mm_per_unit.is_some();
+        let [width, height] = [self.width_in(size), self.height];
+        let positions = self.legend_positions(width);
+        let header_height = self.header_height(size);
+        let legend_top = if is_printed { 0 } else { 30 } - header_height;
+        let outer_size = [width, height + header_height].map(|length| length + 2 * FILE_MARGIN);
+        let outer_view_box =
+            format!("-10 {} {} {}", -header_height - 10, outer_size[0], outer_size[1]);
+        let scale = if is_printed {
+            (f64::from(size.width()) / f64::from(outer_size[0])).min(1.0)
+        } else {
+            1.0
+        };
+        let lengths = outer_size.map(|length| size.format_length(f64::from(length) * scale));
+        let view_box = self.width.map(|width| format!("0 0 {width} {height}"));
+        let document = html! {
+            svg xmlns="http://www.w3.org/2000/svg" viewBox=(outer_view_box) width=(lengths[0]) height=(lengths[1]) {
+                style {
+                    (Html::from_already_escaped_const(FILE_STYLE.as_str()))
+                    @if f64::from(width) < BREAKPOINTS[1] { ".w{display:none}" }
                 }
-                (body)
+                rect.paper x="-10" y=(-header_height - 10) width=(outer_size[0]) height=(outer_size[1]) {}
+                (Html::from_already_escaped_const(HATCHING))
+                svg.p width=(width) height=(height) viewBox=[view_box] role="img" {
+                    title { (self.alt_text) }
+                    g.head data-above=(header_height) {
+                        @if !is_printed { text.b y=(16 - header_height) font-size="15" { (self.title) } }
+                        @for (LegendEntry { symbol, label }, [x, y]) in self.legend.iter().zip(positions) {
+                            g transform={ "translate(" (x) " " (legend_top + y) ")" } { (symbol) text x="20" y="9" { (label) } }
+                        }
+                    }
+                    (self.body)
+                }
             }
+        };
+        format::sanitise_xml(&document.into_string()) + "\n"
+    }
+
+    /// Returns whether its document is no higher than `size` allows.
+    pub(crate) fn fits(&self, size: Size) -> bool {
+        size.allows(self.height + self.header_height(size) + 2 * FILE_MARGIN)
+    }
+
+    fn width_in(&self, size: Size) -> i32 {
+        let is_printed = size.mm_per_unit.is_some();
+        self.width
+            .unwrap_or_else(|| if is_printed { size.width() - 2 * FILE_MARGIN } else { FILE_WIDTH })
+    }
+
+    fn header_height(&self, size: Size) -> i32 {
+        let title_height = if size.mm_per_unit.is_some() { 0 } else { 40 };
+        title_height + self.legend_positions(self.width_in(size)).last().map_or(0, |[_, y]| y + 18)
+    }
+
+    /// Returns the position of each entry of the legend, in rows of this `width`.
+    fn legend_positions(&self, width: i32) -> Vec<[i32; 2]> {
+        let mut positions = Vec::new();
+        let [mut x, mut y] = [0, 0];
+        for entry in &self.legend {
+            let entry_width = 34 + text_width(&entry.label, 12.0) as i32;
+            if x > 0 && x + entry_width > width {
+                [x, y] = [0, y + 18];
+            }
+            positions.push([x, y]);
+            x += entry_width;
         }
-    };
-    format::sanitise_xml(&document.into_string()) + "\n"
+        positions
+    }
 }
 
 /// Extracts the part of a standalone SVG `document` to embed in a page. The page already has the

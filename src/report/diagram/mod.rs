@@ -18,7 +18,8 @@ use maud::{Html, html};
 use self::groups::Groups;
 use self::layout::{Dimensions, Layout};
 pub(crate) use self::wiring::{Kind, Wiring};
-use super::chart::svg::{self, LegendEntry};
+use super::chart::size::Size;
+use super::chart::svg::{self, LegendEntry, SvgChart};
 use crate::base::user_files::layout::chart_file;
 use crate::report::file_names::SITE_CHART;
 use crate::scenario::Scenario;
@@ -41,11 +42,9 @@ pub(super) type MarksOf<'m> = &'m dyn Fn(Kind, &[&str]) -> Vec<Mark>;
 /// A drawn diagram.
 #[derive(Clone, Debug)]
 pub(crate) struct Diagram {
-    /// A standalone SVG document.
-    pub(crate) svg: String,
-    /// The same with narrower boxes, for phones.
-    narrow_svg: String,
-    legend: Vec<LegendEntry>,
+    wide: SvgChart,
+    /// The same with narrower boxes, for phones and columns of print.
+    narrow: SvgChart,
 }
 
 impl Diagram {
@@ -64,22 +63,28 @@ impl Diagram {
     ) -> Self {
         let groups = Groups::new(wiring);
         let legend = [render::legend(&groups), mark_legend].concat();
-        let [svg, narrow_svg] = [Dimensions::WIDE, Dimensions::NARROW].map(|dimensions| {
-            render::document(&Layout::new(&groups, marks_of, dimensions), title, &legend)
+        let [wide, narrow] = [Dimensions::WIDE, Dimensions::NARROW].map(|dimensions| {
+            render::chart(&Layout::new(&groups, marks_of, dimensions), title, &legend)
         });
-        Self { svg, narrow_svg, legend }
+        Self { wide, narrow }
+    }
+
+    /// Renders the diagram as a standalone SVG document.
+    pub(crate) fn to_svg(&self, size: Size) -> String {
+        let chart = if size.is_narrow() { &self.narrow } else { &self.wide };
+        chart.to_svg(size)
     }
 
     /// Returns the name and contents of the diagram's file in a report.
     pub(crate) fn file(&self) -> (String, String) {
-        (chart_file(SITE_CHART), self.svg.clone())
+        (chart_file(SITE_CHART), self.to_svg(Size::SCREEN))
     }
 
     /// Renders the legend and both sizes. The page's style sheet shows the one that fits.
     pub(crate) fn to_html(&self) -> Html {
         html! {
-            (svg::render_legend(&self.legend))
-            div.diagram { (svg::inline_svg(&self.svg)) (svg::inline_svg(&self.narrow_svg)) }
+            (svg::render_legend(&self.wide.legend))
+            div.diagram { @for chart in [&self.wide, &self.narrow] { (svg::inline_svg(&chart.to_svg(Size::SCREEN))) } }
         }
     }
 }

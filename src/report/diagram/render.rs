@@ -7,7 +7,7 @@ use super::cards::TextStyle;
 use super::groups::Groups;
 use super::layout::{Card, Dimensions, Layout, Rectangle};
 use super::wiring::{Kind, Relation};
-use crate::report::chart::svg::{LegendEntry, standalone_svg};
+use crate::report::chart::svg::{LegendEntry, SvgChart};
 use crate::report::format;
 
 const ALT_TEXT: &str = "Diagram of the site";
@@ -38,7 +38,7 @@ pub(super) fn legend(groups: &Groups<'_>) -> Vec<LegendEntry> {
     entries
 }
 
-pub(super) fn document(layout: &Layout<'_>, title: &str, legend: &[LegendEntry]) -> String {
+pub(super) fn chart(layout: &Layout<'_>, title: &str, legend: &[LegendEntry]) -> SvgChart {
     let Layout { groups, dimensions, cards, framed, size } = layout;
     let wires = groups.links.iter().filter(|(_, relation, _)| *relation == Relation::Wire);
     let body = html! { g.site font-size=(dimensions.font_size) {
@@ -49,7 +49,15 @@ pub(super) fn document(layout: &Layout<'_>, title: &str, legend: &[LegendEntry])
         }
     } };
     let heading = format::abbreviate(title, TITLE_CHARACTERS);
-    standalone_svg(&format!("{ALT_TEXT}: {heading}"), &heading, legend, *size, true, &body)
+    SvgChart {
+        alt_text: format!("{ALT_TEXT}: {heading}"),
+        title: heading,
+        legend: legend.to_vec(),
+        width: Some(size[0]),
+        height: size[1],
+        body,
+        values: Vec::new(),
+    }
 }
 
 fn rectangle(class: &str, area: Rectangle, style: Option<String>) -> Html {
@@ -115,7 +123,7 @@ fn boxed(card: &Card, kind: Kind, dimensions: Dimensions) -> Html {
 }
 
 fn mark_row(mark: &Mark, area: Rectangle, dimensions: Dimensions) -> Html {
-    let content = html! {
+    html! { g {
         @if let Some(tooltip) = &mark.tooltip { title { (tooltip) } }
         @match mark.shade {
             Some((class, opacity)) => (rectangle(&format!("f {class}"), area, Some(format!("fill-opacity:{opacity:.2}")))),
@@ -126,8 +134,5 @@ fn mark_row(mark: &Mark, area: Rectangle, dimensions: Dimensions) -> Html {
             text x=(area.left + dimensions.padding) y=(area.top + dimensions.strip_height() - 6) { (mark.label) }
         }
         text.e x=(area.right - dimensions.padding) y=(area.bottom - 6) { (mark.figure) }
-    };
-    html! {
-        g { (content) }
-    }
+    } }
 }

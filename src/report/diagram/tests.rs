@@ -10,6 +10,7 @@ use super::groups::{Groups, MAX_BOXES};
 use super::layout::{Dimensions, Layout};
 use super::wiring::Relation;
 use super::{Diagram, Kind, Mark, Wiring, cards};
+use crate::report::chart::size::Size;
 use crate::scenario::{Overrides, Scenario, parse};
 use crate::tests::size::quick_or_full;
 
@@ -200,7 +201,7 @@ fn large_sites_have_few_boxes() {
 
 #[test]
 fn wiring_mistakes_are_visible() {
-    let correct = Diagram::of_site(&load(EXAMPLE, &[])).svg;
+    let correct = Diagram::of_site(&load(EXAMPLE, &[])).to_svg(Size::SCREEN);
     for (set, text) in [
         (&["sip-south.servers=['south1']"][..], ">no trunk<"),
         (&["wards.number=north1", "clinics.number=south1"], ">unused: no client has"),
@@ -212,7 +213,10 @@ fn wiring_mistakes_are_visible() {
         (&["failure-domains.dc-north.parts=['north', 'sip-south']"], ">in dc-north<"),
     ] {
         assert!(!correct.contains(text), "{text}");
-        assert!(Diagram::of_site(&load(EXAMPLE, set)).svg.contains(text), "{set:?}");
+        assert!(
+            Diagram::of_site(&load(EXAMPLE, set)).to_svg(Size::SCREEN).contains(text),
+            "{set:?}"
+        );
     }
 }
 

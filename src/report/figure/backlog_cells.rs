@@ -101,7 +101,7 @@ impl Cells for BacklogCells<'_> {
             .expect(DRAWING_CANNOT_FAIL);
     }
 
-    fn draw_footer(&self, area: &Canvas<'_>, bounds: Bounds) {
+    fn draw_footer(&self, area: &Canvas<'_>, bounds: Bounds, _: usize) {
         let ticks = self.ticks.iter().map(|(time, label)| (self.x(bounds, *time), label.clone()));
         draw_x_axis(area, Bounds { bottom: bounds.top, ..bounds }, COLUMN_GAP / 2, ticks.collect());
     }

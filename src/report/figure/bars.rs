@@ -46,6 +46,7 @@ pub(crate) fn draw_counts(
             .extend(count.map(|count| PlottedValue::new(name, plural, count as f64, Unit::Count)));
     }
     SvgChart {
+        width: None,
         title: title.to_owned(),
         alt_text: title.to_owned(),
         legend: Vec::new(),

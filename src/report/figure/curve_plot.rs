@@ -1,67 +1,95 @@
-//! Lays out and draws curves with confidence bands, in panels that share their axes.
+//! Lays out and draws curves with confidence bands, in panels that share their x axis.
 //!
 //! Lengths are in the drawing units of [`Size`], unless they are said to be in canvas units.
 
 use plotters::element::DashedPathElement;
-use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};
 
 use super::Size;
+use super::curve_frame::{Frame, INSET, Series};
 use super::curve_labels::{CurveLabel, EndLabels, Legend};
-use super::curves::Axes;
 use super::strips::{STRIP_HEIGHT, Strip};
-use crate::report::chart::axis::{ValueAxis, linear_ticks, logarithmic_ticks, tick_labels};
+use crate::report::chart::axis::{AxisLimits, ValueAxis, tick_labels};
 use crate::report::chart::plotting::{
     Bounds, Canvas, DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, bold_style, draw_line,
-    draw_text, draw_text_lines, draw_x_axis, even_chunk_size, fill_style, line_style, lines_height,
+    draw_text, draw_text_lines, draw_x_axis, even_chunk_size, line_style, lines_height,
     lines_width, render_svg, scaled, text_style, text_width, wrap_bold, wrap_to_width,
 };
-use crate::report::chart::series::{colour_of, draw_asterisk, draw_cross, draw_curve, draw_marker};
+use crate::report::model::Number;
 
 /// The least height of a panel on paper. A figure that would leave less is split.
 const MIN_PANEL_HEIGHT: i32 = 90;
 const MIN_PANEL_WIDTH: i32 = 100;
 const MAX_COLUMNS: usize = 4;
+const MAX_LABELLED_VALUES: usize = 7;
 const PANEL_GAP: i32 = 14;
 const X_AXIS_HEIGHT: i32 = 23;
-/// The distance from the ends of the axes to the outermost markers.
-const INSET: i32 = 7;
-
-/// A curve with its style. Points are in ascending order of x.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Series {
-    pub(super) name: String,
-    pub(super) style: usize,
-    pub(super) points: Vec<(f64, [f64; 3])>,
-    pub(super) exact: Vec<(f64, f64)>,
-    /// The x values of the points that leave out many faxes.
-    pub(super) partial: Vec<f64>,
-    /// The last mean with its unit. May be empty.
-    pub(super) last_value: String,
-}
-
 /// The curves under one condition. All panels of a chart have the same series, in the same order.
 #[derive(Clone, Debug)]
 pub(super) struct CurvePanel {
     /// May be empty.
     pub(super) title: String,
+    /// If all panels have the same title here, they must have the same axis, which only the first of a row labels.
+    pub(super) y_title: String,
+    pub(super) y_axis: ValueAxis,
     pub(super) series: Vec<Series>,
     /// They stand above the curves. All panels have the same ones, in the same order.
     pub(super) strips: Vec<Strip>,
+}
+
+pub(super) struct XAxis<'a> {
+    title: String,
+    /// In ascending order.
+    values: &'a [f64],
+    scale: ValueAxis,
+    /// The label of each value. If there are none, the axis gets round ticks.
+    labels: &'a [String],
+}
+
+impl<'a> XAxis<'a> {
+    pub(super) fn new(title: String, values: &'a [f64], limits: AxisLimits) -> Self {
+        let is_logarithmic = limits.is_logarithmic
+            || limits == AxisLimits::default() && needs_logarithmic_axis(values);
+        let low = limits.low.unwrap_or(values[0]);
+        let high = limits.high.unwrap_or(values[values.len() - 1]);
+        Self { title, values, scale: ValueAxis::between(low, high, is_logarithmic), labels: &[] }
+    }
+
+    pub(super) fn with_labels(self, labels: &'a [String]) -> Self {
+        Self { labels, ..self }
+    }
+
+    /// Returns about `count` round ticks. A logarithmic axis with few values has those instead.
+    fn ticks(&self, count: u32) -> Vec<(f64, String)> {
+        if !self.labels.is_empty() {
+            return self.values.iter().copied().zip(self.labels.iter().cloned()).collect();
+        }
+        if self.scale.is_logarithmic() && self.values.len() <= MAX_LABELLED_VALUES {
+            let label =
+                |&value: &f64| (value, Number::count(value).with_limit(Some(value)).to_string());
+            return self.values.iter().map(label).collect();
+        }
+        let mut ticks: Vec<_> = self.scale.ticks(count).into_iter().map(|(tick, _)| tick).collect();
+        if self.values.iter().all(|value| value.fract() == 0.0) {
+            ticks.retain(|tick| (tick - tick.round()).abs() < 1e-9);
+        }
+        ticks.iter().copied().zip(tick_labels(&ticks)).collect()
+    }
 }
 
 /// The properties that all panels of a chart share.
 pub(super) struct CurvePlot<'a> {
     pub(super) size: Size,
     pub(super) alt_text: &'a str,
-    pub(super) axes: &'a Axes<'a>,
-    pub(super) y_axis: ValueAxis,
+    pub(super) x: XAxis<'a>,
     /// The source of any exact values.
     pub(super) formula: &'a str,
-    /// The label of each x value. If there are none, the axis gets round ticks.
-    pub(super) x_labels: &'a [String],
     /// A limit to draw across all panels, with its label.
     pub(super) target: Option<(f64, String)>,
+    /// Whether the curves are named in a legend, even if there is room at their ends.
+    pub(super) has_legend: bool,
+    /// Stands below everything. May be empty.
+    pub(super) note: &'a str,
 }
 
 /// The place of the curves' names.
@@ -70,15 +98,24 @@ enum Names {
     Below(Legend),
 }
 
+struct PanelLayout {
+    frame: Frame,
+    title: Vec<String>,
+    /// Empty if the panels share their y axis.
+    y_title: Vec<String>,
+    /// The left edge of its column, in canvas units.
+    column_left: i32,
+    has_tick_labels: bool,
+}
+
 /// The positions within one figure.
 struct Layout {
     names: Names,
+    /// The title that all y axes share. It is empty if each panel has its own.
     y_title: Vec<String>,
     x_title: Vec<String>,
-    y_ticks: Vec<(f64, String)>,
-    panel_titles: Vec<Vec<String>>,
-    /// The plot area of each panel.
-    plots: Vec<Bounds>,
+    note: Vec<String>,
+    panels: Vec<PanelLayout>,
     /// The height of the strips between the title of a panel and its plot area.
     strips_height: i32,
     height: i32,
@@ -106,13 +143,18 @@ impl CurvePlot<'_> {
     }
 
     fn fits(&self, panels: &[CurvePanel]) -> bool {
-        self.size.allows(self.layout(panels).height)
+        self.size.allows(self.height(panels))
+    }
+
+    /// Returns the height of the figure that has all `panels`.
+    pub(super) fn height(&self, panels: &[CurvePanel]) -> i32 {
+        self.layout(panels).height
     }
 
     /// Returns the labels of the curves, which end in the last of `panels`.
     fn labels(&self, panels: &[CurvePanel]) -> Vec<CurveLabel> {
         let last_series = &panels[panels.len() - 1].series;
-        let shows_values = panels.len() == 1 && !self.do_ends_hide_gap(last_series);
+        let shows_values = panels.len() == 1 && !self.do_ends_hide_gap(&panels[0]);
         let mut labels = Vec::new();
         for curve in last_series {
             labels.push(CurveLabel {
@@ -135,16 +177,16 @@ impl CurvePlot<'_> {
 
     /// Returns whether the curves end less than half as far apart as they are elsewhere. Their last values
     /// would then suggest that they hardly differ.
-    fn do_ends_hide_gap(&self, series: &[Series]) -> bool {
+    fn do_ends_hide_gap(&self, CurvePanel { series, y_axis, .. }: &CurvePanel) -> bool {
         let gap_at = |x: &f64| {
             let points = series
                 .iter()
                 .flat_map(|curve| &curve.points)
                 .filter(|(own, _)| own.total_cmp(x).is_eq());
-            let heights = points.map(|&(_, [mean, ..])| self.y_axis.position(mean));
+            let heights = points.map(|&(_, [mean, ..])| y_axis.position(mean));
             heights.clone().fold(0.0, f64::max) - heights.fold(1.0, f64::min)
         };
-        let gaps: Vec<_> = self.axes.values.iter().map(gap_at).collect();
+        let gaps: Vec<_> = self.x.values.iter().map(gap_at).collect();
         gaps.iter().any(|&gap| gap > 2.0 * gaps[gaps.len() - 1] + 0.05)
     }
 
@@ -153,11 +195,14 @@ impl CurvePlot<'_> {
         let labels = self.labels(panels);
         // The names of strips take the room on a phone.
         let has_room = panels[0].strips.is_empty() || !self.size.is_narrow();
-        if has_room && let Some(end_labels) = EndLabels::new(&labels, self.size) {
+        if has_room
+            && !self.has_legend
+            && let Some(end_labels) = EndLabels::new(&labels, self.size)
+        {
             let needed_height = scaled(end_labels.height());
             let layout = self.layout_with(panels, Names::AtEnds(end_labels));
-            let first = layout.plots[0];
-            let is_one_row = layout.plots.iter().all(|plot| plot.top == first.top);
+            let first = layout.panels[0].frame.plot;
+            let is_one_row = layout.panels.iter().all(|panel| panel.frame.plot.top == first.top);
             if is_one_row && needed_height <= first.height() {
                 return layout;
             }
@@ -165,48 +210,94 @@ impl CurvePlot<'_> {
         self.layout_with(panels, Names::Below(Legend::new(&labels, self.size.width() - 16)))
     }
 
+    fn y_ticks(&self, axis: ValueAxis) -> Vec<(f64, String)> {
+        axis.ticks(if self.size.is_narrow() { 4 } else { 6 })
+    }
+
+    /// Returns the room for the labels of the y axis and the names of the strips, to the left of a plot.
+    fn left_margin(&self, panels: &[CurvePanel]) -> i32 {
+        let ticks = panels.iter().flat_map(|panel| self.y_ticks(panel.y_axis));
+        let widest_tick = ticks.map(|(_, label)| text_width(&label, 12)).max().unwrap_or(0);
+        let names = panels[0].strips.iter().map(|strip| text_width(&strip.name, 12));
+        (16 + widest_tick).max((10 + names.max().unwrap_or(0)).min(self.size.width() * 2 / 7))
+    }
+
     fn layout_with(&self, panels: &[CurvePanel], names: Names) -> Layout {
         let width = self.size.width();
-        let y_title = wrap_to_width(&self.y_axis.title(&self.axes.up), width - 16, 12);
-        let x_title = wrap_to_width(&self.axes.across, width - 16, 12);
         let (names_width, names_height) = match &names {
             Names::AtEnds(labels) => (labels.width(), 0),
             Names::Below(legend) => (0, legend.height()),
         };
-        let y_ticks = self.y_axis.ticks(if self.size.is_narrow() { 4 } else { 6 });
-        let strips = &panels[0].strips;
-        let widest_tick = y_ticks.iter().map(|(_, label)| text_width(label, 12)).max().unwrap_or(0);
-        let widest_name = strips.iter().map(|strip| text_width(&strip.name, 12)).max().unwrap_or(0);
-        let left = (16 + widest_tick).max((10 + widest_name).min(width * 2 / 7));
-        let strips_height = match strips.len() as i32 {
-            0 => 0,
-            count => count * STRIP_HEIGHT + 11 + lines_height(&y_title),
-        };
-        let plots_width = width - left - names_width;
-        let fitting_columns = (plots_width / MIN_PANEL_WIDTH).max(1) as usize;
-        let columns = even_chunk_size(panels.len(), fitting_columns.min(MAX_COLUMNS));
+        // The panels of one row of metrics have different titles.
+        let metric_count =
+            1 + panels[1..].iter().take_while(|panel| panel.y_title != panels[0].y_title).count();
+        let margin = self.left_margin(panels);
+        let (shared_margin, own_margin) =
+            if metric_count == 1 { (margin, 0) } else { (0, margin - 6) };
+        let plots_width = width - shared_margin - names_width;
+        let fitting_columns =
+            ((plots_width / (MIN_PANEL_WIDTH + own_margin)).max(1) as usize).min(MAX_COLUMNS);
+        let columns = even_chunk_size(
+            if metric_count == 1 { panels.len() } else { metric_count },
+            fitting_columns,
+        );
         let rows = panels.len().div_ceil(columns) as i32;
         let column_width = plots_width / columns as i32;
 
-        let panel_titles: Vec<_> =
+        let y_title_of = |panel: &CurvePanel, width| {
+            wrap_to_width(&panel.y_axis.title(&panel.y_title), width, 12)
+        };
+        let mut y_title = y_title_of(&panels[0], width - 16);
+        let mut own_y_titles = vec![Vec::new(); panels.len()];
+        if metric_count > 1 {
+            y_title.clear();
+            own_y_titles = panels.iter().map(|panel| y_title_of(panel, column_width - 8)).collect();
+        }
+        let x_title = wrap_to_width(&self.x.title, width - 16, 12);
+        let note = wrap_to_width(self.note, width - 16, 12);
+        let titles: Vec<_> =
             panels.iter().map(|panel| wrap_bold(&panel.title, column_width - 4)).collect();
-        let title_height = 6
-            + strips_height
-            + panel_titles.iter().map(|title| lines_height(title)).max().unwrap_or(0);
-        let top = if strips.is_empty() { 6 + lines_height(&y_title) } else { 0 };
-        let margins =
-            top + rows * (title_height + X_AXIS_HEIGHT) + lines_height(&x_title) + 4 + names_height;
+        let tallest = |texts: &[Vec<String>]| {
+            texts.iter().map(|lines| lines_height(lines)).max().unwrap_or(0)
+        };
+        let strips_height = match panels[0].strips.len() as i32 {
+            0 => 0,
+            count => count * STRIP_HEIGHT + 11 + lines_height(&y_title),
+        };
+        let title_height = 6 + strips_height + tallest(&titles) + tallest(&own_y_titles);
+        let top = if strips_height == 0 { 6 + lines_height(&y_title) } else { 0 };
+        let bottom = lines_height(&x_title) + 4 + names_height + lines_height(&note);
+        let margins = top + rows * (title_height + X_AXIS_HEIGHT) + bottom;
         let height = self.size.height().max(margins + rows * self.min_panel_height(panels));
         let panel_height = (height - margins) / rows;
         let row_height = title_height + panel_height + X_AXIS_HEIGHT;
 
-        let mut plots = Vec::new();
-        for index in 0..panels.len() {
-            let x = left + (index % columns) as i32 * column_width;
+        let mut layouts = Vec::new();
+        for (index, (title, y_title)) in titles.into_iter().zip(own_y_titles).enumerate() {
+            let x = shared_margin + (index % columns) as i32 * column_width;
             let y = top + (index / columns) as i32 * row_height + title_height;
-            plots.push(Bounds::at([x, y], [column_width - PANEL_GAP, panel_height]));
+            let plot = Bounds::at(
+                [x + own_margin, y],
+                [column_width - own_margin - PANEL_GAP, panel_height],
+            );
+            layouts.push(PanelLayout {
+                frame: self.frame(plot, panels[index].y_axis),
+                title,
+                y_title,
+                column_left: scaled(if metric_count == 1 { x } else { x + 4 }),
+                has_tick_labels: metric_count > 1 || index % columns == 0,
+            });
         }
-        Layout { names, y_title, x_title, y_ticks, panel_titles, plots, strips_height, height }
+        Layout { names, y_title, x_title, note, panels: layouts, strips_height, height }
+    }
+
+    fn frame(&self, plot: Bounds, y: ValueAxis) -> Frame {
+        // The first and the last value need half a range of the strips beside them.
+        let side = match self.x.labels.len() as i32 {
+            0 => scaled(INSET),
+            count => scaled(INSET).max(plot.width() / (2 * count)),
+        };
+        Frame { plot, x: self.x.scale, y, side }
     }
 
     fn min_panel_height(&self, panels: &[CurvePanel]) -> i32 {
@@ -222,31 +313,6 @@ impl CurvePlot<'_> {
         }
     }
 
-    const fn x_range(&self) -> [f64; 2] {
-        [self.axes.values[0], self.axes.values[self.axes.values.len() - 1]]
-    }
-
-    fn to_canvas(&self, plot: Bounds, x: f64, y: f64) -> (i32, i32) {
-        let [first, last] = self.x_range();
-        let inset = scaled(INSET);
-        // The first and the last value need half a range of the strips beside them.
-        let side = match self.x_labels.len() as i32 {
-            0 => inset,
-            count => inset.max(plot.width() / (2 * count)),
-        };
-        let fraction = if needs_logarithmic_axis(self.axes.values) {
-            libm::log(x / first) / libm::log(last / first)
-        } else {
-            (x - first) / (last - first)
-        };
-        (
-            plot.left + side + (fraction * f64::from(plot.width() - 2 * side)) as i32,
-            plot.bottom
-                - inset
-                - (self.y_axis.position(y) * f64::from(plot.height() - inset)) as i32,
-        )
-    }
-
     pub(super) fn draw(&self, panels: &[CurvePanel]) -> String {
         let layout = self.layout(panels);
         render_svg(self.alt_text, self.size.with_height(layout.height as u32), |area| {
@@ -255,174 +321,110 @@ impl CurvePlot<'_> {
     }
 
     fn draw_on(&self, area: &Canvas<'_>, layout: &Layout, panels: &[CurvePanel]) {
-        let y_title_style = text_style(12, PALE, HPos::Left, VPos::Top);
+        let pale = text_style(12, PALE, HPos::Left, VPos::Top);
+        let first = layout.panels[0].frame.plot;
         let y_title_top = match layout.strips_height {
             0 => scaled(4),
-            _ => layout.plots[0].top - scaled(lines_height(&layout.y_title) + 6),
+            _ => first.top - scaled(lines_height(&layout.y_title) + 6),
         };
-        draw_text_lines(area, &layout.y_title, (scaled(8), y_title_top), &y_title_style);
-        for ((panel, &plot), title) in panels.iter().zip(&layout.plots).zip(&layout.panel_titles) {
-            let title_y = plot.top - scaled(layout.strips_height + lines_height(title) - 4);
-            draw_text_lines(area, title, (plot.left, title_y), &bold_style(HPos::Left));
-            self.draw_y_axis(area, layout, plot);
-            self.draw_x_axis(area, plot);
-            self.draw_strips(area, layout, plot, &panel.strips);
-            self.draw_target(area, plot);
-            if plot.left == layout.plots[0].left {
-                self.label_target(area, plot, &panel.series);
-            }
-            self.draw_series(area, plot, &panel.series);
+        draw_text_lines(area, &layout.y_title, (scaled(8), y_title_top), &pale);
+        for (panel, own) in panels.iter().zip(&layout.panels) {
+            self.draw_panel(area, panel, own, layout.strips_height);
         }
-        let last = layout.plots[panels.len() - 1];
-        let x_title_top = last.bottom + scaled(X_AXIS_HEIGHT);
-        let right = layout.plots.iter().map(|plot| plot.right).max().unwrap_or(last.right);
+        let last = layout.panels[panels.len() - 1].frame;
+        let x_title_top = last.plot.bottom + scaled(X_AXIS_HEIGHT);
+        let right =
+            layout.panels.iter().map(|panel| panel.frame.plot.right).fold(first.right, i32::max);
         let half_title = scaled(lines_width(&layout.x_title)) / 2;
-        let middle = layout.plots[0]
-            .left
-            .midpoint(right)
-            .clamp(half_title, scaled(self.size.width()) - half_title);
-        draw_text_lines(
-            area,
-            &layout.x_title,
-            (middle, x_title_top),
-            &text_style(12, PALE, HPos::Center, VPos::Top),
-        );
+        let middle =
+            first.left.midpoint(right).clamp(half_title, scaled(self.size.width()) - half_title);
+        let centred = text_style(12, PALE, HPos::Center, VPos::Top);
+        draw_text_lines(area, &layout.x_title, (middle, x_title_top), &centred);
         match &layout.names {
-            Names::AtEnds(labels) => labels.draw(area, last, &|x, y| self.to_canvas(last, x, y)),
+            Names::AtEnds(labels) => labels.draw(area, last.plot, &|x, y| last.point(x, y)),
             Names::Below(legend) => {
                 legend.draw(area, x_title_top + scaled(lines_height(&layout.x_title) + 10));
             }
         }
+        let note_top = layout.height - lines_height(&layout.note);
+        draw_text_lines(area, &layout.note, (scaled(8), scaled(note_top)), &pale);
     }
 
-    /// Draws the grid lines. Only the first panel of a row has their labels.
-    fn draw_y_axis(&self, area: &Canvas<'_>, layout: &Layout, plot: Bounds) {
+    fn draw_panel(
+        &self,
+        area: &Canvas<'_>,
+        panel: &CurvePanel,
+        layout: &PanelLayout,
+        strips_height: i32,
+    ) {
+        let &PanelLayout { frame, column_left, has_tick_labels, .. } = layout;
+        let plot = frame.plot;
+        let y_title_top = plot.top - scaled(lines_height(&layout.y_title));
+        let pale = text_style(12, PALE, HPos::Left, VPos::Top);
+        draw_text_lines(area, &layout.y_title, (column_left, y_title_top - scaled(7)), &pale);
+        let title_y = y_title_top - scaled(strips_height + lines_height(&layout.title) - 2);
+        draw_text_lines(area, &layout.title, (column_left, title_y), &bold_style(HPos::Left));
+        self.draw_y_axis(area, frame, has_tick_labels);
+        let ticks = self.x.ticks((plot.width() / scaled(50)).clamp(3, 10) as u32);
+        let ticks = ticks.into_iter().map(|(tick, label)| (frame.point(tick, 0.0).0, label));
+        draw_x_axis(area, plot, PANEL_GAP / 2, ticks.collect());
+
+        let x_positions: Vec<_> = self.x.values.iter().map(|&x| frame.point(x, 0.0).0).collect();
+        for (index, strip) in (0..).zip(&panel.strips) {
+            let top = plot.top - scaled(strips_height - index * STRIP_HEIGHT);
+            let bounds = Bounds { top, bottom: top + scaled(STRIP_HEIGHT - 2), ..plot };
+            strip.draw_ranges(area, bounds, &x_positions);
+            if has_tick_labels {
+                strip.draw_name(area, bounds);
+            }
+        }
+        if let Some((limit, label)) = &self.target {
+            let y = frame.height_of(*limit);
+            let ends = [(plot.left, y), (plot.right, y)];
+            area.draw(&DashedPathElement::new(ends, scaled(2), scaled(3), line_style(INK, 1.0)))
+                .expect(DRAWING_CANNOT_FAIL);
+            if has_tick_labels {
+                label_target(area, frame, y, label, &panel.series);
+            }
+        }
+        frame.draw_series(area, &panel.series);
+    }
+
+    /// Draws the grid lines.
+    fn draw_y_axis(&self, area: &Canvas<'_>, frame: Frame, has_labels: bool) {
         let style = text_style(12, PALE, HPos::Right, VPos::Center);
         let mut free_above = i32::MAX;
-        for (tick, label) in &layout.y_ticks {
-            let (_, y) = self.to_canvas(plot, self.axes.values[0], *tick);
-            draw_line(area, &[(plot.left, y), (plot.right, y)], GRID, 1.0);
-            if plot.left == layout.plots[0].left && y <= free_above {
-                draw_text(area, label, (plot.left - scaled(6), y), &style);
+        for (tick, label) in self.y_ticks(frame.y) {
+            let y = frame.height_of(tick);
+            draw_line(area, &[(frame.plot.left, y), (frame.plot.right, y)], GRID, 1.0);
+            if has_labels && y <= free_above {
+                draw_text(area, &label, (frame.plot.left - scaled(6), y), &style);
                 free_above = y - scaled(LINE_HEIGHT);
             }
         }
     }
+}
 
-    /// Returns the position of each x value in `plot`.
-    fn x_positions(&self, plot: Bounds) -> Vec<i32> {
-        self.axes.values.iter().map(|&x| self.to_canvas(plot, x, 0.0).0).collect()
-    }
-
-    /// Draws `strips` above `plot`. Only the first panel of a row has their names.
-    fn draw_strips(&self, area: &Canvas<'_>, layout: &Layout, plot: Bounds, strips: &[Strip]) {
-        for (index, strip) in (0..).zip(strips) {
-            let top = plot.top - scaled(layout.strips_height - index * STRIP_HEIGHT);
-            let bounds = Bounds { top, bottom: top + scaled(STRIP_HEIGHT - 2), ..plot };
-            strip.draw_ranges(area, bounds, &self.x_positions(plot));
-            if plot.left == layout.plots[0].left {
-                strip.draw_name(area, bounds);
+/// Labels the target's line at the height `y`, at the end and on the side where the fewest curves cross the label.
+fn label_target(area: &Canvas<'_>, frame: Frame, y: i32, label: &str, series: &[Series]) {
+    let plot = frame.plot;
+    let width = scaled(text_width(label, 12) + 2);
+    let height = scaled(LINE_HEIGHT + 3);
+    let mut places = Vec::new();
+    for left in [plot.left, plot.right - width] {
+        for top in [y, y - height] {
+            if width <= plot.width() && top >= plot.top - scaled(6) && top + height <= plot.bottom {
+                places.push(Bounds { left, top, right: left + width, bottom: top + height });
             }
         }
     }
-
-    fn draw_target(&self, area: &Canvas<'_>, plot: Bounds) {
-        let Some((limit, _)) = &self.target else { return };
-        let (_, y) = self.to_canvas(plot, self.axes.values[0], *limit);
-        let line = line_style(INK, 1.0);
-        area.draw(&DashedPathElement::new(
-            [(plot.left, y), (plot.right, y)],
-            scaled(2),
-            scaled(3),
-            line,
-        ))
-        .expect(DRAWING_CANNOT_FAIL);
-    }
-
-    /// Labels the target's line at the end and on the side where the fewest curves cross the label.
-    fn label_target(&self, area: &Canvas<'_>, plot: Bounds, series: &[Series]) {
-        let Some((limit, label)) = &self.target else { return };
-        let (_, y) = self.to_canvas(plot, self.axes.values[0], *limit);
-        let width = scaled(text_width(label, 12) + 2);
-        let height = scaled(LINE_HEIGHT + 3);
-        let mut places = Vec::new();
-        for left in [plot.left, plot.right - width] {
-            for top in [y, y - height] {
-                if width <= plot.width()
-                    && top >= plot.top - scaled(6)
-                    && top + height <= plot.bottom
-                {
-                    places.push(Bounds { left, top, right: left + width, bottom: top + height });
-                }
-            }
-        }
-        let crossings = |place: &Bounds| {
-            series.iter().filter(|curve| self.crosses(plot, curve, *place)).count()
-        };
-        // In a narrow panel, the label would hide too much of a curve.
-        places.retain(|place| crossings(place) == 0 || plot.width() > 2 * width);
-        if let Some(place) = places.into_iter().min_by_key(crossings) {
-            let style = text_style(12, INK, HPos::Left, VPos::Center);
-            draw_text(area, label, (place.left + scaled(2), place.middle()), &style);
-        }
-    }
-
-    /// Returns whether `curve` passes through `place`.
-    fn crosses(&self, plot: Bounds, curve: &Series, place: Bounds) -> bool {
-        const STEPS: i32 = 20;
-        for pair in curve.points.windows(2) {
-            let [from, to] =
-                [pair[0], pair[1]].map(|(x, [mean, ..])| self.to_canvas(plot, x, mean));
-            for step in 0..=STEPS {
-                let x = from.0 + (to.0 - from.0) * step / STEPS;
-                let y = from.1 + (to.1 - from.1) * step / STEPS;
-                if (place.left..place.right).contains(&x) && (place.top..place.bottom).contains(&y)
-                {
-                    return true;
-                }
-            }
-        }
-        false
-    }
-
-    fn draw_x_axis(&self, area: &Canvas<'_>, plot: Bounds) {
-        if !self.x_labels.is_empty() {
-            let ticks = self.x_positions(plot).into_iter().zip(self.x_labels.iter().cloned());
-            return draw_x_axis(area, plot, PANEL_GAP / 2, ticks.collect());
-        }
-        let [first, last] = self.x_range();
-        let choose_ticks =
-            if needs_logarithmic_axis(self.axes.values) { logarithmic_ticks } else { linear_ticks };
-        let mut ticks = choose_ticks(first, last, (plot.width() / scaled(50)).clamp(3, 10) as u32);
-        if self.axes.values.iter().all(|value| value.fract() == 0.0) {
-            ticks.retain(|tick| (tick - tick.round()).abs() < 1e-9);
-        }
-        let positions = ticks.iter().map(|&tick| self.to_canvas(plot, tick, 0.0).0);
-        draw_x_axis(area, plot, PANEL_GAP / 2, positions.zip(tick_labels(&ticks)).collect());
-    }
-
-    fn draw_series(&self, area: &Canvas<'_>, plot: Bounds, series: &[Series]) {
-        for Series { style, points, .. } in series {
-            let upper = points.iter().map(|&(x, [_, _, high])| self.to_canvas(plot, x, high));
-            let lower = points.iter().rev().map(|&(x, [_, low, _])| self.to_canvas(plot, x, low));
-            let band: Vec<_> = upper.chain(lower).collect();
-            area.draw(&Polygon::new(band, fill_style(colour_of(*style), 0.15)))
-                .expect(DRAWING_CANNOT_FAIL);
-        }
-        for Series { style, points, exact, partial, .. } in series {
-            let means: Vec<_> =
-                points.iter().map(|&(x, [mean, ..])| self.to_canvas(plot, x, mean)).collect();
-            draw_curve(area, *style, means.clone());
-            for ((x, _), mean) in points.iter().zip(means) {
-                draw_marker(area, *style, mean);
-                if partial.contains(x) {
-                    draw_asterisk(area, mean);
-                }
-            }
-            for &(x, value) in exact {
-                draw_cross(area, self.to_canvas(plot, x, value));
-            }
-        }
+    let crossings =
+        |place: &Bounds| series.iter().filter(|curve| frame.crosses(curve, *place)).count();
+    // In a narrow panel, the label would hide too much of a curve.
+    places.retain(|place| crossings(place) == 0 || plot.width() > 2 * width);
+    if let Some(place) = places.into_iter().min_by_key(crossings) {
+        let style = text_style(12, INK, HPos::Left, VPos::Center);
+        draw_text(area, label, (place.left + scaled(2), place.middle()), &style);
     }
 }
 

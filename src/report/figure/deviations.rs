@@ -35,6 +35,7 @@ pub(crate) fn draw(title: &str, x_title: &str, mut deviations: Vec<PlottedValue>
         text.s.m x="50%" y=(HALF_HEIGHT * 2.0 + 14.0) { (x_title) }
     };
     SvgChart {
+        width: None,
         title: title.to_owned(),
         alt_text: title.to_owned(),
         legend: Vec::new(),

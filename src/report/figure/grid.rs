@@ -36,7 +36,7 @@ pub(crate) trait Cells {
     fn heights(&self, width: i32) -> [i32; 3];
     fn draw_header(&self, _area: &Canvas<'_>, _bounds: Bounds) {}
     fn draw_cell(&self, area: &Canvas<'_>, bounds: Bounds, row: usize, column: usize);
-    fn draw_footer(&self, _area: &Canvas<'_>, _bounds: Bounds) {}
+    fn draw_footer(&self, _area: &Canvas<'_>, _bounds: Bounds, _column: usize) {}
 }
 
 /// Fills the cell of an alternative that lacks the failed part.
@@ -56,14 +56,28 @@ pub(crate) struct Grid<'a> {
 }
 
 impl Grid<'_> {
+    /// Returns one document with all rows, and its height.
+    pub(crate) fn draw_whole(&self) -> (String, i32) {
+        let layout = Layout::new(self);
+        let rows = 0..self.row_names.len();
+        let height =
+            layout.block_margins() + rows.clone().map(|row| layout.row_height(row)).sum::<i32>();
+        let blocks: Vec<_> = layout
+            .column_ranges()
+            .map(|columns| Block { rows: rows.clone(), columns, height })
+            .collect();
+        let height = height * blocks.len() as i32 + lines_height(&layout.note) + 2;
+        let size = self.size.with_height(height as u32);
+        (render_svg(self.alt_text, size, |area| layout.draw(area, &blocks)), height)
+    }
+
     pub(crate) fn draw_parts(&self) -> Vec<String> {
         let layout = Layout::new(self);
         let note_height = lines_height(&layout.note) + 2;
         let row_heights: Vec<_> =
             (0..self.row_names.len()).map(|row| layout.row_height(row)).collect();
         let mut blocks = Vec::new();
-        for first in (0..self.columns.len()).step_by(layout.columns_per_block) {
-            let columns = first..self.columns.len().min(first + layout.columns_per_block);
+        for columns in layout.column_ranges() {
             for rows in
                 pack_into_parts(&row_heights, layout.block_margins() + note_height, self.size)
             {
@@ -145,6 +159,13 @@ impl<'a> Layout<'a> {
         }
     }
 
+    /// Returns the columns of each block.
+    fn column_ranges(&self) -> impl Iterator<Item = Range<usize>> {
+        let count = self.grid.columns.len();
+        let firsts = (0..count).step_by(self.columns_per_block);
+        firsts.map(move |first| first..count.min(first + self.columns_per_block))
+    }
+
     fn heading_height(&self) -> i32 {
         let heights =
             self.headings.iter().map(|[name, detail]| lines_height(name) + lines_height(detail));
@@ -200,7 +221,7 @@ impl<'a> Layout<'a> {
         for (position, column) in block.columns.clone().enumerate() {
             self.draw_heading(area, self.bounds(position, top + 1, 0), column);
             cells.draw_header(area, self.bounds(position, header_top, header_height));
-            cells.draw_footer(area, self.bounds(position, y - ROW_GAP, footer_height));
+            cells.draw_footer(area, self.bounds(position, y - ROW_GAP, footer_height), column);
         }
     }
 

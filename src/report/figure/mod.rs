@@ -7,6 +7,8 @@
 pub(crate) mod backlog_cells;
 pub(crate) mod bars;
 #[cfg(feature = "figures")]
+mod curve_frame;
+#[cfg(feature = "figures")]
 mod curve_labels;
 #[cfg(feature = "figures")]
 mod curve_plot;

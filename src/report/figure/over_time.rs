@@ -5,11 +5,9 @@ use std::fmt::Write as _;
 use maud::{Html, html};
 
 use crate::base::units::Span;
-use crate::report::chart::svg::{
-    FILE_WIDTH, css_percent, label_row, standalone_svg, stretch_to_width,
-};
+use crate::report::chart::svg::{SvgChart, css_percent, label_row, stretch_to_width};
 use crate::report::format;
-use crate::report::model::{Number, Unit};
+use crate::report::model::{Number, PlottedValue, Unit};
 
 /// One time series.
 #[derive(Clone, Debug)]
@@ -42,8 +40,12 @@ pub(crate) struct TimeAxis {
 /// The height of a panel's plot area, in pixels.
 const PANEL_HEIGHT: i32 = 44;
 
-/// Draws `panels` as SVG. `title` also serves as the text alternative.
-pub(crate) fn draw(title: &str, axis: TimeAxis, panels: &[Panel<'_>]) -> String {
+pub(crate) fn draw(
+    title: &str,
+    alt_text: String,
+    axis: TimeAxis,
+    panels: &[Panel<'_>],
+) -> SvgChart {
     let mut body = String::new();
     for (index, panel) in panels.iter().enumerate() {
         // Each panel takes 84 pixels, including its title and the gap below it.
@@ -53,14 +55,19 @@ pub(crate) fn draw(title: &str, axis: TimeAxis, panels: &[Panel<'_>]) -> String 
     let ticks = time_ticks(axis, 12.0);
     let labels = ticks.iter().map(|(at, label)| (position(axis, *at), label.as_str()));
     body += &label_row(bottom + 6, true, labels).into_string();
-    standalone_svg(
-        title,
-        title,
-        &[],
-        [FILE_WIDTH, bottom + 10],
-        false,
-        &Html::from_already_escaped(body),
-    )
+    let mut values = Vec::new();
+    for Panel { title, values: means, unit, .. } in panels {
+        values.extend(PlottedValue::over_time("", title, means, *unit, [axis.from, axis.until]));
+    }
+    SvgChart {
+        title: title.to_owned(),
+        alt_text,
+        legend: Vec::new(),
+        width: None,
+        height: bottom + 10,
+        body: Html::from_already_escaped(body),
+        values,
+    }
 }
 
 /// Returns the position of the time `at` along `axis`, from 0 to 1.

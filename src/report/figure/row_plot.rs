@@ -3,18 +3,21 @@
 //!
 //! Lengths are in the drawing units of [`Size`], unless they are said to be in canvas units.
 
-use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, VPos};
 
 use super::Size;
+use super::grid::{COLUMN_GAP, Cells};
 use crate::report::chart::axis::ValueAxis;
 use crate::report::chart::plotting::{
-    Bounds, Canvas, DRAWING_CANNOT_FAIL, GRID, INK, LINE_HEIGHT, PALE, bold_style, bold_width,
-    draw_line, draw_swatch, draw_text, draw_text_lines, draw_whisker, draw_x_axis, even_chunk_size,
-    fill_rectangle, line_style, lines_height, pack_into_parts, render_svg, scaled, text_style,
-    text_width, wrap_bold, wrap_to_width,
+    Bounds, Canvas, GRID, INK, LINE_HEIGHT, PALE, bold_style, bold_width, draw_line, draw_swatch,
+    draw_text, draw_text_lines, draw_whisker, draw_x_axis, even_chunk_size, fill_rectangle,
+    lines_height, pack_into_parts, render_svg, scaled, text_style, text_width, wrap_bold,
+    wrap_to_width,
 };
-use crate::report::chart::series::{BASELINE_STYLE, PEER_STYLE, colour_of, draw_cross};
+use crate::report::chart::series::{
+    BASELINE_STYLE, PEER_STYLE, colour_of, draw_asterisk, draw_cross, draw_filled_marker,
+    draw_marker,
+};
 
 const TOP_MARGIN: i32 = 4;
 const AXIS_HEIGHT: i32 = 25;
@@ -38,6 +41,8 @@ pub(super) struct Row {
     pub(super) note: String,
     /// Whether the dot is hollow, or the bar is faint.
     pub(super) is_minor: bool,
+    /// Whether the dot has an asterisk.
+    pub(super) is_marked: bool,
     /// The fraction of the bar that is work for peers.
     pub(super) peer_share: f64,
     pub(super) exact: Option<f64>,
@@ -285,6 +290,49 @@ impl<'a> Layout<'a> {
     }
 }
 
+/// The cells of a grid whose columns are dots on different axes.
+pub(super) struct DotCells {
+    columns: Vec<(ValueAxis, Vec<Row>)>,
+    height: i32,
+}
+
+impl DotCells {
+    /// The rows spread over the height of `size`, as far as that looks well.
+    pub(super) fn new(columns: Vec<(ValueAxis, Vec<Row>)>, size: Size) -> Self {
+        const OTHER_HEIGHT: i32 = 5 * LINE_HEIGHT + AXIS_HEIGHT;
+        let height = (size.height() - OTHER_HEIGHT) / columns[0].1.len() as i32;
+        Self { columns, height: height.clamp(LINE_HEIGHT, 2 * LINE_HEIGHT) }
+    }
+}
+
+impl Cells for DotCells {
+    fn min_width(&self) -> i32 {
+        MIN_PLOT_WIDTH * 3 / 4
+    }
+
+    fn heights(&self, _: i32) -> [i32; 3] {
+        [0, self.height, AXIS_HEIGHT - 4]
+    }
+
+    fn draw_cell(&self, area: &Canvas<'_>, bounds: Bounds, row: usize, column: usize) {
+        let (axis, rows) = &self.columns[column];
+        // The grid lines continue through the gap between two rows.
+        let lane =
+            Bounds { top: bounds.top - scaled(1), bottom: bounds.bottom + scaled(1), ..bounds };
+        DotLane { axis: *axis, lane }.draw(area, &rows[row], false);
+    }
+
+    fn draw_footer(&self, area: &Canvas<'_>, bounds: Bounds, column: usize) {
+        let lane = Bounds { bottom: bounds.top, ..bounds };
+        draw_x_axis(
+            area,
+            lane,
+            COLUMN_GAP / 2,
+            DotLane { axis: self.columns[column].0, lane }.ticks(),
+        );
+    }
+}
+
 /// The space for the dot of one row.
 struct DotLane {
     axis: ValueAxis,
@@ -292,7 +340,7 @@ struct DotLane {
 }
 
 impl DotLane {
-    const RADIUS: i32 = scaled(4);
+    const RADIUS: i32 = scaled(6);
 
     fn x(&self, value: f64) -> i32 {
         let length = f64::from(self.lane.width() - 2 * Self::RADIUS);
@@ -319,10 +367,16 @@ impl DotLane {
             draw_line(area, &[(x, middle - scaled(6)), (x, middle + scaled(6))], colour, 1.2);
         }
         if let Some([value, low, high]) = row.value {
+            let centre = (self.x(value), middle);
             draw_line(area, &[(self.x(low), middle), (self.x(high), middle)], colour, 1.5);
-            let style = if row.is_minor { line_style(colour, 1.4) } else { colour.filled() };
-            area.draw(&Circle::new((self.x(value), middle), Self::RADIUS, style))
-                .expect(DRAWING_CANNOT_FAIL);
+            match row.is_minor {
+                _ if !self.axis.contains(value) => {}
+                true => draw_marker(area, row.style, centre),
+                false => draw_filled_marker(area, row.style, centre),
+            }
+            if row.is_marked {
+                draw_asterisk(area, centre);
+            }
         }
         if let Some(exact) = row.exact {
             draw_cross(area, (self.x(exact), middle));

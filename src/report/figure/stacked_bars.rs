@@ -6,7 +6,6 @@
 use plotters::style::text_anchor::{HPos, VPos};
 
 use super::Size;
-use crate::base::ordering::StableSort as _;
 use crate::report::chart::plotting::{
     Bounds, Canvas, INK, LINE_HEIGHT, PALE, bold_style, bold_width, draw_line, draw_text,
     draw_text_lines, fill_rectangle, lines_height, pack_into_parts, render_svg, scaled, text_style,
@@ -19,22 +18,6 @@ const LEGEND_LINE_HEIGHT: i32 = 17;
 const SWATCH_WIDTH: i32 = 14;
 const TEXT_GAP: i32 = 7;
 const HATCH_SPACING: i32 = 5;
-
-/// A bar that is this many times the next would leave the others no room, and is cut.
-const CUT_FACTOR: f64 = 3.0;
-/// The length of a cut bar, in lengths of the next.
-const CUT_LENGTH: f64 = 1.4;
-
-/// Returns the value at the end of a scale for these `lengths`. A longer bar is cut to it.
-fn scale_end(lengths: &[f64]) -> f64 {
-    let mut sorted = lengths.to_vec();
-    sorted.stable_sort_by(|first, second| second.total_cmp(first));
-    match sorted[..] {
-        // Between two bars, that ratio is the result.
-        [longest, next, _, ..] if next > 0.0 && longest >= CUT_FACTOR * next => CUT_LENGTH * next,
-        _ => sorted.first().copied().unwrap_or(0.0),
-    }
-}
 
 #[derive(Clone, Copy)]
 pub(super) enum Fill {
@@ -139,9 +122,13 @@ impl StackedBars<'_> {
         self.rows.iter().map(|row| row.values.iter().sum()).collect()
     }
 
+    fn longest(&self) -> f64 {
+        self.totals().into_iter().fold(0.0, f64::max)
+    }
+
     /// Returns the index and the position of the label of each segment that is large enough to be seen.
     fn legend(&self) -> Vec<(usize, [i32; 2])> {
-        let least = 0.002 * scale_end(&self.totals());
+        let least = 0.002 * self.longest();
         let mut entries = Vec::new();
         let mut x = 4;
         let mut y = 0;
@@ -179,14 +166,12 @@ impl StackedBars<'_> {
             .unwrap_or(0);
         let room = f64::from(lane.width() - scaled(widest_total + TEXT_GAP));
         let total: f64 = row.values.iter().sum();
-        let end = scale_end(&totals);
-        let unit_length = room / end.max(f64::MIN_POSITIVE);
-        let lengths = cut_to(row.values, end);
+        let unit_length = room / self.longest().max(f64::MIN_POSITIVE);
         let mut left = lane.left;
         let mut sum = 0.0;
         for (index, &(_, fill)) in self.segments.iter().enumerate() {
             let value = row.values[index];
-            sum += lengths[index];
+            sum += value;
             let right = lane.left + (sum * unit_length) as i32;
             let segment = Bounds { left, right: right - scaled(1), ..lane };
             if segment.width() > 0 {
@@ -196,9 +181,6 @@ impl StackedBars<'_> {
             if value < 0.98 * total && scaled(text_width(&text, 12) + 6) < segment.width() {
                 let style = text_style(12, INK, HPos::Center, VPos::Center);
                 draw_text(area, &text, (left.midpoint(right), lane.middle()), &style);
-            }
-            if lengths[index] < 0.999 * value {
-                draw_cut(area, segment);
             }
             left = right;
         }
@@ -213,35 +195,6 @@ impl StackedBars<'_> {
             &Number::new(total, self.unit).to_string(),
             (left + gap, lane.middle()),
             &style,
-        );
-    }
-}
-
-/// Returns the lengths to draw for `values`, whose sum is at most `end`. The largest values are cut to a common
-/// length, so that the others keep the scale of all rows.
-fn cut_to(values: &[f64], end: f64) -> Vec<f64> {
-    let mut ascending = values.to_vec();
-    ascending.stable_sort_by(f64::total_cmp);
-    let mut room = end;
-    for (index, &value) in ascending.iter().enumerate() {
-        let common_length = room / (values.len() - index) as f64;
-        if value > common_length {
-            return values.iter().map(|value| value.min(common_length)).collect();
-        }
-        room -= value;
-    }
-    values.to_vec()
-}
-
-/// Marks the end of a `bar` or segment that is drawn shorter than its value.
-fn draw_cut(area: &Canvas<'_>, bar: Bounds) {
-    for offset in [4, 8] {
-        let x = bar.right - scaled(offset);
-        draw_line(
-            area,
-            &[(x - scaled(4), bar.bottom + scaled(2)), (x, bar.top - scaled(2))],
-            INK,
-            1.4,
         );
     }
 }

@@ -4,6 +4,7 @@ use maud::{Html, html};
 
 use super::Unit;
 use crate::base::user_files::layout::{chart_file, converted_chart_file};
+use crate::report::chart::size::Size;
 use crate::report::chart::svg::{self, SvgChart};
 use crate::report::csv::{rounded_cell, text_cell};
 use crate::report::diagram::Diagram;
@@ -62,6 +63,21 @@ impl PlottedValue {
         }
         steps
     }
+
+    pub(crate) fn to_csv(values: &[Self]) -> String {
+        const CANNOT_FAIL: &str = "writing to memory succeeds";
+        let mut out = csv::Writer::from_writer(Vec::new());
+        out.write_record(["group", "series", "x", "value", "low", "high", "unit"])
+            .expect(CANNOT_FAIL);
+        for Self { group, series, x, value, interval, unit } in values {
+            let [low, high] = interval.map_or([None; 2], |bounds| bounds.map(Some));
+            let numbers = [*x, Some(*value), low, high].map(rounded_cell);
+            let names = [text_cell(group), text_cell(series)];
+            let cells = names.into_iter().chain(numbers).chain([unit.symbol().to_owned()]);
+            out.write_record(cells).expect(CANNOT_FAIL);
+        }
+        String::from_utf8_lossy(&out.into_inner().expect(CANNOT_FAIL)).into_owned()
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -81,33 +97,40 @@ pub(crate) struct Chart {
 }
 
 impl Chart {
-    pub(crate) fn of_svg(name: &str, chart: SvgChart, width: Width) -> Self {
-        let document = chart.to_svg();
+    /// `size` is that of its file.
+    pub(crate) fn of_svg(name: &str, chart: SvgChart, width: Width, size: Size) -> Self {
+        let inline = svg::inline_svg(&chart.to_svg(Size::SCREEN));
         Self {
+            documents: vec![chart.to_svg(size)],
             name: name.to_owned(),
             title: chart.title,
             caption: String::new(),
             width,
-            drawing: html! { (svg::render_legend(&chart.legend)) (svg::inline_svg(&document)) },
-            documents: vec![document],
+            drawing: html! { (svg::render_legend(&chart.legend)) (inline) },
             values: chart.values,
         }
     }
 
-    pub(crate) fn of_diagram(name: &str, title: &str, diagram: &Diagram, width: Width) -> Self {
+    pub(crate) fn of_diagram(
+        name: &str,
+        title: &str,
+        diagram: &Diagram,
+        width: Width,
+        size: Size,
+    ) -> Self {
         Self {
             name: name.to_owned(),
             title: title.to_owned(),
             caption: String::new(),
             width,
             drawing: diagram.to_html(),
-            documents: vec![diagram.svg.clone()],
+            documents: vec![diagram.to_svg(size)],
             values: Vec::new(),
         }
     }
 
     /// Returns the diagrams of several files, each under its name. The last is the chart of the site.
-    pub(crate) fn of_sites(sites: &[(String, Diagram)]) -> Vec<Self> {
+    pub(crate) fn of_sites(sites: &[(String, Diagram)], size: Size) -> Vec<Self> {
         let mut charts = Vec::new();
         for (number, (title, diagram)) in (1..).zip(sites) {
             let name = if number == sites.len() {
@@ -115,7 +138,7 @@ impl Chart {
             } else {
                 format!("{SITE_CHART}{PART_SUFFIX}{}", number + 1)
             };
-            charts.push(Self::of_diagram(&name, title, diagram, Width::Half));
+            charts.push(Self::of_diagram(&name, title, diagram, Width::Half, size));
         }
         charts
     }
@@ -153,22 +176,7 @@ impl Chart {
     pub(crate) fn files(&self) -> Vec<(String, String)> {
         let mut files: Vec<_> =
             self.parts().map(|(name, svg)| (chart_file(&name), svg.to_owned())).collect();
-        files.extend(
-            self.data_file().map(|path| (path, self.to_csv().expect("writing to memory succeeds"))),
-        );
+        files.extend(self.data_file().map(|path| (path, PlottedValue::to_csv(&self.values))));
         files
-    }
-
-    fn to_csv(&self) -> csv::Result<String> {
-        let mut out = csv::Writer::from_writer(Vec::new());
-        out.write_record(["group", "series", "x", "value", "low", "high", "unit"])?;
-        for PlottedValue { group, series, x, value, interval, unit } in &self.values {
-            let [low, high] = interval.map_or([None; 2], |bounds| bounds.map(Some));
-            let numbers = [*x, Some(*value), low, high].map(rounded_cell);
-            let names = [text_cell(group), text_cell(series)];
-            out.write_record(names.into_iter().chain(numbers).chain([unit.symbol().to_owned()]))?;
-        }
-        out.flush()?;
-        Ok(String::from_utf8_lossy(out.get_ref()).into_owned())
     }
 }

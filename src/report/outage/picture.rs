@@ -2,6 +2,7 @@
 //! a bar that shows when service was back and when the backlog was gone.
 
 use std::fmt::Write as _;
+use std::ops::Range;
 
 use maud::{Html, html};
 
@@ -10,6 +11,7 @@ use crate::base::units::{Span, Time};
 use crate::record::outage_account::{OutageAccount, OutageCourse, OutageTime};
 use crate::record::window::Window;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent, label_row, stretch_to_width};
+use crate::report::figure::Size;
 use crate::report::figure::over_time::{TimeAxis, time_ticks};
 use crate::report::file_names::OUTAGE_CHART;
 use crate::report::format;
@@ -106,15 +108,23 @@ impl<'a> OutagePicture<'a> {
     }
 
     /// If `animation` is the address of a page with the animation, each mark links to its moment there.
-    pub(crate) fn chart(&self, animation: Option<&str>) -> Chart {
-        let documents = vec![self.draw(None).to_svg()];
-        Chart { documents, ..Chart::of_svg(OUTAGE_CHART, self.draw(animation), Width::Full) }
+    /// A file has as many lanes as fit its `size`.
+    pub(crate) fn chart(&self, animation: Option<&str>, size: Size) -> Chart {
+        let count = self.lanes.len();
+        let fitting = (2..=count).rfind(|&lanes| self.draw(0..lanes, None).fits(size)).unwrap_or(1);
+        let mut documents = Vec::new();
+        for first in (0..count).step_by(fitting) {
+            documents.push(self.draw(first..count.min(first + fitting), None).to_svg(size));
+        }
+        let whole = self.draw(0..count, animation);
+        Chart { documents, ..Chart::of_svg(OUTAGE_CHART, whole, Width::Full, size) }
     }
 
-    fn draw(&self, animation: Option<&str>) -> SvgChart {
+    /// Draws the `shown` lanes, on the scale of all.
+    fn draw(&self, shown: Range<usize>, animation: Option<&str>) -> SvgChart {
         let curves: Vec<_> = self.lanes.iter().map(|lane| self.curve(lane.course)).collect();
         let top = curves.iter().flatten().copied().fold(1.0, f64::max);
-        let bottom = HEADER_HEIGHT + LANE_HEIGHT * self.lanes.len() as i32;
+        let bottom = HEADER_HEIGHT + LANE_HEIGHT * shown.len() as i32;
         let axis = TimeAxis {
             from: self.window.from.as_secs_f64(),
             until: self.window.until.as_secs_f64(),
@@ -125,7 +135,7 @@ impl<'a> OutagePicture<'a> {
             .iter()
             .map(|(seconds, label)| (self.position_of_seconds(*seconds), label.as_str()));
         let body = html! {
-            @for (index, (lane, curve)) in self.lanes.iter().zip(&curves).enumerate() {
+            @for (index, (lane, curve)) in self.lanes[shown.clone()].iter().zip(&curves[shown]).enumerate() {
                 g transform={ "translate(0 " (HEADER_HEIGHT + LANE_HEIGHT * index as i32) ")" } {
                     (self.draw_backlog(lane, curve, top))
                     @if let Some(account) = lane.account { (self.draw_bar(account)) (self.draw_marks(account, animation)) }
@@ -141,6 +151,7 @@ impl<'a> OutagePicture<'a> {
         };
         let title = super::describe(self.worst, self.start);
         SvgChart {
+            width: None,
             alt_text: self.alt_text(&title),
             title,
             legend: vec![

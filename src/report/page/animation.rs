@@ -5,6 +5,7 @@ use maud::{Html, html};
 use super::{page_header, render_page};
 use crate::report::chart::svg;
 use crate::report::diagram::Diagram;
+use crate::report::figure::Size;
 use crate::report::figure::over_time::{self, Panel, TimeAxis};
 use crate::report::film::{self, FilmRun};
 use crate::report::format;
@@ -76,6 +77,7 @@ impl FilmPage<'_> {
             broken: Vec::new(),
         };
         let axis = TimeAxis { from: 0.0, until: history.end as f64 / 1e3, start: history.start };
-        over_time::draw("Waiting faxes", axis, &[panel])
+        over_time::draw(&panel.title, panel.title.clone(), axis, std::slice::from_ref(&panel))
+            .to_svg(Size::SCREEN)
     }
 }

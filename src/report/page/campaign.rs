@@ -9,6 +9,7 @@ use super::violation::{self, ViolationReport};
 use super::{collapsible, page_header, provenance, render, status_icon};
 use crate::base::words::{by_count, format_thousands, pluralise};
 use crate::report::diagram::Diagram;
+use crate::report::figure::Size;
 use crate::report::figure::bars;
 use crate::report::model::{Chart, Width};
 use crate::report::origin::Command;
@@ -50,7 +51,7 @@ pub(crate) fn figures(campaign: &Campaign<'_>) -> Vec<Chart> {
     let bar = |&(name, runs): &(&'static str, u32)| bars::Bar { name, count: Some(runs.into()) };
     let bars: Vec<_> = campaign.marks.iter().map(bar).collect();
     let drawing = bars::draw_counts("Coverage", ["run", "runs"], "never", &bars);
-    vec![Chart::of_svg("marks", drawing, Width::Full).with_caption(
+    vec![Chart::of_svg("marks", drawing, Width::Full, Size::SCREEN).with_caption(
         "Number of runs in which each kind of event occurred (logarithmic scale). Events that never occurred \
          are untested.",
     )]

@@ -10,6 +10,7 @@ use crate::base::ordering::StableSort as _;
 use crate::base::words::{by_count, pluralise};
 use crate::record::verdict::{CheckRecord, CheckVerdict, ExactComparison};
 use crate::report::csv::text_cell;
+use crate::report::figure::Size;
 use crate::report::figure::deviations;
 use crate::report::model::{Block, Cell, Chart, PlottedValue, Report, Table, Tone, Unit, Width};
 use crate::report::origin::Command;
@@ -77,7 +78,7 @@ fn deviations_chart(checks: &[CheckRecord]) -> Option<Chart> {
         &format!("{count}, sorted by deviation"),
         values,
     );
-    Some(Chart::of_svg("exact-values", drawing, Width::Full).with_caption(
+    Some(Chart::of_svg("exact-values", drawing, Width::Full, Size::SCREEN).with_caption(
         "Each dot is the simulated mean minus the exact value, in half-widths of the 99\u{a0}% confidence \
          interval. About one in a hundred is expected to lie outside the interval.",
     ))

@@ -9,6 +9,7 @@ use crate::record::findings::RunFindings;
 use crate::record::timeline::LatencyHistogram;
 use crate::report::chart::lines::HEIGHT;
 use crate::report::chart::svg::{LegendEntry, SvgChart, css_percent};
+use crate::report::figure::Size;
 use crate::report::figure::distributions::{TIME_TICKS, render_cdfs};
 use crate::report::file_names::{DELIVERY_TIME_CHART, TIME_SPENT_CHART};
 use crate::report::format;
@@ -46,6 +47,7 @@ fn sum_by_group(seconds: &dyn Fn(Cause) -> f64) -> [f64; 5] {
 pub(in crate::report) fn breakdown_chart(
     findings: &RunFindings,
     histograms: &[LatencyHistogram; 2],
+    size: Size,
 ) -> Option<Chart> {
     let mut body = String::new();
     // Each bar is a label, the overall mean (`None` for a bar of the slowest faxes), and the
@@ -99,7 +101,7 @@ pub(in crate::report) fn breakdown_chart(
             let class = if colour == "out" { "out" } else { &format!("f {colour}") };
             if width > 0.002 {
                 body += &html! {
-                    rect.(class) x=(css_percent(segment_x)) y=(y + 17) width=(css_percent(width)) height="16" stroke="var(--bg)" {}
+                    rect.seam.(class) x=(css_percent(segment_x)) y=(y + 17) width=(css_percent(width)) height="16" {}
                 }.into_string();
             }
             segment_x += width;
@@ -113,6 +115,7 @@ pub(in crate::report) fn breakdown_chart(
         colour => LegendEntry::swatch(colour, label),
     });
     let chart = SvgChart {
+        width: None,
         title: "Breakdown of delivery time".to_owned(),
         alt_text: "Breakdown of delivery time for outgoing and incoming faxes: the mean and the slowest 5 %"
             .to_owned(),
@@ -121,14 +124,17 @@ pub(in crate::report) fn breakdown_chart(
         body: Html::from_already_escaped(body),
         values,
     };
-    let chart = Chart::of_svg(TIME_SPENT_CHART, chart, Width::Third)
+    let chart = Chart::of_svg(TIME_SPENT_CHART, chart, Width::Third, size)
         .with_caption("Mean time per delivered fax, by cause.");
     Some(Chart { title: headline::main_delay_heading(findings), ..chart })
 }
 
 /// Returns the chart of the delivery time distribution, whose title summarises it. Returns
 /// `None` if there is nothing to plot.
-pub(in crate::report) fn distribution_chart(histograms: &[LatencyHistogram; 2]) -> Option<Chart> {
+pub(in crate::report) fn distribution_chart(
+    histograms: &[LatencyHistogram; 2],
+    size: Size,
+) -> Option<Chart> {
     let points = histograms.each_ref().map(LatencyHistogram::cdf);
     if points.iter().all(Vec::is_empty) {
         return None;
@@ -142,6 +148,7 @@ pub(in crate::report) fn distribution_chart(histograms: &[LatencyHistogram; 2]) 
         }));
     }
     let chart = SvgChart {
+        width: None,
         title: "Percentage of faxes delivered within a given time".to_owned(),
         alt_text: "Percentage of outgoing and incoming faxes delivered within a given time"
             .to_owned(),
@@ -151,7 +158,7 @@ pub(in crate::report) fn distribution_chart(histograms: &[LatencyHistogram; 2]) 
         values,
     };
     let caption = format!("{}.", chart.title);
-    let chart = Chart::of_svg(DELIVERY_TIME_CHART, chart, Width::Third).with_caption(caption);
+    let chart = Chart::of_svg(DELIVERY_TIME_CHART, chart, Width::Third, size).with_caption(caption);
     Some(Chart { title: distribution_heading(histograms), ..chart })
 }
 

@@ -62,6 +62,7 @@ pub(in crate::report) fn chart(servers: &[ServerLoad]) -> SvgChart {
         @for row in rows { (row) }
     };
     SvgChart {
+        width: None,
         alt_text: ALT_TEXT.to_owned(),
         title: title(servers),
         legend: Vec::new(),

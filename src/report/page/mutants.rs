@@ -7,6 +7,7 @@ use maud::html;
 
 use super::{render, reproduction};
 use crate::base::ordering::StableSort as _;
+use crate::report::figure::Size;
 use crate::report::figure::bars;
 use crate::report::model::{Block, Cell, Chart, Report, Table, Tone, Width};
 use crate::report::origin::Command;
@@ -62,7 +63,7 @@ pub(crate) fn figures(results: &[MutantResult]) -> Vec<Chart> {
         let bars: Vec<_> =
             results.iter().map(|it| bars::Bar { name: it.mutant, count: count(it) }).collect();
         let drawing = bars::draw_counts(title, [singular, plural], "not detected", &bars);
-        Chart::of_svg(plural, drawing, Width::Half)
+        Chart::of_svg(plural, drawing, Width::Half, Size::SCREEN)
     };
     vec![
         chart("Exhaustive search", ["state", "states"], MutantResult::states_until_found)

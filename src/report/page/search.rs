@@ -49,17 +49,13 @@ pub(crate) fn figures(depths: &[u32]) -> Vec<Chart> {
     if depths.len() < 2 {
         return Vec::new();
     }
-    let step_counts: Vec<_> = (0..depths.len()).map(|depth| depth as f64).collect();
-    // A point is `[value, low, high]`. The counts are exact, so all three are equal.
-    let points = depths.iter().map(|&states| Some([f64::from(states); 3])).collect();
-    let axes =
-        curves::Axes { across: "steps".to_owned(), values: &step_counts, up: "states".to_owned() };
-    let curve = curves::Curve { name: "states found", points };
     let mut values = Vec::new();
-    for (&steps, &states) in step_counts.iter().zip(depths) {
-        values.push(PlottedValue::new("", curve.name, states.into(), Unit::Count).at(steps));
+    for (steps, &states) in (0..).zip(depths) {
+        values
+            .push(PlottedValue::new("", "states", states.into(), Unit::Count).at(f64::from(steps)));
     }
-    let svg = curves::draw("States found, by steps from the initial state", &axes, &[curve], None);
+    let svg =
+        curves::draw_by_steps("States found, by steps from the initial state", "states", depths);
     vec![Chart {
         name: "states".to_owned(),
         title: "Search depth".to_owned(),

@@ -420,11 +420,11 @@ impl TimelineBuilder<'_> {
         self.legend_needed[legend] |= has_others;
         self.legend_needed[LEGEND_PEAK] |= !peaks.is_empty();
         let markup = html! {
+            @if !peaks.is_empty() {
+                path.f.rest d={ "M0 " (AREA_HEIGHT) (step_path(&mut peaks.iter().map(|&count| count.into()))) "H" (peaks.len()) "V" (AREA_HEIGHT) "z" } {}
+            }
             path.f.work d={ "M0 " (AREA_HEIGHT) (step_path(&mut busy.iter().copied())) (closing_path) } {}
             @if has_others { path.f.(colour) d={ "M0 " (AREA_HEIGHT) (step_path(&mut others.iter().copied())) (closing_path) } {} }
-            @if !peaks.is_empty() {
-                path.l.slow.n d={ "M0 " (AREA_HEIGHT) (step_path(&mut peaks.iter().map(|&count| count.into()))) "H" (peaks.len()) } {}
-            }
         };
         self.append(stretch_to_width(self.y, AREA_HEIGHT, busy.len(), &markup));
         self.y += AREA_HEIGHT;
@@ -464,10 +464,10 @@ impl TimelineBuilder<'_> {
         let ticks = counts.iter().enumerate().filter(|(_, count)| **count > 0);
         let path = ticks.fold(String::new(), |mut path, (interval, &count)| {
             let length = 3.0 + 4.0 * f64::from(count) / f64::from(max_count);
-            let _ = write!(path, "M{interval}.5 0v{length:.1}");
+            let _ = write!(path, "M{interval} 0v{length:.1}h1V0z");
             path
         });
-        let markup = html! { path.l.bad.n stroke-width="1.3" d=(path) {} };
+        let markup = html! { path.f.bad d=(path) {} };
         self.append(stretch_to_width(self.y + 2, 7, counts.len(), &markup));
     }
 
@@ -562,7 +562,6 @@ impl TimelineBuilder<'_> {
         let labels: Vec<_> =
             ticks.iter().map(|(at, label)| (self.position(*at), label.as_str())).collect();
         let axis = label_row(bottom + 13, true, labels);
-        let peak_symbol = html! { path.l.slow d="M0 3h5v4h9" {} };
         let entries = [
             (true, LegendEntry::swatch("rest", "delivered within 5 minutes")),
             (self.legend_needed[LEGEND_SLOW], LegendEntry::swatch("slow", "delivered later")),
@@ -577,12 +576,13 @@ impl TimelineBuilder<'_> {
                 self.legend_needed[LEGEND_VOICE],
                 LegendEntry::swatch("other", "channel busy with voice calls"),
             ),
-            (self.legend_needed[LEGEND_PEAK], LegendEntry::new(peak_symbol, "peak busy lines")),
+            (self.legend_needed[LEGEND_PEAK], LegendEntry::swatch("rest", "peak busy lines")),
             (self.legend_needed[LEGEND_OUTAGE], LegendEntry::hatched("outage")),
         ];
         let legend =
             entries.into_iter().filter(|(is_used, _)| *is_used).map(|(_, entry)| entry).collect();
         SvgChart {
+            width: None,
             title: if record.title.is_empty() {
                 "Simulation run".to_owned()
             } else {

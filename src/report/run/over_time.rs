@@ -1,18 +1,15 @@
 //! The charts of a run's disks, queues and LANs over time.
 
-use maud::html;
-
 use crate::base::ordering::StableSort as _;
 use crate::record::time_series::{OutagePeriod, RunData, TimeSeries};
-use crate::report::chart::svg;
-use crate::report::figure::over_time;
+use crate::report::figure::{Size, over_time};
 use crate::report::format;
-use crate::report::model::{Chart, PlottedValue, Unit, Width};
+use crate::report::model::{Chart, Unit, Width};
 
 /// The most servers or LANs that get a panel in a chart.
 const MAX_PANELS: usize = 6;
 
-pub(super) fn charts(run: RunData<'_>) -> [Chart; 2] {
+pub(super) fn charts(run: RunData<'_>, size: Size) -> [Chart; 2] {
     let RunData { record, course } = run;
     let fullest_servers = top_servers_by(run, |server| {
         sum(&course.servers[server].stored) / record.servers[server].disk.get() as f64
@@ -22,42 +19,29 @@ pub(super) fn charts(run: RunData<'_>) -> [Chart; 2] {
     let title =
         if course.servers.len() > MAX_PANELS { "Usage of the fullest disks" } else { "Disk usage" };
     [
-        draw(run, "disk", title, &disk_panels).with_caption(
+        draw(run, "disk", title, &disk_panels, size).with_caption(
             "Averages over short intervals, all on the same scale. A dashed line marks the disk's capacity if it is in \
              range. Hatching: the server was down or drained, or its disk had failed.",
         ),
-        draw(run, "queues", "Queues and LANs", &load_panels(run, &total_waiting(course))).with_caption(
+        draw(run, "queues", "Queues and LANs", &load_panels(run, &total_waiting(course)), size).with_caption(
             "Faxes in the system, faxes waiting for a line, and the utilisation of each LAN by the fax system. \
              Hatching: the LAN was down.",
         ),
     ]
 }
 
-fn draw(run: RunData<'_>, name: &str, title: &str, panels: &[over_time::Panel<'_>]) -> Chart {
+fn draw(
+    run: RunData<'_>,
+    name: &str,
+    title: &str,
+    panels: &[over_time::Panel<'_>],
+    size: Size,
+) -> Chart {
     let RunData { record, course } = run;
     let axis =
         over_time::TimeAxis { from: course.from, until: course.until(), start: record.start };
     let alt_text = format!("{title} over time. {}, policy {}.", record.title, record.policy);
-    let document = over_time::draw(&alt_text, axis, panels);
-    let mut values = Vec::new();
-    for panel in panels {
-        values.extend(PlottedValue::over_time(
-            "",
-            &panel.title,
-            panel.values,
-            panel.unit,
-            [axis.from, axis.until],
-        ));
-    }
-    Chart {
-        name: name.to_owned(),
-        title: title.to_owned(),
-        caption: String::new(),
-        width: Width::Full,
-        drawing: html! { (svg::inline_svg(&document)) },
-        documents: vec![document],
-        values,
-    }
+    Chart::of_svg(name, over_time::draw(title, alt_text, axis, panels), Width::Full, size)
 }
 
 fn sum(values: &[f64]) -> f64 {

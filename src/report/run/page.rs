@@ -11,6 +11,7 @@ use crate::record::timeline::RunTimeline;
 use crate::record::verdict::CheckVerdict;
 use crate::record::{Record, Results};
 use crate::report::diagram::{Wiring, utilisation};
+use crate::report::figure::Size;
 use crate::report::file_names::{SERVER_LOAD_CHART, SITE_CHART, TIMELINE_CHART};
 use crate::report::format;
 use crate::report::model::{Block, Chart, Number, Report, Table, Width};
@@ -37,6 +38,8 @@ pub(crate) struct RunPage<'a> {
     /// For the diagram of the site.
     pub(crate) scenario: Option<&'a Scenario>,
     pub(crate) expectations: &'a [ExpectationResult],
+    /// The size of the charts' files.
+    pub(crate) size: Size,
     pub(crate) command: &'a Command,
     /// The other files in the folder.
     pub(crate) files: &'a [&'a str],
@@ -47,11 +50,16 @@ impl RunPage<'_> {
         let record = self.run.record;
         let mut report = super::report(self.results);
         let animation = self.files.contains(&animation::FILE).then_some(animation::FILE);
-        let mut charts = Vec::from_iter(self.outage.map(|picture| picture.chart(animation)));
+        let mut charts =
+            Vec::from_iter(self.outage.map(|picture| picture.chart(animation, self.size)));
         charts.extend(self.timeline_chart());
-        charts.extend(delivery_times::breakdown_chart(&record.findings, &self.timeline.latencies));
-        charts.extend(delivery_times::distribution_chart(&self.timeline.latencies));
-        charts.extend(load_chart(record));
+        charts.extend(delivery_times::breakdown_chart(
+            &record.findings,
+            &self.timeline.latencies,
+            self.size,
+        ));
+        charts.extend(delivery_times::distribution_chart(&self.timeline.latencies, self.size));
+        charts.extend(load_chart(record, self.size));
         charts.extend(self.scenario.map(|scenario| self.diagram(scenario)));
         let mut charts = charts.into_iter().map(Block::from);
         report.answer.splice(0..0, charts.next());
@@ -68,7 +76,10 @@ impl RunPage<'_> {
         report.add_details("Expectations", expectations_table(self.expectations));
         let logs = self.run.course.remarkable.iter().map(|job| event_log(job, record.start));
         report.add_details("Event logs of undelivered and slowest faxes", logs);
-        report.add_details("Disks, queues and LANs over time", over_time::charts(self.run));
+        report.add_details(
+            "Disks, queues and LANs over time",
+            over_time::charts(self.run, self.size),
+        );
         report.add_details("How to reproduce", page::reproduction(self.command, self.files));
         report
     }
@@ -88,6 +99,7 @@ impl RunPage<'_> {
             TIMELINE_CHART,
             timeline::draw(self.run, self.timeline, &paused_servers),
             Width::Full,
+            self.size,
         );
         Some(Chart { title: "Faxes and lines over time".to_owned(), ..chart })
     }
@@ -99,15 +111,16 @@ impl RunPage<'_> {
                 (trunk.busy_mean - voice.iter().sum::<f64>() / voice.len() as f64).max(0.0);
         }
         let diagram = utilisation::draw(&Wiring::of_scenario(scenario), "Mean utilisation", &faxes);
-        let chart = Chart::of_diagram(SITE_CHART, "The site", &diagram, Width::Full).with_caption(
-            "Figures are the mean utilisation by faxes. A group shows its busiest member.",
-        );
+        let chart = Chart::of_diagram(SITE_CHART, "The site", &diagram, Width::Full, self.size)
+            .with_caption(
+                "Figures are the mean utilisation by faxes. A group shows its busiest member.",
+            );
         Chart { values: utilisation::values(&faxes), ..chart }
     }
 }
 
 /// Returns `None` unless there are several servers.
-fn load_chart(record: &Record) -> Option<Chart> {
+fn load_chart(record: &Record, size: Size) -> Option<Chart> {
     let mut servers = Vec::new();
     for server in record.servers.iter().filter(|server| server.lines > 0) {
         servers.push(ServerLoad {
@@ -117,8 +130,9 @@ fn load_chart(record: &Record) -> Option<Chart> {
             for_peers: Some(server.sent_for_peers as f64),
         });
     }
-    (servers.len() > 1)
-        .then(|| Chart::of_svg(SERVER_LOAD_CHART, load_balance::chart(&servers), Width::Third))
+    (servers.len() > 1).then(|| {
+        Chart::of_svg(SERVER_LOAD_CHART, load_balance::chart(&servers), Width::Third, size)
+    })
 }
 
 fn expectations_table(expectations: &[ExpectationResult]) -> Option<Table> {

@@ -134,7 +134,7 @@ fn draw_note(svg: &mut String, note: &Note, lifeline_x: usize, top: usize, layou
         .min(layout.width.saturating_sub(width + 2));
     let _ = writeln!(
         svg,
-        "<g class=\"note {colour}\"><rect style=\"fill:var(--bg);stroke:var(--c)\" x=\"{left}\" y=\"{top}\" width=\"{width}\" \
+        "<g class=\"note {colour}\"><rect x=\"{left}\" y=\"{top}\" width=\"{width}\" \
          height=\"21\" rx=\"4\"/><text class=\"m\" x=\"{}\" y=\"{}\"><tspan class=\"f b\">{symbol}</tspan> {}</text></g>",
         left + width / 2,
         top + 15,

@@ -12,7 +12,8 @@ mod rows;
 use maud::{Html, html};
 
 pub(crate) use self::labels::{ArrowLabel, CallBar, ChartLabels, Note, NoteTone, Tint};
-use super::chart::svg::{self, standalone_svg};
+use super::chart::size::Size;
+use super::chart::svg::{self, SvgChart};
 use super::format::{Timestamp, display_width};
 use super::sequence::MarkKind;
 
@@ -250,16 +251,16 @@ pub(crate) fn draw_labelled(chart: &SequenceChart<'_>, labels: &ChartLabels) -> 
     axis::draw(&mut svg, chart, labels, &layout);
     rows::draw(&mut svg, chart.rows, labels, &layout);
     labels.draw_notes_and_paragraphs(&mut svg, chart.rows, &layout);
-    let alt_text = format!("{}: sequence chart", chart.title);
-    let size = [layout.width, layout.bottom + LIFELINE_TAIL].map(|length| length as i32);
-    standalone_svg(
-        &alt_text,
-        chart.title,
-        &legend(&svg),
-        size,
-        true,
-        &Html::from_already_escaped(svg),
-    )
+    SvgChart {
+        title: chart.title.to_owned(),
+        alt_text: format!("{}: sequence chart", chart.title),
+        legend: legend(&svg),
+        width: Some(layout.width as i32),
+        height: (layout.bottom + LIFELINE_TAIL) as i32,
+        body: Html::from_already_escaped(svg),
+        values: Vec::new(),
+    }
+    .to_svg(Size::SCREEN)
 }
 
 /// Returns whether a page must shrink `chart`, a document from [`draw_labelled`].

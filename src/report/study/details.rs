@@ -9,6 +9,7 @@ use crate::record::conclusion::{IDEAL_POLICY, constant_value};
 use crate::record::file_changes::FileChanges;
 use crate::record::metrics::population_suffix;
 use crate::record::ranking::{Place, RankedStudy, Ranking, Win};
+use crate::record::study::FILE_PREFIX;
 use crate::record::study_context::{Breakdown, LOSS_SEGMENTS, TIME_SEGMENTS};
 use crate::report::comparison::{partial_values_warning, verdict_label};
 use crate::report::format::per_run_note;
@@ -128,13 +129,17 @@ fn cause_tables(study: &RankedStudy<'_>) -> Vec<Table> {
 
 /// Returns the value of every alternative, and its differences from the baselines.
 fn measure_table(study: &RankedStudy<'_>, measure: Measure) -> Table {
-    let plan = study.table.plan;
     let mut headings = ["variation", "policy", "mean", ""].map(str::to_owned).to_vec();
     let mut rows = CompactMap::new();
     for finding in study.table.for_metric(measure.metric) {
         let member = Alternative { variation: finding.at[0], policy: finding.at[1] };
+        if study.tuning.original(member) != member {
+            continue;
+        }
+        let group = &study.ranking_of_policies(member.variation).group;
+        let condition = study.tuning.condition(member.variation).trim_start_matches(FILE_PREFIX);
         let variation =
-            if member.policy == 0 { study.variation_name(member.variation) } else { "" };
+            if member == group.members[0] || !study.tuning.is_empty() { condition } else { "" };
         let margin = study.estimate(member, measure).and_then(|mean| {
             Some(
                 study
@@ -144,7 +149,7 @@ fn measure_table(study: &RankedStudy<'_>, measure: Measure) -> Table {
         });
         let cells = vec![
             variation.into(),
-            study.policy_name(member).into(),
+            study.name(group, member).into(),
             study.cell(member, measure),
             margin.unwrap_or_default().into(),
         ];
@@ -152,7 +157,7 @@ fn measure_table(study: &RankedStudy<'_>, measure: Measure) -> Table {
     }
     let mut text_columns = vec![1];
     let dimensions = [
-        (plan.policies.len() > 1).then_some(Dimension::Policy),
+        study.compares_policies().then_some(Dimension::Policy),
         (study.subject == Dimension::Variation).then_some(Dimension::Variation),
     ];
     for rankings in dimensions.into_iter().flatten().map(|dimension| study.rankings(dimension)) {
@@ -189,7 +194,7 @@ fn measure_table(study: &RankedStudy<'_>, measure: Measure) -> Table {
     for row in rows.into_values() {
         table.push(row);
     }
-    if plan.variations.len() == 1 {
+    if study.rankings(Dimension::Policy).len() == 1 {
         table.remove_column(0);
         table.text_columns.retain(|&column| column > 0);
     }

@@ -82,6 +82,7 @@ impl RankedStudy<'_> {
         }
         measures.extend(table.delivery_time().map(Measure::mean));
         measures.extend(table.added.iter().filter_map(|name| self.measure_named(name)));
+        measures.extend(self.messages());
         measures.extend(self.load_balance());
         distinct(measures)
     }
@@ -96,6 +97,11 @@ impl RankedStudy<'_> {
             .copied()
             .map(Measure::of)
             .filter(|measure| measure.is_target())
+    }
+
+    /// Returns the messages of a study of settings.
+    pub(super) fn messages(&self) -> Option<Measure> {
+        if self.tuning.is_empty() { None } else { self.measure_named(metrics::LAN_MESSAGES) }
     }
 
     pub(super) fn load_balance(&self) -> Option<Measure> {

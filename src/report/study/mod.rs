@@ -53,6 +53,7 @@ impl StudyAnswer<'_> {
         report.context = self.context();
         let mut table = standing.and_then(|_| gate::table(study)).unwrap_or_else(|| {
             match (&ranges, study.sole_ranking()) {
+                (_, Some(ranking)) if !study.tuning.is_empty() => ranking_table::of(study, ranking),
                 (Some(ranges), _) => Grid::of_sweep(study, ranges).to_table(),
                 (None, Some(ranking)) => ranking_table::of(study, ranking),
                 (None, None) => Grid::of_conditions(study).to_table(),

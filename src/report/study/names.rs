@@ -1,7 +1,7 @@
 //! Names the alternatives, conditions and curves of a study.
 
 use crate::base::words::join_with_and;
-use crate::record::alternatives::{Alternative, Dimension, Group};
+use crate::record::alternatives::{Alternative, Dimension, Group, Setting};
 use crate::record::ranking::RankedStudy;
 use crate::record::study::FILE_PREFIX;
 use crate::record::sweep_ranges::{Curve, Panel, SweepRanges};
@@ -9,7 +9,20 @@ use crate::report::metric_labels::DisplayUnit;
 
 impl RankedStudy<'_> {
     pub(in crate::report) fn policy_name(&self, member: Alternative) -> String {
-        self.table.plan.policy(member.variation, member.policy).to_owned()
+        let name = self.table.plan.policy(member.variation, member.policy);
+        self.context.policy_labels.get(name).map_or(name, String::as_str).to_owned()
+    }
+
+    /// Returns a name such as "hardened, misses 3". The only policy of a study goes without saying.
+    fn name_with(&self, member: Alternative, settings: &[Setting]) -> String {
+        let mut parts = Vec::new();
+        if self.table.plan.policies.len() > 1 || settings.is_empty() {
+            parts.push(self.policy_name(member));
+        }
+        parts.extend(
+            settings.iter().map(|setting| format!("{} {}", setting.key(), setting.label())),
+        );
+        parts.join(", ")
     }
 
     pub(crate) fn variation_name(&self, variation: usize) -> &str {
@@ -19,7 +32,7 @@ impl RankedStudy<'_> {
     /// Names what distinguishes `member` from the rest of its `group`.
     pub(in crate::report) fn name(&self, group: &Group, member: Alternative) -> String {
         match group.dimension {
-            Dimension::Policy => self.policy_name(member),
+            Dimension::Policy => self.name_with(member, &self.tuning.settings_of(member)),
             Dimension::Variation => {
                 without_file_key(&self.grouping.names[member.variation]).to_owned()
             }
@@ -34,7 +47,9 @@ impl RankedStudy<'_> {
 
     /// Returns a phrase such as "under patent" or "with lines=4".
     pub(super) fn under(&self, group: &Group, member: Alternative) -> String {
-        let preposition = if group.dimension == Dimension::Policy { "under" } else { "with" };
+        let names_policy = self.tuning.is_empty() || self.table.plan.policies.len() > 1;
+        let preposition =
+            if group.dimension == Dimension::Policy && names_policy { "under" } else { "with" };
         format!("{preposition} {}", self.name(group, member))
     }
 
@@ -44,7 +59,8 @@ impl RankedStudy<'_> {
         let variation = group.baseline.variation;
         let (setting, has_policy) = match group.dimension {
             Dimension::Policy => {
-                ((plan.variations.len() > 1).then(|| self.variation_name(variation)), false)
+                let name = without_file_key(self.tuning.condition(variation));
+                ((self.rankings(Dimension::Policy).len() > 1).then_some(name), false)
             }
             Dimension::Variation => {
                 let setting = self.grouping.settings[variation].as_str();
@@ -66,6 +82,7 @@ impl RankedStudy<'_> {
     /// Returns the singular and the plural for the alternatives of `dimension`.
     pub(super) fn nouns(&self, dimension: Dimension) -> [&'static str; 2] {
         match dimension {
+            Dimension::Policy if !self.tuning.is_empty() => ["alternative", "alternatives"],
             Dimension::Policy => ["policy", "policies"],
             Dimension::Variation if self.table.plan.compares_files() => ["file", "files"],
             Dimension::Variation => ["variation", "variations"],
@@ -83,7 +100,7 @@ impl RankedStudy<'_> {
 
     pub(in crate::report) fn curve_name(&self, ranges: &SweepRanges<'_>, curve: &Curve) -> String {
         if ranges.dimension == Dimension::Policy {
-            return self.policy_name(curve.sample);
+            return self.name_with(curve.sample, &curve.settings);
         }
         match &ranges.sweep.other_settings[curve.sample.variation][..] {
             [setting] if setting.is_clear_without_key() => setting.value.clone(),
@@ -96,7 +113,12 @@ impl RankedStudy<'_> {
         let sample = panel.curves[0].sample;
         match ranges.dimension {
             Dimension::Policy => {
-                without_file_key(&ranges.sweep.remainders[sample.variation]).to_owned()
+                let settings: Vec<_> = panel
+                    .settings
+                    .iter()
+                    .map(|own| format!("{}={}", own.path, own.value))
+                    .collect();
+                without_file_key(&settings.join(", ")).to_owned()
             }
             Dimension::Variation if ranges.panels.len() > 1 => self.policy_name(sample),
             Dimension::Variation => String::new(),

@@ -66,7 +66,12 @@ impl StudyPage<'_> {
                 }
                 None => "The worst outage in the first run.",
             };
-            blocks.push(picture.chart(animation.as_ref().map(|_| "")).with_caption(caption).into());
+            blocks.push(
+                picture
+                    .chart(animation.as_ref().map(|_| ""), self.size)
+                    .with_caption(caption)
+                    .into(),
+            );
         }
         let has_first_picture = !blocks.is_empty() || study.x_axis.is_some();
         blocks.extend(
@@ -107,12 +112,12 @@ impl StudyPage<'_> {
     }
 
     fn diagrams(&self) -> Vec<Chart> {
-        let [(name, diagram)] = self.sites else { return Chart::of_sites(self.sites) };
+        let [(name, diagram)] = self.sites else { return Chart::of_sites(self.sites, self.size) };
         let title = match self.answer.study.table.plan.variations.len() {
             1 => "The site".to_owned(),
             _ => format!("The site with {name}"),
         };
-        vec![Chart::of_diagram(SITE_CHART, &title, diagram, Width::Full)]
+        vec![Chart::of_diagram(SITE_CHART, &title, diagram, Width::Full, self.size)]
     }
 
     fn origin(&self) -> [Block; 3] {

@@ -16,8 +16,11 @@ const UNSURE_MARK: &str = "?";
 
 pub(super) fn of(study: &RankedStudy<'_>, ranking: &Ranking) -> Table {
     let layout = RankingTable { study, ranking, members: ranking.order(study.table) };
-    let mut table =
-        if layout.members.len() <= MAX_COLUMNS { layout.in_columns() } else { layout.in_rows() };
+    let mut table = if layout.members.len() <= MAX_COLUMNS && study.tuning.is_empty() {
+        layout.in_columns()
+    } else {
+        layout.in_rows()
+    };
     if ranking.places.len() < layout.members.len() {
         table.notes.push("( ) a benchmark, not ranked".to_owned());
     }
@@ -113,7 +116,11 @@ impl RankingTable<'_> {
             main.clone()
         };
         leading.extend(self.cited_measures().take(2));
-        leading.extend(study.load_balance());
+        leading.extend(if study.tuning.is_empty() {
+            study.load_balance()
+        } else {
+            study.messages()
+        });
         let leading = distinct(leading);
         let further = distinct(leading.iter().chain(&main).copied()).split_off(leading.len());
 

@@ -63,7 +63,11 @@ pub(super) fn open(charts: &StudyCharts<'_>) -> Vec<(Topic, Width)> {
         return topics;
     };
     if has_defaults {
-        let trade_off = Contests::new(study, Some(&ranges)).largest_trade_off();
+        let contests = Contests::new(study, Some(&ranges));
+        if study.ranking_of_settings().is_some() {
+            measures.extend(contests.deciding_measure().into_iter().chain(study.messages()));
+        }
+        let trade_off = contests.largest_trade_off();
         measures.extend(trade_off.map(|(_, contrast)| Measure::mean(contrast.criterion.metric)));
         measures.extend(
             study
@@ -73,7 +77,7 @@ pub(super) fn open(charts: &StudyCharts<'_>) -> Vec<(Topic, Width)> {
         );
     }
     let mut topics = vec![(Topic::Ranking, Width::Full)];
-    for Measure { metric, .. } in distinct(measures) {
+    for Measure { metric, .. } in distinct(measures.iter().map(|own| Measure::mean(own.metric))) {
         if Some(metric) != ranges.main_metric() {
             let is_first = topics.len() == 1 && ranges.main_metric().is_none();
             topics.push((
@@ -92,7 +96,7 @@ pub(super) fn all(charts: &StudyCharts<'_>) -> Vec<Topic> {
     let mut topics: Vec<_> = metrics.iter().copied().map(Topic::Means).collect();
     topics.push(Topic::Percentiles);
     let dimensions = [
-        (study.table.plan.policies.len() > 1).then_some(Dimension::Policy),
+        study.compares_policies().then_some(Dimension::Policy),
         (study.subject == Dimension::Variation && !charts.details.runs.is_empty())
             .then_some(Dimension::Variation),
     ];

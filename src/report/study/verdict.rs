@@ -5,7 +5,7 @@ use super::names::name_or_count;
 use crate::base::ordering::CompactMap;
 use crate::base::statistics::significance::PairedVerdict;
 use crate::base::words::{by_count, capitalise};
-use crate::record::alternatives::{Alternative, Dimension, LOAD_KEY};
+use crate::record::alternatives::{Alternative, Dimension, LOAD_KEY, Setting};
 use crate::record::metrics::{self, Better, Subject};
 use crate::record::ranking::{Contrast, RankedStudy, Ranking, Shortfall};
 use crate::record::sweep_ranges::SweepRanges;
@@ -21,11 +21,12 @@ pub(super) fn of(study: &RankedStudy<'_>, ranges: Option<&SweepRanges<'_>>) -> R
         return answer(describe_shortfall(study, ranking, shortfall), Some(step.to_owned()));
     }
     let lead = match contests.rankings[..] {
-        [ranking] => describe_lead(study, ranking),
+        [ranking] => contests.describe_best_setting().or_else(|| describe_lead(study, ranking)),
         _ => contests.describe_lead(),
     };
     // Among the values of one curve, the first that meets the targets matters more than the best.
     if (lead.is_none() || contests.rankings.len() == 1)
+        && study.tuning.is_empty()
         && let Some(crossing) = ranges.and_then(|ranges| describe_crossing(study, ranges))
     {
         return answer(crossing, None);
@@ -183,27 +184,80 @@ impl<'a> Contests<'a> {
             (None, count) if count == all => "under every condition".to_owned(),
             (None, count) => format!("under {count} of {all} conditions"),
         };
-        let cost = self.largest_trade_off().map_or_default(|(ranking, contrast)| {
-            let measure = Measure::of(contrast.criterion);
-            let label = self.study.label(measure).replace(", at worst", "");
-            let other = self.study.name(&ranking.group, contrast.other);
-            match (self.study.unit(measure), contrast.criterion.better) {
-                (Unit::Count, Better::Less) => format!(
-                    ", but {} more {label} than {other}",
-                    by_count(names.len(), "has", "have")
-                ),
-                _ => format!(
-                    ", but {} behind {other} in \"{label}\"",
-                    by_count(names.len(), "is", "are")
-                ),
-            }
-        });
         Some(format!(
-            "{} {} best {extent}{cost}.",
+            "{} {} best {extent}{}.",
             name_or_count(&names),
-            by_count(names.len(), "is", "are")
+            by_count(names.len(), "is", "are"),
+            self.describe_trade_off(names.len()).unwrap_or_default()
         ))
     }
+
+    /// Returns a clause on what so many `winners` cost.
+    fn describe_trade_off(&self, winners: usize) -> Option<String> {
+        let (ranking, contrast) = self.largest_trade_off()?;
+        let measure = Measure::of(contrast.criterion);
+        let label = self.study.label(measure).replace(", at worst", "");
+        let other = self.study.name(&ranking.group, contrast.other);
+        Some(match (self.study.unit(measure), contrast.criterion.better) {
+            (Unit::Count, Better::Less) => {
+                format!(", but {} more {label} than {other}", by_count(winners, "has", "have"))
+            }
+            _ => format!(", but {} behind {other} in \"{label}\"", by_count(winners, "is", "are")),
+        })
+    }
+
+    /// Names the best values of the tuned settings and their price, if all contenders are one tuned policy.
+    fn describe_best_setting(&self) -> Option<String> {
+        let study = self.study;
+        let ranking = study.ranking_of_settings()?;
+        let win = deciding_win(ranking)?;
+        let contenders = ranking.contenders();
+        let best = contenders[0];
+        let keys = study.tuning.settings_of(best);
+        if keys.is_empty() || contenders.iter().any(|other| other.policy != best.policy) {
+            return None;
+        }
+        let mut values = Vec::new();
+        for &member in &contenders {
+            let own: Vec<_> = study.tuning.settings_of(member).iter().map(Setting::label).collect();
+            values.push(own.join(", "));
+        }
+        let keys: Vec<_> = keys.iter().map(Setting::key).collect();
+        let price = self.describe_trade_off(1).or_else(|| describe_messages(study, ranking, best));
+        Some(format!(
+            "{} is best with {} = {} ({}){}.",
+            study.policy_name(best),
+            keys.join(", "),
+            values.join(" or "),
+            study.describe_value(best, study.reason_for(win)),
+            price.unwrap_or_default()
+        ))
+    }
+}
+
+/// Returns a clause on the messages of `best`, if it sends far more than the best other policy, or else than its own
+/// most frugal setting.
+fn describe_messages(
+    study: &RankedStudy<'_>,
+    ranking: &Ranking,
+    best: Alternative,
+) -> Option<String> {
+    const NOTABLE_RATIO: f64 = 1.2;
+    let measure = study.messages()?;
+    let messages =
+        |member: Alternative| study.estimate(member, measure).map_or(0.0, |mean| mean.value);
+    let mut others: Vec<_> = ranking.places.iter().map(|place| place.member).collect();
+    others.retain(|&other| {
+        messages(other) > 0.0 && messages(best) >= NOTABLE_RATIO * messages(other)
+    });
+    let rival = others.iter().find(|other| other.policy != best.policy);
+    let &other =
+        rival.or_else(|| others.iter().min_by(|&&a, &&b| messages(a).total_cmp(&messages(b))))?;
+    let ratio = Number::count(messages(best) / messages(other));
+    Some(format!(
+        ", but sends {ratio} times as many messages as {}",
+        study.under(&ranking.group, other)
+    ))
 }
 
 /// Returns a phrase such as "at 3 of 4 loads".

@@ -275,6 +275,9 @@ fn published_sweep_of_load_and_imbalance() {
         let chart = format!("by-{name}/charts/outgoing.within(5 min).svg");
         shell.check_picture(&chart, &format!("docs/images/sweep-{name}.svg"));
     }
+    for name in ["balance", "recovery", "servers"] {
+        shell.check_picture(&format!("{name}.svg"), &format!("docs/images/plot-{name}.svg"));
+    }
 }
 
 #[test]

@@ -71,7 +71,7 @@ fn page(made_up: &mut MadeUpResults<'_>) -> String {
         runs,
         &context,
         Size::SCREEN,
-        |_, _, _| Ok(()),
+        |_, _| Ok(()),
     )
     .unwrap();
     files.publish(Origin::default()).unwrap();

@@ -113,11 +113,6 @@ impl Failover {
     }
 
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
-        if self.figures.is_given() && self.files.len().max(self.options.policies.len()) == 1 {
-            return Err(usage(
-                "--figure-size and --figure-format are for the charts of a comparison; name several policies or files",
-            ));
-        }
         self.execute(if self.json { OutputFormat::Json } else { OutputFormat::Table }, false)
     }
 

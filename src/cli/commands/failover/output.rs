@@ -108,13 +108,6 @@ pub(super) fn stage_page(
             .write(COMPARED_TIMELINE_FILE, &mut |out| csv::compared_timeline(comparison, out))?;
     }
     let report = page.report();
-    for chart in report.charts() {
-        for (name, svg) in chart.parts() {
-            options.stage_conversion(results, &name, svg)?;
-        }
-        for (name, text) in chart.files() {
-            results.write_bytes(&name, text.as_bytes())?;
-        }
-    }
+    options.stage_charts(results, &report)?;
     Ok(results.write_bytes(page::FILE, page.render(&report).as_bytes())?)
 }

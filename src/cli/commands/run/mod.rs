@@ -26,6 +26,7 @@ use crate::cli::output::what_if::SliderArguments;
 use crate::cli::output::{screen, what_if};
 use crate::cli::runner::ErrorSlot;
 use crate::cli::study::console::Console;
+use crate::cli::study::figure_options::FigureArguments;
 use crate::cli::{ScenarioArguments, help_footer, option_args, runner};
 use crate::record::reruns::TestStatus;
 use crate::record::{Record, Results};
@@ -77,6 +78,8 @@ pub(in crate::cli) struct Run {
     report: Option<PathBuf>,
     #[command(flatten)]
     sliders: SliderArguments,
+    #[command(flatten)]
+    figures: FigureArguments,
     /// Open the report in your browser. Without --report, it goes to the folder of --out or a temporary one
     #[arg(long, requires = "report")]
     open: bool,
@@ -152,6 +155,7 @@ impl Run {
     /// Runs the scenario and writes its output files to the folder `path`.
     fn run_into_folder(&self, path: &Path, loaded: &LoadedScenario) -> Result<Results, Failure> {
         let scenario = &loaded.scenario;
+        let figures = self.figures.resolve()?;
         let mut command = self.scenario.command_line("run", loaded);
         command.words.extend(option_args("--vary", &self.sliders.vary));
         let page_file = self.report.as_ref().map(|_| page::FILE);
@@ -198,7 +202,7 @@ impl Run {
                 staged.write_bytes(page::WHAT_IF_FILE, html.as_bytes())?;
                 files.push(page::WHAT_IF_FILE.to_owned());
             }
-            report::write(&mut staged, scenario, &with_warnings, course, &command, files)?;
+            report::write(&mut staged, scenario, &with_warnings, course, figures, &command, files)?;
         }
         folder::publish(staged, Origin::new(command, Some(&results.record)))?;
         Ok(results)

@@ -5,6 +5,7 @@ use super::stories;
 use crate::analysis::study_store::staged_files::StagedFiles;
 use crate::cli::exit::Failure;
 use crate::cli::runner::ConsoleDriver;
+use crate::cli::study::figure_options::FigureOptions;
 use crate::record::Results;
 use crate::record::outage_account::OutageCourse;
 use crate::record::state_history::StateHistory;
@@ -12,7 +13,6 @@ use crate::record::time_series::{RunData, TimeSeries};
 use crate::record::timeline::RunTimeline;
 use crate::report::busy_calls::CallMetricNames;
 use crate::report::format;
-use crate::report::model::Chart;
 use crate::report::origin::Command;
 use crate::report::outage::picture::OutagePicture;
 use crate::report::outage::qualify;
@@ -37,6 +37,7 @@ pub(super) fn write(
     scenario: &Scenario,
     results: &Results,
     course: RunCourse,
+    figures: FigureOptions,
     command: &Command,
     mut files: Vec<String>,
 ) -> Result<(), Failure> {
@@ -57,13 +58,12 @@ pub(super) fn write(
         outage: outage.as_ref(),
         scenario: Some(scenario),
         expectations: &evaluate_expectations(scenario, results),
+        size: figures.size,
         command,
         files: &files.iter().map(String::as_str).collect::<Vec<_>>(),
     };
     let report = page.report();
-    for (name, text) in report.charts().flat_map(Chart::files) {
-        folder.write_bytes(&name, text.as_bytes())?;
-    }
+    figures.stage_charts(folder, &report)?;
     Ok(folder.write_bytes(FILE, page.render(&report).as_bytes())?)
 }
 

@@ -36,9 +36,9 @@ impl<'a> StudyCharts<'a> {
             order.iter().flatten().position(|member| *member == load.alternative)
         });
         for AlternativeLoad { alternative, servers } in loads {
-            let group = &study.rankings(Dimension::Policy)[alternative.variation].group;
+            let group = &study.ranking_of_policies(alternative.variation).group;
             let heading = match study.series() {
-                Dimension::Policy => study.policy_name(*alternative) + &study.condition(group),
+                Dimension::Policy => study.name(group, *alternative) + &study.condition(group),
                 Dimension::Variation => study.variation_name(alternative.variation).to_owned(),
             };
             values.extend(load_balance::values(&heading, servers));

@@ -2,6 +2,7 @@
 //! files show the same charts in different sizes.
 
 mod causes;
+pub(crate) mod custom;
 mod details;
 mod sweep;
 
@@ -13,7 +14,7 @@ use crate::base::statistics::interval::Interval;
 use crate::base::statistics::significance::PairedVerdict;
 use crate::base::words::capitalise;
 use crate::record::alternatives::{Alternative, Dimension, Group};
-use crate::record::conclusion::{FindingIndex, IDEAL_POLICY};
+use crate::record::conclusion::FindingIndex;
 use crate::record::metrics::{self, Better, MAX_LEFT_OUT, MetricSpec};
 use crate::record::metrics::{Statistic, Subject};
 use crate::record::ranking::{RankedStudy, Ranking};
@@ -21,7 +22,7 @@ use crate::record::run_details::RunDetails;
 use crate::record::study::StudyMetric;
 use crate::record::sweep_ranges::SweepRanges;
 use crate::report::chart::axis::ValueAxis;
-use crate::report::chart::series::{REFERENCE_STYLE, nth_style};
+use crate::report::chart::policy_styles::{self, variant_of};
 use crate::report::file_names::{
     DELIVERY_TIME_CHART, DIFFERENCES_SUFFIX, RANKING_CHART, RUNS_SUFFIX,
     VARIATION_DIFFERENCES_SUFFIX, metric_chart,
@@ -153,17 +154,47 @@ impl StudyCharts<'_> {
         }
     }
 
-    /// Returns the style that `member` has in all charts. The baseline has the first.
+    /// Returns the style that `member` has in all charts.
     fn style(&self, group: &Group, member: Alternative) -> usize {
+        let earlier = group.members.iter().take_while(|other| **other != member);
+        match group.dimension {
+            Dimension::Policy => {
+                let position = earlier.filter(|other| other.policy == member.policy).count();
+                variant_of(self.style_of_policy(member), position)
+            }
+            Dimension::Variation => earlier.count(),
+        }
+    }
+
+    fn style_of_policy(&self, member: Alternative) -> usize {
         let plan = self.study.table.plan;
-        let is_ideal = |other: &Alternative| {
-            group.dimension == Dimension::Policy && plan.policies[other.policy] == IDEAL_POLICY
-        };
-        let others =
-            group.members.iter().filter(|other| **other != group.baseline && !is_ideal(other));
-        let position =
-            std::iter::once(&group.baseline).chain(others).position(|other| *other == member);
-        position.map_or(REFERENCE_STYLE, nth_style)
+        let policies = plan.policies();
+        let name = plan.policy(member.variation, member.policy);
+        let index = policies.iter().position(|policy| *policy == name);
+        policy_styles::styles_of(&policies)[index.expect("the study runs this policy")]
+    }
+
+    /// Returns whether the mean `at` this position needs an asterisk.
+    fn is_marked(&self, at: FindingIndex) -> bool {
+        let censoring = self.study.censoring(at);
+        self.study.table.left_out(at).is_some() || censoring.never + censoring.lower_bounds > 0
+    }
+
+    /// Returns what the asterisks of `metric` mean.
+    fn reasons_for_marks(&self, metric: usize) -> Vec<String> {
+        let findings = self.study.table.for_metric(metric).filter(|finding| finding.mean.is_some());
+        let positions: Vec<_> = findings.map(|finding| finding.at).collect();
+        let mut reasons = Vec::new();
+        if positions.iter().any(|&at| self.study.table.left_out(at).is_some()) {
+            reasons.push(format!("leaves out over {} of faxes", short_percentage(MAX_LEFT_OUT)));
+        }
+        if positions.iter().any(|&at| self.study.censoring(at).lower_bounds > 0) {
+            reasons.push("is a lower bound".to_owned());
+        }
+        if positions.iter().any(|&at| self.study.censoring(at).never > 0) {
+            reasons.push("leaves out runs without an end".to_owned());
+        }
+        reasons
     }
 
     fn row(&self, group: &Group, member: Alternative) -> Row {
@@ -178,7 +209,7 @@ impl StudyCharts<'_> {
     /// Returns the row of the first of `sides`, with an asterisk if `metric` leaves out many faxes for any.
     fn marked_row(&self, group: &Group, sides: &[Alternative], metric: usize) -> Row {
         let mut row = self.row(group, sides[0]);
-        if sides.iter().any(|side| self.study.table.left_out(side.at(metric)).is_some()) {
+        if sides.iter().any(|side| self.is_marked(side.at(metric))) {
             row.name.push('*');
         }
         row
@@ -239,11 +270,12 @@ impl StudyCharts<'_> {
 
     /// Appends the meaning of the asterisks to an axis `title`, if `metric` has any.
     fn with_partial_note(&self, title: &str, metric: usize) -> String {
-        if self.study.table.partial.iter().all(|([.., partial], _)| *partial != metric) {
+        let reasons = self.reasons_for_marks(metric);
+        if reasons.is_empty() {
             return title.to_owned();
         }
         let separator = if title.is_empty() { "" } else { "; " };
-        format!("{title}{separator}* leaves out over {} of faxes", short_percentage(MAX_LEFT_OUT))
+        format!("{title}{separator}* {}", reasons.join(", or "))
     }
 
     fn means_caption(&self, metric: usize) -> &'static str {

@@ -1,13 +1,13 @@
 //! The charts of a sweep: a metric's means against the varied key, and the ranges of its verdict.
 
 use super::{MAX_SHOWN, Plot, StudyCharts, plotted, with_bounds};
-use crate::record::alternatives::{Alternative, Dimension, LOAD_KEY};
+use crate::record::alternatives::{Alternative, Dimension, Setting};
 use crate::record::ranking::{Aspect, StudyCriterion};
 use crate::record::sweep_ranges::{Attainment, Curve, Lead, Panel, SweepRanges};
-use crate::report::chart::axis::ValueAxis;
-use crate::report::chart::series::nth_style;
-use crate::report::figure::curve_plot::{CurvePanel, CurvePlot, Series};
-use crate::report::figure::curves::Axes;
+use crate::report::chart::axis::{AxisLimits, ValueAxis};
+use crate::report::chart::policy_styles::variant_of;
+use crate::report::figure::curve_frame::Series;
+use crate::report::figure::curve_plot::{CurvePanel, CurvePlot, XAxis};
 use crate::report::figure::strips::{Shading, Strip, StripRange};
 use crate::report::file_names::RANKING_CHART;
 use crate::report::metric_labels::metric_heading;
@@ -23,11 +23,20 @@ pub(super) struct SweepCharts<'a> {
 
 impl SweepCharts<'_> {
     fn curve_name(&self, curve: &Curve) -> String {
-        self.charts.study.curve_name(self.ranges, curve)
+        let study = self.charts.study;
+        match &self.ranges.sweep.other_settings[curve.sample.variation][..] {
+            settings
+                if self.ranges.dimension == Dimension::Variation
+                    && !settings.iter().all(Setting::is_clear_without_key) =>
+            {
+                study.describe_settings(settings)
+            }
+            _ => study.curve_name(self.ranges, curve),
+        }
     }
 
     /// Returns the points of `panels`, which show `metric`.
-    fn values(&self, panels: &[CurvePanel], metric: usize) -> Vec<PlottedValue> {
+    pub(super) fn values(&self, panels: &[CurvePanel], metric: usize) -> Vec<PlottedValue> {
         let display = self.charts.study.display_unit(metric);
         let unit = self.charts.study.unit(Measure::mean(metric));
         let mut values = Vec::new();
@@ -53,9 +62,7 @@ impl SweepCharts<'_> {
         for panel in self.ranges.panels.iter().take(MAX_SHOWN) {
             panels.push(self.panel(panel, metric, None));
         }
-        let axes = self.axes(metric);
-        let plot = self.plot(&axes, metric, alt_text, self.charts.value_axis(metric));
-        (plot.draw_parts(&panels), self.values(&panels, metric))
+        (self.plot(metric, alt_text).draw_parts(&panels), self.values(&panels, metric))
     }
 
     /// Returns the chart of the value that was judged, below the strips. There is none without any strip.
@@ -85,12 +92,16 @@ impl SweepCharts<'_> {
 
         let title = metric_heading(self.charts.metric_name(metric));
         let alt_text = format!("{title}, with the best alternative and the targets in each range.");
-        let mut axes = self.axes(metric);
-        axes.across = self.x_title("");
+        for panel in &mut panels {
+            panel.y_axis = ValueAxis::new(&points, true);
+        }
+        // The labels have their units.
+        let x_title = study.key_title(&self.ranges.sweep.axis.path, "");
         let plot = CurvePlot {
-            x_labels: &self.ranges.labels,
+            x: XAxis::new(x_title, &self.ranges.values, AxisLimits::default())
+                .with_labels(&self.ranges.labels),
             target: limit.map(|(value, text)| (value, format!("target {text}"))),
-            ..self.plot(&axes, metric, &alt_text, ValueAxis::new(&points, true))
+            ..self.plot(metric, &alt_text)
         };
         let has_peak_hour = target.is_some_and(|target| self.ranges.has_peak_hours(target));
         Some(Plot {
@@ -102,46 +113,41 @@ impl SweepCharts<'_> {
         })
     }
 
-    fn x_title(&self, unit: &str) -> String {
-        match self.ranges.sweep.axis.path.as_str() {
-            LOAD_KEY => "Load (1 = the scenario\u{2019}s traffic)".to_owned(),
-            key if unit.is_empty() => key.to_owned(),
-            key => format!("{key} in {unit}"),
-        }
+    pub(super) fn x_title(&self) -> String {
+        let axis = &self.ranges.sweep.axis;
+        self.charts.study.key_title(&axis.path, axis.unit.trim())
     }
 
-    fn axes(&self, metric: usize) -> Axes<'_> {
-        let across = self.x_title(self.ranges.sweep.axis.unit.trim());
-        Axes { across, values: &self.ranges.values, up: self.charts.means_title(metric) }
+    /// Returns the source of the exact values of `metric`, if it has any.
+    pub(super) fn formula(&self, metric: usize) -> &str {
+        self.charts.study.table.plan.metrics[metric]
+            .exact
+            .as_ref()
+            .map_or("", |exact| &exact.formula)
     }
 
-    fn plot<'p>(
-        &'p self,
-        axes: &'p Axes<'p>,
-        metric: usize,
-        alt_text: &'p str,
-        y_axis: ValueAxis,
-    ) -> CurvePlot<'p> {
-        let exact = self.charts.study.table.plan.metrics[metric].exact.as_ref();
-        let formula = exact.map_or("", |exact| &exact.formula);
+    fn plot<'p>(&'p self, metric: usize, alt_text: &'p str) -> CurvePlot<'p> {
         CurvePlot {
             size: self.charts.size,
             alt_text,
-            axes,
-            y_axis,
-            formula,
-            x_labels: &[],
+            x: XAxis::new(self.x_title(), &self.ranges.values, AxisLimits::default()),
+            formula: self.formula(metric),
             target: None,
+            has_legend: false,
+            note: "",
         }
     }
 
     /// Returns the style of the curve at `index`.
     fn style(&self, index: usize) -> usize {
-        let policies = &self.charts.study.rankings(Dimension::Policy)[0].group;
-        match self.ranges.dimension {
-            Dimension::Policy => self.charts.style(policies, policies.members[index]),
-            Dimension::Variation => nth_style(index),
+        if self.ranges.dimension == Dimension::Variation {
+            return index;
         }
+        let curves = &self.ranges.panels[0].curves;
+        let sample = curves[index].sample;
+        let position =
+            curves[..index].iter().filter(|curve| curve.sample.policy == sample.policy).count();
+        variant_of(self.charts.style_of_policy(sample), position)
     }
 
     fn shown_curves<'p>(&self, panel: &'p Panel) -> &'p [Curve] {
@@ -152,12 +158,18 @@ impl SweepCharts<'_> {
     }
 
     /// Returns the curves of `metric`. With a `target`, they are of the values by which that is judged.
-    fn panel(&self, panel: &Panel, metric: usize, target: Option<StudyCriterion>) -> CurvePanel {
+    pub(super) fn panel(
+        &self,
+        panel: &Panel,
+        metric: usize,
+        target: Option<StudyCriterion>,
+    ) -> CurvePanel {
         let mut series = Vec::new();
         for (index, curve) in self.shown_curves(panel).iter().enumerate() {
             let mut own = Series {
                 name: self.curve_name(curve),
                 style: self.style(index),
+                is_flat: curve.is_flat,
                 ..Series::default()
             };
             for (&x, member) in self.ranges.values.iter().zip(&curve.members) {
@@ -167,8 +179,14 @@ impl SweepCharts<'_> {
             }
             series.push(own);
         }
+        let study = self.charts.study;
         CurvePanel {
-            title: self.charts.study.panel_title(self.ranges, panel),
+            title: match self.ranges.dimension {
+                Dimension::Policy => study.describe_settings(&panel.settings),
+                Dimension::Variation => study.panel_title(self.ranges, panel),
+            },
+            y_title: self.charts.means_title(metric),
+            y_axis: self.charts.value_axis(metric),
             series,
             strips: Vec::new(),
         }
@@ -185,7 +203,7 @@ impl SweepCharts<'_> {
         let study = self.charts.study;
         let unit = study.display_unit(metric);
         let at = member.at(metric);
-        series.partial.extend(study.table.left_out(at).and(Some(x)));
+        series.marked.extend(self.charts.is_marked(at).then_some(x));
         if let Some(value) = target.and_then(|target| study.judged_value(member, target)) {
             let bounds = with_bounds(value.mean.value, value.mean.interval, unit);
             series.points.push((x, bounds.map(|bound| bound.max(0.0))));

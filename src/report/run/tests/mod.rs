@@ -14,6 +14,7 @@ use crate::record::outage_account::OutageCourse;
 use crate::record::time_series::RunData;
 use crate::record::window::Window;
 use crate::record::{Record, Results};
+use crate::report::chart::size::Size;
 use crate::report::origin::Command;
 use crate::report::outage::picture::OutagePicture;
 use crate::report::screen::Screen;
@@ -60,6 +61,7 @@ fn page(record: &Record) -> String {
         scenario: None,
         expectations: &[],
         command: &command,
+        size: Size::SCREEN,
         files: &["scenario.toml", "summary.json"],
     };
     page.render(&page.report())

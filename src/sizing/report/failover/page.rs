@@ -54,7 +54,7 @@ impl FailoverPage<'_> {
         if self.sites.is_empty() {
             self.add_site(&mut report);
         } else {
-            report.add_details(FILES, Chart::of_sites(self.sites));
+            report.add_details(FILES, Chart::of_sites(self.sites, self.size));
         }
         let mut files = vec![FAILURES_FILE, TIMELINE_FILE, SUMMARY_JSON_FILE, file];
         files.extend(self.answer.decision.map(|decision| decision.file.as_str()));
@@ -87,7 +87,8 @@ impl FailoverPage<'_> {
         );
         for (name, title, design, site) in maps {
             let diagram = map::draw(design, findings.main(), site);
-            let chart = Chart::of_diagram(name, title, &diagram, width).with_caption(MAP_CAPTION);
+            let chart = Chart::of_diagram(name, title, &diagram, width, self.size)
+                .with_caption(MAP_CAPTION);
             blocks.push(Chart { values: map::values(design), ..chart }.into());
         }
         match comparison {

@@ -12,6 +12,7 @@ mod metrics;
 mod outage_accounts;
 mod output_folders;
 mod planted_causes;
+mod portable_charts;
 mod presentation;
 mod random_edits;
 mod recount;

@@ -3,6 +3,7 @@
 mod caveats;
 mod examples;
 mod first_drafts;
+mod growing_groups;
 mod ignored_keys;
 mod limits;
 mod new;

@@ -10,6 +10,7 @@ use regex_lite::Regex;
 
 use super::alternatives::site;
 use super::assert_mentions;
+use super::page::rows;
 use crate::cli::{TestDir, endless_office, file_names};
 use crate::support::size::quick_or_full;
 
@@ -22,6 +23,37 @@ fn figures_have_the_requested_size() {
     dir.faxsim(&format!("{STUDY_COMMAND} --figure-size 85x60")).expect_success();
     let figure = fs::read_to_string(dir.path("study/charts/jain.carried.svg")).unwrap();
     assert!(figure.contains("width=\"84.9mm\" height=\"60.0mm\""), "{figure}");
+}
+
+#[test]
+fn every_chart_of_a_run_and_of_a_failure_analysis_has_the_requested_width() {
+    let fault = "[[faults]]\npart = 's1'\nat = '1 h'\nrepair-after = '10 min'\n";
+    let dir = TestDir::new(&format!("{}{fault}", site("hardened", 6)));
+    for (command, least) in [("run", 8), ("failover --replications 2", 2)] {
+        dir.faxsim(&format!("{command} office.toml --report {least} --figure-size 120x80"));
+        let folder = dir.path(&format!("{least}/charts"));
+        let mut charts = file_names(&folder);
+        charts.retain(|name| name.contains(".svg"));
+        assert!(charts.len() >= least, "{command}: {charts:?}");
+        for name in charts {
+            let svg = fs::read_to_string(folder.join(&name)).unwrap();
+            let widths = numbers(&svg, r#"width="([\d.]+)mm""#);
+            assert!(widths.len() == 1 && (widths[0][0] - 120.0).abs() < 0.3, "{name}: {widths:?}");
+        }
+    }
+}
+
+#[test]
+fn numbers_in_lockstep_give_a_curve_over_the_first_key() {
+    let dir = TestDir::new(&site("hardened", 2));
+    let options = "--lockstep --vary s.count=2,3,5 --vary load=1,1.5,2.5 --metric calls.made";
+    dir.faxsim(&format!(
+        "compare office.toml {options} --replications 2 --set length=1h --report f"
+    ))
+    .expect_success();
+    let mut drawn = rows(&dir, "f/charts/calls.made.csv");
+    drawn.retain(|row| row["series"] == "hardened");
+    assert_eq!(drawn.iter().map(|row| &row["x"]).collect::<Vec<_>>(), ["2", "3", "5"]);
 }
 
 /// Returns the groups of each match of `pattern`, as numbers.
@@ -158,7 +190,7 @@ fn pdf_and_png_figures_require_the_pictures_feature() {
         let dir = TestDir::new(&endless_office().replace("\"36500 d\"", "\"1 h\""));
         let output =
             dir.faxsim(&format!("{STUDY_COMMAND} --figure-size 85x60 --figure-format {format}"));
-        let figure = dir.path(&format!("study/01-jain.carried-means.{format}"));
+        let figure = dir.path(&format!("study/charts/jain.carried.{format}"));
         if cfg!(feature = "pictures") {
             output.expect_success();
             assert!(fs::read(figure).unwrap().starts_with(magic_bytes));
@@ -177,9 +209,6 @@ fn first_chart_of_varied_designs_has_them_all_under_the_policy_of_the_file() {
         "--vary s.lines=1,2 --vary load=0.5,1 --metric calls.made --replications 2 --set length=1h";
     dir.faxsim(&format!("compare office.toml {options} --x load --report f")).expect_success();
     let svg = fs::read_to_string(dir.path("f/charts/calls.made.svg")).unwrap();
-    assert!(
-        ["s.lines=1\n", "s.lines=2\n", "hardened\n"].iter().all(|text| svg.contains(text)),
-        "{svg}"
-    );
+    assert!(["s: 1\n", "s: 2\n", "hardened\n"].iter().all(|text| svg.contains(text)), "{svg}");
     assert!(svg.find("\nhardened\n") < svg.find("\nconventional\n"), "its panel is the first");
 }

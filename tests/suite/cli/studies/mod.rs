@@ -10,6 +10,7 @@ mod oracle;
 mod outages;
 mod page;
 mod percentiles;
+mod plot;
 mod ranking;
 mod regressions;
 mod saved_baseline;
@@ -21,6 +22,7 @@ mod sweeps;
 mod targets;
 #[cfg(target_os = "linux")]
 mod terminal_scoreboard;
+mod tuned_settings;
 mod worse_sites;
 
 use serde_json::Value as Json;
