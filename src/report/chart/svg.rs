@@ -121,9 +121,13 @@ impl SvgChart {
         let positions = self.legend_positions(width);
         let header_height = self.header_height(size);
         let legend_top = if is_printed { 0 } else { 30 } - header_height;
-        let outer_size = [width, height + header_height].map(|length| length + 2 * FILE_MARGIN);
+        let mut outer_size = [width, height + header_height].map(|length| length + 2 * FILE_MARGIN);
+        if is_printed {
+            outer_size[0] = outer_size[0].max(size.width());
+        }
+        let left = (width - outer_size[0]) / 2;
         let outer_view_box =
-            format!("-10 {} {} {}", -header_height - 10, outer_size[0], outer_size[1]);
+            format!("{left} {} {} {}", -header_height - 10, outer_size[0], outer_size[1]);
         let scale = if is_printed {
             (f64::from(size.width()) / f64::from(outer_size[0])).min(1.0)
         } else {
@@ -137,7 +141,7 @@ impl SvgChart {
                     (Html::from_already_escaped_const(FILE_STYLE.as_str()))
                     @if f64::from(width) < BREAKPOINTS[1] { ".w{display:none}" }
                 }
-                rect.paper x="-10" y=(-header_height - 10) width=(outer_size[0]) height=(outer_size[1]) {}
+                rect.paper x=(left) y=(-header_height - 10) width=(outer_size[0]) height=(outer_size[1]) {}
                 (Html::from_already_escaped_const(HATCHING))
                 svg.p width=(width) height=(height) viewBox=[view_box] role="img" {
                     title { (self.alt_text) }

@@ -7,7 +7,7 @@ use crate::report::chart::svg::LegendEntry;
 use crate::report::model::{Number, PlottedValue, Unit};
 
 pub(in crate::report) fn draw(wiring: &Wiring, title: &str, record: &Record) -> Diagram {
-    let legend = vec![LegendEntry::swatch("work", "mean utilisation")];
+    let legend = vec![LegendEntry::swatch("work", "mean utilisation; of a group, the highest")];
     let values = values(record);
     Diagram::new(wiring, title, &|kind, names| marks(&values, kind, names), legend)
 }

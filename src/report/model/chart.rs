@@ -30,6 +30,8 @@ pub(crate) struct PlottedValue {
     pub(crate) value: f64,
     pub(crate) interval: Option<[f64; 2]>,
     pub(crate) unit: Unit,
+    /// Whether it has an asterisk, for example as a lower bound.
+    pub(crate) is_marked: bool,
 }
 
 impl PlottedValue {
@@ -41,6 +43,7 @@ impl PlottedValue {
             value,
             interval: None,
             unit,
+            is_marked: false,
         }
     }
 
@@ -67,13 +70,13 @@ impl PlottedValue {
     pub(crate) fn to_csv(values: &[Self]) -> String {
         const CANNOT_FAIL: &str = "writing to memory succeeds";
         let mut out = csv::Writer::from_writer(Vec::new());
-        out.write_record(["group", "series", "x", "value", "low", "high", "unit"])
+        out.write_record(["group", "series", "x", "value", "low", "high", "unit", "asterisk"])
             .expect(CANNOT_FAIL);
-        for Self { group, series, x, value, interval, unit } in values {
+        for Self { group, series, x, value, interval, unit, is_marked } in values {
             let [low, high] = interval.map_or([None; 2], |bounds| bounds.map(Some));
             let numbers = [*x, Some(*value), low, high].map(rounded_cell);
             let names = [text_cell(group), text_cell(series)];
-            let cells = names.into_iter().chain(numbers).chain([unit.symbol().to_owned()]);
+            let cells = names.into_iter().chain(numbers).chain([unit.symbol().to_owned(), is_marked.to_string()]);
             out.write_record(cells).expect(CANNOT_FAIL);
         }
         String::from_utf8_lossy(&out.into_inner().expect(CANNOT_FAIL)).into_owned()

@@ -210,7 +210,8 @@ impl<'a> Contests<'a> {
     fn describe_best_setting(&self) -> Option<String> {
         let study = self.study;
         let ranking = study.ranking_of_settings()?;
-        let win = deciding_win(ranking)?;
+        // Among values that are level, only the gap to the next alternative is a reason.
+        let win = ranking.behind.first()?;
         let contenders = ranking.contenders();
         let best = contenders[0];
         let keys = study.tuning.settings_of(best);
@@ -223,7 +224,7 @@ impl<'a> Contests<'a> {
             values.push(own.join(", "));
         }
         let keys: Vec<_> = keys.iter().map(Setting::key).collect();
-        let price = self.describe_trade_off(1).or_else(|| describe_messages(study, ranking, best));
+        let price = self.describe_trade_off(1).or_else(|| describe_messages(study, ranking));
         Some(format!(
             "{} is best with {} = {} ({}){}.",
             study.policy_name(best),
@@ -235,17 +236,16 @@ impl<'a> Contests<'a> {
     }
 }
 
-/// Returns a clause on the messages of `best`, if it sends far more than the best other policy, or else than its own
-/// most frugal setting.
-fn describe_messages(
-    study: &RankedStudy<'_>,
-    ranking: &Ranking,
-    best: Alternative,
-) -> Option<String> {
+/// Returns a clause on the messages of the best settings, if they send far more than the best other policy, or else
+/// than their own most frugal setting.
+fn describe_messages(study: &RankedStudy<'_>, ranking: &Ranking) -> Option<String> {
     const NOTABLE_RATIO: f64 = 1.2;
     let measure = study.messages()?;
     let messages =
         |member: Alternative| study.estimate(member, measure).map_or(0.0, |mean| mean.value);
+    let contenders = ranking.contenders();
+    let &best = contenders.iter().min_by(|&&a, &&b| messages(a).total_cmp(&messages(b)))?;
+    let at_least = if contenders.len() > 1 { "at least " } else { "" };
     let mut others: Vec<_> = ranking.places.iter().map(|place| place.member).collect();
     others.retain(|&other| {
         messages(other) > 0.0 && messages(best) >= NOTABLE_RATIO * messages(other)
@@ -255,7 +255,7 @@ fn describe_messages(
         rival.or_else(|| others.iter().min_by(|&&a, &&b| messages(a).total_cmp(&messages(b))))?;
     let ratio = Number::count(messages(best) / messages(other));
     Some(format!(
-        ", but sends {ratio} times as many messages as {}",
+        ", but sends {at_least}{ratio} times as many messages as {}",
         study.under(&ranking.group, other)
     ))
 }

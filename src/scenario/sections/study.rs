@@ -6,6 +6,7 @@ use std::fmt;
 
 use serde_json::{Value as Json, json};
 
+use crate::base::units::Span;
 use super::expect::metric_unit;
 use super::policy_names::PolicyNameParser;
 use crate::migrate::words;
@@ -134,7 +135,10 @@ impl Constraint {
         let paths: Vec<_> = values.iter().map(|(path, _)| *path).collect();
         let evaluate_side = |side: &str| -> Result<(f64, String), String> {
             let text = position_of_path(&paths, side).map_or(side, |index| values[index].1);
-            split_number_and_unit(unquote(text)).ok_or_else(|| {
+            // Durations may have different units.
+            let duration = unquote(text).parse::<Span>().ok();
+            let seconds = duration.map(|span| (span.as_secs_f64(), "s".to_owned()));
+            seconds.or_else(|| split_number_and_unit(unquote(text))).ok_or_else(|| {
                 let fallback = || "use a number or the path of a varied parameter".to_owned();
                 format!("`{text}` in `{self}` is not a number; {}", hint(side, &paths, fallback))
             })
@@ -381,11 +385,12 @@ mod tests {
 
     #[test]
     fn constraints_compare_values_and_numbers() {
-        let values = [("a.lines", "2"), ("b.lines", "3"), ("r", "\"20 /h\"")];
+        let values = [("a.lines", "2"), ("b.lines", "3"), ("r", "\"20 /h\""), ("t", "90s")];
         let holds = |text: &str| Constraint::parse(text).unwrap().holds(&values);
         assert_eq!(holds("a.lines < b.lines"), Ok(true));
         assert_eq!(holds("a.lines >= 3"), Ok(false));
         assert_eq!(holds("r == 20 /h"), Ok(true));
+        assert_eq!([holds("t > 1 min"), holds("t == 1.5min")], [Ok(true), Ok(true)]);
         assert_eq!(
             holds("r < 3"),
             Err("the two sides of `r < 3` have different units; use the same unit".to_owned())

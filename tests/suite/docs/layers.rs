@@ -47,7 +47,7 @@ const MIGRATE_CALLERS: [(&str, &[&str]); 7] = [
     ("golden", &["verify/golden/file.rs", "verify/golden/transcript.rs"]),
     ("live", &["cli/commands/replay/journals.rs"]),
     ("metrics", &["analysis/study_store/run_values.rs"]),
-    ("saved_folder", &["cli/commands/merge.rs"]),
+    ("saved_folder", &["cli/commands/merge.rs", "cli/commands/plot/selection.rs"]),
     // The unit tests of `report` check the earlier wording of each sentence.
     ("story", &["test_runner/golden.rs", "report/story/message.rs", "report/story/news/tests.rs"]),
     (

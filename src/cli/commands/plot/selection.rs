@@ -41,7 +41,7 @@ impl SavedRuns {
         let refusal = || {
             let folder = folder.display();
             usage(format_args!(
-                "{folder} holds no finished comparison; make one with `faxsim compare --out {folder}`"
+                "{folder} holds no finished comparison; save one with `faxsim compare FILE --out DIR`, and name that folder"
             ))
         };
         let (manifest, log) = match SavedStudy::read(folder)? {
@@ -163,7 +163,10 @@ impl SavedRuns {
             }
             _ => {
                 let names: Vec<_> = columns.iter().filter(|column| !column.contains(':')).collect();
-                let advice = match metrics::name_for_term(&name) {
+                let ending = format!(".{name}");
+                let longer = self.plan.metrics.iter().find(|metric| metric.name.ends_with(&ending));
+                let longer = longer.map(|metric| metric.name.clone());
+                let advice = match metrics::name_for_term(&name).or(longer) {
                     Some(metric) => format!("did you mean `{metric}`?"),
                     None => hint(&name, &names, || "`faxsim metrics` lists all metrics".to_owned()),
                 };

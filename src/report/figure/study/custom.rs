@@ -90,7 +90,11 @@ impl CustomFigure<'_> {
         for metric in 0..self.y.len() {
             let mut own: Vec<_> =
                 ranges.panels.iter().map(|panel| sweep.panel(panel, metric, None)).collect();
+            values.extend(
+                sweep.values(&own, metric).into_iter().map(|value| self.of_metric(value, metric)),
+            );
             for series in own.iter_mut().flat_map(|panel| &mut panel.series) {
+                hidden += series.points.iter().filter(|(x, _)| !x_values.contains(x)).count();
                 series.points.retain(|(x, _)| x_values.contains(x));
                 series.exact.retain(|(x, _)| x_values.contains(x));
             }
@@ -99,9 +103,6 @@ impl CustomFigure<'_> {
                 series.flat_map(|series| &series.points).map(|&(_, point)| point).collect();
             let y_axis = self.axis(metric, &points);
             hidden += points.iter().filter(|[mean, ..]| !y_axis.contains(*mean)).count();
-            values.extend(
-                sweep.values(&own, metric).into_iter().map(|value| self.of_metric(value, metric)),
-            );
             for (row, panel) in own.into_iter().enumerate() {
                 panels.push((row, CurvePanel { y_title: self.title(metric), y_axis, ..panel }));
             }

@@ -466,8 +466,10 @@ fn row_values(rows: &[Row], display: DisplayUnit, unit: Unit) -> Vec<PlottedValu
         let plain = |series: &str, value: f64| {
             PlottedValue::new(&row.heading, series, value * display.size, unit)
         };
-        values
-            .extend(row.value.map(|point| plotted(&row.heading, &row.name, point, display, unit)));
+        if let Some(point) = row.value {
+            let value = plotted(&row.heading, &row.name, point, display, unit);
+            values.push(PlottedValue { is_marked: row.is_marked, ..value });
+        }
         values.extend(row.exact.map(|value| plain(&format!("{}, exact", row.name), value)));
         values.extend(row.runs.iter().map(|&value| plain(&row.name, value)));
     }

@@ -41,12 +41,11 @@ impl SweepCharts<'_> {
         let unit = self.charts.study.unit(Measure::mean(metric));
         let mut values = Vec::new();
         for CurvePanel { title, series, .. } in panels {
-            for Series { name, points, exact, .. } in series {
-                values.extend(
-                    points
-                        .iter()
-                        .map(|&(x, point)| plotted(title, name, point, display, unit).at(x)),
-                );
+            for Series { name, points, exact, marked, .. } in series {
+                for &(x, point) in points {
+                    let value = plotted(title, name, point, display, unit).at(x);
+                    values.push(PlottedValue { is_marked: marked.contains(&x), ..value });
+                }
                 let series = format!("{name}, exact");
                 values.extend(exact.iter().map(|&(x, value)| {
                     PlottedValue::new(title, &series, value * display.size, unit).at(x)

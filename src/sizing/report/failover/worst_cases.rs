@@ -100,7 +100,12 @@ impl WorstCases<'_> {
     fn push_single_points(&self, table: &mut Table) {
         let limit = if self.columns.len() == 1 { MAX_LISTED } else { 2 };
         self.push_row(table, "single points of failure", &|design| {
-            name_all(design.single_points().flat_map(FailureFinding::all_names).collect(), limit)
+            let names: Vec<_> = design.single_points().flat_map(FailureFinding::all_names).collect();
+            if names.is_empty() && design.count(TargetVerdict::No) > 0 {
+                // A plain "none" would promise too much.
+                return "none for the whole site".into();
+            }
+            name_all(names, limit)
         });
         if self.columns[0].design.failures.iter().any(FailureFinding::is_pair) {
             self.push_row(table, "pairs that stop the service", &|design| {

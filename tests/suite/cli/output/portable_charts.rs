@@ -52,7 +52,7 @@ fn check(site: &str, commands: &[&str], series: &[(&str, &[u32])]) {
     for command in commands {
         let (command, file) = command.split_once(" > ").unwrap_or((command, "answer.txt"));
         let output = dir.faxsim(command);
-        assert!(output.code <= 1, "{command}: {}", output.stderr);
+        assert!([0, 1, 5].contains(&output.code), "{command}: {}", output.stderr);
         fs::write(dir.path(file), output.stdout).unwrap();
     }
     let mut charts = file_names(&dir.path(""));

@@ -6,7 +6,7 @@ use crate::cli::TestDir;
 use crate::cli::studies::assert_mentions;
 
 const NETWORK: &str = "length = '2 h'\npolicy = 'hardened'\nlans.a = {}\nlans.b = {}\nlans.c = {}\n\
-                       bridges.ab.between = ['a', 'b']\nbridges.bc.between = ['b', 'c']\n";
+                       bridges.ab.joins = ['a', 'b']\nbridges.bc.joins = ['b', 'c']\n";
 
 fn metrics_of(site: &str) -> Json {
     let output = TestDir::new(site).faxsim("run office.toml --json");

@@ -305,8 +305,8 @@ fn choice_of_x_axis_changes_only_the_charts() {
     };
     let by_load = dir.faxsim(&format!("{study} --report a")).expect_success();
     assert_eq!(dir.faxsim(&format!("{study} --report b --x s.lines")).expect_success(), by_load);
-    assert!(chart("a").contains("\ns.lines=3\n") && !chart("a").contains("\nload=2\n"));
-    assert!(chart("b").contains("\nload=2\n") && !chart("b").contains("\ns.lines=3\n"));
+    assert!(chart("a").contains("\nLines of s: 3\n") && !chart("a").contains("\nLoad: 2\n"));
+    assert!(chart("b").contains("\nLoad: 2\n") && !chart("b").contains("\nLines of s: 3\n"));
     assert_mentions(&dir.faxsim(&format!("{study} --x length")).expect_error(2), &["--x length"]);
 }
 

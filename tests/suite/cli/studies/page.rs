@@ -104,7 +104,7 @@ fn panels_of_files_or_a_second_key_stand_side_by_side_in_one_figure() {
     let site = one_busy_server(100);
     for (subject, titles) in [
         ("old.toml new.toml", &["old.toml", "new.toml"][..]),
-        ("old.toml --vary s.lines=1..3", &["s.lines=1", "s.lines=2", "s.lines=3"]),
+        ("old.toml --vary s.lines=1..3", &["Lines of s: 1", "Lines of s: 2", "Lines of s: 3"]),
     ] {
         let dir = two_files(&site, &site.replace("lines = 2", "lines = 3"));
         dir.faxsim(&format!(

@@ -131,8 +131,8 @@ fn mistakes_are_named_and_nothing_is_written() {
         assert_mentions(&dir.faxsim(&format!("plot {arguments}")).expect_error(2), names);
     }
     assert_mentions(
-        &dir.faxsim("plot study --y recovery_time").expect_error(4),
-        &["recovery_time"],
+        &dir.faxsim("plot study --y outage.service_back_after").expect_error(4),
+        &["outage.service_back_after"],
     );
     assert_eq!(dir.file_names(), before);
 }

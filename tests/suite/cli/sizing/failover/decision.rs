@@ -356,7 +356,7 @@ fn page_warns_of_changes_that_leave_more_faxes_undelivered() {
 }
 
 #[test]
-fn page_names_a_single_point_of_failure_only_without_failover() {
+fn page_denies_a_single_point_of_failure_only_if_the_targets_hold() {
     for (extra, code) in [("failover = true", 0), ("", 1)] {
         let dir = TestDir::new(&site(2, 8, extra));
         let output = dir.faxsim(
@@ -365,8 +365,8 @@ fn page_names_a_single_point_of_failure_only_without_failover() {
         assert_eq!(output.code, code);
         let page = read_page(&dir);
         assert_eq!(
-            between(&page, ">single points of failure</th>", "</tr>").contains("fax1"),
-            code == 1
+            between(&page, ">single points of failure</th>", "</td>").ends_with(">none"),
+            code == 0
         );
     }
 }

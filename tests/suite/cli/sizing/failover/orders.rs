@@ -71,7 +71,7 @@ fn plan_and_remedies_name_listed_sizes() {
     assert!(plan("--set design.sizes={lines=[2]}").contains("No larger size that can be bought"));
     assert!(!plan("--choose fax.lines=1..8").contains("bought"));
     assert!(
-        dir.faxsim("failover office.toml --part fax1 --replications 5")
+        dir.faxsim("failover office.toml --part fax1 --replications 5 --all")
             .stdout
             .contains("--set fax2.lines=16")
     );
