@@ -9,7 +9,7 @@ pub(crate) struct Arrow<'a> {
     /// The send time.
     pub at: Timestamp,
     /// The single letter that abbreviates the message type in traces.
-    pub letter: char,
+    pub letter: Option<char>,
     /// Whether the message is sent over the PSTN. If so, the arrow is drawn with `=` instead of
     /// `-`.
     pub double: bool,
@@ -123,7 +123,7 @@ impl TextChart {
                 row[middle - 2] = 'x';
             }
         }
-        row[middle] = arrow.letter;
+        row[middle] = arrow.letter.unwrap_or(stroke);
         row.into_iter().chain(arrow.note.chars()).collect()
     }
 
@@ -158,6 +158,7 @@ impl TextChart {
 /// are padded to `name_width` columns.
 pub(crate) fn arrow_line(from: &str, to: &str, name_width: usize, arrow: &Arrow<'_>) -> String {
     let Arrow { at, letter, double: is_pstn, lost, note } = *arrow;
+    let letter = letter.unwrap_or(stroke(is_pstn));
     let half_shaft = String::from_iter([stroke(is_pstn); 2]);
     let arrowhead = if lost { 'x' } else { '>' };
     format!(
@@ -196,7 +197,7 @@ mod tests {
 
     fn arrow(is_pstn: bool) -> Arrow<'static> {
         let at = Timestamp::Instant(Time::from_nanos(43_210_000_000));
-        Arrow { at, letter: 'b', double: is_pstn, lost: false, note: "job 1" }
+        Arrow { at, letter: Some('b'), double: is_pstn, lost: false, note: "job 1" }
     }
 
     fn chart(names: &[&str]) -> TextChart {

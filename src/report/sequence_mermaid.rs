@@ -32,7 +32,8 @@ pub(crate) fn write_truncated(
                     (true, _) => "-->>",
                 };
                 let at = at.map_or(String::new(), |at| format!("{at} "));
-                writeln!(text, "  p{from}{arrow_syntax}p{to}: {at}{letter} {}", sanitise(label))
+                let letter = letter.map_or_default(|letter| format!("{letter} "));
+                writeln!(text, "  p{from}{arrow_syntax}p{to}: {at}{letter}{}", sanitise(label))
             }
             Row::End(_) | Row::Gap(_) => Ok(()),
             Row::Mark { at, on: lifeline, words: label, .. } => {
@@ -78,7 +79,7 @@ mod tests {
     fn arrow_style_shows_medium_and_loss() {
         let arrow = |pstn, end| {
             let (at, words) = (Some(Timestamp::Step(1)), "a; b".to_owned());
-            Row::Arrow(Arrow { at, from: 0, to: 1, letter: 'i', words, pstn, end })
+            Row::Arrow(Arrow { at, from: 0, to: 1, letter: Some('i'), words, pstn, end })
         };
         let mark = |on, words: &str| {
             let (at, words) = (Timestamp::Step(2), words.to_owned());

@@ -20,6 +20,7 @@ use crate::migrate::story::adopt_stored_wording;
 use crate::record::revision::REVISION;
 use crate::record::verdict::CheckVerdict;
 use crate::report::format;
+use crate::trace::story::in_words_of;
 use crate::trace::{self, ScenarioRun};
 use crate::verify::golden::{Divergence, MessageNaming, RecordedRun, StoredRecord, Transcript};
 use crate::verify::letters::{self, ExpectedMessage};
@@ -146,9 +147,10 @@ pub(super) fn check_story(
     bless: bool,
 ) -> Result<CaseResult, TestError> {
     let path = suite.path.with_extension(STORY_EXTENSION);
+    let scenario = suite.scenario(None);
     let mut actual: Vec<_> = output.story.iter().flatten().map(|(_, line)| line.clone()).collect();
     if bless {
-        return write_if_changed(&path, &join_lines(&actual), is_story_line);
+        return write_if_changed(&path, &join_lines(&in_words_of(scenario, actual)), is_story_line);
     }
     let expected = match read(&path) {
         Ok(expected) => expected,
@@ -156,16 +158,18 @@ pub(super) fn check_story(
             return Ok(CaseResult::invalid_file(format!("{}: {message}", path.display())));
         }
     };
-    let expected: Vec<_> = expected.lines().map(str::to_owned).collect();
-    adopt_stored_wording(&mut actual, &expected);
+    let stored: Vec<_> = expected.lines().map(str::to_owned).collect();
+    adopt_stored_wording(&mut actual, &stored);
+    let mut actual = in_words_of(scenario, actual);
+    let expected = in_words_of(scenario, stored.clone());
     if expected != actual {
         // The file may have been saved from `faxsim trace`, whose format differs: it shows times of
         // day, and reports a call of fixed duration when it begins instead of when it ends. Use
         // whichever format matches more leading lines of the file.
-        let scenario = suite.scenario(None);
-        let mut trace_lines =
-            trace::story::lines(&ScenarioRun::new(scenario, host), None, scenario.known_start())?;
-        adopt_stored_wording(&mut trace_lines, &expected);
+        let run = ScenarioRun::new(scenario, host);
+        let mut trace_lines = trace::story::lines_with_letters(&run, None, scenario.known_start())?;
+        adopt_stored_wording(&mut trace_lines, &stored);
+        let trace_lines = in_words_of(scenario, trace_lines);
         let common_prefix_len = |lines: &[String]| {
             lines
                 .iter()

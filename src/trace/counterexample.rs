@@ -63,7 +63,7 @@ fn start_step_log(policy: &Policy, violation: &Violation) -> StepLog {
     StepLog::start(match violation.invariant {
         _ if shows_states => Detail::States,
         NO_JOB_LOST => Detail::Deletions,
-        _ => Detail::Crashes,
+        _ => Detail::Outputs,
     })
 }
 

@@ -272,7 +272,7 @@ fn to_arrow(
         at: Some(at),
         from: participants.column(from),
         to: participants.column(to),
-        letter: message.letter(),
+        letter: participants.letter_of(departure),
         words: message.to_string(),
         pstn: medium == Medium::Pstn,
         end: if fate == MessageFate::Untracked { ArrowEnd::Level } else { ArrowEnd::Open },

@@ -116,6 +116,12 @@ pub(crate) trait TraceSource {
     ) -> Result<(), TraceError>;
 }
 
+/// Returns whether the stories and charts of `scenario` show the letters of messages. They mean nothing in a protocol
+/// of the user's.
+fn has_letters(scenario: &Scenario) -> bool {
+    !scenario.configured_policy().is_custom()
+}
+
 /// Adds the nodes in `row` to `participants`, the nodes that get a lifeline. If the row is a
 /// message, also reserves width for `label`. In the chart of a single `job`, an event that concerns
 /// no job does not add its node.

@@ -33,12 +33,25 @@ pub(super) struct Participants<'s> {
     names: CompactMap<ColumnKey, String>,
     max_label_len: usize,
     max_job_id: u32,
+    has_letters: bool,
 }
 
 impl<'s> Participants<'s> {
     /// Creates an empty set for a chart at most `max_width` characters wide.
     pub(super) fn new(scenario: &'s Scenario, max_width: usize) -> Self {
-        Self { scenario, max_width, names: CompactMap::new(), max_label_len: 0, max_job_id: 0 }
+        Self {
+            scenario,
+            max_width,
+            names: CompactMap::new(),
+            max_label_len: 0,
+            max_job_id: 0,
+            has_letters: super::has_letters(scenario),
+        }
+    }
+
+    /// Returns the letter of a message, if charts show it.
+    pub(super) fn letter_of(&self, departure: &Departure) -> Option<char> {
+        self.has_letters.then(|| departure.message.letter())
     }
 
     pub(super) fn add_node(&mut self, node: Node) {

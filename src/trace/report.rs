@@ -125,7 +125,7 @@ pub(crate) fn expected_sequence_svg(scenario: &Scenario, messages: &[ExpectedMes
             at: None,
             from: column(&message.from),
             to: column(&message.to),
-            letter: message.letter,
+            letter: Some(message.letter),
             words: message.comment.clone(),
             pstn: message.pstn,
             end: ArrowEnd::Level,

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::io::Write;
 
 use super::listener::{TraceListener, TraceNotification};
-use super::{TraceError, TraceSource, WriteErrorSlot};
+use super::{TraceError, TraceSource, WriteErrorSlot, has_letters};
 use crate::base::ids::JobId;
 use crate::base::units::{Span, Time};
 use crate::node::systems::step_log::{StepLog, StepNote};
@@ -13,6 +13,7 @@ use crate::protocol::Node;
 use crate::record::causes::{FailureReason, LatencyBreakdown};
 use crate::report::story::NetworkEvent;
 use crate::report::story::{self, JobEvent, Sentence};
+use crate::scenario::Scenario;
 use crate::simulation::TraceEvent;
 
 /// How long a sentence is buffered, during which a later one may merge with it or cancel it. For
@@ -28,12 +29,10 @@ pub(crate) fn write<P: TraceSource>(
     out: &mut dyn Write,
 ) -> Result<u64, TraceError> {
     let write_error = WriteErrorSlot::default();
+    let has_letters = has_letters(source.scenario());
     let write_line = |at, sentence: &Sentence<'_>| {
-        if let Err(error) = writeln!(
-            out,
-            "{}",
-            story::line_with_clock(source.clock_start(), P::position(at), sentence)
-        ) {
+        let line = story::line_with_clock(source.clock_start(), P::position(at), sentence);
+        if let Err(error) = writeln!(out, "{}", worded(line, has_letters)) {
             write_error.borrow_mut().get_or_insert(error);
         }
     };
@@ -47,6 +46,25 @@ pub(crate) fn write<P: TraceSource>(
 /// Returns the lines of the story, limited to `job` if given. If `start`, an offset from Monday
 /// 00:00, is given, the lines show weekdays and times of day.
 pub(crate) fn lines<P: TraceSource>(
+    source: &P,
+    job: Option<JobId>,
+    start: Option<Span>,
+) -> Result<Vec<String>, TraceError> {
+    Ok(in_words_of(source.scenario(), lines_with_letters(source, job, start)?))
+}
+
+/// Removes the patent's letters from the `lines` of a story, if `scenario` has a protocol of the user's.
+pub(crate) fn in_words_of(scenario: &Scenario, lines: Vec<String>) -> Vec<String> {
+    let has_letters = has_letters(scenario);
+    lines.into_iter().map(|line| worded(line, has_letters)).collect()
+}
+
+fn worded(line: String, has_letters: bool) -> String {
+    if has_letters { line } else { story::without_letter(&line) }
+}
+
+/// Like [`lines`], with the letters of messages under any policy.
+pub(crate) fn lines_with_letters<P: TraceSource>(
     source: &P,
     job: Option<JobId>,
     start: Option<Span>,
@@ -69,20 +87,22 @@ pub(crate) fn lines_with_steps<P: TraceSource>(
     steps: StepLog,
 ) -> Result<Vec<String>, TraceError> {
     let (start, mut sentences) = (source.clock_start(), Vec::new());
+    let has_letters = has_letters(source.scenario());
     let mut narrator = Narrator::new(job, |at, sentence: &Sentence<'_>| {
         let order = if sentence.is_end() { Time::MAX } else { at };
-        sentences.push((order, story::line_with_clock(start, P::position(at), sentence)));
+        let line = story::line_with_clock(start, P::position(at), sentence);
+        sentences.push((order, worded(line, has_letters)));
     });
     source.narrate(&mut narrator, &WriteErrorSlot::default())?;
     if narrator.finish() == 0 && job.is_some() {
         return Ok(Vec::new());
     }
     let (mut sentences, mut lines) = (sentences.into_iter().peekable(), Vec::new());
-    for StepNote { at, server, job: noted_job, text } in steps.finish() {
+    for StepNote { at, server, jobs, text } in steps.finish() {
         while let Some((_, line)) = sentences.next_if(|(order, _)| *order <= at) {
             lines.push(line);
         }
-        if job.is_none() || noted_job.is_none() || noted_job == job {
+        if job.zip(jobs).is_none_or(|(job, jobs)| jobs.contains(&job)) {
             let name = source.scenario().name_of(Node::Server(server));
             lines.push(story::line_with_clock(start, P::position(at), &format!("{name} {text}")));
         }

@@ -133,7 +133,11 @@ pub(crate) fn write_chart<P: TraceSource>(
                     &message_label(at, departure, *fate),
                     job_id_width,
                 );
-                writeln!(out, "{}", chart.row(from, to, &to_arrow(at, departure, *fate, &note)))
+                writeln!(
+                    out,
+                    "{}",
+                    chart.row(from, to, &to_arrow(&participants, at, departure, *fate, &note))
+                )
             }
             ChartRow::Mark(EventMark { node, kind, text: label, .. }) => {
                 let column = node.map(|node| participants.column(node));
@@ -160,7 +164,7 @@ fn write_list<P: TraceSource>(
             ChartRow::Message(departure, fate) => {
                 let (from, to, _) = route_names(scenario, departure);
                 let note = format_note(&departure.message, &message_label(at, departure, *fate), 1);
-                let arrow = to_arrow(at, departure, *fate, &note);
+                let arrow = to_arrow(participants, at, departure, *fate, &note);
                 writeln!(out, "{}", sequence::arrow_line(from, to, name_width, &arrow))
             }
             ChartRow::Mark(EventMark { node, kind, text: label, .. }) => {
@@ -223,6 +227,7 @@ fn write_messages<P: TraceSource>(
 }
 
 fn to_arrow<'n>(
+    participants: &Participants<'_>,
     at: Timestamp,
     departure: &Departure,
     fate: MessageFate,
@@ -231,7 +236,7 @@ fn to_arrow<'n>(
     // Messages over the PSTN are drawn with a double line.
     let double = departure.way == Medium::Pstn;
     let lost = matches!(fate, MessageFate::Lost(_));
-    Arrow { at, letter: departure.message.letter(), double, lost, note }
+    Arrow { at, letter: participants.letter_of(departure), double, lost, note }
 }
 
 /// Returns a message's label. The label mentions the message's fate (when it arrives or is lost),

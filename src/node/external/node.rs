@@ -119,6 +119,10 @@ impl Protocol for ExternalNode {
     }
 
     fn step(&mut self, settings: &Settings, input: Input, out: &mut impl Outbox) {
+        if step_log::wants(Detail::Outputs) {
+            // The outputs of the spooler are not the program's.
+            step_log::add_program_outputs(Vec::new());
+        }
         let blocked_job = self.spooler.as_mut().and_then(|spooler| spooler.step(input, out));
         if let Some(node_input) = NodeInput::from_input(input, self.spooler.is_some()) {
             self.step_program(settings, &node_input, input.job(), out);
@@ -216,6 +220,9 @@ impl ExternalNode {
             let exchange = settings.program.ask(&request, input_type);
             match &exchange.reply {
                 Reply::Step(reply) => {
+                    if step_log::wants(Detail::Outputs) {
+                        log_outputs(&exchange.reply_text);
+                    }
                     if step_log::wants(Detail::StandardError) {
                         log_stderr(
                             settings.program.echo(&exchange.request).1.lines().map(printable),
@@ -245,10 +252,7 @@ impl ExternalNode {
             match (action, &mut self.spooler) {
                 (Action::Output(output), _) => out.put(output),
                 (Action::HandOver(job, to), Some(spooler)) => spooler.hand_over(job, to, out),
-                (Action::FinishHandover(job), Some(spooler)) => {
-                    step_log::name_release(job, "finish-handover");
-                    spooler.let_go(job, out);
-                }
+                (Action::FinishHandover(job), Some(spooler)) => spooler.let_go(job, out),
                 (Action::CancelHandover(job), Some(spooler)) => spooler.take_back(job, out),
                 (_, None) => unreachable!("a reply is checked against the declaration"),
             }
@@ -259,6 +263,20 @@ impl ExternalNode {
         let Some(spooler) = &self.spooler else { return SpoolerInfo::default() };
         SpoolerInfo::new(spooler, settings.program.declaration().max_faxes.as_ref(), job)
     }
+}
+
+/// Logs each output of a valid `reply`, as in `hand-over(job=1, to=0)`.
+fn log_outputs(reply: &str) {
+    let reply: Json = serde_json::from_str(reply).unwrap_or_default();
+    let mut described = Vec::new();
+    for output in reply["outputs"].as_array().into_iter().flatten() {
+        let fields = output.as_object().into_iter().flatten().filter(|(key, _)| *key != "type");
+        let fields: Vec<_> = fields.map(|(key, value)| format!("{key}={value}")).collect();
+        let text =
+            format!("{}({})", output["type"].as_str().unwrap_or_default(), fields.join(", "));
+        described.push((printable(&text), output["job"].as_u64().map(|job| JobId(job as u32))));
+    }
+    step_log::add_program_outputs(described);
 }
 
 fn log_stderr(lines: impl Iterator<Item = String>) {

@@ -1,9 +1,10 @@
-//! Records what happens inside the nodes of a custom protocol, for event logs: their states, their
-//! standard error, and the details of a crash.
+//! Records what happens inside the nodes of a custom protocol, for event logs: their outputs, their
+//! states, their standard error, and the details of a crash.
 //!
 //! A node is a pure value, and a crash unwinds its driver, so the log belongs to the thread.
 
 use std::cell::RefCell;
+use std::fmt::Debug;
 
 use super::DynNode;
 use crate::base::ids::{JobId, ServerId};
@@ -18,7 +19,8 @@ thread_local! {
 /// How much is recorded. Each level includes those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Detail {
-    Crashes,
+    /// Every output, and the details of a crash.
+    Outputs,
     /// The copies of faxes that a node deletes.
     Deletions,
     States,
@@ -29,8 +31,8 @@ pub(crate) enum Detail {
 pub(crate) struct StepNote {
     pub(crate) at: Time,
     pub(crate) server: ServerId,
-    /// The job that the step concerns. A crash concerns all.
-    pub(crate) job: Option<JobId>,
+    /// The jobs that the note concerns. `None` stands for all.
+    pub(crate) jobs: Option<Vec<JobId>>,
     pub(crate) text: String,
 }
 
@@ -41,8 +43,8 @@ struct Recorder {
     /// The step in progress, and the lines that it has added.
     step: Option<(Time, ServerId, Input)>,
     lines: Vec<String>,
-    /// The faxes that the step lets go of, each with the action by which it does.
-    releases: Vec<(JobId, &'static str)>,
+    /// The outputs of the step's program, each with any job that it names. A Rust node has no program.
+    program_outputs: Option<Vec<(String, Option<JobId>)>>,
     states: CompactMap<ServerId, String>,
     notes: Vec<StepNote>,
 }
@@ -52,9 +54,15 @@ pub(crate) struct StepLog(());
 
 impl StepLog {
     pub(crate) fn start(detail: Detail) -> Self {
-        let (lines, releases, states, notes) = Default::default();
-        let now = Some(Time::ZERO);
-        RECORDER.set(Some(Recorder { detail, now, step: None, lines, releases, states, notes }));
+        RECORDER.set(Some(Recorder {
+            detail,
+            now: Some(Time::ZERO),
+            step: None,
+            lines: Vec::new(),
+            program_outputs: None,
+            states: CompactMap::new(),
+            notes: Vec::new(),
+        }));
         Self(())
     }
 
@@ -99,16 +107,15 @@ pub(crate) fn wants(detail: Detail) -> bool {
 
 /// Adds a line to the step in progress, if that is recorded.
 pub(crate) fn add_line(text: String) {
-    if wants(Detail::Crashes) {
+    if wants(Detail::Outputs) {
         with_recorder(|recorder| recorder.lines.push(text));
     }
 }
 
-/// Names the `action` by which the step in progress may delete its copy of `job`.
-pub(crate) fn name_release(job: JobId, action: &'static str) {
-    if wants(Detail::Deletions) {
-        with_recorder(|recorder| recorder.releases.push((job, action)));
-    }
+/// Adds to the step in progress the `outputs` of a program as it has written them, each with any job that it names.
+/// They take the place of those that the driver gets.
+pub(crate) fn add_program_outputs(outputs: Vec<(String, Option<JobId>)>) {
+    with_recorder(|recorder| recorder.program_outputs.get_or_insert_default().extend(outputs));
 }
 
 /// Ends the step in progress, which has emitted `outputs` and left `node` behind.
@@ -116,6 +123,8 @@ pub(crate) fn end_step<'o>(node: &DynNode, outputs: impl Iterator<Item = &'o Out
     let state = wants(Detail::States).then(|| format!("state: {node:?}"));
     with_recorder(|recorder| {
         let Some((at, server, input)) = recorder.step.take() else { return };
+        let outputs: Vec<_> = outputs.collect();
+        recorder.add_outputs(at, server, input, &outputs);
         if let Some(state) = state
             && recorder.states.insert(server, state.clone()).as_ref() != Some(&state)
         {
@@ -123,7 +132,7 @@ pub(crate) fn end_step<'o>(node: &DynNode, outputs: impl Iterator<Item = &'o Out
         }
         recorder.flush(at, server, input.job());
         if recorder.detail >= Detail::Deletions {
-            recorder.add_deletions(at, server, outputs);
+            recorder.add_deletions(at, server, &outputs);
         }
     });
 }
@@ -132,31 +141,59 @@ pub(crate) fn end_step<'o>(node: &DynNode, outputs: impl Iterator<Item = &'o Out
 pub(super) fn fail_step() {
     with_recorder(|recorder| {
         let Some((at, server, input)) = recorder.step.take() else { return };
+        recorder.program_outputs = None;
         recorder.lines.insert(0, format!("fails to handle {}.", describe(input)));
         recorder.flush(at, server, None);
     });
 }
 
 impl Recorder {
-    fn add_deletions<'o>(
-        &mut self,
-        at: Time,
-        server: ServerId,
-        outputs: impl Iterator<Item = &'o Output>,
-    ) {
-        let releases = std::mem::take(&mut self.releases);
+    fn add_outputs(&mut self, at: Time, server: ServerId, input: Input, outputs: &[&Output]) {
+        let described = match self.program_outputs.take() {
+            Some(described) => described,
+            None => outputs.iter().map(|output| describe_output(output)).collect(),
+        };
+        if described.is_empty() {
+            return;
+        }
+        let (texts, jobs): (Vec<_>, Vec<_>) = described.into_iter().unzip();
+        let jobs = jobs.into_iter().flatten().chain(input.job()).collect();
+        let text = format!("outputs {}.", texts.join(", "));
+        self.notes.push(StepNote { at, server, jobs: Some(jobs), text });
+    }
+
+    fn add_deletions(&mut self, at: Time, server: ServerId, outputs: &[&Output]) {
         for output in outputs {
-            let Output::Discard(job) = *output else { continue };
-            let action = releases.iter().find(|(released, _)| *released == job);
-            let action = action.map_or_else(String::new, |(_, name)| format!(" (`{name}`)"));
-            let text = format!("deletes its copy of job {}{action}.", job.0);
-            self.notes.push(StepNote { at, server, job: Some(job), text });
+            let Output::Discard(job) = **output else { continue };
+            let text = format!("deletes its copy of job {}.", job.0);
+            self.notes.push(StepNote { at, server, jobs: Some(vec![job]), text });
         }
     }
 
     fn flush(&mut self, at: Time, server: ServerId, job: Option<JobId>) {
-        self.notes.extend(self.lines.drain(..).map(|text| StepNote { at, server, job, text }));
+        for text in self.lines.drain(..) {
+            self.notes.push(StepNote { at, server, jobs: job.map(|job| vec![job]), text });
+        }
     }
+}
+
+/// Names the `output` of a Rust node as its code does. Also returns the job of a message or a timer.
+fn describe_output(output: &Output) -> (String, Option<JobId>) {
+    let (subject, job) = match *output {
+        Output::Send { message, .. } => {
+            let label = message.custom_label().map(str::to_owned);
+            (label.unwrap_or_else(|| variant_name(&message)), message.job())
+        }
+        Output::Arm { timer, .. } | Output::Await(timer) | Output::Disarm(timer) => {
+            (timer.custom_label().map_or_else(|| variant_name(&timer), str::to_owned), timer.job())
+        }
+        _ => return (variant_name(output), None),
+    };
+    (format!("{}({subject})", variant_name(output)), job)
+}
+
+fn variant_name(value: &impl Debug) -> String {
+    format!("{value:?}").chars().take_while(char::is_ascii_alphanumeric).collect()
 }
 
 fn describe(input: Input) -> String {

@@ -65,7 +65,7 @@ pub(crate) struct Arrow {
     /// The index of the receiver's lifeline.
     pub to: usize,
     /// The single letter that abbreviates the message type in traces.
-    pub letter: char,
+    pub letter: Option<char>,
     /// The label that describes the message.
     pub words: String,
     /// Whether the message is sent over the PSTN.
@@ -311,7 +311,7 @@ mod tests {
     fn arrow(from: usize, to: usize, pstn: bool, end: ArrowEnd) -> Row {
         let at = Some(Timestamp::Instant(Time::from_nanos(43_210_000_000)));
         let words = "memory none".to_owned();
-        Row::Arrow(Arrow { at, from, to, letter: 'b', words, pstn, end })
+        Row::Arrow(Arrow { at, from, to, letter: Some('b'), words, pstn, end })
     }
 
     fn mark(step: u32, on: Option<usize>, sign: MarkKind, words: &str) -> Row {

@@ -186,11 +186,12 @@ fn draw_label(svg: &mut String, arrow: &Arrow, y: usize, layout: &Layout) {
         _ => from - layout.column_width + offset,
     };
     let label_x = label_x.clamp(half_width, (layout.width - half_width).max(half_width));
+    let letter =
+        arrow.letter.map_or_default(|letter| format!("<tspan class=\"b\">{letter}</tspan>  "));
     let _ = writeln!(
         svg,
-        "<text class=\"said\" x=\"{label_x}\" y=\"{}\"><tspan class=\"b\">{}</tspan>  {}</text>",
+        "<text class=\"said\" x=\"{label_x}\" y=\"{}\">{letter}{}</text>",
         y - 9,
-        arrow.letter,
         escape_xml(&arrow.words),
     );
 }

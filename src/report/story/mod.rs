@@ -248,6 +248,19 @@ fn with_timestamp(at: Timestamp, sentence: &dyn fmt::Display) -> String {
     format!("{at:>TIMESTAMP_WIDTH$}  {sentence}")
 }
 
+/// Returns a `line` of a story without the letter of its message, which opens a note such as "(k)" or "(b, round 2)".
+pub(crate) fn without_letter(line: &str) -> String {
+    let Some((before, note)) = line.rsplit_once(" (") else { return line.to_owned() };
+    let after_letter = note.trim_prefix(|_: char| true);
+    if let Some(rest) = after_letter.strip_prefix(')') {
+        format!("{before}{rest}")
+    } else if let Some(rest) = after_letter.strip_prefix(", ") {
+        format!("{before} ({rest}")
+    } else {
+        line.to_owned()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

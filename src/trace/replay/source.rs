@@ -59,7 +59,8 @@ pub(crate) fn naming_scenario(
     }
     let loaded = scenario::parse("names", &text, &Overrides::default());
     let scenario = loaded.expect("the generated scenario is valid").scenario;
-    Scenario { title: title.to_owned(), ..scenario }
+    let policy = if policy.is_custom() { policy.name() } else { scenario.policy };
+    Scenario { title: title.to_owned(), policy, ..scenario }
 }
 
 impl<'s> RecordedReplay<'s> {
