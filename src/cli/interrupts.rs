@@ -13,6 +13,7 @@ use std::time::{Duration, Instant};
 use std::{process, thread};
 
 use super::exit::Failure;
+use super::output::check_results;
 use crate::base::user_files::temporary;
 
 /// The time that a command has for winding down, so that Ctrl-C is answered within a second.
@@ -47,6 +48,9 @@ pub(super) fn install_handler() -> io::Result<()> {
 fn on_interrupt() {
     INTERRUPTED.store(true, Ordering::Relaxed);
     thread::sleep(GRACE_PERIOD);
+    if !state().is_finishing {
+        check_results::end_with_error(Failure::interrupted());
+    }
     loop {
         let state = state();
         if state.is_finishing {

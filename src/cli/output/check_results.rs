@@ -81,13 +81,16 @@ pub(in crate::cli) fn finish() -> Result<Vec<CheckRecord>, Failure> {
     Ok(results.checks)
 }
 
-/// Publishes the `error` of a node as the last result, if `faxsim test` is running. Returns that error.
+/// Publishes the `error` of a node, or an interruption, as the last result, if `faxsim test` is running. Returns that
+/// error.
 pub(in crate::cli) fn end_with_error(error: Failure) -> Failure {
-    let Some(mut results) = results().take() else { return error };
+    // Another thread that wants to end the process waits here.
+    let mut guard = results();
+    let Some(mut results) = guard.take() else { return error };
     let file = results.files.get(results.checks.len()).or(results.files.last());
     let check = error_result(
         file.map_or(Path::new("."), PathBuf::as_path),
-        "node",
+        if error.exit == Exit::Interrupted { "the remaining checks" } else { "node" },
         error.message.trim_start_matches("error: "),
     );
     if error.exit == Exit::Nondeterminism {
@@ -98,7 +101,7 @@ pub(in crate::cli) fn end_with_error(error: Failure) -> Failure {
     let _ = screen::print(&format_details(&results.checks));
     results.checks.push(check);
     results.durations.push(Duration::ZERO);
-    // The node's error decides the exit code.
+    // The error decides the exit code.
     let _ = results.publish().map_err(Failure::report);
     error
 }

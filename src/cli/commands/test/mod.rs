@@ -20,7 +20,7 @@ use crate::cli::output::github::is_env_set;
 use crate::cli::output::reporting::{ReportArguments, ReportWriter};
 use crate::cli::output::scenario_notes;
 use crate::cli::output::screen;
-use crate::cli::{help_footer, option_args};
+use crate::cli::{help_footer, interrupts, option_args};
 use crate::node::external;
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report::format;
@@ -138,12 +138,16 @@ impl Test {
         check_results::expect(
             suites.iter().flat_map(|suite| suite.names().map(|_| suite.path.clone())).collect(),
         );
-        let mut evidence = test_runner::run_checks(&self.host(), &suites, self.bless).map_err(
-            |error| match error {
-                TestError::HiddenState(_) => check_results::end_with_error(error.into()),
-                _ => error.into(),
-            },
-        )?;
+        let mut evidence =
+            test_runner::run_checks(&self.host(), &suites, self.bless).map_err(|error| {
+                let ends_results =
+                    matches!(error, TestError::HiddenState(_)) || interrupts::is_interrupted();
+                if ends_results {
+                    check_results::end_with_error(error.into())
+                } else {
+                    error.into()
+                }
+            })?;
         external::audit().map_err(|error| check_results::end_with_error(error.into()))?;
         for node in external::unused_policies() {
             check_results::add(self.unused_node_check(&suites[0], node), Duration::ZERO);

@@ -311,6 +311,34 @@ fn ci_gets_junit_xml_and_annotations() {
 
 #[test]
 #[cfg(unix)]
+fn interrupted_test_reports_what_it_has_found() {
+    use std::io::{BufRead as _, BufReader};
+
+    let search = "check = { servers = 3, faxes = 2, faults = 2 }";
+    for (endless, keys) in
+        [(endless_office(), "that = 'lost == 0'"), (crate::cli::office_under("hardened"), search)]
+    {
+        let dir = TestDir::new(&with_expectations(&endless, &[keys]));
+        fs::write(dir.path("fails.toml"), with_expectations(OFFICE, &["that = 'takeovers == 0'"]))
+            .unwrap();
+        let mut command =
+            dir.command(["test", "fails.toml", "office.toml", "--junit", "results.xml"]);
+        command.envs([("GITHUB_ACTIONS", "true"), ("GITHUB_STEP_SUMMARY", "summary.md")]);
+        let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+        let mut first_result = String::new();
+        BufReader::new(child.stdout.as_mut().unwrap()).read_line(&mut first_result).unwrap();
+        let output = interrupt(child);
+        assert_eq!(output.code, 130);
+        assert!(output.stdout.contains("::error file=fails.toml,line="), "{output:?}");
+        let read = |name| fs::read_to_string(dir.path(name)).unwrap();
+        assert!(read("summary.md").contains("takeovers == 0"));
+        let junit = read("results.xml");
+        assert_eq!(["<failure", "<error"].map(|tag| junit.matches(tag).count()), [1, 1], "{junit}");
+    }
+}
+
+#[test]
+#[cfg(unix)]
 fn interrupt_stops_the_run_and_writes_nothing() {
     let dir = TestDir::new(&with_expectations(&endless_office(), &["that = \"lost == 0\""]));
     let mut command = dir.command(["test", "office.toml", "--bless"]);
