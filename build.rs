@@ -10,8 +10,14 @@ use std::process::Command;
 use std::{env, fs, io};
 
 /// The inputs of the build, other than the modules in `src`.
-const BUILD_INPUTS: [&str; 5] =
-    ["Cargo.toml", "Cargo.lock", "examples/own-protocol.rs", "examples/node.py", "scenarios"];
+const BUILD_INPUTS: [&str; 6] = [
+    "Cargo.toml",
+    "Cargo.lock",
+    "examples/own-protocol.rs",
+    "examples/node.py",
+    "examples/node.mjs",
+    "scenarios",
+];
 
 /// Length of an abbreviated commit hash, in hexadecimal digits.
 const HASH_DIGITS: usize = 10;

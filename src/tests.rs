@@ -9,6 +9,21 @@ pub(crate) mod tools;
 
 use std::path::Path;
 
+use schemars::Schema;
+use schemars::generate::SchemaSettings;
+use schemars::transform::RecursiveTransform;
+
+/// Returns the settings of the published schemas. They have no formats such as `uint32`, which strict validators refuse.
+pub(crate) fn schema_settings() -> SchemaSettings {
+    SchemaSettings::draft2020_12().with_transform(RecursiveTransform(remove_format))
+}
+
+fn remove_format(schema: &mut Schema) {
+    if let Some(keywords) = schema.as_object_mut() {
+        keywords.shift_remove("format");
+    }
+}
+
 /// Returns the root of the repository. Both its own package and that in `tests/unit` build these
 /// tests.
 pub(crate) fn repository() -> &'static Path {

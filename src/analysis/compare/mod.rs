@@ -57,6 +57,8 @@ pub struct CompareRequest {
     pub(crate) baseline: Option<String>,
     /// The folder of the study whose runs are the baseline.
     pub(crate) against: Option<PathBuf>,
+    /// The Git revision that has made those runs, if their folder is a temporary one.
+    pub(crate) revision: Option<String>,
     pub(crate) vary: Vec<String>,
     pub(crate) x: Option<String>,
     pub(crate) lockstep: bool,
@@ -106,17 +108,24 @@ impl CompareRequest {
         // A duration for the warm-up is the last override.
         let set = files[0].loaded.overrides();
         let set = &set[..set.len() - self.overrides_with_warm_up(&[]).len()];
+        let words = std::iter::once("compare".to_owned())
+            .chain(files.iter().map(|file| file.name.clone()))
+            .chain(option_args("--set", set))
+            .chain(self.options());
+        Command::new(words, Some(files[0].loaded.input_hash("")))
+    }
+
+    /// Returns the options of `faxsim compare` that make this request.
+    pub(crate) fn options(&self) -> Vec<String> {
         let comma_list_args = |name: &str, values: &[String]| {
             let joined = (!values.is_empty()).then(|| values.join(","));
             option_args(name, joined).collect::<Vec<_>>()
         };
-        let words =
-            std::iter::once("compare".to_owned()).chain(files.iter().map(|file| file.name.clone()));
-        let words = words
-            .chain(option_args("--set", set))
-            .chain(comma_list_args("--policy", &self.policies))
+        let folder = self.against.as_ref().map(|folder| folder.display().to_string());
+        comma_list_args("--policy", &self.policies)
+            .into_iter()
             .chain(option_args("--baseline", &self.baseline))
-            .chain(option_args("--against", self.against.as_ref().map(|folder| folder.display())))
+            .chain(option_args("--against", self.revision.clone().or(folder)))
             .chain(option_args("--vary", &self.vary))
             .chain(option_args("--x", &self.x))
             .chain(self.lockstep.then(|| "--lockstep".to_owned()))
@@ -125,8 +134,8 @@ impl CompareRequest {
             .chain(option_args("--warm-up", &self.warm_up))
             .chain(option_args("--replications", self.replications))
             .chain(option_args("--batches", self.batches))
-            .chain(option_args("--precision", &self.precision));
-        Command::new(words, Some(files[0].loaded.input_hash("")))
+            .chain(option_args("--precision", &self.precision))
+            .collect()
     }
 }
 
@@ -228,14 +237,11 @@ impl Analysis {
         design.request_extra_metrics(&StoredFindings::further_metrics(&design.plan, &focus.limits));
         design.request_extra_metrics(&breakdowns::metric_names());
         let mut stopping = request.stopping_rule(&scenario.study, &design.plan)?;
-        let is_sweep = design.plan.variations.len() > self.files.len();
-        let keeps_its_runs = request.states_runs(&scenario.study)
-            || design.plan.batches > 1
-            || is_sweep
-            || self.storage.shard.is_some();
+        let keeps_its_runs = self.keeps_its_runs(request, &design);
         if let Some(saved) = saved {
             let versions = saved.versions(&design, &focus.limits)?;
             if !request.is_listing
+                && request.revision.is_none()
                 && let Some(warning) = saved.sameness_warning(&design)
             {
                 monitor.message("warning: ", &warning);
@@ -294,6 +300,25 @@ impl Analysis {
             busy_signals,
             queue_warning,
         })
+    }
+
+    /// Returns whether the study of `request` gets no further runs if it is undecided.
+    fn keeps_its_runs(&self, request: &CompareRequest, design: &Design) -> bool {
+        let is_sweep = design.plan.variations.len() > self.files.len();
+        request.states_runs(&self.site().scenario.study)
+            || design.plan.batches > 1
+            || is_sweep
+            || self.storage.shard.is_some()
+    }
+
+    /// Returns the most replications that the study of `request` can need of a saved baseline.
+    pub(crate) fn most_replications(&self, request: &CompareRequest) -> Result<u32, AnalysisError> {
+        let design = request.design(self, None)?;
+        let first = request.stopping_rule(&self.site().scenario.study, &design.plan)?.most;
+        if self.keeps_its_runs(request, &design) {
+            return Ok(first);
+        }
+        Ok(AddedRuns::new(&design, request.question, first).map_or(first, |added| added.most))
     }
 
     /// Shows the notes about `design`, and returns the warnings that accompany its results.

@@ -39,12 +39,6 @@ impl SavedBaseline {
                 "this folder has no baseline; save one with `faxsim compare FILE --out DIR`",
             )
         };
-        if !folder.exists() {
-            return Err(refusal(
-                folder,
-                "no such folder; save a baseline with `faxsim compare FILE --out DIR`",
-            ));
-        }
         let manifest = match SavedStudy::read(folder)? {
             SavedStudy::Current(manifest) => *manifest,
             SavedStudy::None => return Err(no_study()),

@@ -11,7 +11,7 @@ use crate::report::format;
 const EXAMPLES: &str =
     "  faxsim completions bash > ~/.local/share/bash-completion/completions/faxsim
   faxsim completions fish > ~/.config/fish/completions/faxsim.fish
-  faxsim completions powershell >> $PROFILE";
+  faxsim completions powershell | Out-String | Invoke-Expression    # as a line of $PROFILE";
 
 /// Print a shell completion script
 #[derive(Debug, Args)]

@@ -52,7 +52,6 @@ mod tests {
     use std::{env, fs};
 
     use schemars::JsonSchema;
-    use schemars::generate::SchemaSettings;
     use serde_json::json;
 
     use super::*;
@@ -61,10 +60,10 @@ mod tests {
     use crate::report::json::study::StudyJson;
     use crate::sizing::report::json::failover::FailoverJson;
     use crate::sizing::report::json::plan::PlanJson;
-    use crate::tests::repository;
+    use crate::tests::{repository, schema_settings};
 
     fn generate<T: JsonSchema>() -> Json {
-        let generator = SchemaSettings::draft2020_12().for_serialize().into_generator();
+        let generator = schema_settings().for_serialize().into_generator();
         let mut schema = generator.into_root_schema_for::<T>().to_value();
         schema.as_object_mut().unwrap().shift_remove("title");
         schema["properties"]["command"] = json!({ "description": "Only in summary.json: the command that wrote it.", "type": "string" });

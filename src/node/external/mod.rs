@@ -29,7 +29,7 @@ pub(crate) use self::error::NodeError;
 use self::node::{ExternalNode, Settings};
 use self::program::Program;
 pub(crate) use self::program::{CommandLine, blame_last_reply};
-pub(crate) use self::supervision::FailureHandler;
+pub(crate) use self::supervision::{FailureHandler, timeout};
 use self::wire::UnansweredOutput;
 use crate::node::systems::{self, Entry, Policy, PolicyInfo, RegisteredProtocol};
 
@@ -64,6 +64,18 @@ pub(crate) fn are_registered() -> bool {
 
 fn programs() -> impl Iterator<Item = &'static Program> {
     PROGRAMS.get().into_iter().flatten().copied()
+}
+
+/// Returns the name of each program's policy, and the words of its command.
+pub(crate) fn commands() -> impl Iterator<Item = (&'static str, &'static [String])> {
+    programs().map(|program| (program.name(), program.words()))
+}
+
+/// Keeps the policy `name` out of [`unused_policies`].
+pub(crate) fn mark_as_used(name: &str) {
+    for program in programs().filter(|program| program.name() == name) {
+        program.identity().mark_as_used();
+    }
 }
 
 /// Returns the name of the policy if exactly one program is registered.

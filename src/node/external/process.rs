@@ -118,6 +118,7 @@ impl Process {
         *lock(&self.status.pending) = None;
         let parsed = parse_reply(&line, id, || self.status.describe_end());
         parsed.map_err(|problem| {
+            supervision::yield_to_first_failure();
             let reply = (!line.is_empty()).then(|| String::from_utf8_lossy(&line).into_owned());
             self.status.error(problem, &with_id(request, id), reply)
         })

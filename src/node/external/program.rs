@@ -167,6 +167,10 @@ impl Program {
         &self.name
     }
 
+    pub(super) fn words(&self) -> &[String] {
+        &self.launcher.command.words
+    }
+
     pub(super) const fn declaration(&self) -> &Declaration {
         &self.declaration
     }

@@ -19,6 +19,9 @@ const TICK: Duration = Duration::from_millis(50);
 const EXIT_TIME: Duration = Duration::from_millis(500);
 
 static ON_FAILURE: OnceLock<FailureHandler> = OnceLock::new();
+static TIMEOUT: OnceLock<Duration> = OnceLock::new();
+/// Stays locked from the first failure until the program ends.
+static FIRST_FAILURE: Mutex<()> = Mutex::new(());
 static FAMILY: Mutex<Family> =
     Mutex::new(Family { processes: Vec::new(), guardian: None, has_ended: false });
 
@@ -37,6 +40,7 @@ pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 /// Starts the watchdog.
 pub(super) fn start(timeout: Duration, on_failure: FailureHandler) {
     let _ = ON_FAILURE.set(on_failure);
+    let _ = TIMEOUT.set(timeout);
     thread::spawn(move || {
         loop {
             thread::sleep(TICK);
@@ -57,10 +61,19 @@ pub(super) fn start(timeout: Duration, on_failure: FailureHandler) {
 /// Ends all processes, and then the program. Only the first failure is reported, because ending the
 /// processes makes other threads fail too.
 pub(super) fn fail(error: NodeError) -> ! {
-    static FIRST_FAILURE: Mutex<()> = Mutex::new(());
     let _only_this_thread = lock(&FIRST_FAILURE);
     end_all();
     ON_FAILURE.get().expect("supervision starts before any process")(error)
+}
+
+/// Never returns if [`fail`] has been called, because that is then why a process has ended.
+pub(super) fn yield_to_first_failure() {
+    drop(lock(&FIRST_FAILURE));
+}
+
+/// Returns the time that a program may take for one reply.
+pub(crate) fn timeout() -> Duration {
+    TIMEOUT.get().copied().unwrap_or_default()
 }
 
 /// Starts `command` in the supervised group. `describe` takes over the child.

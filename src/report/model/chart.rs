@@ -76,7 +76,10 @@ impl PlottedValue {
             let [low, high] = interval.map_or([None; 2], |bounds| bounds.map(Some));
             let numbers = [*x, Some(*value), low, high].map(rounded_cell);
             let names = [text_cell(group), text_cell(series)];
-            let cells = names.into_iter().chain(numbers).chain([unit.symbol().to_owned(), is_marked.to_string()]);
+            let cells = names
+                .into_iter()
+                .chain(numbers)
+                .chain([unit.symbol().to_owned(), is_marked.to_string()]);
             out.write_record(cells).expect(CANNOT_FAIL);
         }
         String::from_utf8_lossy(&out.into_inner().expect(CANNOT_FAIL)).into_owned()

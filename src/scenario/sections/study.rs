@@ -6,9 +6,9 @@ use std::fmt;
 
 use serde_json::{Value as Json, json};
 
-use crate::base::units::Span;
 use super::expect::metric_unit;
 use super::policy_names::PolicyNameParser;
+use crate::base::units::Span;
 use crate::migrate::words;
 use crate::scenario::canonical_metric_name;
 use crate::scenario::syntax::error::ScenarioError;

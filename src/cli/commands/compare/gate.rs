@@ -3,7 +3,8 @@
 
 use std::path::Path;
 
-use super::Compare;
+use super::revision::Subject;
+use super::{Compare, name_old_protocols};
 use crate::analysis::compare::Study;
 use crate::analysis::study_store::output_folder::OutputFolder;
 use crate::analysis::study_store::outputs::Outputs;
@@ -71,17 +72,21 @@ impl Compare {
         &self,
         study: &Study,
         ranked: &RankedStudy<'_>,
+        subject: Option<&Subject<'_>>,
     ) -> Result<GateVerdict, Failure> {
         let mut own = GateVerdict::of(ranked);
         if !study.needs_forced_faults || own.standing == Some(Standing::Worse) {
             return Ok(own);
         }
-        if let Some(saved) = &self.against
+        if let Some(saved) = self.request(subject).against
             && !saved.join(FORCED_FOLDER).exists()
         {
-            return Ok(lacking_baseline(saved));
+            let Some(Subject::Protocols(baseline)) = subject else {
+                return Ok(lacking_baseline(&saved));
+            };
+            baseline.save_runs(self, &self.set_with_forced_faults(), &saved.join(FORCED_FOLDER))?;
         }
-        let forced = self.run_with_forced_faults()?;
+        let forced = self.run_with_forced_faults(subject)?;
         if forced.standing > own.standing {
             return Ok(forced);
         }
@@ -101,7 +106,7 @@ impl Compare {
     /// Saves the runs with forced faults too, if `study` needs them as a baseline.
     pub(super) fn complete_baseline(&self, study: &Study) -> Result<(), Failure> {
         if self.is_incomplete_baseline(study) {
-            self.run_with_forced_faults()?;
+            self.run_with_forced_faults(None)?;
         }
         Ok(())
     }
@@ -115,14 +120,20 @@ impl Compare {
         Ok(())
     }
 
-    fn run_with_forced_faults(&self) -> Result<GateVerdict, Failure> {
-        let mut request = self.request();
+    fn set_with_forced_faults(&self) -> Vec<String> {
+        [&self.set[..], &[FORCE_FAULTS.to_owned()]].concat()
+    }
+
+    fn run_with_forced_faults(
+        &self,
+        subject: Option<&Subject<'_>>,
+    ) -> Result<GateVerdict, Failure> {
+        let mut request = self.request(subject);
         request.against = request.against.map(|saved| saved.join(FORCED_FOLDER));
         let mut storage = self.study.storage(self.report.as_ref(), Outputs::Tables, None);
         storage.folder = storage.folder.map(|folder| folder.join(FORCED_FOLDER));
-        let set = [&self.set[..], &[FORCE_FAULTS.to_owned()]].concat();
-        let analysis =
-            self.study.analysis(&self.files, &request.overrides_with_warm_up(&set), storage)?;
+        let set = request.overrides_with_warm_up(&self.set_with_forced_faults());
+        let analysis = self.analysis(subject, &set, storage)?;
         let mut study = analysis.define_study(&request)?;
         let runs = analysis.open_study(&mut study)?;
         let results = study.run(&analysis.store, &runs)?;
@@ -131,6 +142,7 @@ impl Compare {
             output::write_results(&folder, &runs, &results, &ranked, None)?;
         }
         ranked.context.is_gate = true;
+        name_old_protocols(&mut ranked, subject);
         let GateVerdict { standing, text, .. } = GateVerdict::of(&ranked);
         let mut report = results.answer(&ranked).report();
         report.context = format!(

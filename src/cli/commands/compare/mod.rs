@@ -2,6 +2,7 @@
 //! of a varied key, or a file.
 
 mod gate;
+mod revision;
 
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
@@ -9,10 +10,13 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum, value_parser};
 
+use self::revision::Subject;
+use crate::analysis::Analysis;
 use crate::analysis::CompareRequest;
 use crate::analysis::compare::Study;
 use crate::analysis::compare::added_runs::Question;
 use crate::analysis::compare::results::StudyResults;
+use crate::analysis::store::folder::Storage;
 use crate::analysis::study_store::shard::Shard;
 use crate::base::statistics::interval::DEFAULT_CONFIDENCE;
 use crate::cli::exit::{Exit, Failure};
@@ -24,15 +28,18 @@ use crate::cli::study::{StudyArguments, fax_records, output, shard};
 use crate::node::systems;
 use crate::record::file_changes::FileChanges;
 use crate::record::ranking::RankedStudy;
+use crate::record::study::{SAVED_AND_CURRENT, SAVED_SUFFIX};
 use crate::record::verdict::{CheckRecord, CheckVerdict};
 use crate::report;
 use crate::report::model::Report;
+use crate::report::origin::file_name;
 use crate::report::page::FILE;
 
 const EXAMPLES: &str = "  faxsim compare office.toml
   faxsim compare old.toml new.toml
   faxsim compare old.toml new.toml --fail-if-worse
-  faxsim compare office.toml --against saved --fail-if-worse    # saved by --out, before a change
+  faxsim compare office.toml --against main --fail-if-worse
+  faxsim compare office.toml --node \"ring=python3 node.py\" --against main --fail-if-worse
   faxsim compare office.toml --policy conventional,hardened --vary load=0.5..2:0.25
   faxsim compare office.toml --vary server1.lines=1..4 --vary server2.lines=1..4 \\
       --only \"server1.lines <= server2.lines\" --list
@@ -66,10 +73,13 @@ pub(in crate::cli) struct Compare {
     /// The policy that the others are compared with [default: the first]
     #[arg(long, value_name = "POLICY")]
     baseline: Option<String>,
-    /// Compare each policy with its version in this folder, which another build or node has saved with --out. The
-    /// folder is only read
-    #[arg(long, value_name = "DIR", conflicts_with_all = ["baseline", "precision", "shard", "fax_records"])]
+    /// The baseline: your protocol as it is in this Git revision, or without a protocol the scenario file. It may also
+    /// be a folder that another version has saved with --out
+    #[arg(long, value_name = "REVISION|DIR", conflicts_with_all = ["baseline", "precision", "shard", "fax_records"])]
     against: Option<PathBuf>,
+    /// The shell command that builds a compiled node in the old tree of --against
+    #[arg(long, value_name = "COMMAND", requires_all = ["against", "node"])]
+    build: Option<String>,
     /// Vary a scenario value over a list such as load=0.5,1,2, or a range such as server1.lines=1..8
     /// or answers.rate="10..60:10 /h". If repeated, all combinations are run
     #[arg(long, value_name = "PATH=VALUES")]
@@ -163,6 +173,17 @@ impl OutputFormat {
     }
 }
 
+/// Names the baseline after its revision, if the `subject` has one.
+fn name_old_protocols(study: &mut RankedStudy<'_>, subject: Option<&Subject<'_>>) {
+    let Some(Subject::Protocols(baseline)) = subject else { return };
+    let revision = &baseline.revision.name;
+    let labels = &mut study.context.policy_labels;
+    labels.insert(SAVED_AND_CURRENT[0].to_owned(), revision.clone());
+    for policy in &baseline.policies {
+        labels.insert(format!("{policy}{SAVED_SUFFIX}"), format!("{policy} ({revision})"));
+    }
+}
+
 fn imprecision_failure(replications: u32) -> Failure {
     let message = format_args!(
         "{replications} replications did not reach this precision; raise --replications, or relax --precision"
@@ -180,14 +201,20 @@ impl Compare {
 
     pub(in crate::cli) fn run(&self) -> Result<(), Failure> {
         self.check_baseline_is_named()?;
-        let (figures, request) = (self.figures.resolve()?, self.request());
+        match &self.against {
+            Some(revision) if !revision.is_dir() => self.run_against_revision(revision),
+            _ => self.run_study(None),
+        }
+    }
+
+    /// `subject` is present in a comparison with a revision.
+    fn run_study(&self, subject: Option<&Subject<'_>>) -> Result<(), Failure> {
+        let figures = self.figures.resolve()?;
+        let request = self.request(subject);
         let storage =
             self.study.storage(self.report.as_ref(), output::report_outputs(figures), self.shard);
-        let analysis = self.study.analysis(
-            &self.files,
-            &request.overrides_with_warm_up(&self.set),
-            storage,
-        )?;
+        let analysis =
+            self.analysis(subject, &request.overrides_with_warm_up(&self.set), storage)?;
         let mut study = analysis.define_study(&request)?;
         if self.list {
             return screen::print(&self.format_plan(&study));
@@ -207,6 +234,7 @@ impl Compare {
         let results = study.run(store, &runs)?;
         scenario_notes::print_new(&results.stored.warnings());
         let mut ranked = results.rank_for_reports(&runs, Some(&study.design))?;
+        name_old_protocols(&mut ranked, subject);
         let is_precise = study.stopping.is_met(&results.stored.findings, DEFAULT_CONFIDENCE);
         let status =
             if is_precise { Ok(()) } else { Err(imprecision_failure(study.stopping.most)) };
@@ -221,12 +249,13 @@ impl Compare {
             )?;
         }
         // A folder has copies of the files, but a command on the screen needs their paths.
-        for ((_, path), given) in ranked.context.files.iter_mut().zip(&self.files) {
+        for ((_, path), given) in ranked.context.files.iter_mut().rev().zip(self.files.iter().rev())
+        {
             *path = given.to_string_lossy().into_owned();
         }
         let mut verdict = None;
         if self.fail_if_worse {
-            let gate = verdict.insert(self.judge(&study, &ranked)?);
+            let gate = verdict.insert(self.judge(&study, &ranked, subject)?);
             // The study must not pass on the screen if further runs do not.
             ranked.context.is_gate = gate.standing == ranked.gate_standing();
         } else {
@@ -296,11 +325,29 @@ impl Compare {
         Ok(())
     }
 
-    fn request(&self) -> CompareRequest {
-        CompareRequest {
+    /// Loads the files with the overrides `set`, after the old version of a file that is the `subject`.
+    fn analysis(
+        &self,
+        subject: Option<&Subject<'_>>,
+        set: &[String],
+        storage: Storage,
+    ) -> Result<Analysis, Failure> {
+        let Some(Subject::File(revision, old)) = subject else {
+            return self.study.analysis(&self.files, set, storage);
+        };
+        let file = &self.files[0];
+        let mut analysis = self.study.analysis(&[old.clone(), file.clone()], set, storage)?;
+        analysis.files[0].name = revision.name_of_old(file);
+        analysis.files[1].name = file_name(file);
+        Ok(analysis)
+    }
+
+    fn request(&self, subject: Option<&Subject<'_>>) -> CompareRequest {
+        let mut request = CompareRequest {
             policies: self.policies.clone(),
             baseline: self.baseline.clone(),
             against: self.against.clone(),
+            revision: None,
             vary: self.vary.clone(),
             x: self.x.clone(),
             only: self.only.clone(),
@@ -312,7 +359,17 @@ impl Compare {
             batches: self.batches,
             is_listing: self.list,
             question: if self.fail_if_worse { Question::Gate } else { Question::Ranking },
+        };
+        match subject {
+            None => {}
+            Some(Subject::File(..)) => request.against = None,
+            Some(Subject::Protocols(baseline)) => {
+                request.against = Some(baseline.folder());
+                request.revision = Some(baseline.revision.name.clone());
+                request.policies.clone_from(&baseline.policies);
+            }
         }
+        request
     }
 
     /// Fails if `study` cannot write what it writes besides the results in its `folder`.

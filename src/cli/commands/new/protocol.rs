@@ -14,12 +14,13 @@ use crate::report::format;
 /// The example programs that a new project starts from.
 const RUST_EXAMPLE: &str = include_str!("../../../../examples/own-protocol.rs");
 const PYTHON_EXAMPLE: &str = include_str!("../../../../examples/node.py");
+const JAVASCRIPT_EXAMPLE: &str = include_str!("../../../../examples/node.mjs");
 /// The name of the policy in [`RUST_EXAMPLE`].
 const EXAMPLE_POLICY: &str = "ring";
 const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
 /// The options with which two versions of a protocol are compared: in the default metrics, and in messages.
-const STUDY_OPTIONS: &str = "--policy {name} --metric +load_balance,+messages.lan";
+const GATE_OPTIONS: &str = "--fail-if-worse --metric +load_balance,+messages.lan";
 
 /// Default sources of faxsim, in order of preference. The first is the repository, named by
 /// `FAXSIM_REPOSITORY` at build time or else by the package manifest. The second is the folder that
@@ -45,7 +46,7 @@ pub(super) struct ProtocolArguments {
         conflicts_with_all = ["servers", "lines", "faxes", "pages", "logs"]
     )]
     name: Option<String>,
-    /// Language of the protocol: a Rust crate, or a Python script that needs no compiler
+    /// Language of the protocol: a Rust crate, or a script that needs no compiler
     #[arg(long, value_enum, default_value = "rust", requires = "protocol")]
     language: Language,
     /// Where the project gets faxsim: a Git URL or, for Rust, a folder [default: the source of this build]
@@ -57,6 +58,8 @@ pub(super) struct ProtocolArguments {
 enum Language {
     Rust,
     Python,
+    #[value(name = "javascript")]
+    JavaScript,
 }
 
 /// The language-specific parts of a new project.
@@ -71,8 +74,10 @@ struct Project {
     ignored_folder: &'static str,
     /// The diff that fixes the deliberate bug.
     fix: &'static str,
-    /// The lines of the workflow that define the commands `old_version` and `new_version`.
-    versions: &'static str,
+    /// The `env` table of the workflow's job. May be empty.
+    variables: String,
+    /// The end of the README. May be empty.
+    further_help: &'static str,
     /// The instruction for completing the workflow, if the repository is unknown.
     unfinished: Option<&'static str>,
 }
@@ -85,6 +90,7 @@ impl ProtocolArguments {
         let project = match self.language {
             Language::Rust => self.rust_project(name)?,
             Language::Python => self.python_project(name)?,
+            Language::JavaScript => self.javascript_project(name)?,
         };
         write_folder(folder, &project.all_files(name))?;
         let folder = format::path_argument(folder);
@@ -116,7 +122,8 @@ impl ProtocolArguments {
             setup_steps: include_str!("templates/setup-rust.yml").to_owned(),
             ignored_folder: "/target",
             fix: include_str!("templates/fix-rust.diff"),
-            versions: include_str!("templates/versions-rust.yml"),
+            variables: String::new(),
+            further_help: "",
             unfinished: dependency.starts_with("{ path").then_some(
                 "\nBefore you push it, replace `path` in Cargo.toml with `git = \"URL\"`.\n",
             ),
@@ -131,21 +138,41 @@ impl ProtocolArguments {
             }
             None => SOURCES.into_iter().find(|it| is_url(it)).unwrap_or(REPOSITORY_PLACEHOLDER),
         };
-        let setup_steps = include_str!("templates/setup-python.yml")
-            .replace("{version}", built_commit().unwrap_or(env!("CARGO_PKG_VERSION")))
-            .replace("{rev}", &built_commit().map_or_default(|commit| format!(" --rev {commit}")))
-            .replace("{repository}", &format::shell_quote(repository));
+        let variables = format!(
+            "    env:\n      # Check faxsim's address. Its version is the tag of a release, or a commit.\n      \
+             FAXSIM_REPOSITORY: {}\n      FAXSIM_VERSION: \"{}\"\n",
+            serde_json::Value::from(repository),
+            built_version()
+        );
         Ok(Project {
             files: vec![("node.py", PYTHON_EXAMPLE.to_owned())],
             program: "faxsim",
             node_option: format!(" --node \"{name}={PYTHON} node.py\""),
-            setup_steps,
+            setup_steps: include_str!("templates/setup-faxsim.yml").to_owned(),
             ignored_folder: "__pycache__/",
             fix: include_str!("templates/fix-python.diff"),
-            versions: include_str!("templates/versions-python.yml"),
+            variables,
+            further_help: "",
             unfinished: (repository == REPOSITORY_PLACEHOLDER).then_some(
                 "\nBefore you push it, put faxsim's Git URL into .github/workflows/protocol.yml.\n",
             ),
+        })
+    }
+
+    fn javascript_project(&self, name: &str) -> Result<Project, Failure> {
+        let python = self.python_project(name)?;
+        Ok(Project {
+            files: vec![
+                ("node.mjs", JAVASCRIPT_EXAMPLE.to_owned()),
+                ("package.json", include_str!("templates/package.json").to_owned()),
+            ],
+            node_option: format!(" --node \"{name}=node node.mjs\""),
+            setup_steps: [include_str!("templates/setup-node.yml"), &python.setup_steps].concat(),
+            ignored_folder: "/node_modules",
+            fix: include_str!("templates/fix-javascript.diff"),
+            further_help: "\n## Types\n\nThe node runs without any package. To check its types:\n\n    \
+                           npm install\n    npm run types\n",
+            ..python
         })
     }
 
@@ -182,10 +209,9 @@ impl Project {
             (".github/workflows/protocol.yml", include_str!("templates/workflow.yml")),
         ];
         let values = [
-            // These come first, because their texts have other placeholders.
-            ("{versions}", self.versions),
-            ("{study}", STUDY_OPTIONS),
-            ("{python}", PYTHON),
+            ("{variables}", self.variables.as_str()),
+            ("{further_help}", self.further_help),
+            ("{gate}", GATE_OPTIONS),
             ("{name}", name),
             ("{faxsim}", self.program),
             ("{node}", &self.node_option),
@@ -195,10 +221,7 @@ impl Project {
         ];
         let mut files = self.files.clone();
         files.extend(templates.map(|(path, template)| (path, replace_all(template, &values))));
-        files.push((
-            ".gitignore",
-            format!("{}\n/found\n/saved\n/.faxsim-failed\n", self.ignored_folder),
-        ));
+        files.push((".gitignore", format!("{}\n/found\n/.faxsim-failed\n", self.ignored_folder)));
         files
     }
 }
@@ -226,6 +249,14 @@ fn write_folder(folder: &Path, files: &[(&str, String)]) -> Result<(), Failure> 
 /// Returns the commit that `faxsim --version` names, if it names one.
 fn built_commit() -> Option<&'static str> {
     option_env!("FAXSIM_BUILT_FROM")?.split(' ').next()
+}
+
+/// Returns the tag of a released program, whose build names its repository, and otherwise any known commit.
+fn built_version() -> String {
+    match built_commit() {
+        Some(commit) if option_env!("FAXSIM_REPOSITORY").is_none() => commit.to_owned(),
+        _ => format!("v{}", env!("CARGO_PKG_VERSION")),
+    }
 }
 
 fn is_url(source: &str) -> bool {

@@ -1,7 +1,6 @@
 use std::collections::BTreeSet;
 use std::{env, fs};
 
-use schemars::generate::SchemaSettings;
 use serde_json::{Value as Json, json};
 
 use super::inputs::INPUT_TYPES;
@@ -14,11 +13,11 @@ use crate::node::external::SCHEMA;
 use crate::protocol::{
     DiagnosisReason, DiagnosisResult, FreeCapacity, Input, Node, Output, Part, Parts,
 };
-use crate::tests::repository;
+use crate::tests::{repository, schema_settings};
 
 /// Returns the schema of the types. Every line also has an `id`, which they leave to the process.
 fn generate_schema() -> Json {
-    let mut generator = SchemaSettings::draft2020_12().into_generator();
+    let mut generator = schema_settings().into_generator();
     let lines = [
         generator.subschema_for::<Request<'_>>(),
         generator.subschema_for::<Declaration>(),

@@ -100,7 +100,8 @@ impl WorstCases<'_> {
     fn push_single_points(&self, table: &mut Table) {
         let limit = if self.columns.len() == 1 { MAX_LISTED } else { 2 };
         self.push_row(table, "single points of failure", &|design| {
-            let names: Vec<_> = design.single_points().flat_map(FailureFinding::all_names).collect();
+            let names: Vec<_> =
+                design.single_points().flat_map(FailureFinding::all_names).collect();
             if names.is_empty() && design.count(TargetVerdict::No) > 0 {
                 // A plain "none" would promise too much.
                 return "none for the whole site".into();

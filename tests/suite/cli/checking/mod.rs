@@ -19,6 +19,7 @@ mod random_starts;
 mod rare_faults;
 mod replay;
 mod results;
+mod revisions;
 mod targets;
 mod test;
 mod unfinished_faxes;

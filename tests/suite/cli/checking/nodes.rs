@@ -13,6 +13,7 @@ use faxsim::internals::verify::fuzz::generator;
 use faxsim::internals::verify::fuzz::plan::BaseNetwork;
 use faxsim::scenario::{self, Overrides};
 use faxsim::units::Span;
+use regex_lite::Regex;
 
 use super::custom_protocol::apply_documented_fix;
 use crate::cli::{CommandOutput, TestDir, office_under};
@@ -119,11 +120,14 @@ fn javascript_behaves_like_python() {
     let Some(dir) = with_node(&fixed_ring()).filter(|_| tools::is_installed("node")) else {
         return;
     };
-    let javascript = format!("ring=node {}", fixture("ring.mjs"));
-    dir.run(arguments("check --policy ring", &javascript)).expect_success();
+    let source = apply_documented_fix(include_str!("../../../../examples/node.mjs"), "node.mjs");
+    // Without `max_faxes`, a node gets all faxes.
+    fs::write(dir.path("node.mjs"), source.replace("max_faxes:", "//")).unwrap();
+    let javascript = "ring=node node.mjs";
+    dir.run(arguments("check --policy ring", javascript)).expect_success();
     for scenario in generated_scenarios(1..quick_or_full(2, 4)) {
         fs::write(dir.path("office.toml"), scenario).unwrap();
-        let story = dir.run(arguments(STORY, &javascript)).stdout;
+        let story = dir.run(arguments(STORY, javascript)).stdout;
         assert!(story.contains(" sends Request to ") && story == dir.run_node(STORY).stdout);
     }
 }
@@ -156,6 +160,41 @@ fn node_without_the_spooler_can_do_all_that_the_spooler_does() {
 }
 
 #[test]
+fn counterexample_shows_an_output_without_a_visible_effect_when_it_is_made() {
+    // The node keeps its copy of a fax that its peer has taken.
+    let Some(dir) = with_node(&RING.replace("\"finish-handover\"", "\"cancel-handover\"")) else {
+        return;
+    };
+    let found = dir.run_node("check --policy ring --faxes 2 --faults 0 --losses 0 --all").stdout;
+    let position = |text: &str| found.find(text).unwrap_or_else(|| panic!("{text}: {found}"));
+    assert!(position("outputs cancel-handover(job=") < position("Violated"));
+}
+
+#[test]
+fn story_of_a_node_has_no_letters_but_matches_a_stored_one_with_them() {
+    let Some(dir) = with_node(RING) else { return };
+    let story = dir.run_node(STORY).stdout;
+    assert!(!Regex::new(r"\(\w[),]").unwrap().is_match(&story), "{story}");
+    let stored = story.replace("a fax for fax57.", "a fax for fax57 (a).");
+    assert_ne!(stored, story);
+    for (text, code) in [(&story, 0), (&stored, 0), (&stored.replace("job 2", "job 4"), 1)] {
+        fs::write(dir.path("office.story"), text).unwrap();
+        assert_eq!(dir.run_node("test office.toml --filter story").code, code, "{text}");
+    }
+}
+
+#[test]
+fn node_that_does_not_flush_is_always_told_so() {
+    let Some(dir) = with_node(&RING.replace(", flush=True", "")) else { return };
+    for _ in 0..10 {
+        let mut command =
+            dir.command(arguments("run office.toml --node-timeout 100ms", PYTHON_NODE));
+        let output = CommandOutput::from(command.env_remove("PYTHONUNBUFFERED").output().unwrap());
+        assert!(output.expect_error(2).contains("flush"));
+    }
+}
+
+#[test]
 fn check_finds_the_same_bug_as_in_rust_and_passes_after_the_fix() {
     let Some(dir) = with_node(RING) else { return };
     let without_time = |output: CommandOutput| {
@@ -163,11 +202,14 @@ fn check_finds_the_same_bug_as_in_rust_and_passes_after_the_fix() {
         output.stdout.lines().filter(|it| !it.ends_with("s elapsed")).collect::<Vec<_>>().join("\n")
     };
     let found = without_time(dir.run_node("check --policy ring --jobs 3"));
-    let ending = "s0 deletes its copy of job 1 (`finish-handover`).\nViolated: no fax is lost.";
+    let ending = "s0 deletes its copy of job 1.\nViolated: no fax is lost.";
     assert!(found.contains(ending), "{found}");
-    // Only a program has named actions.
-    let found = found.replace(" (`finish-handover`)", "");
-    assert_eq!(found, without_time(dir.run_example("check --policy ring --jobs 1")));
+    let in_rust = without_time(dir.run_example("check --policy ring --jobs 1"));
+    // Each node has its own words for its outputs.
+    assert!(found.contains("s0 outputs hand-over(job=1, to=1)."), "{found}");
+    assert!(in_rust.contains("s1 outputs Send(Offer)."), "{in_rust}");
+    let is_event = |line: &&str| !line.contains(" outputs ");
+    assert!(found.lines().filter(is_event).eq(in_rust.lines().filter(is_event)), "{in_rust}");
     fs::write(dir.path("node.py"), fixed_ring()).unwrap();
     assert!(
         dir.run_node("check --policy ring")

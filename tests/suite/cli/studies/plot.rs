@@ -45,7 +45,7 @@ fn curves_have_the_means_of_a_study_that_judges_those_metrics() {
     let dir = after(SWEEP);
     let before = contents_of_study(&dir);
     dir.faxsim("plot study --y calls.made,wait.mean").expect_success();
-    assert!(contents_of_study(&dir) == before);
+    assert_eq!(contents_of_study(&dir), before);
 
     let judged = after(&format!("{SWEEP} --metric calls.made,wait.mean"));
     let summary = rows(&judged, "study/data/summary.csv");

@@ -1,4 +1,7 @@
       # Cargo.toml must name faxsim by a Git URL, not by a folder of your machine. Commit Cargo.lock too.
+      - name: Find the compiler's version
+        id: compiler
+        run: echo "version=$(rustc --version)" >> "$GITHUB_OUTPUT"
       - name: Restore the dependencies from the cache
         id: dependencies
         uses: actions/cache/restore@v6
@@ -7,7 +10,7 @@
             ~/.cargo/git
             ~/.cargo/registry
             target
-          key: cargo-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('Cargo.lock') }}
+          key: cargo-${{ runner.os }}-${{ steps.compiler.outputs.version }}-${{ hashFiles('Cargo.lock') }}
       - name: Build
         run: cargo build --release
       - name: Cache the dependencies
