@@ -41,9 +41,11 @@ impl Core<'_, '_> {
             return self.servers[server].pending_stuck_lines.push_back(index);
         }
         let repair_time = self.faults.sample_repair_time(&self.context, index);
-        // The dispatcher of an ideal pool cannot be paused, so there such a fault stops the server.
+        // The dispatcher of an ideal pool cannot be paused, so there such a fault stops the server. A cluster with a
+        // shared spool fences a machine that hangs.
         if let (Some(server), Some(duration)) = (fault.paused_server(), repair_time)
             && self.servers.can_nodes_fail()
+            && !self.context.scenario.shares_spool(server)
         {
             let until = self.context.now + duration;
             self.context.queue.push(until, SimEvent::PauseEnd { fault: index });
@@ -90,11 +92,18 @@ impl Core<'_, '_> {
                 self.finish_part_of_joint_fault();
             }
             self.outages.hung_trunks.extend(fault.hung_part());
-            self.foresee_failure(fault.part);
+            let is_of_machine = self.context.scenario.is_part_of_machine(fault.part);
+            if !is_of_machine {
+                self.foresee_failure(fault.part);
+            }
             if position == 0 {
                 self.open_account(index, PartState::Down, repair_time);
             }
-            self.fail_part(fault.part);
+            if is_of_machine {
+                self.fail_machine_part(fault.part);
+            } else {
+                self.fail_part(fault.part);
+            }
         }
     }
 
@@ -108,7 +117,9 @@ impl Core<'_, '_> {
     /// Notes that the servers which fault `index` has stopped will never restart.
     fn mark_permanent(&mut self, index: u32) {
         for fault in self.servers.joint_faults(&self.context.scenario.faults, index) {
-            if let Part::Server(server) = fault.part {
+            if let Part::Server(server) = fault.part
+                && !self.context.scenario.shares_spool(server)
+            {
                 self.servers[server].lifecycle.mark_permanently_down();
                 self.unpin_journal_jobs(server);
             }
@@ -251,10 +262,10 @@ impl Core<'_, '_> {
     }
 
     /// Lets the site react to a failure or repair, once all its effects have been applied.
-    fn request_review(&mut self) {
+    pub(super) fn request_review(&mut self) {
         if self.detection.needs_client_review()
             || self.context.scenario.has_load_balancers()
-            || !self.servers.standbys().is_empty()
+            || self.context.scenario.has_standby()
         {
             self.context.follow_ups.push_back(FollowUp::ReviewRedundancy);
         }
@@ -316,7 +327,11 @@ impl Core<'_, '_> {
             if let Some(entry) = hung.iter().position(|&part| Some(part) == fault.hung_part()) {
                 hung.remove(entry);
             }
-            self.repair_part(fault.part);
+            if self.context.scenario.is_part_of_machine(fault.part) {
+                self.repair_machine_part(fault.part);
+            } else {
+                self.repair_part(fault.part);
+            }
         }
     }
 

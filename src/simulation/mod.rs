@@ -73,6 +73,7 @@ pub use observer::{
 };
 
 use self::faxes::client_outages;
+use self::telephony::caller_protection::LineGroup;
 use crate::base::engine::{Digest, DigestLevel, RandomStreams};
 use crate::base::ids::{ClientId, FacsimileId, JobId, LanId, ServerId, TrunkId};
 use crate::base::units::{Span, Time};
@@ -180,6 +181,8 @@ enum SimEvent {
     HealthVerdictDue,
     /// A server samples its incoming load.
     ReviewCallerReserve(ServerId),
+    /// The same for the channels of a trunk.
+    ReviewTrunkReserve(TrunkId),
     /// Repaired clients take up their work.
     ClientsResume,
     /// The warm-up period ends.
@@ -467,6 +470,9 @@ impl Core<'_, '_> {
             self.context.enqueue_input(server, Input::Restarted);
         }
         self.servers.park_standbys(&mut self.context);
+        if self.context.keeps_lines_for_callers {
+            self.telephony.protect_callers_of_trunks(self.context.scenario);
+        }
         if reachability::has_unusable_path(scenario) {
             self.update_service_state();
         }
@@ -594,7 +600,12 @@ impl Core<'_, '_> {
             SimEvent::Drain { drain, stage } => self.on_drain_stage(drain, stage),
             SimEvent::ReactionDue => self.review_redundancy(),
             SimEvent::HealthVerdictDue => self.run_health_checks(),
-            SimEvent::ReviewCallerReserve(server) => self.review_caller_reserve(server),
+            SimEvent::ReviewCallerReserve(server) => {
+                self.review_caller_reserve(LineGroup::Server(server));
+            }
+            SimEvent::ReviewTrunkReserve(trunk) => {
+                self.review_caller_reserve(LineGroup::Trunk(trunk));
+            }
             SimEvent::ClientsResume => client_outages::resume(self),
             SimEvent::WarmUpOver => self.on_warm_up_over(),
         }

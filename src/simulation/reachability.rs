@@ -500,6 +500,7 @@ impl NetworkState<'_, '_> {
         server != scenario.queue_id()
             && scenario.standby(server).is_some()
             && self.reactions.takeovers.iter().all(|&(_, standby)| standby != server)
+            || self.reactions.passive_primaries.contains(&server)
     }
 
     fn passes_service_check(&self, server: ServerId) -> bool {

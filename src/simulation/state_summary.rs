@@ -22,7 +22,7 @@ pub(crate) struct StateSummary {
 impl StateSummary {
     /// Returns `None` during an outage, until its backlog and its account are complete, and while a standby is active.
     pub(super) fn of(run: &Core<'_, '_>) -> Option<Self> {
-        if run.servers.standbys().iter().any(|standby| standby.takeover().is_some())
+        if !run.servers.standbys().roles().takeovers().is_empty()
             || !run.service.is_intact(run.context.now)
         {
             return None;

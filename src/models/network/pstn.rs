@@ -33,7 +33,7 @@ pub(crate) struct CallerReserve {
 
 impl CallerReserve {
     /// Returns how many idle lines outgoing calls must leave.
-    fn idle_lines_to_keep(self, incoming_calls: u32) -> u32 {
+    pub(crate) fn idle_lines_to_keep(self, incoming_calls: u32) -> u32 {
         self.lines.saturating_sub(incoming_calls).max(self.lines.min(1))
     }
 }

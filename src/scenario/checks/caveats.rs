@@ -23,6 +23,7 @@ impl Scenario {
     pub(crate) fn caveats(&self) -> Vec<String> {
         let mut caveats = [self.record_caveats(), self.trunk_caveats()].concat();
         caveats.extend(self.bypass_caveat());
+        caveats.extend(self.shared_spool_caveat());
         caveats.extend(self.late_events_caveat());
         caveats.extend(self.early_events_caveat());
         caveats

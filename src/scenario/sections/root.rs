@@ -94,8 +94,8 @@ section! {
         /// down or drained, which raises availability. Clients also leave a server that they cannot
         /// reach. Otherwise clients wait for it and calls go unanswered.
         pub(crate) failover: bool = boolean(), default "false";
-        /// Whether `hardened`, `ideal-pool` and protocols that ask for it reserve lines for callers, at each server that has lately received
-        /// calls. A server with `own-lines` or `incoming-only` above 0 follows those keys instead.
+        /// Whether `hardened`, `ideal-pool` and protocols that ask for it reserve lines for callers, at each server and trunk that has lately received
+        /// calls. One with `own-lines` or `incoming-only` above 0 follows those keys instead.
         pub(crate) protect_callers: bool = boolean(), default "true";
         /// PSTN call setup time, from off-hook to answer. ISDN and SIP calls take about 10 s: 5 s
         /// until ringing (the ITU-T E.721 mean for trunk calls) plus one ring. Analogue modems wait

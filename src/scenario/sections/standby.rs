@@ -1,7 +1,7 @@
 //! Standby servers, which are idle until they take over from a failed primary.
 
 use super::root::Scenario;
-use crate::base::ids::ServerId;
+use crate::base::ids::{Part, ServerId};
 use crate::base::units::Span;
 use crate::scenario::content_hash::has_content;
 use crate::scenario::peers::PeerTopology;
@@ -28,12 +28,15 @@ section! {
         /// For a standby: the time from a primary's failure until the standby takes work,
         /// including detection and start-up (recovery time, RTO).
         switchover_time: Option<Span> = quantity("0 s", "30 d"), optional;
-        /// For a standby: whether the work returns to the repaired primary. If false, the standby stays
-        /// active until it fails itself, like keepalived's `nopreempt`. Default: true.
+        /// For a standby: whether the work returns to the repaired primary. If false, the two have
+        /// changed places until the next failure, like keepalived's `nopreempt`. Default: true.
         failback: Option<bool> = boolean(), optional;
         /// For a standby: how long the primary must have been up before the work returns, like
         /// keepalived's `preempt_delay`. This rides out a flapping server. Default: 0 s.
         failback_delay: Option<Span> = quantity("0 s", "30 d"), optional;
+        /// For a standby: whether it mounts its primary's spool, as in a Pacemaker cluster with DRBD or a SAN. It then
+        /// continues that server's faxes, with that server's lines, trunks and settings. Default: false.
+        shared_spool: Option<bool> = boolean(), optional;
     }
 }
 
@@ -45,9 +48,18 @@ pub(crate) struct Standby {
     pub(crate) switchover_time: Span,
     /// The time from the repair of the primary until the work returns, or `None` if it never does.
     pub(crate) failback_delay: Option<Span>,
+    pub(crate) shares_spool: bool,
 }
 
-has_content!(struct Standby { primaries, switchover_time, failback_delay });
+has_content!(struct Standby { primaries, switchover_time, failback_delay, shares_spool });
+
+impl Standby {
+    /// Returns the parts without which `server` cannot hold a role in this group. No switchover repairs a shared disk.
+    pub(crate) fn vital_parts(&self, server: ServerId) -> impl Iterator<Item = Part> + use<> {
+        let disk = (!self.shares_spool).then_some(Part::Disk(server));
+        [Part::Server(server), Part::Modem(server)].into_iter().chain(disk)
+    }
+}
 
 impl Scenario {
     /// Returns the role of `server` if it is a standby.
@@ -57,6 +69,52 @@ impl Scenario {
 
     pub(crate) fn has_standby(&self) -> bool {
         !self.standbys.is_empty()
+    }
+
+    /// Returns whether `server` is a standby that mounts its primary's spool, or such a primary.
+    pub(crate) fn shares_spool(&self, server: ServerId) -> bool {
+        let standby =
+            self.standby(server).or_else(|| self.standby(self.standbys_for(server).next()?));
+        standby.is_some_and(|keys| keys.shares_spool)
+    }
+
+    /// Names a standby with a shared spool that would have fewer lines than it gets.
+    pub(in crate::scenario) fn shared_spool_caveat(&self) -> Option<String> {
+        for &standby in &self.standbys {
+            let own = &self.servers[standby.index()];
+            let Some(keys) = own.standby.as_ref().filter(|keys| keys.shares_spool) else {
+                continue;
+            };
+            let mut primaries = keys.primaries.iter().map(|primary| &self.servers[primary.index()]);
+            if let Some(primary) = primaries.find(|primary| primary.lines > own.lines) {
+                return Some(format!(
+                    "With `shared-spool`, `{}` needs as many lines as `{}`, and is assumed to have them.",
+                    own.name, primary.name
+                ));
+            }
+        }
+        None
+    }
+
+    /// Returns whether `part` belongs to one machine of a cluster with a shared spool, rather than to its service.
+    pub(crate) fn is_part_of_machine(&self, part: Part) -> bool {
+        matches!(part, Part::Server(server) | Part::Modem(server) if self.shares_spool(server))
+    }
+
+    /// Returns the servers that can get the calls and clients of `primary`: its standbys, and their other primaries
+    /// if those can be left without a role.
+    pub(crate) fn replacements_for(&self, primary: ServerId) -> Vec<ServerId> {
+        let mut servers = Vec::new();
+        for standby in self.standbys_for(primary) {
+            let Some(keys) = self.standby(standby).filter(|keys| !keys.shares_spool) else {
+                continue;
+            };
+            servers.push(standby);
+            if keys.failback_delay != Some(Span::ZERO) {
+                servers.extend(keys.primaries.iter().filter(|&&other| other != primary));
+            }
+        }
+        servers
     }
 
     /// Returns the standbys that can replace `primary`, in file order.
@@ -88,12 +146,18 @@ fn resolve_standby(
                 "only a standby has a failback; name its primary server with `standby-for`";
             Err(reader.error_at_keys(table, &["failback", "failback-delay"], message))
         }
+        (None, None) if keys.shared_spool.is_some() => {
+            let message =
+                "only a standby mounts another spool; name its primary server with `standby-for`";
+            Err(reader.error_at_keys(table, &["shared-spool"], message))
+        }
         (None, None) => Ok(None),
         (Some(primaries), _) if primaries.is_empty() => Ok(None),
         (Some(primaries), Some(switchover_time)) => {
             reject_duplicates(&primaries, STANDBY_KEY, table, reader)?;
             let primaries = primaries.iter().map(Name::id).collect();
-            Ok(Some(Standby { primaries, switchover_time, failback_delay }))
+            let shares_spool = keys.shared_spool == Some(true);
+            Ok(Some(Standby { primaries, switchover_time, failback_delay, shares_spool }))
         }
         (Some(_), None) => {
             let message = "a standby needs the time that it takes to start; add a line such as \
@@ -134,6 +198,9 @@ fn problem(scenario: &Scenario, server: ServerId, role: &Standby) -> Option<Stri
         let other = scenario.server_name(other);
         return Some(format!("`{other}` is a standby itself; name only primary servers"));
     }
+    if let Some(message) = spool_problem(scenario, server, role) {
+        return Some(message);
+    }
     if let Some(user) = user_of(scenario, server) {
         return Some(format!(
             "`{name}` is a standby and takes only its primary's work, but {user}; name the \
@@ -150,8 +217,26 @@ fn problem(scenario: &Scenario, server: ServerId, role: &Standby) -> Option<Stri
     let peer = scenario.server_name(peers.into_iter().find(depends_on_standby)?);
     Some(format!(
         "`copies` is 2, but an idle standby holds no copies and `{peer}` has no other peer; add a \
-         server or set `copies = 1`"
+         server, or set `copies = 1` and, if the standby mounts its primary's disk, `shared-spool = true`"
     ))
+}
+
+/// Describes why the service of a primary could not move to `server` with its spool.
+fn spool_problem(scenario: &Scenario, server: ServerId, role: &Standby) -> Option<String> {
+    let name = scenario.server_name(server);
+    let lan_of = |server: ServerId| scenario.servers[server.index()].lan.id();
+    for &primary in &role.primaries {
+        let other = scenario.server_name(primary);
+        if scenario.shares_spool(primary) != role.shares_spool {
+            return Some(format!("give all standbys of `{other}` the same `shared-spool`"));
+        }
+        if role.shares_spool && lan_of(server) != lan_of(primary) {
+            return Some(format!(
+                "`{name}` continues the service of `{other}` with `shared-spool`, so put both on one LAN"
+            ));
+        }
+    }
+    None
 }
 
 /// Describes an entity that sends work to `server` by name.

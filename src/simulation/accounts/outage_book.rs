@@ -92,7 +92,7 @@ impl OutageBook {
         for &part in scope.parts() {
             self.by_part.entry(part).or_default().push(index);
         }
-        let account = cause.new_account(scenario, index as u32 + 1, now, scope.parts());
+        let account = cause.new_account(scenario, index as u32 + 1, now, scope.named_parts());
         let usual_backlog = self.usual_backlog.level();
         self.accounts.push(OpenAccount::new(account, cause, scope, served_before, usual_backlog));
         self.ongoing.push(index);

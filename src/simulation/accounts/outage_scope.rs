@@ -8,25 +8,32 @@ use crate::record::outage_account::FaxGroup;
 use crate::scenario::Scenario;
 use crate::simulation::faxes::jobs::Job;
 use crate::simulation::servers::Servers;
-use crate::simulation::servers::standby::StandbyState;
 
 /// The parts that fail together, and the servers and clients that depend on them.
 #[derive(Clone, Debug)]
 pub(crate) struct OutageScope {
     parts: SmallVec<Part, 1>,
+    /// The same as the fault names them. They differ for a machine that has changed places in its cluster.
+    named_parts: SmallVec<Part, 1>,
     /// If a part is that of an active standby, the server whose clients it has.
     replaced: SmallVec<ServerId, 1>,
 }
 
 impl OutageScope {
-    pub(super) fn new(parts: SmallVec<Part, 1>, servers: &Servers<'_>) -> Self {
+    pub(super) fn new(named_parts: SmallVec<Part, 1>, servers: &Servers<'_>) -> Self {
+        let parts: SmallVec<_, 1> =
+            named_parts.iter().map(|&part| servers.affected_part(part)).collect();
         let mut replaced = SmallVec::new();
-        for (primary, standby) in servers.standbys().iter().filter_map(StandbyState::takeover) {
+        for &(primary, standby) in servers.standbys().replacements() {
             if parts.iter().any(|part| part.server() == Some(standby)) {
                 replaced.push(primary);
             }
         }
-        Self { parts, replaced }
+        Self { parts, named_parts, replaced }
+    }
+
+    pub(super) fn named_parts(&self) -> &[Part] {
+        &self.named_parts
     }
 
     pub(super) fn parts(&self) -> &[Part] {

@@ -51,8 +51,8 @@ pub(crate) struct Detection<'s> {
     unusable: Onsets<(LanId, ServerId)>,
     /// The servers whose own numbers should move to their peers. Empty if they do so at once.
     unanswering: Onsets<ServerId>,
-    /// Pairs of a primary that none of its clients reach, and a standby that some of them do.
-    cut_off_primaries: Onsets<(ServerId, ServerId)>,
+    /// Pairs of a primary that has a standby, and a LAN that none of its clients reach.
+    cut_off_lans: Onsets<(ServerId, LanId)>,
 }
 
 impl<'s> Detection<'s> {
@@ -70,7 +70,7 @@ impl<'s> Detection<'s> {
             failed_hops: Onsets(BTreeMap::new()),
             unusable: Onsets(BTreeMap::new()),
             unanswering: Onsets(BTreeMap::new()),
-            cut_off_primaries: Onsets(BTreeMap::new()),
+            cut_off_lans: Onsets(BTreeMap::new()),
         }
     }
 
@@ -106,7 +106,7 @@ impl<'s> Detection<'s> {
             self.unusable.observe(now, self.find_unusable(down, &hops));
             self.unanswering.observe(now, self.find_unanswering(down));
         }
-        self.cut_off_primaries.observe(now, self.find_cut_off_primaries(&hops));
+        self.cut_off_lans.observe(now, self.find_cut_off_lans(&hops));
     }
 
     pub(crate) const fn access(&self) -> &Access<'s> {
@@ -232,9 +232,19 @@ impl<'s> Detection<'s> {
         unanswering
     }
 
-    /// Returns for how long the clients of `primary` have reached only its `standby`.
-    pub(crate) fn cut_off_for(&self, primary: ServerId, standby: ServerId) -> Option<Span> {
-        self.cut_off_primaries.0.get(&(primary, standby)).map(|&since| self.now.since(since))
+    /// Returns for how long the clients of `primary` have not reached `server`, if some reach `other`.
+    pub(crate) fn cut_off_for(
+        &self,
+        primary: ServerId,
+        server: ServerId,
+        other: ServerId,
+    ) -> Option<Span> {
+        let onset = |server: ServerId| {
+            let lan = self.scenario.servers[server.index()].lan.id();
+            self.cut_off_lans.0.get(&(primary, lan))
+        };
+        let since = onset(server)?;
+        onset(other).is_none().then(|| self.now.since(*since))
     }
 
     fn find_unusable(&self, down: &[Part], failed_hops: &[Part]) -> Vec<(LanId, ServerId)> {
@@ -258,21 +268,22 @@ impl<'s> Detection<'s> {
         unusable
     }
 
-    fn find_cut_off_primaries(&self, failed_hops: &[Part]) -> Vec<(ServerId, ServerId)> {
+    fn find_cut_off_lans(&self, failed_hops: &[Part]) -> Vec<(ServerId, LanId)> {
         let (scenario, mut pairs) = (self.scenario, Vec::new());
         if failed_hops.is_empty() || !scenario.has_standby() {
             return pairs;
         }
         let paths = self.paths_avoiding(&self.avoided());
         for primary in (0..scenario.servers.len()).map(ServerId::from) {
-            let clients =
-                scenario.clients.iter().filter(|client| client.servers.contains(&primary));
-            for standby in scenario.standbys_for(primary) {
-                let [reach_primary, reach_standby] = [primary, standby].map(|server| {
-                    let lan = scenario.servers[server.index()].lan.id();
-                    clients.clone().any(|client| paths.connects(client.lan.id(), lan, failed_hops))
+            if scenario.standbys_for(primary).next().is_none() {
+                continue;
+            }
+            for lan in (0..scenario.lans.len()).map(LanId::from) {
+                let is_reached = scenario.clients.iter().any(|client| {
+                    client.servers.contains(&primary)
+                        && paths.connects(client.lan.id(), lan, failed_hops)
                 });
-                pairs.extend((reach_standby && !reach_primary).then_some((primary, standby)));
+                pairs.extend((!is_reached).then_some((primary, lan)));
             }
         }
         pairs

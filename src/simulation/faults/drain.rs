@@ -34,7 +34,13 @@ impl Core<'_, '_> {
         let drain = &self.context.scenario.drains[index as usize];
         let (server, ends_at) = (drain.server.id(), drain.at + drain.r#for);
         let part = Part::Server(server);
+        // A cluster with a shared spool stops the service, and starts it on the other machine.
+        let moves_service = self.context.scenario.shares_spool(server);
         match stage {
+            DrainStage::End if moves_service => {
+                self.accounts().record_outage_end(Incident::Drain(index));
+                self.repair_machine_part(part);
+            }
             DrainStage::Start => {
                 self.emit(&TraceEvent::DrainBegins(server));
                 let incident = Incident::Drain(index);
@@ -43,6 +49,9 @@ impl Core<'_, '_> {
                     PartState::Drained,
                     Some(drain.r#for),
                 );
+                if moves_service {
+                    return self.fail_machine_part(part);
+                }
                 self.start_outage(part, PartState::Drained, &mut |run| {
                     run.stop_taking_jobs(server);
                 });

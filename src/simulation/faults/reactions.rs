@@ -10,15 +10,17 @@ use crate::simulation::{Core, ServiceModel};
 
 use crate::base::ids::{LanId, Part, ServerId};
 use crate::base::units::{Span, Time};
-use crate::scenario::Scenario;
+use crate::scenario::{Scenario, Standby};
 use crate::simulation::faults::health_check::HealthCheck;
-use crate::simulation::servers::standby::StandbyState;
+use crate::simulation::servers::roles::{Failures, Roles};
 
 /// The measures that have been taken against failures.
 #[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Reactions {
-    /// Pairs of a primary and the standby that has taken over from it.
+    /// Pairs of a primary and the server that holds its role instead.
     pub(crate) takeovers: Vec<(ServerId, ServerId)>,
+    /// The primaries that have been replaced, and get no work even if they are up.
+    pub(crate) passive_primaries: Vec<ServerId>,
     /// Pairs of a load balancer's index and a position in its load balancer that gets no calls.
     pub(crate) out_of_rotation: Vec<(usize, usize)>,
     /// The failed LANs and bridges around which the routes lead.
@@ -35,6 +37,7 @@ impl Reactions {
     fn new(takeovers: Vec<(ServerId, ServerId)>, detection: &Detection<'_>) -> Self {
         Self {
             takeovers,
+            passive_primaries: Vec::new(),
             out_of_rotation: Vec::new(),
             avoided: detection.avoided(),
             unnoticed: detection.unnoticed(),
@@ -50,17 +53,23 @@ impl Reactions {
         failures: &[(Part, Span)],
         detection: &Detection<'_>,
     ) -> Self {
-        let age_of = |parts: &[Part]| {
-            failures.iter().filter(|(part, _)| parts.contains(part)).map(|&(_, age)| age).max()
+        let outage_of = |server, role: &Standby| {
+            let vital = failures
+                .iter()
+                .filter(|(part, _)| role.vital_parts(server).any(|own| own == *part));
+            vital.map(|&(_, age)| age).max()
         };
-        let outage_of = |it| age_of(&[Part::Server(it), Part::Modem(it), Part::Disk(it)]);
         let (mut reactions, mut covered) = (Self::new(Vec::new(), detection), Vec::new());
         let servers = if scenario.has_standby() { 0..scenario.servers.len() } else { 0..0 };
-        for server in servers.map(ServerId::from).filter(|&it| outage_of(it).is_none()) {
+        for server in servers.map(ServerId::from) {
             let Some(role) = scenario.standby(server) else { continue };
+            if outage_of(server, role).is_some() {
+                continue;
+            }
             let uncovered = role.primaries.iter().copied().filter(|it| !covered.contains(it));
             let failed = uncovered.filter_map(|primary| {
-                Some((outage_of(primary).max(detection.cut_off_for(primary, server))?, primary))
+                let cut_off_for = detection.cut_off_for(primary, primary, server);
+                Some((outage_of(primary, role).max(cut_off_for)?, primary))
             });
             if let Some((age, primary)) = failed.min_by_key(|&(age, _)| Reverse(age)) {
                 covered.push(primary);
@@ -92,6 +101,10 @@ impl Reactions {
     }
 }
 
+fn primaries_among(servers: impl Iterator<Item = ServerId>, scenario: &Scenario) -> Vec<ServerId> {
+    servers.filter(|&server| scenario.standby(server).is_none()).collect()
+}
+
 fn passes_health_check(access: &Access<'_>, server: ServerId, balancer: &str) -> bool {
     !access.down.contains(&Part::Server(server))
         && access.failed_health_check(server, balancer).is_none()
@@ -101,7 +114,7 @@ fn passes_health_check(access: &Access<'_>, server: ServerId, balancer: &str) ->
 pub(crate) struct ReactionReplay<'s> {
     scenario: &'s Scenario,
     detection: Detection<'s>,
-    standbys: Vec<StandbyState>,
+    pub(crate) roles: Roles<'s>,
     /// For each load balancer, the check of each position in its load balancer.
     checks: Vec<Vec<HealthCheck>>,
 }
@@ -111,12 +124,7 @@ impl<'s> ReactionReplay<'s> {
         let (scenario, detection) = (model.scenario, model.detection.clone());
         let balancers = scenario.load_balancers();
         let checks = balancers.map(|(_, it)| vec![HealthCheck::PASSING; it.servers.len()]);
-        Self {
-            scenario,
-            detection,
-            standbys: StandbyState::all_idle(scenario),
-            checks: checks.collect(),
-        }
+        Self { scenario, detection, roles: Roles::new(scenario), checks: checks.collect() }
     }
 
     /// Reacts to the parts that are `down` from `now` on. Returns the reactions, and the time at
@@ -128,21 +136,9 @@ impl<'s> ReactionReplay<'s> {
         hung: &[Part],
     ) -> (Reactions, Option<Time>) {
         self.detection.advance(now, down, hung);
-        for standby in &mut self.standbys {
-            standby.release_if_due(now, down, &self.detection);
-        }
-        for index in 0..self.standbys.len() {
-            StandbyState::start_if_needed(
-                (&mut self.standbys, index),
-                self.scenario,
-                now,
-                down,
-                &self.detection,
-            );
-            self.standbys[index].activate_if_due(now);
-        }
-        let takeovers = self.standbys.iter().filter_map(StandbyState::takeover).collect();
-        let mut reactions = Reactions::new(takeovers, &self.detection);
+        self.roles.review(Failures { now, down, detection: &self.detection });
+        let mut reactions = Reactions::new(self.roles.takeovers().to_vec(), &self.detection);
+        reactions.passive_primaries = primaries_among(self.roles.passive_servers(), self.scenario);
         for (index, (name, balancer)) in self.scenario.load_balancers().enumerate() {
             for (position, &server) in balancer.servers.iter().enumerate() {
                 let responds = passes_health_check(
@@ -158,7 +154,7 @@ impl<'s> ReactionReplay<'s> {
             }
         }
         let verdicts = self.checks.iter().flatten().map(|check| check.verdict_due);
-        let changes = self.standbys.iter().filter_map(StandbyState::next_change).chain(verdicts);
+        let changes = self.roles.next_change().into_iter().chain(verdicts);
         (reactions, changes.chain(self.detection.next_change()).filter(|&at| at > now).min())
     }
 }
@@ -167,12 +163,13 @@ impl Core<'_, '_> {
     /// Returns the reactions now, and at each later time at which a health check will change its
     /// verdict unless something else happens first.
     pub(crate) fn upcoming_reactions(&self) -> Vec<(Time, Reactions)> {
-        let takeovers: Vec<_> =
-            self.servers.standbys().iter().filter_map(StandbyState::takeover).collect();
+        let standbys = self.servers.standbys();
+        let passive = standbys.passive_servers().iter().copied();
         let mut upcoming = Vec::new();
         let mut next = Some(self.context.now);
         while let Some(at) = next {
-            let mut reactions = Reactions::new(takeovers.clone(), &self.detection);
+            let mut reactions = Reactions::new(standbys.replacements().to_vec(), &self.detection);
+            reactions.passive_primaries = primaries_among(passive.clone(), self.context.scenario);
             reactions.out_of_rotation = self.out_of_rotation_at(at);
             reactions
                 .unnoticed

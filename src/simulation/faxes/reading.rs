@@ -54,7 +54,7 @@ impl Core<'_, '_> {
         let others = answering_servers.iter().copied().filter(|&server| server != current_server);
         // A standby keeps the faxes that it received in its primary's place.
         let standbys =
-            answering_servers.iter().flat_map(|&it| self.context.scenario.standbys_for(it));
+            answering_servers.iter().flat_map(|&it| self.context.scenario.replacements_for(it));
         let diverted = self.faxes.servers_with_unseen_faxes(client);
         for server in std::iter::once(current_server)
             .chain(others)

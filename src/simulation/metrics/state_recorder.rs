@@ -288,7 +288,7 @@ fn line_use(run: &Core<'_, '_>, site: &Site, line: u32) -> LineUse {
 /// with the server or with its access to the trunks.
 fn may_be_impaired(run: &Core<'_, '_>, server: ServerId) -> bool {
     run.servers[server].renderer.is_slowed()
-        || run.context.scenario.standbys.contains(&server)
+        || run.context.scenario.has_standby()
         || run.telephony.trunks().cut_off_by(server).is_some()
 }
 

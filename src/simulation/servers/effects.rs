@@ -224,7 +224,10 @@ impl Core<'_, '_> {
         let site = &self.servers[server];
         // Ignore a diagnosis that was started before a crash.
         if site.lifecycle.incarnation() == incarnation {
-            let has_no_trunk = site.config.only_receives()
+            let must_decline = matches!(request.subject, DiagnosisReason::Peer { .. })
+                && self.is_withheld_from_peers(server);
+            let has_no_trunk = must_decline
+                || site.config.only_receives()
                 || !self.outages.down().is_empty()
                     && self.telephony.trunks().cut_off_by(server).is_some();
             let readings = ResourceReadings {

@@ -30,7 +30,8 @@ impl Core<'_, '_> {
         // The new handover replaces any of this job's that has the same sender and receiver.
         // Without session feedback, it replaces all of the job's handovers.
         self.abort_handovers(id, |other| !has_feedback || other.from == from && other.to == to);
-        let can_send = !has_feedback || self.can_hand_over(from, to, id);
+        let can_send =
+            !has_feedback || self.can_hand_over(from, to, id) && !self.is_withheld_from_peers(to);
         let call = match medium {
             Medium::Pstn if can_send => self.start_handover_call(from, to, id, message),
             _ => None,

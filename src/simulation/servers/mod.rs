@@ -21,7 +21,9 @@ mod loop_guard;
 pub(crate) mod pages;
 mod readiness;
 mod renderer;
+pub(crate) mod roles;
 pub(crate) mod shared_images;
+mod shared_spool;
 pub(crate) mod shared_store;
 pub(crate) mod site;
 pub(crate) mod standby;
@@ -50,7 +52,7 @@ use crate::simulation::telephony::caller_protection::CallerProtection;
 use custom_requests::{BlindSpots, CustomRequests};
 use dispatcher::Dispatcher;
 use site::Site;
-use standby::StandbyState;
+use standby::Standbys;
 
 /// The servers of a run. Indexing with a [`ServerId`] gives the state of one.
 pub(crate) struct Servers<'s> {
@@ -58,7 +60,7 @@ pub(crate) struct Servers<'s> {
     sites: Vec<Site>,
     changed: ChangeLog<ServerId>,
     peers: PeerTopology<'s>,
-    standbys: Vec<StandbyState>,
+    standbys: Standbys<'s>,
     dispatcher: Option<Box<Dispatcher>>,
     /// Only under a custom protocol.
     custom_requests: Option<Box<CustomRequests>>,
@@ -69,7 +71,7 @@ pub(crate) struct Servers<'s> {
 
 impl<'s> Servers<'s> {
     pub(crate) fn new(
-        scenario: &Scenario,
+        scenario: &'s Scenario,
         policy: &Policy,
         peers: PeerTopology<'s>,
         setups: &[ServerSetup],
@@ -103,7 +105,7 @@ impl<'s> Servers<'s> {
             peers,
             dispatcher,
             custom_requests: CustomRequests::of(policy),
-            standbys: Vec::new(),
+            standbys: Standbys::new(scenario),
             diagnoses: Slab::new(),
         }
     }
@@ -130,7 +132,7 @@ impl<'s> Servers<'s> {
         self.peers.peers_of(server)
     }
 
-    pub(crate) fn standbys(&self) -> &[StandbyState] {
+    pub(crate) const fn standbys(&self) -> &Standbys<'s> {
         &self.standbys
     }
 

@@ -1,237 +1,144 @@
-//! Standby servers: the switchover after a primary fails, and the failback after its repair.
+//! Carries out the moves of the [`Roles`] in a run.
 //!
-//! An idle standby runs, but is drained, so that neither clients, callers nor peers give it work.
-//! After a failback it is drained again, and finishes or hands over what it has.
-//!
-//! The switchover starts when the primary crashes, hangs, is drained, or loses its modem or disk, and when none of
-//! its clients can reach it but some can reach the standby. If the standby fails too, the switchover starts again
-//! after its repair, and a primary that is up meanwhile takes the work back at once. A second primary waits until
-//! the standby is free, and then for a whole switchover. Several standbys are used in file order.
-//!
-//! `failback-delay` and `failback = false` are keepalived's `preempt_delay` and `nopreempt`.
+//! A passive server runs, but is drained, so that neither clients, callers nor peers give it work. It finishes or hands
+//! over the faxes that it has.
 
 use super::Servers;
-use crate::base::ids::{Part, ServerId};
-use crate::base::units::Span;
+use super::roles::{Failures, Move, Roles};
+use super::shared_spool::Machines;
+use crate::base::ids::ServerId;
+use crate::base::ordering::CompactMap;
 use crate::base::units::Time;
 use crate::protocol::Input;
 use crate::record::events::TraceEvent;
 use crate::scenario::Scenario;
-use crate::scenario::Standby;
-use crate::simulation::faults::detection::Detection;
 use crate::simulation::{Context, Core, SimEvent};
 
-/// The state of one standby server.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct StandbyState {
-    server: ServerId,
-    phase: Phase,
-    /// When it last took over.
-    activated_at: Option<Time>,
-    /// Since when its primary has been in service again, while it is still active.
-    primary_back_at: Option<Time>,
-    failback_delay: Option<Span>,
+pub(crate) struct Standbys<'s> {
+    pub(super) roles: Roles<'s>,
+    pub(super) machines: Machines,
+    /// Each primary whose calls and clients go to another server, with that server.
+    replacements: Vec<(ServerId, ServerId)>,
+    passive: Vec<ServerId>,
+    /// When each server last became active.
+    activations: CompactMap<ServerId, Time>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Phase {
-    Idle,
-    Starting { primary: ServerId, ready_at: Time },
-    Active { primary: ServerId },
-}
-
-impl Phase {
-    const fn primary(self) -> Option<ServerId> {
-        match self {
-            Self::Idle => None,
-            Self::Starting { primary, .. } | Self::Active { primary } => Some(primary),
-        }
-    }
-}
-
-/// Returns whether `server` has a failure that calls for a standby, or that disables one.
-fn is_out_of_service(server: ServerId, down: &[Part]) -> bool {
-    [Part::Server(server), Part::Modem(server), Part::Disk(server)]
-        .iter()
-        .any(|part| down.contains(part))
-}
-
-/// The rules of a switchover. `down` lists the parts that are down.
-impl StandbyState {
-    /// Returns the standbys of `scenario`, all idle.
-    pub(crate) fn all_idle(scenario: &Scenario) -> Vec<Self> {
-        let mut standbys = Vec::new();
-        for server in (0..scenario.servers.len()).map(ServerId::from) {
-            if let Some(&Standby { failback_delay, .. }) = scenario.standby(server) {
-                standbys.push(Self {
-                    server,
-                    phase: Phase::Idle,
-                    activated_at: None,
-                    primary_back_at: None,
-                    failback_delay,
-                });
-            }
-        }
-        standbys
-    }
-
-    /// Returns the primary and this standby, if it has taken over.
-    pub(crate) const fn takeover(&self) -> Option<(ServerId, ServerId)> {
-        if let Phase::Active { primary } = self.phase { Some((primary, self.server)) } else { None }
-    }
-
-    /// Returns the end of the switchover in progress, or the time of the failback if one is pending.
-    pub(crate) fn next_change(&self) -> Option<Time> {
-        match self.phase {
-            Phase::Starting { ready_at, .. } => Some(ready_at),
-            Phase::Active { .. } => Some(self.primary_back_at? + self.failback_delay?),
-            Phase::Idle => None,
+impl<'s> Standbys<'s> {
+    pub(super) fn new(scenario: &'s Scenario) -> Self {
+        let roles = Roles::new(scenario);
+        Self {
+            passive: roles.passive_servers().collect(),
+            roles,
+            machines: Machines::default(),
+            replacements: Vec::new(),
+            activations: CompactMap::new(),
         }
     }
 
-    /// Makes the standby idle if it has failed itself, or its primary has been back for long enough. If that ends
-    /// a takeover, returns the primary.
-    pub(crate) fn release_if_due(
-        &mut self,
-        now: Time,
-        down: &[Part],
-        detection: &Detection<'_>,
-    ) -> Option<ServerId> {
-        let primary = self.phase.primary()?;
-        let is_active = self.takeover().is_some();
-        let is_needed = if is_out_of_service(primary, down)
-            || detection.cut_off_for(primary, self.server).is_some()
-        {
-            self.primary_back_at = None;
-            true
-        } else {
-            self.primary_back_at.get_or_insert(now);
-            is_active && self.next_change().is_none_or(|failback_at| now < failback_at)
-        };
-        if is_needed && !is_out_of_service(self.server, down) {
-            return None;
-        }
-        self.phase = Phase::Idle;
-        self.primary_back_at = None;
-        is_active.then_some(primary)
+    pub(crate) const fn roles(&self) -> &Roles<'s> {
+        &self.roles
     }
 
-    /// Starts the switchover of the standby at `index` if it is idle and a primary needs it.
-    /// Returns the time at which that switchover will end.
-    pub(crate) fn start_if_needed(
-        (standbys, index): (&mut [Self], usize),
-        scenario: &Scenario,
-        now: Time,
-        down: &[Part],
-        detection: &Detection<'_>,
-    ) -> Option<Time> {
-        let Self { server, phase, .. } = standbys[index];
-        let is_available = phase == Phase::Idle && !is_out_of_service(server, down);
-        let role = scenario.standby(server).filter(|_| is_available)?;
-        let primary = role.primaries.iter().copied().find(|&primary| {
-            (is_out_of_service(primary, down) || detection.cut_off_for(primary, server).is_some())
-                && standbys.iter().all(|it| it.phase.primary() != Some(primary))
-        })?;
-        let ready_at = now + role.switchover_time;
-        standbys[index].phase = Phase::Starting { primary, ready_at };
-        Some(ready_at)
+    pub(crate) fn replacements(&self) -> &[(ServerId, ServerId)] {
+        &self.replacements
     }
 
-    /// Completes a switchover that is due, and returns whether there was one.
-    pub(crate) fn activate_if_due(&mut self, now: Time) -> bool {
-        match self.phase {
-            Phase::Starting { primary, ready_at } if ready_at <= now => {
-                (self.phase, self.activated_at) = (Phase::Active { primary }, Some(now));
-                true
-            }
-            _ => false,
-        }
+    pub(crate) fn passive_servers(&self) -> &[ServerId] {
+        &self.passive
+    }
+
+    /// Follows the roles, and returns the servers that were passive before. Where a spool is shared, the service moves
+    /// with it and keeps its name, so nothing changes for the rest of the site.
+    fn follow_roles(&mut self, scenario: &Scenario) -> Vec<ServerId> {
+        self.replacements = self.roles.takeovers().to_vec();
+        self.replacements.retain(|&(role, _)| !scenario.shares_spool(role));
+        let mut passive = scenario.standbys.clone();
+        passive.retain(|&standby| scenario.shares_spool(standby));
+        passive
+            .extend(self.roles.passive_servers().filter(|&server| !scenario.shares_spool(server)));
+        std::mem::replace(&mut self.passive, passive)
     }
 }
 
 impl Core<'_, '_> {
-    /// Lets each standby take over from a failed primary, or return its work to a repaired one.
+    /// Lets each spare take over a vacant role, or return to its own.
     pub(crate) fn review_standbys(&mut self) {
-        // Release standbys first, so that another one can replace one that has failed.
-        for index in 0..self.servers.standbys.len() {
-            self.release_standby_if_due(index);
+        let scenario = self.context.scenario;
+        if !scenario.has_standby() {
+            return;
         }
-        for index in 0..self.servers.standbys.len() {
-            self.advance_switchover(index);
-        }
-    }
-
-    fn release_standby_if_due(&mut self, index: usize) {
-        let state = &mut self.servers.standbys[index];
-        let standby = state.server;
-        let scheduled = state.next_change();
-        if let Some(primary) =
-            state.release_if_due(self.context.now, self.outages.down(), &self.detection)
+        let standbys = &mut self.servers.standbys;
+        let scheduled = standbys.roles.next_change();
+        let down = standbys.machines.with_failed_parts(self.outages.down(), scenario);
+        let failures = Failures { now: self.context.now, down: &down, detection: &self.detection };
+        let moves = standbys.roles.review(failures);
+        if let Some(at) = standbys.roles.next_change()
+            && Some(at) != scheduled
         {
-            self.emit(&TraceEvent::Switchover { standby, primary, is_active: false });
-            self.stop_taking_jobs(standby);
-        } else if let Some(failback_at) = state.next_change()
-            && Some(failback_at) != scheduled
-        {
-            self.context.queue.push(failback_at, SimEvent::ReactionDue);
+            self.context.queue.push(at, SimEvent::ReactionDue);
         }
-    }
-
-    /// Starts the switchover of an idle standby if a primary needs it, and completes one that is
-    /// due.
-    fn advance_switchover(&mut self, index: usize) {
-        let (server, now, down) =
-            (self.servers.standbys[index].server, self.context.now, self.outages.down());
-        let standby = (&mut self.servers.standbys[..], index);
-        let ready_at = StandbyState::start_if_needed(
-            standby,
-            self.context.scenario,
-            now,
-            down,
-            &self.detection,
-        );
-        if let Some(ready_at) = ready_at.filter(|&it| it > now) {
-            self.context.queue.push(ready_at, SimEvent::ReactionDue);
+        if moves.is_empty() {
+            return;
         }
-        if self.servers.standbys[index].activate_if_due(now)
-            && let Some((primary, standby)) = self.servers.standbys[index].takeover()
-        {
-            self.outage_book.record_switchover(self.context.scenario, primary, standby);
-            self.emit(&TraceEvent::Switchover { standby, primary, is_active: true });
+        let were_passive = standbys.follow_roles(scenario);
+        for change in moves {
+            self.announce_move(change);
+        }
+        self.follow_machines();
+        let passive = self.servers.standbys.passive.clone();
+        for &server in were_passive.iter().filter(|server| !passive.contains(server)) {
+            self.servers.standbys.activations.insert(server, self.context.now);
             self.servers[server].lifecycle.end_drain();
             self.resume_taking_jobs(server);
+        }
+        for &server in passive.iter().filter(|server| !were_passive.contains(server)) {
+            self.stop_taking_jobs(server);
+        }
+    }
+
+    /// Returns whether the driver must keep `server` from helping its peers, because it is passive under a protocol that
+    /// ignores drains.
+    pub(crate) fn is_withheld_from_peers(&self, server: ServerId) -> bool {
+        self.servers.is_idle_standby(server) && !self.context.assumptions.standbys_have_peers()
+    }
+
+    fn announce_move(&mut self, Move { role, from, to, is_failback }: Move) {
+        let scenario = self.context.scenario;
+        if is_failback {
+            self.emit(&TraceEvent::Switchover { standby: from, primary: to, is_active: false });
+        } else {
+            let failed = if scenario.shares_spool(role) { role } else { from };
+            self.outage_book.record_switchover(scenario, failed, to);
+            self.emit(&TraceEvent::Switchover { standby: to, primary: from, is_active: true });
         }
     }
 }
 
 impl Servers<'_> {
-    /// Makes every standby idle, at the start of the run.
+    /// Makes every standby passive, at the start of the run.
     pub(crate) fn park_standbys(&mut self, context: &mut Context<'_>) {
-        self.standbys = StandbyState::all_idle(context.scenario);
-        for StandbyState { server, .. } in self.standbys.clone() {
+        for server in self.standbys.passive.clone() {
             self[server].lifecycle.begin_drain();
             context.enqueue_input(server, Input::Drain(true));
         }
     }
 
-    /// Returns when `server` last took over as a standby.
+    /// Returns when `server` last took a role after it had been passive.
     pub(crate) fn last_switchover(&self, server: ServerId) -> Option<Time> {
-        self.standbys.iter().find(|standby| standby.server == server)?.activated_at
+        self.standbys.activations.get(&server).copied()
     }
 
-    /// Returns the server that has the calls and clients of `server`: the standby that has taken
+    /// Returns the server that has the calls and clients of `server`: the one that has taken
     /// over from it, or else that server itself.
     #[inline]
     pub(crate) fn acting_server(&self, server: ServerId) -> ServerId {
-        let replaces = |standby: &&StandbyState| standby.phase == Phase::Active { primary: server };
-        self.standbys.iter().find(replaces).map_or(server, |standby| standby.server)
+        let mut replacements = self.standbys.replacements.iter();
+        replacements.find(|(role, _)| *role == server).map_or(server, |&(_, holder)| holder)
     }
 
-    /// Returns whether `server` is a standby that has not taken over.
+    /// Returns whether `server` is passive: a standby or a replaced primary without a role.
     pub(crate) fn is_idle_standby(&self, server: ServerId) -> bool {
-        let mut standbys = self.standbys.iter();
-        standbys.any(|standby| {
-            standby.server == server && !matches!(standby.phase, Phase::Active { .. })
-        })
+        self.standbys.passive.contains(&server)
     }
 }

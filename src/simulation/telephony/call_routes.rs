@@ -79,7 +79,7 @@ impl<'s> Core<'s, '_> {
         let group =
             &self.context.scenario.dialled_number(job.flow, job.client, job.dials).servers[..];
         let is_plain = self.telephony.balancers.is_none()
-            && self.servers.standbys().is_empty()
+            && !self.context.scenario.has_standby()
             && self.outages.down().is_empty();
         let number = self.telephony.numbers.dialled(job);
         let lost_at = match number {

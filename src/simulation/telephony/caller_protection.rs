@@ -7,10 +7,12 @@
 //! Incoming calls in progress count against the kept lines, and one line is always left for
 //! sending. A server with a single line asks its peers before it dials, and lends that line only to
 //! an overdue fax.
+//!
+//! The servers of a trunk keep its channels by the same rule, from the load of that trunk.
 
 use std::collections::BTreeSet;
 
-use crate::base::ids::{JobId, ServerId};
+use crate::base::ids::{JobId, ServerId, TrunkId};
 use crate::base::units::{Span, Time};
 use crate::models::network::pstn::CallerReserve;
 use crate::record::causes::Cause;
@@ -31,7 +33,23 @@ const OVERDUE_DIVISOR: u64 = 4;
 /// A pool waits longer, because an overdue fax in its one queue frees the reserves of all its servers.
 const POOL_OVERDUE_DIVISOR: u64 = 2;
 
-/// The estimate of the load of a server that has lately received calls.
+/// The lines of a server, or the channels of a trunk.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum LineGroup {
+    Server(ServerId),
+    Trunk(TrunkId),
+}
+
+impl LineGroup {
+    const fn review(self) -> SimEvent {
+        match self {
+            Self::Server(server) => SimEvent::ReviewCallerReserve(server),
+            Self::Trunk(trunk) => SimEvent::ReviewTrunkReserve(trunk),
+        }
+    }
+}
+
+/// The estimate of the load of a server or trunk that has lately received calls.
 #[derive(Clone, Copy, Debug)]
 struct IncomingLoad {
     /// The exponential moving average of the lines that carry incoming calls.
@@ -70,14 +88,14 @@ impl IncomingLoad {
     }
 }
 
-/// What one server knows to protect its callers.
+/// What is known to protect the callers of one server or trunk.
 #[derive(Debug, Default)]
 pub(crate) struct CallerProtection {
     /// Whether the server keeps lines when it receives calls.
     is_enabled: bool,
     load: Option<IncomingLoad>,
     /// The faxes that have begun to wait for a line, by the time at which they are overdue. Some may no longer wait.
-    /// The first server of a pool has those of all its servers.
+    /// The first server of a pool has those of all its servers, and a trunk has none.
     waits: BTreeSet<(Time, JobId)>,
 }
 
@@ -99,18 +117,19 @@ impl Site {
 }
 
 impl Core<'_, '_> {
-    /// Notes that a call is offered to `server`, whether or not it finds a line.
-    pub(super) fn record_call_offered(&mut self, server: ServerId) {
-        let (site, now) = (&mut self.servers[server], self.context.now);
-        match &mut site.caller_protection.load {
+    /// Notes that a call is offered to `group`, whether or not it finds a line.
+    pub(super) fn record_call_offered(&mut self, group: LineGroup) {
+        let now = self.context.now;
+        let protection = self.protection_of(group);
+        match &mut protection.load {
             Some(load) => load.quiet_at = now + QUIET_TIME,
-            None if site.caller_protection.is_enabled => {
-                let load = site.caller_protection.load.insert(IncomingLoad::after_first_call(now));
-                site.lines.set_caller_reserve(load.reserve());
+            None if protection.is_enabled => {
+                let reserve = protection.load.insert(IncomingLoad::after_first_call(now)).reserve();
+                self.set_reserve(group, reserve);
             }
             None => return,
         }
-        self.resume_reserve_reviews(server);
+        self.resume_reviews_of(group);
     }
 
     /// Notes that `job` waits for a line at `server`, so that it can become overdue there.
@@ -133,47 +152,92 @@ impl Core<'_, '_> {
         }
     }
 
-    /// Samples the load of `server`, and offers its faxes any lines that it no longer keeps.
-    pub(crate) fn review_caller_reserve(&mut self, server: ServerId) {
-        let (earliest_wait, now) = (self.earliest_wait(server), self.context.now);
-        let site = &mut self.servers[server];
-        let Some(mut load) = site.caller_protection.load.filter(|load| load.review_at == now)
+    /// Samples the load of `group`, and offers the waiting faxes any lines that it no longer keeps.
+    pub(crate) fn review_caller_reserve(&mut self, group: LineGroup) {
+        let now = self.context.now;
+        let earliest_wait = self.earliest_wait_for(group);
+        let Some(mut load) = self.protection_of(group).load.filter(|load| load.review_at == now)
         else {
             return;
         };
-        load.sample(now, site.lines.incoming());
+        let incoming = match group {
+            LineGroup::Server(server) => self.servers[server].lines.incoming(),
+            LineGroup::Trunk(trunk) => self.telephony.trunks.channels_in_use(trunk).incoming,
+        };
+        load.sample(now, incoming);
         let receives_calls = now < load.quiet_at;
-        let has_overdue_fax = earliest_wait.is_some_and(|(overdue_at, _)| overdue_at <= now);
+        let has_overdue_fax = earliest_wait.is_some_and(|overdue_at| overdue_at <= now);
         let reserve = if receives_calls && !has_overdue_fax {
             load.reserve()
         } else {
             CallerReserve::default()
         };
-        let usable_before = site.lines.idle_for_dials();
-        site.lines.set_caller_reserve(reserve);
+        let frees_lines = self.set_reserve(group, reserve);
         if receives_calls {
-            // Skipping reviews that can change nothing lets a run skip its idle periods.
-            let is_steady = site.lines.incoming() == 0
+            // Skipping reviews that can change nothing lets a run skip its idle periods. No wait resumes those of a trunk.
+            let is_steady = incoming == 0
                 && reserve.lines == 1
                 && earliest_wait.is_none()
-                && site.lines.are_all_working();
+                && matches!(group, LineGroup::Server(server) if self.servers[server].lines.are_all_working());
             load.review_at = if is_steady { load.quiet_at } else { load.next_sample_after(now) };
-            self.context.queue.push(load.review_at, SimEvent::ReviewCallerReserve(server));
+            self.context.queue.push(load.review_at, group.review());
         }
-        site.caller_protection.load = receives_calls.then_some(load);
-        if site.lines.idle_for_dials() > usable_before && site.lines.spare() > 0 {
-            self.offer_all_idle_lines(server);
+        self.protection_of(group).load = receives_calls.then_some(load);
+        match group {
+            _ if !frees_lines => {}
+            LineGroup::Server(server) => self.offer_all_idle_lines(server),
+            LineGroup::Trunk(trunk) => self.telephony.assign_channels_of(&mut self.context, trunk),
         }
     }
 
     /// Makes sure that `server` takes its next sample, if it receives calls.
     pub(crate) fn resume_reserve_reviews(&mut self, server: ServerId) {
-        let Some(load) = &mut self.servers[server].caller_protection.load else { return };
-        let next_sample = load.next_sample_after(self.context.now);
+        self.resume_reviews_of(LineGroup::Server(server));
+    }
+
+    fn resume_reviews_of(&mut self, group: LineGroup) {
+        let now = self.context.now;
+        let Some(load) = &mut self.protection_of(group).load else { return };
+        let next_sample = load.next_sample_after(now);
         if next_sample < load.review_at {
             load.review_at = next_sample;
-            self.context.queue.push(next_sample, SimEvent::ReviewCallerReserve(server));
+            self.context.queue.push(next_sample, group.review());
         }
+    }
+
+    fn protection_of(&mut self, group: LineGroup) -> &mut CallerProtection {
+        match group {
+            LineGroup::Server(server) => &mut self.servers[server].caller_protection,
+            LineGroup::Trunk(trunk) => self.telephony.trunks.caller_protection(trunk),
+        }
+    }
+
+    /// Returns whether the new `reserve` frees a line for outgoing faxes.
+    fn set_reserve(&mut self, group: LineGroup, reserve: CallerReserve) -> bool {
+        match group {
+            LineGroup::Server(server) => {
+                let lines = &mut self.servers[server].lines;
+                let usable_before = lines.idle_for_dials();
+                lines.set_caller_reserve(reserve);
+                lines.idle_for_dials() > usable_before && lines.spare() > 0
+            }
+            LineGroup::Trunk(trunk) => self.telephony.trunks.set_caller_reserve(trunk, reserve),
+        }
+    }
+
+    /// Returns when the first fax that waits for `group` is overdue. No fax waits for a trunk while it lacks a line.
+    fn earliest_wait_for(&mut self, group: LineGroup) -> Option<Time> {
+        let servers = match group {
+            LineGroup::Server(server) => return Some(self.earliest_wait(server)?.0),
+            LineGroup::Trunk(trunk) => self.telephony.trunks.pools.of_trunk(trunk)?.servers.clone(),
+        };
+        let mut earliest = None;
+        for server in servers {
+            if self.servers[server].lines.idle_for_dials() > 0 {
+                earliest = earliest.into_iter().chain(self.earliest_wait(server)).min();
+            }
+        }
+        Some(earliest?.0)
     }
 
     /// Returns whether `server` would rather not use its last idle line for `job`. This matters where the reserve
@@ -191,7 +255,8 @@ impl Core<'_, '_> {
             if self.faxes.is_alive(id) {
                 let job = self.faxes.get(id);
                 let waits_here = self.keeper_of_waits(job.attribution.server) == keeper;
-                if waits_here && job.outcome.is_none() && job.time_account.cause() == Cause::Line {
+                let lacks_line = matches!(job.time_account.cause(), Cause::Line | Cause::Channel);
+                if waits_here && job.outcome.is_none() && lacks_line {
                     return Some((overdue_at, id));
                 }
             }

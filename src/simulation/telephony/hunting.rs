@@ -1,6 +1,7 @@
 //! Selects the server that answers a call from a facsimile (a remote fax machine).
 
 use super::call_routes::BalancerRoute;
+use super::caller_protection::LineGroup;
 use super::trunks::{ChannelUse, TrunkRoute};
 use crate::base::ids::{JobId, Part, ServerId};
 use crate::scenario::FaxNumber;
@@ -86,7 +87,10 @@ impl Core<'_, '_> {
         let mut peers = self.servers.peers_of(route.group[0]);
         peers.retain(|&peer| {
             self.servers[peer].accepts_jobs()
-                && self.detection.cut_off_for(peer, self.servers.acting_server(peer)).is_none()
+                && self
+                    .detection
+                    .cut_off_for(peer, peer, self.servers.acting_server(peer))
+                    .is_none()
                 && access.failed_service_check(peer).is_none()
                 && route.leads_to(peer, access)
         });
@@ -121,7 +125,8 @@ impl Core<'_, '_> {
         if !site.accepts_jobs() || !site.can_call() {
             return None;
         }
-        self.record_call_offered(server);
+        self.record_call_offered(LineGroup::Server(server));
+        self.record_call_to_trunks(server, route.number);
         if !self.servers[server].lines.can_take_incoming_call(self.context.now) {
             return None;
         }
@@ -133,6 +138,22 @@ impl Core<'_, '_> {
             TrunkRoute::Full | TrunkRoute::Rejected(_) => {
                 search.server_without_channel = Some(server);
                 None
+            }
+        }
+    }
+
+    /// Notes a call to `number` on the trunks of `server` that it tries, up to the first with an idle channel.
+    fn record_call_to_trunks(&mut self, server: ServerId, number: FaxNumber) {
+        if !self.context.keeps_lines_for_callers {
+            return;
+        }
+        for index in 0..self.telephony.trunks.tried_by(server).len() {
+            let trunk = self.telephony.trunks.tried_by(server)[index];
+            if self.context.scenario.trunk_delivers(trunk, number) {
+                self.record_call_offered(LineGroup::Trunk(trunk));
+                if self.telephony.trunks.idle_for_callers(trunk) > 0 {
+                    return;
+                }
             }
         }
     }

@@ -6,11 +6,13 @@
 
 use super::Telephony;
 use super::call_rates::{CallRateLimit, NextCall};
+use super::caller_protection::CallerProtection;
 use super::trunk_pools::TrunkPools;
 use crate::base::engine::{Distribution, RandomStream, RandomStreams};
 use crate::base::ids::{JobId, Part, ServerId, TrunkId};
 use crate::base::units::{Span, Time};
 use crate::models::network::gauge::TimeWeighted;
+use crate::models::network::pstn::CallerReserve;
 use crate::protocol::CallEnd;
 use crate::record::events::Annotation;
 use crate::scenario::{FaxNumber, RateStage, Scenario, WhenFull};
@@ -107,6 +109,9 @@ struct Trunk {
     /// The number of channels reserved for incoming calls (index 0) and for outgoing calls (index
     /// 1).
     reserved: [u32; 2],
+    caller_protection: CallerProtection,
+    /// The channels that the servers leave to callers because of recent calls.
+    caller_reserve: CallerReserve,
     when_full: WhenFull,
     /// Channels in use, indexed by [`ChannelUse`].
     used: [u32; 3],
@@ -152,6 +157,8 @@ pub(crate) struct ChannelsInUse {
     pub(crate) incoming: u32,
     pub(crate) outgoing: u32,
     pub(crate) background: u32,
+    /// The idle channels that outgoing calls leave because of recent callers.
+    pub(crate) kept_for_callers: u32,
     /// Whether the limit on new calls keeps outgoing ones from the idle channels.
     pub(crate) is_throttled: bool,
 }
@@ -177,12 +184,26 @@ impl Trunk {
         let [reserved_in, reserved_out] = self.reserved;
         let unavailable = match usage {
             ChannelUse::Incoming => incoming + background + outgoing.max(reserved_out),
-            ChannelUse::Outgoing => outgoing + background + incoming.max(reserved_in),
+            ChannelUse::Outgoing => {
+                outgoing + background + incoming.max(reserved_in) + self.kept_for_callers(used)
+            }
             ChannelUse::Background => {
                 background + incoming.max(reserved_in) + outgoing.max(reserved_out)
             }
         };
         self.channels.saturating_sub(unavailable)
+    }
+
+    /// Returns the idle channels of the [`CallerReserve`], if the channels in use were `used`.
+    #[inline]
+    fn kept_for_callers(&self, used: [u32; 3]) -> u32 {
+        if self.caller_reserve.lines == 0 {
+            return 0;
+        }
+        let [incoming, outgoing, background] = used;
+        let closed_to_callers = incoming + background + outgoing.max(self.reserved[1]);
+        let kept = self.caller_reserve.idle_lines_to_keep(incoming);
+        kept.min(self.channels.saturating_sub(closed_to_callers))
     }
 
     /// Whether its servers wait for an idle channel instead of dialling blindly.
@@ -204,6 +225,8 @@ impl TrunkTable {
         let trunks = scenario.trunks.iter().enumerate().map(|(index, spec)| Trunk {
             channels: spec.channels,
             reserved: [spec.incoming_only, spec.outgoing_only],
+            caller_protection: CallerProtection::default(),
+            caller_reserve: CallerReserve::default(),
             when_full: spec.when_full,
             used: [0; 3],
             is_up: true,
@@ -475,7 +498,39 @@ impl TrunkTable {
     pub(crate) fn channels_in_use(&self, id: TrunkId) -> ChannelsInUse {
         let Trunk { is_throttled, used: [incoming, outgoing, background], .. } =
             self.trunks[id.index()];
-        ChannelsInUse { incoming, outgoing, background, is_throttled }
+        let kept_for_callers =
+            self.trunks[id.index()].kept_for_callers([incoming, outgoing, background]);
+        ChannelsInUse { incoming, outgoing, background, kept_for_callers, is_throttled }
+    }
+
+    /// Lets the servers keep channels for callers on each trunk that can run short of them, unless the file reserves
+    /// some. Servers that dial blindly do not know how many are idle.
+    fn protect_callers(&mut self, scenario: &Scenario) {
+        let mut lines = vec![0; self.trunks.len()];
+        for (spec, trunks) in scenario.servers.iter().zip(&self.by_server) {
+            for (trunk, _) in &trunks.all {
+                lines[trunk.index()] += u64::from(spec.lines * self.max_channels_per_call);
+            }
+        }
+        for (trunk, lines) in self.trunks.iter_mut().zip(lines) {
+            let can_run_short = u64::from(trunk.channels) < lines || trunk.background.is_some();
+            if can_run_short && trunk.reserved[0] == 0 && trunk.makes_servers_wait() {
+                trunk.caller_protection = CallerProtection::enabled();
+            }
+        }
+    }
+
+    pub(super) fn caller_protection(&mut self, id: TrunkId) -> &mut CallerProtection {
+        &mut self.trunks[id.index()].caller_protection
+    }
+
+    /// Keeps the channels of `reserve` for callers, apart from those of one call. Returns whether that frees any.
+    pub(super) fn set_caller_reserve(&mut self, id: TrunkId, reserve: CallerReserve) -> bool {
+        let trunk = &mut self.trunks[id.index()];
+        let idle_before = trunk.idle(ChannelUse::Outgoing);
+        let most = trunk.channels.saturating_sub(self.max_channels_per_call);
+        trunk.caller_reserve = CallerReserve { lines: reserve.lines.min(most) };
+        trunk.idle(ChannelUse::Outgoing) > idle_before
     }
 
     /// Returns the metrics of each trunk up to `now`.
@@ -499,6 +554,10 @@ impl TrunkTable {
 }
 
 impl super::Telephony {
+    pub(crate) fn protect_callers_of_trunks(&mut self, scenario: &Scenario) {
+        self.trunks.protect_callers(scenario);
+    }
+
     /// Returns the number of channels available for calls from `server`, or `u32::MAX` if it does
     /// not track channels.
     pub(crate) fn idle_channels(&self, server: ServerId) -> u32 {

@@ -228,6 +228,7 @@ impl Core<'_, '_> {
         self.faxes.get_mut(job).was_queued = true;
         self.record_blocked_call(server, job, true);
         self.accounts().set_time_cause_at(server, job, Cause::Channel);
+        self.watch_line_wait(server, job);
         self.context.enqueue_input(server, Input::CallEnded { job, end: CallEnd::NotDialled });
         false
     }

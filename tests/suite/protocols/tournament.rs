@@ -85,7 +85,7 @@ struct Standing {
 }
 
 impl Standing {
-    fn of(entrant: usize, sites: &[Vec<Harm>]) -> Self {
+    fn of<'s>(entrant: usize, sites: impl IntoIterator<Item = &'s Vec<Harm>>) -> Self {
         let policy = if entrant == UNPROTECTED { HARDENED } else { entrant };
         let mut standing = Self::default();
         for site in sites {
@@ -138,18 +138,29 @@ mod experiments {
     #[test]
     #[ignore = "an experiment"]
     fn hardened_is_a_safe_choice_on_ordinary_sites() {
-        let seeds = experiment_seeds(5_001..5_041);
+        let seeds = experiment_seeds(6_001..6_041);
         let sites: Vec<_> = seeds.clone().map(simulate_site).collect();
         let standings: Vec<_> =
             (0..=IDEAL_POOL).map(|entrant| Standing::of(entrant, &sites)).collect();
+        let with_trunk: Vec<_> = seeds
+            .clone()
+            .zip(&sites)
+            .filter(|(seed, _)| ordinary_sites::has_trunk(*seed))
+            .map(|(_, site)| site)
+            .collect();
+        let on_trunks = Standing::of(HARDENED, with_trunk.iter().copied());
         let is_pool_behind = |site: &&Vec<Harm>| {
             let (pool, hardened) = (&site[IDEAL_POOL], &site[HARDENED]);
             pool.undelivered.clearly_exceeds(&hardened.undelivered)
                 || pool.late.clearly_exceeds(&hardened.late)
         };
         let text = format!(
-            "{}\n`ideal-pool` has clearly more undelivered or late faxes than `hardened` on {} of the sites.\n",
+            "{}\nOf the {} sites with a trunk, `hardened` has more undelivered faxes than `conventional` on {}, and more late \
+             ones on {}. `ideal-pool` has clearly more undelivered or late faxes than `hardened` on {} of the sites.\n",
             table(&standings, sites.len()),
+            with_trunk.len(),
+            on_trunks.sites_with_more_undelivered,
+            on_trunks.sites_with_more_late,
             sites.iter().filter(is_pool_behind).count()
         );
         check_experiment("docs/policies.md", "tournament", &text, Some(seeds));
@@ -158,6 +169,8 @@ mod experiments {
             [HARDENED, CONVENTIONAL, IDEAL_POOL].map(|entrant| &standings[entrant]);
         assert!(100 * hardened.sites_with_more_undelivered <= 5 * sites.len());
         assert!(100 * hardened.sites_with_more_late <= 5 * sites.len());
+        assert!(100 * on_trunks.sites_with_more_undelivered <= 5 * with_trunk.len());
+        assert!(100 * on_trunks.sites_with_more_late <= 5 * with_trunk.len());
         assert!(100 * hardened.sites_behind_the_best <= 15 * sites.len());
         assert!(hardened.undelivered <= 0.5 * conventional.undelivered);
         assert!(hardened.late <= 0.6 * conventional.late);

@@ -1,5 +1,6 @@
 //! Generates ordinary sites: two to four servers on one or two LANs, which send and receive from 08:00 to 17:00.
 //! The busy hour offers 0.3 to 0.9 erlang per line, unevenly spread. A quarter have a mailing, and odd seeds an outage.
+//! Every second pair of seeds has a trunk with fewer channels than the servers have lines.
 
 use std::fmt::Write as _;
 
@@ -28,11 +29,19 @@ pub(crate) fn generate(seed: u64) -> String {
     let mut writer = SiteWriter { random, lines: Vec::new(), has_branch, text: String::new() };
     writer.choose_lines();
     writer.write_equipment();
-    writer.write_traffic(0.3 + 0.1 * (seed % 7) as f64);
+    let erlang_per_line = 0.3 + 0.1 * (seed % 7) as f64;
+    writer.write_traffic(erlang_per_line);
     if seed % 2 == 1 {
         writer.write_outage();
     }
+    if has_trunk(seed) {
+        writer.write_trunk(erlang_per_line);
+    }
     writer.text
+}
+
+pub(crate) const fn has_trunk(seed: u64) -> bool {
+    seed % 4 >= 2
 }
 
 impl SiteWriter {
@@ -147,6 +156,14 @@ impl SiteWriter {
             .unwrap();
         }
         self.text += "]\n";
+    }
+
+    /// The trunk can carry the mean load of the busy hour.
+    fn write_trunk(&mut self, erlang_per_line: f64) {
+        let lines = self.lines.iter().sum::<u32>();
+        let fraction = self.choose(&[0.5_f64, 0.65, 0.8]).max(erlang_per_line + 0.1);
+        let channels = ((fraction * f64::from(lines)).ceil() as u32).min(lines - 1);
+        writeln!(self.text, "[trunks.sip]\nchannels = {channels}").unwrap();
     }
 
     fn write_outage(&mut self) {

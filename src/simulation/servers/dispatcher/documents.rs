@@ -92,7 +92,11 @@ impl Core<'_, '_> {
         if self.servers.dispatcher()?.evacuated != Some(from) {
             return None;
         }
-        self.context.scenario.standbys_for(from).find(|&standby| {
+        let role = self.servers.standbys().roles().place_of(from);
+        let mut candidates = self.context.scenario.replacements_for(role);
+        candidates.push(role);
+        candidates.retain(|&server| server != from && self.servers.is_idle_standby(server));
+        candidates.into_iter().find(|&standby| {
             let needed = self.servers.space_needed(standby, self.faxes.get(id), bytes);
             self.servers[standby].is_responsive() && self.servers.disk(standby).fits(needed)
         })

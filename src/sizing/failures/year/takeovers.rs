@@ -5,6 +5,9 @@
 //! Each sampled outage is replayed through the simulator's own rules for standbys and health
 //! checks. Only the difference from the computed downtime is estimated (a control variate), so the
 //! result stays exact if history plays no part.
+//!
+//! Without failback, an outage also decides which server is active in the next. The roles that an outage leaves are kept
+//! with a probability in proportion to its weight. Each assignment of roles then starts its true share of the outages.
 
 use super::chain::FaultChain;
 use super::downtime::{self, AgeClasses, AgedFault};
@@ -45,11 +48,23 @@ pub(super) fn correct<'a>(
         indices: CompactMap::new(),
         phases: Vec::new(),
     };
-    let (mut estimates, mut failures) = (Vec::new(), 0);
+    let mut outages = Vec::new();
+    let mut failures = 0;
     while failures < FAILURES {
         let outage = sampler.draw_candidate(&mut random);
         failures += outage.failures.len();
-        estimates.push(replayer.replay(&outage));
+        outages.push(outage);
+    }
+    let highest_weight = outages.iter().map(|outage| outage.weight).fold(0.0, f64::max);
+    let mut roles = ReactionReplay::new(model).roles;
+    let mut estimates = Vec::new();
+    for outage in &outages {
+        let mut replay = ReactionReplay::new(model);
+        replay.roles.clone_from(&roles);
+        estimates.push(replayer.replay(outage, &mut replay));
+        if random.unit_open() * highest_weight < outage.weight {
+            roles = replay.roles;
+        }
     }
     for (key, &index) in &replayer.indices {
         let Phase { computed, actual, weighted_seconds } = replayer.phases[index];
@@ -111,13 +126,12 @@ struct Replayer<'a> {
 
 impl Replayer<'_> {
     /// Adds the phases of `outage`. Returns its estimate of the error of the computed downtime.
-    fn replay(&mut self, outage: &Outage) -> f64 {
+    fn replay(&mut self, outage: &Outage, replay: &mut ReactionReplay<'_>) -> f64 {
         let changes = outage.failures.iter().flat_map(|failure| {
             [(failure.from, failure.process, true), (failure.until, failure.process, false)]
         });
         let mut changes: Vec<_> = changes.collect();
         changes.stable_sort_by(|a, b| a.0.total_cmp(&b.0));
-        let mut replay = ReactionReplay::new(self.model);
         // The clock stands still while nothing is pending, so that long repairs cannot overflow it.
         let (mut now, mut down, mut error) = (Time::ZERO, CompactMap::new(), 0.0);
         for (index, &(at, process, is_failure)) in changes.iter().enumerate() {

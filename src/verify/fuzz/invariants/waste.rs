@@ -47,7 +47,10 @@ fn possible_calls(run: &ObservedRun<'_>, server: ServerId, channels_per_call: u3
             continue;
         };
         let spec = &scenario.trunks[trunk.index()];
-        let taken = used.outgoing + used.background + used.incoming.max(spec.incoming_only);
+        let taken = used.outgoing
+            + used.background
+            + used.incoming.max(spec.incoming_only)
+            + used.kept_for_callers;
         calls += spec.channels.saturating_sub(taken) / channels_per_call;
     }
     lines.min(calls.saturating_sub(facts.dials_in_turnaround(server)))

@@ -72,7 +72,7 @@ const EXEMPT: &[Exemption] = &[
         "ideal rate efficiency delay congested-below clear-above congested-after clear-after",
         TIMING,
     ),
-    ("[servers.NAME]", "count peers proxy call-cost", TOPOLOGY),
+    ("[servers.NAME]", "count peers proxy call-cost shared-spool", TOPOLOGY),
     ("[servers.NAME]", "modem ecm slow-imaging-after", TIMING),
     ("[clients.NAME]", "count lan", TOPOLOGY),
     ("[clients.NAME]", "resolution", TIMING),

@@ -482,6 +482,7 @@ impl SiteGenerator {
             keys.insert("switchover-time".into(), self.one_of("'0 s' | '2 min'"));
             keys.insert("failback".into(), self.one_of("true | false"));
             keys.insert("failback-delay".into(), self.one_of("'0 s' | '3 min'"));
+            keys.insert("shared-spool".into(), (lans.len() == 1 && self.rng.bernoulli(0.5)).into());
             self.add("servers", "spare-a", keys);
             servers.push("spare-a".to_owned());
         } else if self.has_key() {

@@ -7,6 +7,7 @@ mod load_balancers;
 mod network;
 mod offices;
 mod reserved_lines;
+mod roles;
 mod silent_trunks;
 mod standby;
 

@@ -99,3 +99,21 @@ fn blocking_agrees_with_the_markov_chain_under_every_policy() {
     }
     assert!(largest_gain > 0.03, "the test must tell reserved lines from others");
 }
+
+/// Three servers share a trunk. One sends a mailing, and another receives.
+#[test]
+fn mailing_that_is_spread_over_a_trunk_loses_no_caller() {
+    let text = "length = '8 h'\nservers = { billing.lines = 8, orders.lines = 12, legal.lines = 8 }\ntrunks.sip.channels = 12\n\
+                traffic = [{ from = 'remote', to = 'orders', rate = '600/day' }, \
+                { from = 'billing', at = '10:00', batch = 500, deadline = '3 h' }]\n";
+    for policy in ["policy=hardened", "policy=ideal-pool"] {
+        let protected = run_with(text, &[policy], &mut ());
+        assert_eq!(
+            [metric(&protected, "undelivered"), metric(&protected, "late")],
+            [0.0; 2],
+            "{policy}"
+        );
+        let unprotected = run_with(text, &[policy, "protect-callers=false"], &mut ());
+        assert!(metric(&unprotected, "undelivered") >= 10.0, "{policy}");
+    }
+}

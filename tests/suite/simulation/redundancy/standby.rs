@@ -56,8 +56,8 @@ fn standby_replaces_one_primary_at_a_time() {
 }
 
 #[test]
-fn failed_standby_starts_again_after_its_repair() {
-    assert_eq!(pattern(&[fault("a", 1, 11), fault("spare", 5, 6)]), "0??22???2220");
+fn standby_keeps_a_role_that_nobody_takes_during_its_own_outage() {
+    assert_eq!(pattern(&[fault("a", 1, 11), fault("spare", 5, 6)]), "0??22?222220");
 }
 
 #[test]
@@ -142,9 +142,9 @@ fn delayed_failback_rides_out_a_flapping_primary() {
 }
 
 #[test]
-fn standby_that_stays_active_gives_the_work_back_when_it_fails() {
+fn failure_of_a_standby_that_stays_active_needs_a_switchover() {
     let text = site(&[fault("a", 2, 6), fault("spare", 9, 20)]);
-    assert_eq!(Dials::of(&text, &["spare.failback=false"]).pattern(), "00??22222000");
+    assert_eq!(Dials::of(&text, &["spare.failback=false"]).pattern(), "00??22222??0");
 }
 
 #[test]

@@ -12,6 +12,7 @@ mod orders;
 mod outages;
 mod peaks;
 mod proposal;
+mod roles;
 mod single_points;
 mod worst_moment;
 mod year;
