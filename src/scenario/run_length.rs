@@ -3,7 +3,7 @@
 use super::calendar::DAY;
 use super::sections::defaults::apply_preset;
 use super::syntax::error::SourceLocation;
-use super::syntax::tree::Table;
+use super::syntax::tree::{Table, Value};
 use super::{FaultSchedule, Scenario};
 use crate::base::units::{Span, Time};
 
@@ -74,6 +74,21 @@ pub(crate) fn length_covering(start: Time, duration: Option<Span>) -> Span {
     let duration = duration.filter(|&duration| duration <= DAY * MAX_REPAIR_DAYS);
     let end = start.as_nanos().saturating_add(duration.map_or(1, Span::as_nanos).max(1));
     DAY * end.div_ceil(DAY.as_nanos()).min(MAX_DAYS)
+}
+
+/// Returns the `length` in `root`, or that of its table `[full]` if that is longer. Invalid values count as zero.
+pub(super) fn longest_stated(root: &Table) -> Span {
+    let mut tables = vec![root];
+    if let Some(Value::Table(full)) = root.get("full").map(|node| &node.value) {
+        tables.push(full);
+    }
+    let mut longest = Span::ZERO;
+    for table in tables {
+        if let Some(Value::Text(text)) = table.get("length").map(|node| &node.value) {
+            longest = longest.max(text.parse().unwrap_or_default());
+        }
+    }
+    longest
 }
 
 /// Gives `root` this `length` unless it has one.

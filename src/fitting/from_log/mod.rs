@@ -1,6 +1,6 @@
 //! Analyses the call log of a site (a real installation of fax servers). `summary` and
 //! `blocking` compute its metrics, and `model` fits a scenario to it, replacing the records with arrival rates (`rates`),
-//! their variation from day to day (`variation`), bursts (`bursts`, `bunching`, `arrivals`, `backlogs`) and size
+//! their variation from day to day (`variation`), bursts (`bursts`, `bunching`, `arrivals`, `backlogs`), `mailings` and size
 //! distributions (`sizes`), which `traffic` combines into sources. `unusual` finds the periods that
 //! the model leaves out, and `notes` names them. `outages` and `silences` find the site's own failures,
 //! and `faults` names them. The other failures give the `retries` and the `far_ends`. `turnaround`
@@ -20,6 +20,7 @@ mod far_ends;
 mod faults;
 mod hours;
 mod lines;
+mod mailings;
 mod model;
 mod notes;
 mod outages;
@@ -230,6 +231,10 @@ impl SiteLog {
     /// Returns the name of each server in the log, which is empty if it has none.
     pub(crate) fn logged_server_names(&self) -> &[String] {
         &self.servers.names
+    }
+
+    pub(crate) const fn has_faxes(&self) -> bool {
+        !self.faxes.is_empty()
     }
 
     /// Returns the number of lines of all servers together.

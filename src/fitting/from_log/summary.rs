@@ -14,6 +14,9 @@ use crate::scenario::sections::traffic::Direction;
 /// the submission time is unknown.
 const ON_TIME_LIMIT: Span = Span::from_secs(300);
 
+/// The hours of a working day.
+const DAYTIME: std::ops::Range<u64> = 7..19;
+
 /// Summary metrics of a site. The fractions and percentiles of outgoing faxes are NaN if there are
 /// no such faxes.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -31,6 +34,9 @@ pub(crate) struct SiteSummary {
     pub(crate) line_minutes: f64,
     /// The largest number of faxes that arrived in one clock hour.
     pub(crate) busy_hour_faxes: f64,
+    /// The same for the hours of the day from [`DAYTIME`], and for the others.
+    pub(crate) busy_hour_by_day: f64,
+    pub(crate) busy_hour_at_night: f64,
     pub(crate) outgoing_calls: f64,
     /// Fraction of outgoing calls that got a busy signal.
     pub(crate) busy_fraction: f64,
@@ -86,6 +92,14 @@ impl SiteLog {
             arrivals_by_hour[hour.min(self.hours) as usize] += 1;
         }
 
+        let first_hour = self.start.since_monday().as_nanos() / HOUR.as_nanos();
+        let mut busiest = [0; 2];
+        for (hour, &count) in (first_hour..).zip(&arrivals_by_hour) {
+            let most = &mut busiest[usize::from(DAYTIME.contains(&(hour % HOURS_PER_DAY)))];
+            *most = count.max(*most);
+        }
+        let [busy_hour_at_night, busy_hour_by_day] = busiest.map(f64::from);
+
         let (mut outgoing_calls, mut busy_signals) = (0, 0);
         let is_dial = |call: &&Call| is_selected(call) && !self.log.is_continuation(call);
         for call in self.outgoing_calls().filter(is_dial) {
@@ -131,7 +145,9 @@ impl SiteLog {
             further_faxes,
             pages: pages as f64,
             line_minutes: line_time.as_secs_f64() / 60.0,
-            busy_hour_faxes: f64::from(arrivals_by_hour.iter().max().copied().unwrap_or(0)),
+            busy_hour_faxes: busy_hour_by_day.max(busy_hour_at_night),
+            busy_hour_by_day,
+            busy_hour_at_night,
             outgoing_calls: f64::from(outgoing_calls),
             busy_fraction: f64::from(busy_signals) / f64::from(outgoing_calls),
             on_time_fraction: on_time as f64 / f64::from(timed_faxes),

@@ -3,9 +3,10 @@
 
 use toml::{Table, Value};
 
-use super::arrivals::Arrivals;
+use super::arrivals::{Arrivals, DAY_SECS};
 use super::bursts::{FittedBursts, Spacing};
 use super::hours::HourlyCounts;
+use super::mailings::{LoggedArrivals, Mailing, Mailings, Recurrence, spacing_of};
 use super::model::{
     DIRECTIONS, REMOTE_NAME, SizeClasses, clients_name, empirical_distribution, format_seconds,
     period_name, stage_table,
@@ -13,9 +14,10 @@ use super::model::{
 use super::rates::{FittedStage, fit_pooled_stages, fit_stages};
 use super::variation::{FittedDays, business_days_differ, fit_days};
 use super::{HOUR, HOURS_PER_DAY, SiteLog};
-use crate::base::ordering::{CompactMap, CompactSet};
-use crate::base::units::{Date, Span};
+use crate::base::ordering::{CompactMap, CompactSet, StableSort as _};
+use crate::base::units::{Date, Span, Time};
 use crate::scenario::ScenarioWriter;
+use crate::scenario::calendar::Clock;
 use crate::scenario::call_logs::{LoggedFax, StringId};
 use crate::scenario::sections::traffic::Direction;
 
@@ -30,7 +32,7 @@ const MIN_MAILING_SIZE: usize = 5;
 /// The faxes that become one traffic source.
 struct Source<'l> {
     /// The start of its name.
-    kind: &'static str,
+    kind: String,
     /// The name of the remote fax machine.
     remote: &'static str,
     faxes: Vec<&'l LoggedFax>,
@@ -40,6 +42,18 @@ struct Source<'l> {
     bursts: Option<FittedBursts>,
     /// Whether many faxes had queued for a line before the times that the log has.
     has_queued: bool,
+    /// The mailings, if the faxes consist of such, and else none.
+    mailings: Vec<Mailing>,
+    /// When those come.
+    schedule: Option<Schedule>,
+}
+
+/// The times of mailings, as keys of a scenario.
+struct Schedule {
+    /// `at` or `stages`.
+    key: &'static str,
+    values: Vec<Value>,
+    every: &'static str,
 }
 
 impl SiteLog {
@@ -84,22 +98,20 @@ impl SiteLog {
         server: usize,
         (direction, label): (Direction, &'static str),
         dead: &CompactSet<StringId>,
-    ) -> [Source<'_>; 3] {
+    ) -> Vec<Source<'_>> {
         let is_outgoing = direction == Direction::Outgoing;
         let is_at_server = |it: &&LoggedFax| self.servers.index_of(self.first_call(it)) == server;
         let is_to_dead =
             |it: &&LoggedFax| is_outgoing && dead.contains(&self.first_call(it).far.name);
         let (to_dead, faxes): (Vec<_>, Vec<_>) =
             self.included_faxes(direction).filter(is_at_server).partition(is_to_dead);
+        let (timed, faxes) = self.separate_timed_mailings(faxes, server, direction);
         let (mailings, regular): (Vec<_>, Vec<_>) = self
             .group_into_batches(&faxes)
             .into_iter()
             .partition(|it| it.len() >= MIN_MAILING_SIZE);
-        let remote = if is_outgoing { REMOTE_NAME } else { self.caller_name() };
-        let as_logged = |kind, remote, faxes: Vec<_>| {
-            let counts = self.hourly_batches(faxes.iter().copied());
-            Source { kind, remote, faxes, counts, bursts: None, has_queued: false }
-        };
+        let remote = self.remote_name(direction);
+        let as_logged = |kind: &str, remote, faxes| self.source_as_logged(kind, remote, faxes);
         let mut main = as_logged(label, remote, regular.concat());
         let first_faxes: Vec<_> = regular.iter().map(|batch| batch[0]).collect();
         let mut arrivals = self.arrivals(&first_faxes);
@@ -121,11 +133,92 @@ impl SiteLog {
                 arrivals.seconds.iter().map(|at| self.first_midnight() + Span::from_secs(*at));
             main.counts = self.hourly_counts(dates).divided_by(bursts.dispersion());
         }
-        [
+        let mut sources = vec![
             main,
             as_logged("mailings", remote, mailings.concat()),
             as_logged("to-dead-numbers", "dead", to_dead),
-        ]
+        ];
+        for source in timed {
+            sources.push(Source { kind: format!("{label}-{}", source.kind), ..source });
+        }
+        sources
+    }
+
+    fn remote_name(&self, direction: Direction) -> &'static str {
+        if direction == Direction::Outgoing { REMOTE_NAME } else { self.caller_name() }
+    }
+
+    fn source_as_logged<'l>(
+        &self,
+        kind: &str,
+        remote: &'static str,
+        faxes: Vec<&'l LoggedFax>,
+    ) -> Source<'l> {
+        Source {
+            kind: kind.to_owned(),
+            remote,
+            counts: self.hourly_batches(faxes.iter().copied()),
+            faxes,
+            bursts: None,
+            has_queued: false,
+            mailings: Vec::new(),
+            schedule: None,
+        }
+    }
+
+    /// Returns whether the log has mailings that recur, or that come in quiet hours.
+    pub(crate) fn has_timed_mailings(&self) -> bool {
+        let dead = self.dead_numbers();
+        (0..self.lines.len()).any(|server| {
+            let mut sources =
+                DIRECTIONS.into_iter().flat_map(|own| self.sources(server, own, &dead));
+            sources.any(|source| !source.mailings.is_empty())
+        })
+    }
+
+    /// Returns the sources of the [`Mailings`] among the `faxes` of `server`, and the other faxes.
+    fn separate_timed_mailings<'l>(
+        &self,
+        faxes: Vec<&'l LoggedFax>,
+        server: usize,
+        direction: Direction,
+    ) -> (Vec<Source<'l>>, Vec<&'l LoggedFax>) {
+        let monday = self.start - self.start.since_monday();
+        let date_of = |second: u64| monday + Span::from_secs(second);
+        let mut sorted = faxes.clone();
+        sorted.stable_sort_by_key(|fax| self.arrival(fax));
+        let seconds: Vec<_> =
+            sorted.iter().map(|fax| self.arrival(fax).since(monday).as_secs_f64() as u64).collect();
+        let mut has_waited = vec![false; sorted.len()];
+        if direction == Direction::Outgoing && !self.recorded_details().has_submissions {
+            let (calls, _) = self.calls_that_waited(server);
+            has_waited = sorted.iter().map(|fax| calls[fax.first_call()]).collect();
+        }
+        let found = Mailings::find(&LoggedArrivals {
+            seconds: &seconds,
+            has_waited: &has_waited,
+            is_observed: &|second| date_of(second) >= self.start && self.includes(date_of(second)),
+        });
+        let source_of = |kind: &str, mailings: &[Mailing]| {
+            let own =
+                mailings.iter().flat_map(|mailing| &mailing.faxes).map(|&index| sorted[index]);
+            Source {
+                counts: self.hourly_counts(mailings.iter().map(|mailing| date_of(mailing.start))),
+                mailings: mailings.to_vec(),
+                ..self.source_as_logged(kind, self.remote_name(direction), own.collect())
+            }
+        };
+        let mut sources = Vec::new();
+        for (number, recurrence) in (1..).zip(&found.recurring) {
+            let source = source_of(&format!("mailing{number}"), &recurrence.mailings);
+            sources.push(Source { schedule: Some(schedule_of(recurrence)), ..source });
+        }
+        let irregular = source_of("in-quiet-hours", &found.irregular);
+        let schedule = Some(schedule_in(found.quiet_hours, &irregular.counts));
+        sources.push(Source { schedule, ..irregular });
+        let indices = found.all().flat_map(|mailing| &mailing.faxes);
+        let taken: CompactSet<_> = indices.map(|&index| sorted[index].first_call()).collect();
+        (sources, faxes.into_iter().filter(|fax| !taken.contains(&fax.first_call())).collect())
     }
 
     fn first_midnight(&self) -> Date {
@@ -223,7 +316,12 @@ impl SiteLog {
     fn write_arrivals(&self, source: &Source<'_>, days: FittedDays, writer: &mut ScenarioWriter) {
         match &source.bursts {
             Some(bursts) => write_bursts(bursts, writer),
-            None => self.write_logged_batches(&source.faxes, writer),
+            None if source.mailings.is_empty() => self.write_logged_batches(&source.faxes, writer),
+            None => write_mailing_sizes(&source.mailings, writer),
+        }
+        if let Some(Schedule { key, values, every }) = &source.schedule {
+            writer.key("every", *every).key(key, values.clone());
+            return;
         }
         let variation = (days.variation * 100.0).round() / 100.0;
         if variation > 0.0 {
@@ -266,7 +364,52 @@ fn write_bursts(bursts: &FittedBursts, writer: &mut ScenarioWriter) {
         "The rates count bursts. These are their sizes, each with how often the log has it.",
     );
     writer.key("batch", empirical_distribution(bursts.sizes.iter().map(pair)));
-    let Spacing { mean_secs, is_random } = bursts.spacing;
+    write_spacing(bursts.spacing, writer);
+}
+
+fn write_mailing_sizes(mailings: &[Mailing], writer: &mut ScenarioWriter) {
+    let mut sizes: CompactMap<i64, i64> = CompactMap::new();
+    for mailing in mailings {
+        *sizes.entry(mailing.faxes.len() as i64).or_default() += 1;
+    }
+    let sizes = sizes.iter().map(|(size, count)| vec![*size, *count]);
+    let note = "the sizes of the logged mailings; add their `deadline`";
+    writer.key_with_note("batch", empirical_distribution(sizes), note);
+    write_spacing(spacing_of(mailings), writer);
+}
+
+/// Spreads the mailings of `counts` evenly over the `quiet_hours` of the day. A log has too few to show more.
+fn schedule_in(quiet_hours: [bool; 24], counts: &HourlyCounts) -> Schedule {
+    let is_quiet = |hour: usize| quiet_hours[counts.hour_of_week(hour) % quiet_hours.len()];
+    let hours = counts.filter(is_quiet).observed().count().max(1);
+    let rate = counts.sum(0..counts.len()) / hours as f64;
+    let mut values = Vec::new();
+    for (hour, &is_quiet) in quiet_hours.iter().enumerate() {
+        if hour == 0 || is_quiet != quiet_hours[hour - 1] {
+            let rate = if is_quiet { format!("{rate:.5} /h") } else { "0 /h".to_owned() };
+            let pairs = [("at", format!("{hour:02}:00")), ("rate", rate)];
+            values.push(
+                Table::from_iter(pairs.map(|(key, text)| (key.to_owned(), text.into()))).into(),
+            );
+        }
+    }
+    Schedule { key: "stages", values, every: "day" }
+}
+
+fn schedule_of(recurrence: &Recurrence) -> Schedule {
+    let mut times = Vec::new();
+    for weekday in &recurrence.weekdays {
+        let minute = (weekday * DAY_SECS + recurrence.second_of_day) / 60;
+        times.push(Clock::default().after(Time::ZERO + Span::from_secs(minute * 60)).to_string());
+    }
+    let (times, every) = match &times[..] {
+        [monday, _, _, _, _, _, _] => (vec![monday.trim_prefix("Mon ").to_owned()], "day"),
+        _ => (times, "week"),
+    };
+    Schedule { key: "at", values: times.into_iter().map(Value::from).collect(), every }
+}
+
+fn write_spacing(Spacing { mean_secs, is_random }: Spacing, writer: &mut ScenarioWriter) {
     let mean = Value::from(format_seconds(mean_secs));
     if is_random {
         writer.key("batch-spacing", Table::from_iter([("exponential".to_owned(), mean)]));

@@ -96,7 +96,12 @@ impl<'s> HoldoutTest<'s> {
         );
         statistics.extend(details.has_pages.then_some(Statistic::Pages));
         statistics.extend(details.has_durations.then_some(Statistic::LineMinutes));
-        statistics.extend([Statistic::BusyHourFaxes, Statistic::PeakCalls]);
+        if self.site.has_timed_mailings() {
+            statistics.extend([Statistic::BusyHourByDay, Statistic::BusyHourAtNight]);
+        } else {
+            statistics.push(Statistic::BusyHourFaxes);
+        }
+        statistics.push(Statistic::PeakCalls);
         statistics.extend(details.has_durations.then_some(Statistic::AllBusyTime));
         statistics.extend(
             BLOCKING_LEVELS

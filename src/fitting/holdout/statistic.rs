@@ -23,6 +23,9 @@ pub(crate) enum Statistic {
     Pages,
     LineMinutes,
     BusyHourFaxes,
+    /// These two take its place if it matters when the bursts come.
+    BusyHourByDay,
+    BusyHourAtNight,
     PeakCalls,
     AllBusyTime,
     /// The fraction of calls that this many lines would block.
@@ -84,6 +87,8 @@ impl Statistic {
             Self::Pages => summary.pages,
             Self::LineMinutes => summary.line_minutes,
             Self::BusyHourFaxes => summary.busy_hour_faxes,
+            Self::BusyHourByDay => summary.busy_hour_by_day,
+            Self::BusyHourAtNight => summary.busy_hour_at_night,
             Self::PeakCalls => summary.peak_calls,
             Self::AllBusyTime => summary.all_busy_minutes * 60.0,
             Self::BlockedOn(lines) => summary.blocking.on(lines),
@@ -101,7 +106,9 @@ impl Statistic {
             | Self::Sent
             | Self::Received
             | Self::Transmissions
-            | Self::BusyHourFaxes => Unit::Count,
+            | Self::BusyHourFaxes
+            | Self::BusyHourByDay
+            | Self::BusyHourAtNight => Unit::Count,
             Self::Pages | Self::LineMinutes => Unit::Total,
             Self::PeakCalls | Self::LinesNeeded => Unit::Lines,
             Self::BlockedOn(_) | Self::FarEndBusy | Self::OnTime => Unit::Fraction,

@@ -17,6 +17,7 @@ use crate::scenario::calendar::{Clock, DAY, Moment, WEEK};
 use crate::scenario::logs::cache::TrafficLog;
 use crate::scenario::logs::logged_calls::ReplayDetails;
 use crate::scenario::logs::replay::{self, StandIns};
+use crate::scenario::run_length;
 use crate::scenario::syntax::error::ScenarioError;
 use crate::scenario::syntax::parsers::{Endpoint, check_ascending};
 use crate::scenario::syntax::reader::ScenarioReader;
@@ -62,23 +63,7 @@ pub(super) fn resolve_traffic(
         let message = "the pages are already given by `documents` or by the log; remove `pages`";
         return Err(reader.error_at_keys(table, &["pages"], message));
     }
-    if keys.every.is_some() && keys.stages.is_none() {
-        let message = "`every` repeats `stages`; add `stages` or remove `every`";
-        return Err(reader.error_at_keys(table, &["every"], message));
-    }
-    if keys.think_time.is_some() != keys.sources.is_some() {
-        let message = "`sources` and `think-time` must be used together; set both or neither";
-        return Err(reader.error_at_keys(table, &["think-time", "sources"], message));
-    }
-    let has_rate = keys.rate.is_some() || keys.stages.is_some();
-    if keys.batch_spacing.is_some() && !(has_rate && table.get("batch").is_some()) {
-        let message = "`batch-spacing` applies only to traffic with `batch`, and `rate` or `stages`; remove it";
-        return Err(reader.error_at_keys(table, &["batch-spacing"], message));
-    }
-    if keys.day_variation.is_some() && !has_rate {
-        let message = "`day-variation` applies only to traffic with `rate` or `stages`; remove it";
-        return Err(reader.error_at_keys(table, &["day-variation"], message));
-    }
+    check_dependent_keys(&keys, table, reader)?;
     let is_log = keys.log.is_some();
     if !is_log && let Some(entry) = LOG_ONLY_KEYS.iter().find_map(|key| table.entry(key)) {
         let message = format!("`{}` applies only to traffic from a `log`; remove it", entry.key);
@@ -87,6 +72,7 @@ pub(super) fn resolve_traffic(
     let arrivals = if is_log {
         Arrivals::Log(resolve_replay(&mut keys, table, reader)?)
     } else if let Some(instants) = keys.at.take() {
+        let instants = resolve_instants(instants, keys.every, table, reader)?;
         Arrivals::At { instants, mix: resolve_mix(&mut keys, table, reader)? }
     } else if let Some(rate) = keys.rate {
         let senders = keys.from.as_ref().map_or(0, Vec::len);
@@ -150,6 +136,59 @@ pub(super) fn resolve_traffic(
         day_variation,
         deadline,
     })
+}
+
+/// Rejects the keys that have no effect without another.
+fn check_dependent_keys(
+    keys: &TrafficKeys,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<(), ScenarioError> {
+    if keys.every.is_some() && keys.stages.is_none() && keys.at.is_none() {
+        let message = "`every` repeats `at` or `stages`; add one of them, or remove `every`";
+        return Err(reader.error_at_keys(table, &["every"], message));
+    }
+    if keys.think_time.is_some() != keys.sources.is_some() {
+        let message = "`sources` and `think-time` must be used together; set both or neither";
+        return Err(reader.error_at_keys(table, &["think-time", "sources"], message));
+    }
+    let has_rate = keys.rate.is_some() || keys.stages.is_some();
+    if keys.batch_spacing.is_some()
+        && !((has_rate || keys.at.is_some()) && table.get("batch").is_some())
+    {
+        let message = "`batch-spacing` applies only to traffic with `batch`, and `at`, `rate` or `stages`; remove it";
+        return Err(reader.error_at_keys(table, &["batch-spacing"], message));
+    }
+    if keys.day_variation.is_some() && !has_rate {
+        let message = "`day-variation` applies only to traffic with `rate` or `stages`; remove it";
+        return Err(reader.error_at_keys(table, &["day-variation"], message));
+    }
+    Ok(())
+}
+
+/// Returns the `instants` of the key `at`, with their repetitions up to the end of the run.
+fn resolve_instants(
+    mut instants: Vec<Time>,
+    every: Option<RepeatPeriod>,
+    table: &Table,
+    reader: &ScenarioReader,
+) -> Result<Vec<Time>, ScenarioError> {
+    let period = match every {
+        Some(RepeatPeriod::Day) => DAY,
+        Some(RepeatPeriod::Week) => WEEK,
+        None => {
+            check_ascending(&instants, table.get("at").expect("the key has a value"), reader)?;
+            return Ok(instants);
+        }
+    };
+    let end = Time::ZERO + run_length::longest_stated(reader.root);
+    for first in instants.clone() {
+        let repeated = std::iter::successors(Some(first + period), |&at| Some(at + period));
+        instants.extend(repeated.take_while(|&at| at < end));
+    }
+    instants.sort_unstable();
+    instants.dedup();
+    Ok(instants)
 }
 
 /// Builds the arrivals of a source that replays a log. A log may name senders and recipients that

@@ -16,9 +16,9 @@ use crate::scenario::logs::cache::LogPathParser;
 use crate::scenario::logs::logged_calls::ReplayDetails;
 use crate::scenario::syntax::names::Name;
 use crate::scenario::syntax::parsers::{
-    Endpoint, NamesFiles, ascending_instants, boolean, choice, count_distribution,
-    document_weights, endpoint, float, inline_table, integer, list, moment, name, one_or_many,
-    probability, quantity, text, time_distribution,
+    Endpoint, NamesFiles, boolean, choice, count_distribution, document_weights, endpoint, float,
+    inline_table, instant, integer, list, moment, name, one_or_many, probability, quantity, text,
+    time_distribution,
 };
 use crate::scenario::syntax::section::{FileUse, section};
 
@@ -60,7 +60,7 @@ section! {
         /// The number of pages of each fax, which are ordinary pages. Use this or `documents`.
         pages: Option<Distribution> = count_distribution(), optional;
         /// One fax at each of these times.
-        at: Option<Vec<Time>> = ascending_instants(), optional;
+        at: Option<Vec<Time>> = one_or_many(instant()), optional;
         /// Rate of random (Poisson) arrivals. A rate per day, such as "3000/day", follows a working day from
         /// 07:00 to 20:00 with 13 % of the faxes in its busy hour, on every day of the week. Any other
         /// rate is even. "45 /h each" is a rate for each of the senders in `from`.
@@ -68,7 +68,7 @@ section! {
         /// Random (Poisson) arrivals whose rate changes at these times, for example to model a busy
         /// hour.
         stages: Option<Vec<StageKeys>> = list(inline_table::<StageKeys>()).at_least(1), optional;
-        /// Repeats the stages every day or week. Default: the last stage lasts until the end.
+        /// Repeats `at` or the stages every day or week. Default: the last stage lasts until the end.
         every: Option<RepeatPeriod> = choice(&REPEAT_PERIODS), optional;
         /// Time between consecutive arrivals (renewal process).
         interval: Option<Distribution> = time_distribution(), optional;

@@ -93,6 +93,14 @@ impl FromLogArguments {
         let site_log =
             SiteLog::open(&self.logs, &options).map_err(|error| self.refuse(error, &options))?;
         scenario_notes::print_new(&site_log.log.notes());
+        if !site_log.has_faxes() {
+            let message = "the log has no fax, only calls that ended before the first page; if that is wrong, \
+                           say what its columns and results mean with --write-mapping and --mapping";
+            return Err(self.refuse(
+                ScenarioError::new(self.logs[0].display().to_string(), message),
+                &options,
+            ));
+        }
         let (text, comparison) = if self.replay {
             let relocation = Relocation::between(Path::new(""), file.unwrap_or(Path::new("")));
             (

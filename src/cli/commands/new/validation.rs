@@ -232,6 +232,8 @@ fn label(statistic: Statistic, site: &SiteLog) -> String {
         Statistic::Pages => "pages",
         Statistic::LineMinutes => "line minutes",
         Statistic::BusyHourFaxes => "faxes in the busy hour",
+        Statistic::BusyHourByDay => "faxes in the busy hour, 07:00 to 19:00",
+        Statistic::BusyHourAtNight => "faxes in the busy hour, at night",
         Statistic::PeakCalls => "peak concurrent calls",
         Statistic::AllBusyTime if site.total_lines() == 1 => "time with the line busy",
         Statistic::AllBusyTime => {

@@ -7,6 +7,7 @@ mod from_log;
 mod gaps;
 mod hylafax_logs;
 mod log_replay;
+mod mailings;
 mod mappings;
 mod own_failures;
 mod projects;
