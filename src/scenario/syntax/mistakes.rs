@@ -193,7 +193,7 @@ fn blank_line(text: &mut String, offset: usize) -> Option<usize> {
     if offset < value_start {
         text.replace_range(start..end, &" ".repeat(end - start));
     } else {
-        text.replace_range(value_start..end, &format!("{:<1$}", 0, end - value_start));
+        text.replace_range(value_start..end, &format!("0{}", " ".repeat(end - value_start - 1)));
     }
     Some(value_start)
 }

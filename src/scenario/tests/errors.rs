@@ -397,6 +397,14 @@ fn single_brackets_for_table_array_are_rejected() {
 }
 
 #[test]
+fn syntax_error_in_a_very_long_line_is_located() {
+    let times: Vec<_> = (1..9_000).map(|second| format!("\"{second} s\"")).collect();
+    let text = format!("servers.a = {{}}\n[[traffic]]\nat = [\"0 s\" {}]\n", times.join(", "));
+    let error = crate::scenario::parse("long.toml", &text, &crate::scenario::Overrides::default());
+    assert!(error.err().unwrap().to_string().starts_with("long.toml:3:"));
+}
+
+#[test]
 fn deep_nesting_is_rejected() {
     let message = parse_text(&format!("title = {}", "[".repeat(100_000))).unwrap_err().to_string();
     assert!(message.starts_with("office.toml:1:"), "{message}");
