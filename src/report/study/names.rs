@@ -131,7 +131,7 @@ pub(crate) fn name_or_count(names: &[String]) -> String {
     const MAX_LENGTH: usize = 45;
     let joined = join_with_and(names);
     if names.len() > 1 && joined.len() > MAX_LENGTH {
-        format!("{} alternatives", names.len())
+        format!("{} and {} more", names[0], names.len() - 1)
     } else {
         joined
     }

@@ -102,7 +102,10 @@ impl WorstCases<'_> {
         self.push_row(table, "single points of failure", &|design| {
             let names: Vec<_> =
                 design.single_points().flat_map(FailureFinding::all_names).collect();
-            if names.is_empty() && design.count(TargetVerdict::No) > 0 {
+            let misses_target = |failure: &FailureFinding| {
+                !failure.is_pair() && failure.impact.verdict() == Some(TargetVerdict::No)
+            };
+            if names.is_empty() && design.failures.iter().any(misses_target) {
                 // A plain "none" would promise too much.
                 return "none for the whole site".into();
             }

@@ -18,7 +18,7 @@ use crate::sizing::results::plan_advice::PlanAdvice;
 /// Keeps the columns of the tables close together.
 const TABLE_STYLE: &str = ".list{width:auto;margin:.6rem 0}.list td,.list th{padding-right:1.6rem}\
     .list td:first-child{min-width:0}.list .short{display:none}section{margin-top:1.8rem}\
-    .tried{margin-bottom:1.5rem}.tried table{width:auto}.tried td.cell{width:4.5rem;padding:.4rem .2rem;\
+    .tried{margin-bottom:1.5rem}.tried table{width:auto}.tried td.cell{text-align:center;width:4.5rem;padding:.4rem .2rem;\
     border:2px solid var(--bg);background:color-mix(in srgb,var(--c,var(--line)) 25%,transparent)}\
     .tried thead th+th{text-align:center;padding-right:0}.tried td.chosen{font-weight:650;outline:2px solid;outline-offset:-3px}";
 

@@ -47,7 +47,7 @@ fn custom_policy_works_alongside_built_in_ones() {
     // The story is the event log in sentences.
     let story =
         dir.run_example("trace office.toml --set policy=ring --format story").expect_success();
-    assert!(story.contains("server14 sends Request to server15 about job 2 (R)."), "{story}");
+    assert!(story.contains("server14 sends Request to server15 about job 2."), "{story}");
     assert!(story.contains("The AskAgain timer fires at server14."), "{story}");
     let chart =
         dir.run_example("trace office.toml --set policy=ring --format svg").expect_success();
@@ -155,7 +155,7 @@ fn expired_fax_is_not_redialled() {
     let story = TestDir::new(&expiring)
         .run_example("trace office.toml --set policy=ring --format story")
         .expect_success();
-    let expected = "server14 tells pc52 that job 1 has not been sent: it has expired (m).";
+    let expected = "server14 tells pc52 that job 1 has not been sent: it has expired.";
     assert!(story.contains(expected), "{story}");
 }
 

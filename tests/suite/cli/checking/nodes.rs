@@ -121,8 +121,7 @@ fn javascript_behaves_like_python() {
         return;
     };
     let source = apply_documented_fix(include_str!("../../../../examples/node.mjs"), "node.mjs");
-    // Without `max_faxes`, a node gets all faxes.
-    fs::write(dir.path("node.mjs"), source.replace("max_faxes:", "//")).unwrap();
+    fs::write(dir.path("node.mjs"), source).unwrap();
     let javascript = "ring=node node.mjs";
     dir.run(arguments("check --policy ring", javascript)).expect_success();
     for scenario in generated_scenarios(1..quick_or_full(2, 4)) {

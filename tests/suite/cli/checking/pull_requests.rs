@@ -190,7 +190,7 @@ impl Project {
             (vec![("margin.txt", ["0", "-1"])], TIME),
             (vec![(SCENARIO, ["ask-again = \"1 min\"", "ask-again = \"1 s\""])], "messages.lan"),
             (vec![(source_file, slower)], TIME),
-            (vec![(source_file, slower_failover)], "outage.service_back_after"),
+            (vec![(source_file, slower_failover)], "outgoing.downtime"),
         ];
         for (edits, metric) in first_if_quick(quick_count, harmful) {
             let output = self.open_pull_request(&edits);

@@ -127,7 +127,7 @@ fn charts_of_a_failure_analysis() {
     check(
         &SITE.replace("150 /h", "30 /h"),
         &["failover office.toml --policy patent,hardened --replications 2 --report f"],
-        &[("f/charts/timeline.svg", &[ORANGE, BLUE]), ("f/charts/site.svg", &[BLUE])],
+        &[("f/charts/timeline.svg", &[GREY]), ("f/charts/site.svg", &[BLUE])],
     );
 }
 

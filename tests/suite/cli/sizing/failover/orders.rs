@@ -117,7 +117,7 @@ fn a_smaller_reservation_saves_larger_boards_and_the_answer_names_its_time() {
     let file: Value =
         toml::from_str(&fs::read_to_string(dir.path("better.toml")).unwrap()).unwrap();
     assert_eq!(sizes(&file["servers"], "lines"), [4, 4], "{text}");
-    assert!(text.contains("if the outage starts at 06:00"), "{text}");
+    assert!(text.replace('\n', " ").contains("if the outage starts at 06:00"), "{text}");
     assert_eq!(dir.faxsim("failover better.toml --at 06:00").code, 0);
 }
 

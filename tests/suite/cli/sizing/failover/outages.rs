@@ -347,7 +347,8 @@ fn plots_have_units_and_legends() {
     );
     let metrics = ["--metric", "outgoing.delivery_time.p95,outgoing.within(5 min)"];
     let text = dir.run(study.split(' ').chain(metrics)).expect_success();
-    assert_contains_all(text.split("\n\n").next().unwrap(), &["shared-queue"]);
+    let is_marked_as_best = |line: &str| line.contains("shared-queue") && line.contains(['●', '○']);
+    assert!(text.lines().any(is_marked_as_best), "{text}");
     let read = |name: &str| fs::read_to_string(dir.path("out").join(name)).unwrap();
     let delivery_time_plot = read("charts/outgoing.delivery_time.p95.svg");
     assert_contains_all(
