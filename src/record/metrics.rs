@@ -393,7 +393,7 @@ pub(crate) fn is_about_outages(name: &str) -> bool {
 
 /// Returns whether the metric is one of the [`FAILOVER_TIMES`], or marks the runs in which one never comes.
 pub(crate) fn is_of_failover(name: &str) -> bool {
-    FAILOVER_TIMES.contains(&name.strip_suffix(".never").unwrap_or(name))
+    FAILOVER_TIMES.contains(&name.trim_suffix(".never"))
 }
 
 /// Returns the metric by which a target on `name` is judged. A server that is down gives no busy signal, but must
@@ -457,7 +457,7 @@ pub(crate) fn weight_of(name: &str) -> Option<String> {
 
 /// Returns the metric of which `name` is the [weight](weight_of), or else `name` itself.
 pub(crate) fn without_weight(name: &str) -> &str {
-    name.strip_prefix(WEIGHT_PREFIX).unwrap_or(name)
+    name.trim_prefix(WEIGHT_PREFIX)
 }
 
 /// Returns the metric that counts the calls or faxes of which `name` is a fraction, or the closest one.
@@ -488,7 +488,7 @@ pub(crate) fn denominator(name: &str) -> Option<String> {
 
 /// Returns the all-hours counterpart of a busy-hour metric.
 pub(crate) fn without_busy_hour(name: &str) -> &str {
-    name.strip_suffix(".busiest_hour").unwrap_or(name)
+    name.trim_suffix(".busiest_hour")
 }
 
 /// Returns the direction (outgoing, incoming or internal) of the calls or faxes that a metric

@@ -85,7 +85,7 @@ pub(crate) fn find_scenarios(paths: &[PathBuf]) -> Result<Vec<ScenarioFile>, Tes
     let current_folder = [PathBuf::from(".")];
     let mut found: Vec<ScenarioFile> = Vec::new();
     for path in if paths.is_empty() { &current_folder } else { paths } {
-        let path = path.strip_prefix(".").unwrap_or(path);
+        let path = path.trim_prefix(".");
         // `path` is for display and may now be empty; `location` is for file access.
         let location = if path.as_os_str().is_empty() { Path::new(".") } else { path };
         let metadata = fs::metadata(location).map_err(|error| read_error(location, error))?;

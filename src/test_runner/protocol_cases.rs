@@ -144,8 +144,7 @@ impl TestSuite {
                 self.add_case(&format!("{name} stays fixed"), line, case);
             }
             for log in logs {
-                let name =
-                    format!("{} stays fixed", log.strip_prefix(&folder).unwrap_or(&log).display());
+                let name = format!("{} stays fixed", log.trim_prefix(&folder).display());
                 self.add_case(&name, line, CaseKind::Protocol(ProtocolCase::SavedLog(log)));
             }
         }

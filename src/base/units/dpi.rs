@@ -56,7 +56,7 @@ impl FromStr for DotsPerInch {
             text.parse::<u32>().ok().filter(|_| is_all_digits).ok_or(())
         };
         let dots = text.strip_suffix("dpi").ok_or(())?;
-        let dots = dots.strip_suffix(UNIT_SEPARATORS).unwrap_or(dots);
+        let dots = dots.trim_suffix(UNIT_SEPARATORS);
         let (horizontal, vertical) = dots.split_once('x').unwrap_or((dots, dots));
         Self::new(parse_number(horizontal)?, parse_number(vertical)?).ok_or(())
     }

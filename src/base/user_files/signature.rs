@@ -95,8 +95,8 @@ fn is_table(path: &Path, header: &str, added: &str, last: Option<&str>) -> csv::
     let header: Vec<_> = header.split(',').collect();
     let added: Vec<_> = added.split_terminator(',').collect();
     let Some(further) = headings.strip_prefix(&header[..]) else { return Ok(false) };
-    let varied_keys = further.strip_prefix(&added[..]).unwrap_or(further);
-    let varied_keys = varied_keys.strip_suffix(last.as_slice()).unwrap_or(varied_keys);
+    let varied_keys = further.trim_prefix(&added[..]);
+    let varied_keys = varied_keys.trim_suffix(last.as_slice());
     let mut row = csv::StringRecord::new();
     while reader.read_record(&mut row)? {
         if !varied_keys.iter().all(|key| varies(&row[0], key)) {

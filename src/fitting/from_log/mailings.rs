@@ -66,7 +66,7 @@ pub(super) struct Mailings {
     pub(super) recurring: Vec<Recurrence>,
     /// The other mailings in quiet hours.
     pub(super) irregular: Vec<Mailing>,
-    /// For each hour of the day, whether it has little regular traffic.
+    /// For each hour of the day, whether it is quiet and within the part of the day that those span.
     pub(super) quiet_hours: [bool; 24],
 }
 
@@ -81,9 +81,18 @@ const fn hour_of(second: u64) -> usize {
     (second % DAY_SECS / HOUR_SECS) as usize
 }
 
+/// Returns the longest run of hours of the day in which none of the `mailings` starts. It may pass midnight.
+fn longest_pause(mailings: &[Mailing]) -> Range<usize> {
+    let mut hours: Vec<_> = mailings.iter().map(|mailing| hour_of(mailing.start)).collect();
+    hours.sort_unstable();
+    hours.extend(hours.first().map(|first| first + 24));
+    let pauses = hours.array_windows().map(|&[before, after]| before + 1..after);
+    pauses.max_by_key(Range::len).unwrap_or_default()
+}
+
 impl Mailings {
     pub(super) fn find(arrivals: &LoggedArrivals<'_>) -> Self {
-        let (mut remaining, quiet_hours) = arrivals.mailings();
+        let (mut remaining, mut quiet_hours) = arrivals.mailings();
         let mut recurring = Vec::new();
         while let Some(recurrence) = arrivals.likeliest_recurrence(&remaining) {
             remaining.retain(|own| recurrence.mailings.iter().all(|it| it.start != own.start));
@@ -91,6 +100,9 @@ impl Mailings {
         }
         recurring.stable_sort_by_key(|own| (own.weekdays[0], own.second_of_day));
         remaining.retain(|mailing| quiet_hours[hour_of(mailing.start)]);
+        for hour in longest_pause(&remaining) {
+            quiet_hours[hour % 24] = false;
+        }
         Self { recurring, irregular: remaining, quiet_hours }
     }
 
@@ -108,17 +120,22 @@ impl LoggedArrivals<'_> {
         self.seconds.chunk_by(|first, second| first / DAY_SECS == second / DAY_SECS).count() as f64
     }
 
-    /// Returns the mean number of faxes in each hour of a day that has any, without those in the ranges `left_out`.
+    /// Returns the mean number of faxes in each hour of a day that has any, without the faxes and the time of the ranges `left_out`.
     fn hourly_rates(&self, left_out: &[Range<usize>]) -> [f64; 24] {
         let mut counts = [0.0; 24];
         for &second in self.seconds {
             counts[hour_of(second)] += 1.0;
         }
-        for index in left_out.iter().cloned().flatten() {
-            counts[hour_of(self.seconds[index])] -= 1.0;
+        let mut hours = [self.active_days().max(1.0); 24];
+        for range in left_out {
+            for &second in &self.seconds[range.clone()] {
+                counts[hour_of(second)] -= 1.0;
+            }
+            for second in (self.seconds[range.start]..self.seconds[range.end - 1]).step_by(60) {
+                hours[hour_of(second)] -= 1.0 / 60.0;
+            }
         }
-        let days = self.active_days().max(1.0);
-        counts.map(|count| count / days)
+        std::array::from_fn(|hour| counts[hour] / hours[hour].max(1.0))
     }
 
     /// Returns all mailings, and which hours of the day are quiet without them.
@@ -169,11 +186,32 @@ impl LoggedArrivals<'_> {
                 }
             }
             if peak + 1.0 >= MIN_EXCESS {
-                rushes.push(first..last + 1);
+                rushes.push(self.core_of(first..last + 1));
             }
             first = last + 1;
         }
         rushes
+    }
+
+    /// Returns the part of `rush` that most exceeds half of its mean rate. That leaves out the regular faxes which
+    /// happened to come quickly before or after it.
+    fn core_of(&self, rush: Range<usize>) -> Range<usize> {
+        let duration = self.seconds[rush.end - 1] - self.seconds[rush.start];
+        let rate = 0.5 * rush.len() as f64 / duration.max(SIMULTANEOUS_SECS) as f64;
+        let mut core = rush.clone();
+        let mut peak = 0.0;
+        let mut first = rush.start;
+        for index in rush {
+            let seconds = self.seconds[index] - self.seconds[first];
+            let excess = (index - first) as f64 - rate * seconds as f64;
+            if excess < 0.0 {
+                first = index;
+            } else if excess > peak {
+                peak = excess;
+                core = first..index + 1;
+            }
+        }
+        core
     }
 
     /// Returns the recurrence among `mailings` that chance explains least, unless it could explain that.

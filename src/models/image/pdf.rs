@@ -23,7 +23,7 @@ const OUTPUT: &str = "out.tif";
 /// file without that header as a PostScript program.
 pub(super) fn find_document(bytes: &[u8]) -> Option<&[u8]> {
     // Web servers sometimes put a byte-order mark or blank lines before the header.
-    let document = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes).trim_ascii_start();
+    let document = bytes.trim_prefix("\u{feff}".as_bytes()).trim_ascii_start();
     document.starts_with(b"%PDF-").then_some(document)
 }
 

@@ -148,7 +148,7 @@ fn parse_reply(line: &[u8], id: u64, describe_end: impl Fn() -> String) -> Resul
         return Err(Problem::Ended(describe_end()));
     }
     // Some runtimes on Windows start their output with a byte order mark.
-    let line = line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(line);
+    let line = line.trim_prefix("\u{feff}".as_bytes());
     let mut reply: Json = serde_json::from_slice(line).map_err(Problem::NotJson)?;
     if reply.as_object_mut().and_then(|keys| keys.remove("id")) != Some(id.into()) {
         return Err(Problem::WrongId(id));

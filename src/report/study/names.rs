@@ -138,5 +138,5 @@ pub(crate) fn name_or_count(names: &[String]) -> String {
 }
 
 fn without_file_key(name: &str) -> &str {
-    name.strip_prefix(FILE_PREFIX).unwrap_or(name)
+    name.trim_prefix(FILE_PREFIX)
 }

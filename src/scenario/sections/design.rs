@@ -149,9 +149,7 @@ fn literal_paths(root: &Table, path: &str) -> Vec<Vec<String>> {
     let mut paths = Vec::new();
     for (kind, description) in part_sections() {
         let section = kind.key();
-        let Some((name, keys)) =
-            segments.strip_prefix(&[section]).unwrap_or(&segments).split_first()
-        else {
+        let Some((name, keys)) = segments.trim_prefix(&[section]).split_first() else {
             continue;
         };
         if has_path(description, keys) {

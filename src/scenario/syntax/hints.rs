@@ -98,7 +98,7 @@ fn closest_match<'a, S: AsRef<str>>(word: &str, candidates: &'a [S]) -> Option<&
 
 /// Converts a Rust field name to its kebab-case key, dropping the `r#` of a raw identifier.
 pub(in crate::scenario) fn key_for_field(field: &str) -> String {
-    field.strip_prefix("r#").unwrap_or(field).replace('_', "-")
+    field.trim_prefix("r#").replace('_', "-")
 }
 
 #[cfg(test)]

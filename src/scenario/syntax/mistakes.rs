@@ -160,7 +160,7 @@ impl DroppedKey {
     fn may_define(&self, name: &str) -> bool {
         let stem = name.trim_end_matches(|c: char| c.is_ascii_digit());
         // A server has default clients, and the key may have been the `count` of a group.
-        let server = stem.strip_suffix("-clients").unwrap_or(stem);
+        let server = stem.trim_suffix("-clients");
         let is_member =
             stem != name && (stem == "clients" || self.table.last().is_some_and(|it| it == server));
         is_member

@@ -32,7 +32,7 @@ pub(super) fn select_parts(
             [count, noun] => (parse_count(count).ok_or(CaseError::UnknownSituation)?, noun),
             _ => return Err(CaseError::UnknownSituation),
         };
-        match noun.strip_suffix('s').unwrap_or(noun) {
+        match noun.trim_suffix('s') {
             "server" => selection.servers += count,
             "trunk" | "provider" => selection.trunks += count,
             _ => return Err(CaseError::UnknownSituation),

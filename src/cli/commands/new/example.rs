@@ -172,8 +172,8 @@ pub(super) fn write(name: &str, path: Option<&Path>) -> Result<(), Failure> {
 
 /// Finds an example by name, or by its path in the repository.
 fn find(requested: &str) -> Result<&'static Example, Failure> {
-    let name = requested.strip_prefix("scenarios/").unwrap_or(requested);
-    let name = name.strip_suffix(".toml").unwrap_or(name);
+    let name = requested.trim_prefix("scenarios/");
+    let name = name.trim_suffix(".toml");
     EXAMPLES.iter().find(|example| example.name == name).ok_or_else(|| {
         let names: Vec<_> = EXAMPLES.iter().map(|example| example.name).collect();
         let fallback_hint = || "`faxsim new --list-examples` lists them".to_owned();

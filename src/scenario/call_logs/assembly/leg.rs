@@ -417,7 +417,7 @@ impl<'l> LegParser<'l> {
         text: &str,
         interner: &mut StringInterner,
     ) -> Result<(), CellError> {
-        let text = if leg.is_interpreted { text.strip_prefix('\'').unwrap_or(text) } else { text };
+        let text = if leg.is_interpreted { text.trim_prefix('\'') } else { text };
         let date = || self.parse_date(text, column);
         let optional_date = || self.parse_optional_date(text, column);
         let duration = || parse_duration_cell(column, text);

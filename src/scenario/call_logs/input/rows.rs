@@ -162,7 +162,7 @@ impl<'t> RowReader<'t> {
         let line = self.text[self.position.offset..].split_inclusive('\n').next()?;
         self.position.offset += line.len();
         self.position.line = self.position.line.saturating_add(1);
-        Some(line.strip_suffix('\n').unwrap_or(line))
+        Some(line.trim_suffix('\n'))
     }
 
     /// Extends `row` to the line that closes its quote, unless a line on the way has enough cells

@@ -39,7 +39,7 @@ pub(crate) fn parse_duration(text: &str, unit_secs: f64) -> Option<Span> {
     }
     // Durations with units: ISO 8601's `PT4M8S`, or `4 min 8 s`.
     let lower = text.to_lowercase();
-    let lower = lower.strip_prefix("pt").unwrap_or(&lower);
+    let lower = lower.trim_prefix("pt");
     let (mut seconds, mut rest) = (0.0, lower.trim());
     while !rest.is_empty() {
         let number_len = rest.find(|c: char| !c.is_ascii_digit() && c != '.' && c != ',')?;
@@ -203,7 +203,7 @@ pub(crate) fn normalize_phone(text: &str) -> Cow<'_, str> {
     let text = prefixes.iter().find_map(|it| text.strip_prefix(it)).unwrap_or(text);
     let text = text.split(['@', ';']).next().unwrap_or(text);
     // Spreadsheets may also format a phone number as a decimal.
-    let text = text.strip_suffix(".0").unwrap_or(text);
+    let text = text.trim_suffix(".0");
     let is_separator =
         |c: char| c.is_whitespace() || matches!(c, '-' | '/' | '(' | ')' | '.' | ',' | '+');
     if text.chars().all(|c| c.is_ascii_digit() || matches!(c, '*' | '#') || is_separator(c)) {
