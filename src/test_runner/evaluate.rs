@@ -26,7 +26,7 @@ pub(super) struct CaseResult {
     pub(super) evidence: Option<Evidence>,
 }
 
-/// What a report can draw to explain a failure.
+/// The material from which a report draws a failure.
 pub(crate) enum Evidence {
     /// One fax of a run. The variant is `None` for the unmodified scenario, and the seed for its own.
     Fax { variant: Option<usize>, seed: Option<u64>, job: JobId },

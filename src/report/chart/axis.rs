@@ -35,7 +35,7 @@ pub(crate) fn linear_ticks(low: f64, high: f64, target_count: u32) -> Vec<f64> {
         .unwrap_or_else(|| round_ticks(low, high, target_count))
 }
 
-/// What a user has fixed about an axis. The rest follows from its values.
+/// The properties of an axis that a user has set. The rest follows from its values.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct AxisLimits {
     pub(crate) low: Option<f64>,

@@ -131,7 +131,7 @@ impl<'a> Contests<'a> {
         }
     }
 
-    /// Returns the names of the alternatives that are surely best most often, and the rankings in which they are.
+    /// Returns the names of the alternatives that are significantly best most often, and the rankings in which they are.
     fn most_frequent_winners(&self) -> Option<(Vec<String>, Vec<&'a Ranking>)> {
         let mut wins = CompactMap::<String, Vec<usize>>::new();
         for (index, ranking) in

@@ -50,7 +50,7 @@ pub(crate) struct Move {
     pub(crate) is_failback: bool,
 }
 
-/// What is known of the failures at one time.
+/// The known failures at one time.
 #[derive(Clone, Copy)]
 pub(crate) struct Failures<'a> {
     pub(crate) now: Time,

@@ -88,7 +88,7 @@ impl IncomingLoad {
     }
 }
 
-/// What is known to protect the callers of one server or trunk.
+/// The state from which the reserve of one server or trunk is computed.
 #[derive(Debug, Default)]
 pub(crate) struct CallerProtection {
     /// Whether the server keeps lines when it receives calls.

@@ -13,7 +13,7 @@ use crate::report::metric_labels::{DisplayUnit, metric_heading};
 use crate::report::model::PlottedValue;
 use crate::report::study::measures::Measure;
 
-/// What the user says about one axis.
+/// The user's options for one axis.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AxisChoice {
     pub(crate) label: Option<String>,

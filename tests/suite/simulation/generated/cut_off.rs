@@ -26,6 +26,11 @@ fn on_time_fractions(mut site: Site, runs: u32) -> [f64; 3] {
     let server = &original.servers[0].name;
     let lan = &original.lans[original.servers[0].lan.index()];
     site.0.retain(|key, _| !["drains", "disturbances", "load", "warm-up"].contains(&key));
+    // A spool can be shared only within one LAN, which the first server leaves.
+    if let Some(standby) = site.0["servers"].get_mut("spare-a").and_then(toml::Value::as_table_mut)
+    {
+        standby.remove("shared-spool");
+    }
     [("link", true), (server, true), (server, false)].map(|(part, is_active)| {
         let set = vec![
             "failover=true".to_owned(),

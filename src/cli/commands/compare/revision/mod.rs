@@ -54,7 +54,7 @@ enum RevisionError {
     Interrupted,
 }
 
-/// What a comparison with a revision is about.
+/// The subject of a comparison with a revision.
 pub(super) enum Subject<'r> {
     /// The scenario file, whose old version has this path.
     File(&'r Revision, PathBuf),

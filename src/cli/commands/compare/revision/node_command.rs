@@ -13,7 +13,7 @@ pub(super) struct OldCommand<'t> {
     /// The folder in which the old version runs.
     folder: &'t Path,
     words: Vec<String>,
-    /// What the paths in the command lead to.
+    /// The counterpart in the old tree of each path in the command.
     counterparts: Vec<Counterpart>,
     starts_untracked_program: bool,
 }
