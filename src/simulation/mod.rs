@@ -163,6 +163,8 @@ enum SimEvent {
     /// The receiver of a transfer finishes writing the document to disk, or resumes after a pause
     /// that held up the delivery.
     TransferWritten { transfer: u32 },
+    /// A server gives up a handover that a passive server has not answered.
+    HandoverTimeout { from: ServerId, to: ServerId, job: JobId },
     /// A delayed or duplicated message arrives outside its session.
     DelayedMessage { message: u32 },
     /// A part (a component such as a server, a disk or a LAN) fails.
@@ -598,6 +600,7 @@ impl Core<'_, '_> {
             SimEvent::PauseEnd { fault } => self.on_pause_end(fault),
             SimEvent::ReferClients { server } => self.refer_clients(server),
             SimEvent::Drain { drain, stage } => self.on_drain_stage(drain, stage),
+            SimEvent::HandoverTimeout { from, to, job } => self.on_handover_timeout(from, to, job),
             SimEvent::ReactionDue => self.review_redundancy(),
             SimEvent::HealthVerdictDue => self.run_health_checks(),
             SimEvent::ReviewCallerReserve(server) => {

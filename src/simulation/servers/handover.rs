@@ -6,14 +6,19 @@
 
 use super::takeovers;
 use crate::base::ids::{JobId, ServerId};
-use crate::base::units::Bytes;
+use crate::base::units::{Bytes, Span};
 use crate::node::station::Event;
 use crate::protocol::{HandoverPurpose, Medium, Message, Node, Output, Request};
-use crate::simulation::Core;
 use crate::simulation::faxes::jobs::{Direction, Handover};
 use crate::simulation::lans::messages::CONTROL_MESSAGE_SIZE;
 use crate::simulation::lans::sessions::{Payload, Transfer};
 use crate::simulation::observer::{Takeover, TraceEvent};
+use crate::simulation::{Core, SimEvent};
+
+/// How long a handover to a passive server takes to fail. If it failed at once, a protocol that tries again at once would
+/// never rest. Windows gives up a connection after three attempts, of 3, 6 and 12 s (Microsoft,
+/// `TcpMaxConnectRetransmissions`).
+const CONNECT_TIMEOUT: Span = Span::from_secs(21);
 
 impl Core<'_, '_> {
     /// Starts transferring job `id` to a peer. If the sender is still receiving the fax, sends the
@@ -30,10 +35,12 @@ impl Core<'_, '_> {
         // The new handover replaces any of this job's that has the same sender and receiver.
         // Without session feedback, it replaces all of the job's handovers.
         self.abort_handovers(id, |other| !has_feedback || other.from == from && other.to == to);
-        let can_send =
-            !has_feedback || self.can_hand_over(from, to, id) && !self.is_withheld_from_peers(to);
+        let can_send = !has_feedback || self.can_hand_over(from, to, id);
+        let is_unanswered = has_feedback && self.is_withheld_from_peers(to);
         let call = match medium {
-            Medium::Pstn if can_send => self.start_handover_call(from, to, id, message),
+            Medium::Pstn if can_send && !is_unanswered => {
+                self.start_handover_call(from, to, id, message)
+            }
             _ => None,
         };
         if let Some(part) = call.and_then(|_| self.blame().failed_link(from, to)) {
@@ -51,9 +58,24 @@ impl Core<'_, '_> {
         }
         if !can_send {
             self.abort_handovers(id, |other| other.from == from && other.to == to);
+        } else if is_unanswered {
+            let timeout = SimEvent::HandoverTimeout { from, to, job: id };
+            self.context.queue.push(self.context.now + CONNECT_TIMEOUT, timeout);
         } else if call.is_none() {
             let (bytes, payload) = self.initial_payload(from, id, message);
             self.send_document_over_lan(Node::Server(from), to, id, bytes, payload);
+        }
+    }
+
+    /// Aborts the handover of job `id` if it is still unanswered. A later one may have replaced it.
+    pub(crate) fn on_handover_timeout(&mut self, from: ServerId, to: ServerId, id: JobId) {
+        let (sender, receiver) = (Node::Server(from), Node::Server(to));
+        if self.faxes.is_alive(id)
+            && self.lans.sessions().document_transfers_between(id, sender, receiver).is_empty()
+        {
+            self.abort_handovers(id, |handover| {
+                handover.from == from && handover.to == to && handover.call.is_none()
+            });
         }
     }
 

@@ -108,3 +108,30 @@ fn node_that_hands_no_fax_over_has_no_service_until_the_repair() {
         [1_800.0, 1_800.0, 0.75].map(Some)
     );
 }
+
+/// The ring asks again as soon as a handover has failed, and `s2` offers its help although it is passive.
+#[test]
+fn handovers_to_a_passive_server_fail_and_take_time() {
+    let folder = tempfile::tempdir().expect("a temporary folder can be created");
+    let site = "policy = 'ring'\nlength = '2 h'\nservers.s.count = 2\n\
+        servers.spare = { standby-for = 's2', switchover-time = '1 s', failback = false }\n\
+        clients.pc.server = 's1'\ntraffic = [{ at = '10 min' }]\n\
+        faults = [{ part = 's2', at = '1 min', repair-after = '1 min' },\n\
+        { part = 's1.modem', at = '5 min', repair-after = '15 min' }]\n";
+    fs::write(folder.path().join("site.toml"), site).expect("the folder is writable");
+    let output = Command::new(programs::example("own-protocol"))
+        .current_dir(folder.path())
+        .args(["run", "site.toml", "--out", "out"])
+        .output()
+        .expect("the program starts");
+    assert!(output.status.success(), "{output:?}");
+    let metrics =
+        fs::read_to_string(folder.path().join("out/data/metrics.csv")).expect("it exists");
+    let value = |name: &str| -> f64 {
+        let row = metrics.lines().find(|row| row.starts_with(&format!("{name},")));
+        row.and_then(|row| row.split(',').nth(1)?.parse().ok()).expect("the metric has a value")
+    };
+    // The fax waits for up to 10 min, and an attempt takes 21 s.
+    assert!((1.0..=30.0).contains(&value("takeovers")), "{metrics}");
+    assert_eq!([value("delivered"), value("s2.sent")], [1.0, 0.0], "{metrics}");
+}
