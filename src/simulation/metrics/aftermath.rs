@@ -64,7 +64,7 @@ impl Aftermath {
     /// Simulates until every followed fax has an outcome, or none can get any further.
     fn run(&self, run: &mut Core<'_, '_>, progress: Progress) -> Result<(), RunStopped> {
         // The limits on further traffic bound the cost of a site that never catches up.
-        let length = run.context.scenario.length;
+        let length = run.context.scenario.measured_window().length();
         let further_traffic =
             if run.outage_book.lacks_repair() { length.min(TAKEOVER_TIME) } else { length };
         (run.traffic_until, run.faults_until) = (self.end + further_traffic, self.end);

@@ -112,6 +112,9 @@ fn node_that_hands_no_fax_over_has_no_service_until_the_repair() {
 /// The ring asks again as soon as a handover has failed, and `s2` offers its help although it is passive.
 #[test]
 fn handovers_to_a_passive_server_fail_and_take_time() {
+    if !tools::is_installed("python3") {
+        return;
+    }
     let folder = tempfile::tempdir().expect("a temporary folder can be created");
     let site = "policy = 'ring'\nlength = '2 h'\nservers.s.count = 2\n\
         servers.spare = { standby-for = 's2', switchover-time = '1 s', failback = false }\n\
@@ -119,9 +122,12 @@ fn handovers_to_a_passive_server_fail_and_take_time() {
         faults = [{ part = 's2', at = '1 min', repair-after = '1 min' },\n\
         { part = 's1.modem', at = '5 min', repair-after = '15 min' }]\n";
     fs::write(folder.path().join("site.toml"), site).expect("the folder is writable");
-    let output = Command::new(programs::example("own-protocol"))
+    let node = fs::read_to_string(repository().join("examples/node.py")).expect("it is readable");
+    let fixed = node.replace(r#"action = "finish-handover""#, r#"action = "cancel-handover""#);
+    fs::write(folder.path().join("node.py"), fixed).expect("the folder is writable");
+    let output = programs::faxsim()
         .current_dir(folder.path())
-        .args(["run", "site.toml", "--out", "out"])
+        .args(["run", "site.toml", "--out", "out", "--node", "ring=python3 node.py"])
         .output()
         .expect("the program starts");
     assert!(output.status.success(), "{output:?}");

@@ -167,6 +167,9 @@ pub(super) fn split_trunk(site: &Site, scenario: &Scenario, rng: &mut Sampler) -
         return None;
     }
     let index = rng.below(trunks.len() as u32) as usize;
+    // Each trunk has its own reserve for callers.
+    let mut site = site.clone();
+    site.0.insert("protect-callers".into(), false.into());
     let mut after = site.clone();
     let first = after.entries("trunks").swap_remove(index);
     if SHARED_CAPACITY_KEYS.iter().any(|key| first.contains_key(*key)) {
@@ -180,7 +183,7 @@ pub(super) fn split_trunk(site: &Site, scenario: &Scenario, rng: &mut Sampler) -
     after.insert_part("trunks", index + 1, "trunk-z", second.into());
     Some(SitePair {
         ignored: &["trunk-", "events"],
-        ..SitePair::new(site, after, Agreement::Exact)
+        ..SitePair::new(&site, after, Agreement::Exact)
     })
 }
 
