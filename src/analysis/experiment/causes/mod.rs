@@ -22,7 +22,8 @@ use std::cmp::Reverse;
 use self::blame::Blame;
 use self::evidence::Evidence;
 use self::runs::{BudgetedRuns, CauseRuns, Tally};
-pub(crate) use self::search::{MIN_RELIEF, needed_together};
+use self::search::MIN_RELIEF;
+pub(crate) use self::search::needed_together;
 pub(crate) use self::suspects::CAPACITIES;
 use crate::base::ordering::StableSort as _;
 use crate::record::Results;
@@ -38,7 +39,7 @@ pub(crate) const DEFAULT_BUDGET: u64 = 1_500_000;
 /// The number of further seeds for each change that seems to help.
 const OTHER_SEEDS: usize = 4;
 /// Changes are combined unless one of them removes this fraction of a harm.
-const EXPLAINED: f64 = 0.5;
+pub(crate) const EXPLAINED: f64 = 0.5;
 /// Fewer faxes would not tell one combination from another, unless they are all of a harm.
 const MIN_COMBINED_FAXES: u64 = 5;
 /// A shortage of more parts is not narrowed down.

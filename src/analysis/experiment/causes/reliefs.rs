@@ -42,7 +42,7 @@ impl Relief {
         (!parts.is_empty()).then(|| Self::of_parts(kind, &parts, scenario))
     }
 
-    pub(super) fn of_parts(kind: ReliefKind, parts: &[Part], scenario: &Scenario) -> Self {
+    pub(crate) fn of_parts(kind: ReliefKind, parts: &[Part], scenario: &Scenario) -> Self {
         Self {
             kind,
             names: Vec::new(),

@@ -227,6 +227,7 @@ fn advice(site: &LoadedScenario, Results { record }: &Results) -> Vec<Vec<String
     }
     if record.findings.has_failure(FailureReason::CallerBusy) && record.outgoing.offered > 0 {
         settings.extend([4, 2].map(|divisor| with_reserved_lines(site, divisor)));
+        settings.extend([4, 2].map(|divisor| with_reserved_channels(site, divisor)));
     }
     if record.findings.harms.iter().any(depends_on_load) {
         settings.extend(without_reservations(site));
@@ -256,6 +257,18 @@ fn with_reserved_lines(site: &LoadedScenario, divisor: u32) -> Vec<String> {
         .iter()
         .map(|table| format!("servers.{table}.incoming-only={count}"))
         .collect()
+}
+
+/// Returns the options that keep one channel in `divisor` of each trunk for callers.
+fn with_reserved_channels(site: &LoadedScenario, divisor: u32) -> Vec<String> {
+    let mut options = Vec::new();
+    for trunk in &site.scenario.trunks {
+        let count = (trunk.channels - trunk.outgoing_only).div_ceil(divisor);
+        if trunk.incoming_only < count && count + trunk.outgoing_only < trunk.channels {
+            options.push(format!("trunks.{}.incoming-only={count}", trunk.name));
+        }
+    }
+    options
 }
 
 /// Returns the options that free the lines and channels which only callers can use, and those which they cannot.
